@@ -3,6 +3,7 @@
 #include "reports/functions.h"
 
 #include "reports/text.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/memory.h"
 
 #include <inttypes.h>
@@ -57,7 +58,7 @@ static void write_record(const struct report_function *functions, size_t count, 
 
 bool report_functions_write(const struct report_functions *functions, const char *path)
 {
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_guard_open(path, "w");
     if (!out) {
         return false;
     }

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
 
+#include "sim/base/file_guard.h"
+
 #include <errno.h>
 
 /* `write` NULL: the page, which may compare. */
 static bool write_file(const char *path, void (*write)(const struct campaign *campaign, FILE *out),
                        const struct campaign *campaign, const struct report_files *files)
 {
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_guard_open(path, "w");
     if (!out) {
         return false;
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/write_error.h"
 
+#include "sim/base/file_guard.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -19,6 +21,8 @@ const char *report_write_error_text(int error)
         return "the disk is full (quota exceeded)";
     case EFBIG:
         return "the disk is full (file size limit reached)";
+    case SIM_GUARD_ERRNO:
+        return sim_guard_conflict() ? sim_guard_conflict() : "it is an input of this command";
     case EBUSY:
         return "another process has locked it";
     default:

@@ -234,6 +234,10 @@ static bool close_file(struct report_db *db)
 static void release(struct report_db *db)
 {
     free(db->path);
+    if (db->abandoned) {
+        fprintf(stderr, "faultline: kept the results of an unfinished campaign as %s\n", db->abandoned);
+    }
+    free(db->abandoned);
     free(db->target);
     free(db);
 }

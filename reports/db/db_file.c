@@ -2,6 +2,7 @@
  * its readers do not block each other. A finished campaign always leaves a single file. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "reports/db/db_earlier.h"
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
 #include "sim/campaign/memory.h"
@@ -100,7 +101,8 @@ bool report_db_find_place(struct report_db *db, const char *path)
     char *beside = report_db_beside(path);
     db->path = campaign_text_copy(path);
     if (stat(path, &facts) != 0 || (S_ISREG(facts.st_mode) && facts.st_size == 0)) {
-        report_db_remove(beside); /* Left by an abandoned campaign. */
+        db->abandoned = report_db_set_aside(beside, path);
+        report_db_remove(beside);
         free(beside);
         return true;
     }
@@ -110,6 +112,7 @@ bool report_db_find_place(struct report_db *db, const char *path)
     }
     db->target = db->path;
     db->path = beside;
+    db->abandoned = report_db_set_aside(beside, path);
     report_db_remove(db->path);
     return true;
 }
@@ -221,7 +224,16 @@ bool report_db_publish(struct report_db *db, const char *copy)
         }
         remove_journals(db->path);
     }
+    if (db->abandoned && report_db_supersedes(db->path, db->abandoned)) {
+        report_db_remove(db->abandoned);
+        free(db->abandoned);
+        db->abandoned = NULL;
+    }
     if (db->target) {
+        if (!report_db_keep_earlier(db->target, db->path)) {
+            db->cause = errno;
+            return false;
+        }
         remove_journals(db->target); /* SQLite would apply the old file's journal to the new one. */
         if (rename(db->path, db->target) != 0) {
             db->cause = errno;

@@ -41,6 +41,7 @@ struct report_db {
     uint64_t kept_ns;               /* Real time of the last one's end. */
     char *path;                     /* The file that is written. */
     char *target;                   /* What it is called once it is whole; NULL: that is its name. */
+    char *abandoned;                /* Where an unfinished campaign's file was moved; NULL: there was none. */
     char part[80];                  /* The campaign's row; "": a merge. */
     struct report_db_reader reader; /* Of a campaign that goes on. */
     sqlite3_int64 checkers_scenario; /* What report_db_put_checkers wrote last. */

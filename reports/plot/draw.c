@@ -3,6 +3,7 @@
 #include "reports/plot/draw.h"
 
 #include "reports/plot/figures_origin.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/memory.h"
 
 #include <ctype.h>
@@ -101,7 +102,7 @@ static bool draw_one(const struct report_experiment *experiment, uint32_t slot, 
 {
     char path[PATH_MAX_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s.gp", folder, name);
-    FILE *script = fopen(path, "wb");
+    FILE *script = sim_guard_open(path, "wb");
     if (!script) {
         (void)snprintf(why, REPORT_WHY_MAX, "cannot be written");
         return false;

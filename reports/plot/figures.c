@@ -5,6 +5,7 @@
 #include "reports/plot/draw.h"
 #include "reports/plot/figures_origin.h"
 #include "reports/write_error.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/interval.h"
@@ -103,7 +104,7 @@ static FILE *open_file(struct report_figures *figures, const char *slug, const c
 {
     char path[PATH_MAX_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s.%s", figures->folder, slug, ending);
-    FILE *file = fopen(path, "wb");
+    FILE *file = sim_guard_open(path, "wb");
     if (!file) {
         fail(figures, path);
     }

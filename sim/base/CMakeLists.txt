@@ -9,6 +9,7 @@ faultline_sources(sim
         environment.c
         error_line.c
         exhaustion.c
+        file_guard.c
         memory.c
         nearest.c
         pcg.cpp

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/plan.h"
 
+#include "sim/base/file_guard.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
@@ -233,6 +234,10 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
     }
     bool is_good = add_files(plan, &files, options, error);
     campaign_files_release(&files);
+    if (sim_guard_conflict()) { /* The scripts and the system under test have been read. */
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", sim_guard_conflict());
+        is_good = false;
+    }
     if (is_good && plan->unit_count == 0) {
         explain_nothing(plan, options, error);
         is_good = false;

@@ -17,6 +17,7 @@ target_sources(faultline PRIVATE
     explain.c
     explain_functions.c
     file.c
+    file_roles.c
     find.c
     folder.c
     help.c

@@ -4,6 +4,7 @@
 #include "reports/html/page.h"
 #include "reports/markdown.h"
 #include "reports/write_error.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
@@ -159,7 +160,7 @@ static bool rerun(const struct command *command, const struct report_run *run, s
 static bool write_file(const struct command *command, const struct report_run *run, const char *path,
                        bool is_page)
 {
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_guard_open(path, "w");
     if (!out) {
         return false;
     }

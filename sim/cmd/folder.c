@@ -4,6 +4,7 @@
 
 #include "reports/db/db.h"
 #include "reports/report.h"
+#include "sim/base/file_guard.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -55,7 +56,7 @@ static bool move_files(const char *folder, const char *archive)
         int size_to = snprintf(to, sizeof to, "%s/%s", archive, entry->d_name);
         is_good = size > 0 && size < PATH_BYTES && size_to > 0 && size_to < PATH_BYTES;
         if (is_good && cmd_folder_is_output(entry->d_name) && lstat(from, &found) == 0 &&
-            S_ISREG(found.st_mode)) {
+            S_ISREG(found.st_mode) && sim_guard_may_write(from)) {
             is_good = rename(from, to) == 0;
         }
     }

@@ -5,6 +5,7 @@
 #include "reports/markdown.h"
 #include "reports/report.h"
 #include "reports/write_error.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
@@ -296,7 +297,12 @@ static char *parameters(const struct campaign_plan_options *plan)
 /* false: the file cannot be written. */
 static bool write_trace(struct replay *replay, const struct campaign_unit *unit)
 {
-    FILE *file = fopen(replay->trace, "wb");
+    if (sim_guard_is_foreign(replay->trace)) { /* Only a run shows which modules it requires by computed names. */
+        struct script_outcome first;
+        run(replay, unit, NULL, &first);
+        script_outcome_release(&first);
+    }
+    FILE *file = sim_guard_open(replay->trace, "wb");
     if (!file) {
         return false;
     }
@@ -320,7 +326,7 @@ static bool write_trace(struct replay *replay, const struct campaign_unit *unit)
 static bool write_perfetto(struct replay *replay, const struct campaign_unit *unit,
                            const struct report_run *about)
 {
-    FILE *file = fopen(replay->perfetto, "w");
+    FILE *file = sim_guard_open(replay->perfetto, "w");
     if (!file) {
         return false;
     }
@@ -390,7 +396,7 @@ static bool is_of_operations(const struct replay *replay, const char *path)
 static bool write_export(struct replay *replay, const struct campaign_unit *unit, const struct report_run *about,
                          const char *path)
 {
-    FILE *file = fopen(path, "w");
+    FILE *file = sim_guard_open(path, "w");
     if (!file) {
         return false;
     }
@@ -423,7 +429,7 @@ static bool write_export(struct replay *replay, const struct campaign_unit *unit
 static bool write_page(struct replay *replay, const struct campaign_unit *unit,
                        const struct report_run *about, const struct report_survey *survey)
 {
-    FILE *file = fopen(replay->html, "w");
+    FILE *file = sim_guard_open(replay->html, "w");
     if (!file) {
         return false;
     }

@@ -6,6 +6,7 @@
 #include "reports/systems/systems.h"
 #include "reports/trend.h"
 #include "reports/write_error.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/known.h"
@@ -257,7 +258,7 @@ static int write_systems(struct report_systems *systems, const char *path)
     if (!path) {
         return CMD_HELD;
     }
-    FILE *out = fopen(path, "w");
+    FILE *out = sim_guard_open(path, "w");
     if (!out) {
         return report_write_error("report", path, errno);
     }
@@ -303,13 +304,6 @@ static int merge(const char **paths, uint32_t count, struct target *target)
 {
     const char *output = target->output;
     char error[REPORT_TEXT_MAX];
-    for (uint32_t i = 0; i < count; i++) {
-        if (strcmp(paths[i], output) == 0) {
-            fprintf(stderr, "faultline merge: %s: is both input and output; choose another name with -o\n",
-                    output);
-            return CMD_WRONG;
-        }
-    }
     if (!prepare("merge", target)) {
         return CMD_WRONG;
     }

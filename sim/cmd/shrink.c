@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/base/file_guard.h"
 #include "sim/shrink/shrink.h"
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
@@ -149,7 +150,7 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
 static bool write_scenario(const struct shrinking *shrinking, const struct script_scenario *scenario,
                            const struct campaign_shrink *shrink)
 {
-    FILE *out = shrinking->output ? fopen(shrinking->output, "wb") : stdout;
+    FILE *out = shrinking->output ? sim_guard_open(shrinking->output, "wb") : stdout;
     bool is_good = out != NULL;
     if (out) {
         print_scenario(shrinking, scenario, shrink, out);

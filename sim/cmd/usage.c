@@ -2,6 +2,7 @@
 #include "sim/cmd/usage.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/cmd/file_roles.h"
 #include "sim/cmd/manual.h"
 
 #include <assert.h>
@@ -242,7 +243,7 @@ bool cmd_usage_read(struct campaign_arguments *arguments, int argc, char **argv,
         campaign_arguments_help(arguments, stdout);
         (void)fputs(notes ? notes : "", stdout);
     }
-    return is_read && !arguments->wants_help;
+    return is_read && !arguments->wants_help && cmd_file_roles_check(arguments, argc - 1, argv + 1);
 }
 
 int cmd_usage_status(const struct campaign_arguments *arguments)

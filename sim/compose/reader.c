@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
+#include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
 
 #include <errno.h>
@@ -78,6 +79,7 @@ char *compose_read_file(struct compose_reader *reader, const char *path)
         reader->path = path;
         compose_fail(reader, 0, "expected a regular file of at most %d MiB", COMPOSE_FILE_BYTES_MAX >> 20);
     }
+    sim_guard_input(path);
     char *text = compose_allocate(reader, (size_t)facts.st_size + 1);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     ssize_t size = fd < 0 ? -1 : read(fd, text, (size_t)facts.st_size);

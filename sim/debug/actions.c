@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/machines.h"
 
+#include "sim/base/file_guard.h"
 #include "sim/server/apps/apps.h"
 #include "sim/symbols/debugging.h"
 
@@ -17,7 +18,7 @@ enum { COMMAND_SECONDS_MAX = 60 };
 /* Memory may hold keys, so only the user can read the file. Returns 0 or an errno value. */
 static int write_file(const char *path, const struct debug_subject *subject, int tid, const char *program)
 {
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    int fd = sim_guard_may_write(path) ? open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600) : -1;
     if (fd < 0) {
         return errno;
     }

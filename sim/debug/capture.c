@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/capture.h"
 
+#include "sim/base/file_guard.h"
 #include "sim/linux/inspect.h"
 #include "sim/server/state.h"
 #include "sim/server/tls/key_log.h"
@@ -89,7 +90,7 @@ const struct script_observer *debug_capture_begin(const char *path)
     server_arguments_add(&capture.paths, "%s", path);
     server_arguments_add(&capture.paths, "%s.keys", path);
     for (int i = PACKETS; i <= KEYS; i++) {
-        if (!(capture.files[i] = fopen(capture.paths.items[i], "wbe"))) {
+        if (!(capture.files[i] = sim_guard_open(capture.paths.items[i], "wbe"))) {
             complain(i);
             return NULL;
         }

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/machines.h"
 
+#include "sim/base/file_guard.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -90,7 +92,8 @@ static bool complain(const struct copy *copy, bool is_on_machine, const char *pa
 static bool copy_file(struct copy *copy, const char *path, const char *host_path, uint32_t depth)
 {
     /* Below the top, names are the machine's choice, and must not lead through a link on the host. */
-    int fd = open(host_path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | (depth > 0 ? O_NOFOLLOW : 0), 0666);
+    int flags = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | (depth > 0 ? O_NOFOLLOW : 0);
+    int fd = sim_guard_may_write(host_path) ? open(host_path, flags, 0666) : -1;
     FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
     if (!file) {
         return complain(copy, false, host_path, errno);

@@ -4,6 +4,8 @@
 #define _XOPEN_SOURCE 700
 #include "sim/disk/state.h"
 
+#include "sim/base/file_guard.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -25,7 +27,7 @@ static bool make_parents(char *path, size_t from)
 
 static bool write_file(const struct disk_inode *inode, const char *path)
 {
-    FILE *out = fopen(path, "wb");
+    FILE *out = sim_guard_open(path, "wb");
     if (!out) {
         return false;
     }

@@ -4,6 +4,7 @@
 #include "sim/image/inside.h"
 
 #include "sim/base/exhaustion.h"
+#include "sim/base/file_guard.h"
 
 #include <archive_entry.h>
 #include <errno.h>
@@ -40,6 +41,7 @@ static struct archive_entry *find_entry(struct image_file *file, const char *pat
 {
     struct archive_entry *entry = NULL;
     char found[IMAGE_PATH_MAX];
+    sim_guard_input(path);
     file->archive = image_archive_new();
     (void)archive_read_support_format_tar(file->archive);
     if (archive_read_open_filename(file->archive, path, IMAGE_BLOCK_BYTES) != ARCHIVE_OK) {
@@ -99,6 +101,7 @@ static bool open_in_folder(struct image_file *file, const char *path, const char
         file->is_missing = errno == ENOENT;
         return image_fail(error, "%.200s: %s", name, strerror(errno));
     }
+    sim_guard_input(host_path);
     return (fstat(file->fd, &facts) == 0 && S_ISREG(facts.st_mode)) ||
            image_fail(error, "the image is damaged: %.200s is not a regular file", name);
 }

@@ -3,6 +3,7 @@
 #include "sim/script/state.h"
 
 #include "sim/base/environment.h"
+#include "sim/base/file_guard.h"
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
@@ -244,6 +245,7 @@ static bool read_file(const char *path, struct base_buffer *out, char error[SCRI
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%.900s: cannot be read", path);
         return false;
     }
+    sim_guard_input(path);
     struct stat status;
     bool is_too_large = stat(path, &status) == 0 && status.st_size > SCRIPT_MEMORY_MAX;
     for (size_t got = 1; got > 0 && !is_too_large;) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/export.h"
 
+#include "sim/base/file_guard.h"
 #include "sim/world/inside.h"
 
 #include <errno.h>
@@ -47,7 +48,7 @@ static void visit(void *visitor, const char *name)
     snprintf(path, sizeof path, "%s/m%u/%s/%s", export->folder, export->machine->number, export->directory,
              name);
     snprintf(inner, sizeof inner, "%s/%s", export->directory, name);
-    FILE *out = fopen(path, "wb");
+    FILE *out = sim_guard_open(path, "wb");
     bool is_good = out && copy_file(export->machine->disk, inner, out);
     if (out && fclose(out) != 0) {
         is_good = false;

@@ -7,12 +7,13 @@
 mkfifo queries
 for shared in 0 1; do
     export FAULTLINE_SHARED_FS=$shared
+    rm -f x.db
     exits 0 faultline run param.lua --seeds 1 --db x.db
     faultline run two.lua --seeds 1000000 --jobs 1 --db x.db >log 2>&1 &
     campaign=$!
     await has_runs x.db.new
     [ "$shared" = 0 ] || [ ! -e x.db.new-wal ] || abort "found a WAL file on a shared file system"
-    for second in "run param.lua --db ./x.db" "run --db x.db --resume" "merge x.db.new -o x.db"; do
+    for second in "run param.lua --db ./x.db" "run --db x.db --resume" "merge other.db -o x.db"; do
         # shellcheck disable=SC2086 # The words of a command.
         exits 2 faultline $second
         contains "in use by another faultline process"
@@ -26,7 +27,8 @@ for shared in 0 1; do
     echo "BEGIN; SELECT count(*) FROM run;" >&3
     await test -s "count-$shared"
     stop 3
-    equal x.db "$(echo x.db*)"
+    equal "x.db x.db.earlier-1" "$(echo x.db*)"
+    rm x.db.earlier-1
     exec 3>&-
     wait "$reader"
     equal "ok delete" "$(sqlite3 x.db 'PRAGMA integrity_check; PRAGMA journal_mode' | xargs)"

@@ -5,6 +5,7 @@ faultline_test_script(compose_public "server" compose/public.sh $<TARGET_FILE:fa
 faultline_test_script(compose_containers "server" compose/containers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(compose_campaigns "server" compose/campaigns.sh $<TARGET_FILE:faultline>)
 faultline_test_script(compose_environment "server" compose/environment.sh $<TARGET_FILE:faultline>)
+faultline_test_script(compose_forms "server" compose/forms.sh $<TARGET_FILE:faultline>)
 faultline_test_script(compose_recovery "server" compose/recovery.sh $<TARGET_FILE:faultline>)
 faultline_test_script(compose_server "server;unsanitized" compose/server.sh $<TARGET_FILE:faultline>)
 foreach(name orders rules postgres)

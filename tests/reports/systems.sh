@@ -70,6 +70,6 @@ head -c 9000 slow.db >cut.db
 gives 2 'cut.db: found a damaged or truncated' report fast.db cut.db
 gives 2 'missing.db' report fast.db missing.db
 gives 2 'takes only --known and -o F.html' report fast.db slow.db -o out.json
-gives 2 'takes only --known and -o F.html' report -o steps.db fast.db slow.db
+gives 2 'is a database' report -o steps.db fast.db slow.db
 gives 2 'nowhere/page.html' report fast.db slow.db -o nowhere/page.html
 finish

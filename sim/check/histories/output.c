@@ -2,6 +2,7 @@
 #include "sim/check/histories/output.h"
 
 #include "core/base/bytes.h"
+#include "sim/base/file_guard.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -70,7 +71,7 @@ void check_put_html(FILE *file, const char *text)
 
 FILE *check_page_open(const char *path, const char *heading)
 {
-    FILE *file = fopen(path, "w");
+    FILE *file = sim_guard_open(path, "w");
     if (file) {
         (void)fputs(head, file);
         (void)fputs("<h1>", file);

@@ -13,6 +13,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/exhaustion.h"
+#include "sim/base/file_guard.h"
 #include "sim/server/host/cache.h"
 
 #include <errno.h>
@@ -144,6 +145,7 @@ static bool hash_file(const char *path, enum kind kind, struct entry *entry)
 bool server_hash_file(const char *path, char out[SERVER_SHA256_TEXT])
 {
     struct entry entry;
+    sim_guard_folder_entry(path);
     if (!hash_file(path, SHA256, &entry)) {
         return false;
     }

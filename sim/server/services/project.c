@@ -4,6 +4,7 @@
 #include "sim/server/services/inside.h"
 
 #include "sim/base/environment.h"
+#include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
 #include "sim/compose/compose.h"
 #include "sim/server/host/cache.h"
@@ -135,6 +136,7 @@ static void hash_bind(struct base_sha256 *sha, const char *path)
 {
     char current[SERVER_PATH_MAX];
     struct server_tree_hash hash = {.sha = *sha};
+    sim_guard_input(path);
     server_hash_tree(&hash, path, getcwd(current, sizeof current) && server_path_below(current, path));
     *sha = hash.sha;
 }

@@ -1,0 +1,37 @@
+/* Keeps a command from writing over a file that it reads. Files are compared by device and inode, so every name of a
+ * file is that file. A process and its workers share one guard, which does nothing until an output is announced. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_BASE_FILE_GUARD_H
+#define SIM_BASE_FILE_GUARD_H
+
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+
+/* The errno value of a refused output. */
+enum { SIM_GUARD_ERRNO = ETXTBSY };
+
+enum sim_output_kind {
+    SIM_OUTPUT_REPORT,  /* In a format of Faultline's, by which a rerun recognises it. */
+    SIM_OUTPUT_RESULTS, /* A results file, or one that SQLite writes beside it. */
+    SIM_OUTPUT_COPY,    /* From a simulated machine: a file of any content, or a folder. */
+};
+
+/* Announces an output. Call it for all outputs before any input is noted, and before workers start. */
+void sim_guard_output(const char *option, const char *path, enum sim_output_kind kind);
+
+/* Notes a file that the command reads, or a folder that it shows to the system under test. Keeps errno. */
+void sim_guard_input(const char *path);
+/* Notes a file that was found in such a folder. An earlier run's report there may still be replaced. */
+void sim_guard_folder_entry(const char *path);
+
+/* Describes the first output that is also an input or another output. Returns NULL if there is none so far. */
+const char *sim_guard_conflict(void);
+/* Returns false, with SIM_GUARD_ERRNO, if the file is an input. */
+bool sim_guard_may_write(const char *path);
+/* fopen for an output. */
+FILE *sim_guard_open(const char *path, const char *mode);
+/* Does the file have content that no command wrote? */
+bool sim_guard_is_foreign(const char *path);
+
+#endif

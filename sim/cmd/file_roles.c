@@ -1,0 +1,207 @@
+/* An option has the same role in every command, so one table serves them all. Files that these inputs name in turn
+ * are noted where they are read. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/cmd/file_roles.h"
+
+#include "sim/base/file_guard.h"
+#include "sim/campaign/memory.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum role {
+    ROLE_NONE,
+    ROLE_INPUT,
+    ROLE_NAMED_INPUT, /* [NAME=]PATH */
+    ROLE_IMAGE,       /* PATH[:TAG] */
+    ROLE_CORE,        /* FILE|exec:COMMAND */
+    ROLE_REPORT,
+    ROLE_RESULTS,
+    ROLE_SWEEP_FOLDER,
+    ROLE_CAPTURE,
+    ROLE_COPY, /* /PATH=FILE */
+    ROLE_DUMP,
+};
+
+/* The first match counts. */
+static const struct {
+    const char *option;
+    enum role role;
+    const char *command; /* NULL: any. */
+} roles[] = {
+    {"-o", ROLE_RESULTS, "merge"},
+    {"-o", ROLE_SWEEP_FOLDER, "sweep"},
+    {"-o", ROLE_REPORT, NULL},
+    {"--json", ROLE_REPORT, NULL},
+    {"--html", ROLE_REPORT, NULL},
+    {"--junit", ROLE_REPORT, NULL},
+    {"--coverage", ROLE_REPORT, NULL},
+    {"--trace", ROLE_REPORT, NULL},
+    {"--perfetto", ROLE_REPORT, NULL},
+    {"--export", ROLE_REPORT, NULL},
+    {"--db", ROLE_RESULTS, NULL},
+    {"--pcap", ROLE_CAPTURE, NULL},
+    {"--copy", ROLE_COPY, NULL},
+    {"--core-file", ROLE_DUMP, NULL},
+    {"--disks", ROLE_DUMP, NULL},
+    {"--against", ROLE_INPUT, NULL},
+    {"--compare", ROLE_INPUT, NULL},
+    {"--costs", ROLE_INPUT, NULL},
+    {"--known", ROLE_INPUT, NULL},
+    {"--server-config", ROLE_INPUT, NULL},
+    {"--compose", ROLE_INPUT, NULL},
+    {"--images", ROLE_INPUT, NULL},
+    {"--server-binary", ROLE_NAMED_INPUT, NULL},
+    {"--program", ROLE_NAMED_INPUT, NULL},
+    {"--mount", ROLE_NAMED_INPUT, NULL},
+    {"--image", ROLE_IMAGE, NULL},
+    {"--app-image", ROLE_IMAGE, NULL},
+    {"--core", ROLE_CORE, NULL},
+};
+
+struct use {
+    const char *option;
+    const char *value;
+    enum role role;
+};
+
+static enum role role_of(const char *command, const char *option)
+{
+    for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
+        if (strcmp(roles[i].option, option) == 0 &&
+            (!roles[i].command || strcmp(roles[i].command, command) == 0)) {
+            return roles[i].role;
+        }
+    }
+    return ROLE_NONE;
+}
+
+static bool is_repeated(const struct use *uses, size_t count, struct use use)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(uses[i].option, use.option) == 0 && strcmp(uses[i].value, use.value) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static size_t find_uses(const struct campaign_arguments *arguments, int count, char *const *given,
+                        struct use *uses)
+{
+    size_t found = 0;
+    for (int i = 0; i < count && strcmp(given[i], "--") != 0; i++) {
+        const char *word = given[i];
+        size_t size = strcspn(word, "=");
+        for (uint32_t slot = 0; slot < arguments->known_count; slot++) {
+            const struct campaign_argument *known = &arguments->known[slot];
+            if (known->takes && strlen(known->name) == size && strncmp(known->name, word, size) == 0) {
+                struct use use = {known->name, word[size] == '=' ? word + size + 1 : given[++i],
+                                  role_of(arguments->command, known->name)};
+                if (!is_repeated(uses, found, use)) {
+                    uses[found++] = use;
+                }
+                break;
+            }
+        }
+    }
+    return found;
+}
+
+static void announce(const struct use *use, const char *name, const char *suffix, enum sim_output_kind kind)
+{
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s%s%s", use->value, name, suffix);
+    sim_guard_output(use->option, path, kind);
+}
+
+static void announce_results(const struct use *use, const char *name)
+{
+    static const char *const suffixes[] = {"", ".new", ".copy", "-wal", "-shm", "-journal"};
+    for (size_t i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++) {
+        announce(use, name, suffixes[i], SIM_OUTPUT_RESULTS);
+    }
+}
+
+static void announce_output(const struct use *use, bool has_db)
+{
+    if (use->role == ROLE_REPORT) {
+        sim_guard_output(use->option, use->value, SIM_OUTPUT_REPORT);
+    } else if (use->role == ROLE_RESULTS) {
+        announce_results(use, "");
+    } else if (use->role == ROLE_SWEEP_FOLDER && !has_db) {
+        announce_results(use, "/results.db");
+    } else if (use->role == ROLE_CAPTURE) {
+        announce(use, "", "", SIM_OUTPUT_COPY);
+        announce(use, "", ".keys", SIM_OUTPUT_COPY);
+    } else if (use->role == ROLE_COPY) {
+        sim_guard_output(use->option, strchr(use->value, '=') + 1, SIM_OUTPUT_COPY);
+    } else if (use->role == ROLE_DUMP) {
+        sim_guard_output(use->option, use->value, SIM_OUTPUT_COPY);
+    }
+}
+
+/* Notes each part of the text that names a file. */
+static void note_parts(const char *text, const char *separators)
+{
+    char *copy = campaign_text_copy(text);
+    char *rest = NULL;
+    for (char *part = strtok_r(copy, separators, &rest); part; part = strtok_r(NULL, separators, &rest)) {
+        sim_guard_input(part);
+    }
+    free(copy);
+}
+
+static void note_input(const struct use *use)
+{
+    if (use->role == ROLE_NONE || use->role >= ROLE_REPORT) {
+        return;
+    }
+    sim_guard_input(use->value);
+    if (use->role == ROLE_NAMED_INPUT && strchr(use->value, '=')) {
+        sim_guard_input(strchr(use->value, '=') + 1);
+    } else if (use->role == ROLE_IMAGE) {
+        note_parts(use->value, ":");
+    } else if (use->role == ROLE_CORE) {
+        note_parts(use->value, ": \t'\"");
+    }
+}
+
+/* Of a folder of scenarios, only the scripts are read. */
+static void note_word(const char *word)
+{
+    struct stat facts;
+    if (strcmp(word, "-") == 0) {
+        sim_guard_input("/proc/self/fd/0");
+    } else if (stat(word, &facts) == 0 && !S_ISDIR(facts.st_mode)) {
+        sim_guard_input(word);
+    }
+}
+
+bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count, char *const *given)
+{
+    struct use *uses = campaign_alloc(((size_t)count + 1) * sizeof *uses);
+    size_t use_count = find_uses(arguments, count, given, uses);
+    bool has_db = false;
+    for (size_t i = 0; i < use_count; i++) {
+        has_db |= uses[i].role == ROLE_RESULTS;
+    }
+    for (size_t i = 0; i < use_count; i++) {
+        announce_output(&uses[i], has_db);
+    }
+    for (size_t i = 0; i < use_count; i++) {
+        note_input(&uses[i]);
+    }
+    for (uint32_t i = 0; i < arguments->word_count; i++) {
+        note_word(arguments->words[i]);
+    }
+    free(uses);
+    const char *conflict = sim_guard_conflict();
+    if (conflict) {
+        fprintf(stderr, "faultline %s: %s\n", arguments->command, conflict);
+    }
+    return !conflict;
+}

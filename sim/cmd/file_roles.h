@@ -1,0 +1,11 @@
+/* Tells the file guard which files a command line reads and writes. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_FILE_ROLES_H
+#define SIM_CMD_FILE_ROLES_H
+
+#include "sim/campaign/arguments.h"
+
+/* Takes words that campaign_arguments_read has accepted. Returns false after printing a conflict. */
+bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count, char *const *given);
+
+#endif
