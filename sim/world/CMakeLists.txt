@@ -21,6 +21,10 @@ faultline_sources(sim
         evidence/served.c
         export.c
         fault_counts.c
+        fault_patterns.c
+        fault_record.c
+        fault_spans.c
+        fault_table.c
         fault_text.c
         faults.c
         flow_control.c

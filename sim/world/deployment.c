@@ -4,6 +4,7 @@
 #include "sim/disk/chosen_files.h"
 #include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 #include "sim/world/services.h"
 
@@ -16,11 +17,18 @@ static void announce(struct sim_machine *machine, const char *text)
     sim_disturb(machine, machine->world->now_ns);
 }
 
+static void note_name(struct sim_machine *machine)
+{
+    bool is_impaired = machine->is_unresolvable || sim_is_name_fault(&machine->name_fault);
+    sim_fault_set(machine->world, SIM_KIND_DNS, machine->number, 0, is_impaired);
+}
+
 void sim_member_resolve(struct sim_world *world, sim_machine_number member, bool resolves)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
     if (machine->is_unresolvable == resolves) {
         machine->is_unresolvable = !resolves;
+        note_name(machine);
         announce(machine, resolves ? "name resolves again" : "name stops resolving");
         if (!resolves) {
             sim_count_fault(world, "name failure");
@@ -38,6 +46,8 @@ void sim_name_server_fail(struct sim_world *world, sim_machine_number member,
         return;
     }
     *current = *fault;
+    note_name(machine);
+    sim_fault_set(world, SIM_KIND_DNS, 0, 0, sim_is_name_fault(&world->name_fault));
     char text[160];
     char delay[48] = "";
     if (fault->latency_ns != 0) {
@@ -96,7 +106,9 @@ void sim_machine_certify(struct sim_world *world, sim_machine_number number,
                    certificate->name, certificate->is_untrusted ? " from an unknown authority" : "", start,
                    expiry);
     announce(machine, text);
-    if (certificate->has_start || certificate->has_expiry || certificate->is_untrusted) {
+    bool is_faulty = certificate->has_start || certificate->has_expiry || certificate->is_untrusted;
+    sim_fault_set(world, SIM_KIND_CERTIFICATE, number, 0, is_faulty);
+    if (is_faulty) {
         sim_count_fault(world, "certificate");
     }
     sim_machine_changed(machine, SIM_CHANGE_CERTIFICATE);
@@ -125,7 +137,7 @@ const char *sim_member_damage(struct sim_world *world, sim_machine_number member
 {
     static const char *const verbs[] = {"bits rot in", "truncation of", "loss of"};
     struct sim_machine *machine = sim_machine_at(world, member);
-    char text[160];
+    char text[176];
     if (damage != SIM_DAMAGE_ROT && machine->is_alive) {
         return sim_refuse(world, "%s is running: stop it before its files are truncated or removed",
                           machine->name);
@@ -142,7 +154,7 @@ const char *sim_member_damage(struct sim_world *world, sim_machine_number member
     (void)snprintf(text, sizeof text, "%s files \"%.100s\"%s", verbs[damage], part,
                    has_effect ? "" : ", but they have no synced data");
     announce(machine, text);
-    sim_count_rot(machine, has_effect);
+    sim_count_damage(machine, damage == SIM_DAMAGE_ROT ? SIM_KIND_BIT_FLIP : SIM_KIND_FILE_DAMAGE, has_effect);
     if (!has_effect) {
         return NULL;
     }
@@ -196,6 +208,7 @@ const char *sim_member_recreate(struct sim_world *world, sim_machine_number numb
         return sim_refuse(world, "%s cannot be recreated at its own injection point; use spawn",
                           machine->name);
     }
+    sim_fault_begin(machine, SIM_KIND_RECREATE);
     if (machine->is_alive) {
         (void)sim_member_crash(world, number);
     }

@@ -2,6 +2,7 @@
 #include "sim/world/fault_counts.h"
 
 #include "sim/disk/stall.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 
 #include <stdio.h>
@@ -20,16 +21,34 @@ void sim_count_fault(struct sim_world *world, const char *kind)
     }
 }
 
+/* A client retries its request, and each attempt arrives here. */
+static void record_operation(struct sim_world *world, enum sim_fault_kind kind)
+{
+    static const uint64_t retry_ns = 1000000000;
+    const struct sim_fault_record *record = world->faults;
+    if (record->injected[kind] == 0 || world->now_ns - record->injected_ns[kind] > retry_ns) {
+        sim_fault_set(world, kind, 0, 0, true);
+    }
+}
+
 void sim_count_operation(struct sim_world *world, enum sim_ask ask)
 {
-    static const char *const kinds[SIM_ASK_COUNT] = {
-        [SIM_ASK_ADD] = "membership change",    [SIM_ASK_REMOVE] = "membership change",
-        [SIM_ASK_UPDATE] = "membership change", [SIM_ASK_PROMOTE] = "membership change",
-        [SIM_ASK_CHANGE] = "membership change", [SIM_ASK_MOVE_LEADER] = "leader transfer",
-        [SIM_ASK_DEFRAG] = "defragmentation"};
-    if (kinds[ask]) {
-        sim_count_fault(world, kinds[ask]);
+    static const struct {
+        const char *count;
+        enum sim_fault_kind kind;
+    } operations[SIM_ASK_COUNT] = {[SIM_ASK_ADD] = {"membership change", SIM_KIND_MEMBERSHIP},
+                                   [SIM_ASK_REMOVE] = {"membership change", SIM_KIND_MEMBERSHIP},
+                                   [SIM_ASK_PROMOTE] = {"membership change", SIM_KIND_MEMBERSHIP},
+                                   [SIM_ASK_CHANGE] = {"membership change", SIM_KIND_MEMBERSHIP},
+                                   [SIM_ASK_UPDATE] = {"membership change", SIM_KIND_UPDATE_MEMBER},
+                                   [SIM_ASK_MOVE_LEADER] = {"leader transfer", SIM_KIND_MOVE_LEADER},
+                                   [SIM_ASK_DEFRAG] = {"defragmentation", SIM_KIND_DEFRAG}};
+    if (operations[ask].count) {
+        sim_count_fault(world, operations[ask].count);
+        record_operation(world, operations[ask].kind);
     }
+    /* Workloads compact too, so it is neither drawn nor enough to make a run one with faults. */
+    world->faults->injected[SIM_KIND_COMPACT] += ask == SIM_ASK_COMPACT;
 }
 
 static void note_idle_fault(struct sim_world *world, const char *what)
@@ -37,9 +56,10 @@ static void note_idle_fault(struct sim_world *world, const char *what)
     check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", what);
 }
 
-void sim_count_rot(struct sim_machine *machine, bool has_flipped)
+void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, bool has_effect)
 {
-    if (has_flipped) {
+    if (has_effect) {
+        sim_fault_begin(machine, kind);
         sim_cover(machine, SIM_FAULT_ROT);
     } else {
         sim_disturb(machine, machine->world->now_ns);
@@ -104,6 +124,36 @@ bool sim_has_fault_named(const struct sim_world *world, const char *kind)
 bool sim_has_fault_of(const struct sim_world *world, uint32_t number)
 {
     return has_taken_effect(world, number) || sim_has_fault_named(world, sim_coverage_name(number));
+}
+
+static bool has_sent_snapshot(const struct sim_world *world)
+{
+    const struct wire_message snapshot = {.kind = WIRE_RAFT, .raft.type = RAFT_MSG_SNAP};
+    uint32_t count = 0;
+    for (uint32_t from = 0; from < SIM_STATION_COUNT; from++) {
+        for (uint32_t to = 0; to < SIM_STATION_COUNT; to++) {
+            count |= world->coverage.passed[sim_coverage_message(&snapshot)][from][to];
+        }
+    }
+    return count != 0;
+}
+
+bool sim_has_fault_kind(const struct sim_world *world, enum sim_fault_kind kind)
+{
+    bool was_injected = world->faults->injected[kind] > 0;
+    switch (sim_fault_row(kind)->evidence) {
+    case SIM_EVIDENCE_NONE:
+        break;
+    case SIM_EVIDENCE_STALLED_OPERATION:
+        return was_injected && has_taken_effect(world, SIM_FAULT_DISK_STALL);
+    case SIM_EVIDENCE_FAILED_OPERATION:
+        return sim_fault_has_failed_operation(world, kind);
+    case SIM_EVIDENCE_LOST_MESSAGE: /* Also by the loss rate that the network had from the start. */
+        return sim_has_fault_of(world, SIM_FAULT_COUNT + SIM_FRAME_LOSE);
+    case SIM_EVIDENCE_SENT_SNAPSHOT:
+        return was_injected && has_sent_snapshot(world);
+    }
+    return was_injected;
 }
 
 void sim_fault_counts_conclude(struct sim_world *world)

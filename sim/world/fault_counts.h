@@ -5,6 +5,7 @@
 #define SIM_WORLD_FAULT_COUNTS_H
 
 #include "sim/world/coverage.h"
+#include "sim/world/fault_table.h"
 
 struct sim_machine;
 struct sim_world;
@@ -19,7 +20,7 @@ void sim_count_fault(struct sim_world *world, const char *kind);
 /* Counts a request that changes the membership, the leader or a member's files. */
 void sim_count_operation(struct sim_world *world, enum sim_ask ask);
 /* Bit rot affects only synced data, so it may find nothing to flip. */
-void sim_count_rot(struct sim_machine *machine, bool has_flipped);
+void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, bool has_effect);
 /* The machine's disk is about to stop returning errors. */
 void sim_note_disk_fault_end(const struct sim_machine *machine);
 /* Has any taken effect so far? */
@@ -28,6 +29,8 @@ bool sim_has_fault(const struct sim_world *world);
 bool sim_has_fault_of(const struct sim_world *world, uint32_t number);
 /* The same for a kind of sim_count_fault. */
 bool sim_has_fault_named(const struct sim_world *world, const char *kind);
+/* The same for a row of the table of faults, each of which has its own counter. */
+bool sim_has_fault_kind(const struct sim_world *world, enum sim_fault_kind kind);
 void sim_fault_counts_conclude(struct sim_world *world);
 
 #endif

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/fault_text.h"
 
 #include <inttypes.h>
@@ -16,6 +17,7 @@
 static void crash(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
+    sim_fault_begin(machine, SIM_KIND_CRASH);
     sim_cover(machine, SIM_FAULT_CRASH);
     sim_emit(world, SIM_EVENT_CRASH, machine->number, (uint64_t[]){machine->life});
     sim_machine_end(machine, SIM_DOOM_CRASH, false);
@@ -27,6 +29,7 @@ static void crash(struct sim_machine *machine)
 static void power_off(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
+    sim_fault_begin(machine, SIM_KIND_POWER_OFF);
     sim_cover(machine, SIM_FAULT_POWER_OFF);
     sim_emit(world, SIM_EVENT_POWER_OFF, machine->number, (uint64_t[]){machine->life});
     sim_machine_changed(machine, SIM_CHANGE_POWER_OFF);
@@ -97,6 +100,7 @@ const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
                           machine->name);
     }
     world->cost.operator_actions++;
+    sim_fault_begin(machine, SIM_KIND_STOP);
     machine->is_leaving = true;
     sim_cover(machine, SIM_FAULT_STOP);
     if (machine->role == SIM_ROLE_APPLICATION) {
@@ -134,6 +138,7 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
         return sim_refuse(world, "%s is paused already", machine->name);
     }
     sim_emit(world, SIM_EVENT_PAUSE, member, NULL);
+    sim_fault_begin(machine, SIM_KIND_PAUSE);
     sim_cover(machine, SIM_FAULT_PAUSE);
     if (sim_is_member(machine)) {
         machine->as_member.paused_local_ns = begin_gap(machine);
@@ -187,6 +192,7 @@ const char *sim_member_resume(struct sim_world *world, sim_machine_number member
         return sim_refuse(world, "%s is not paused", machine->name);
     }
     sim_emit(world, SIM_EVENT_RESUME, member, NULL);
+    sim_fault_undo(world, SIM_UNDO_RESUME, member);
     sim_disturb(machine, world->now_ns);
     machine->is_paused = false;
     machine->busy_until_ns = world->now_ns;
@@ -215,6 +221,7 @@ const char *sim_member_wipe(struct sim_world *world, sim_machine_number member)
     }
     world->cost.operator_actions++;
     sim_emit(world, SIM_EVENT_WIPE, member, NULL);
+    sim_fault_begin(machine, SIM_KIND_WIPE);
     sim_cover(machine, SIM_FAULT_WIPE);
     sim_machine_changed(machine, SIM_CHANGE_WIPE);
     sim_disk_wipe(machine->disk);
@@ -240,6 +247,8 @@ const char *sim_member_stall_timer(struct sim_world *world, sim_machine_number m
         return why;
     }
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of("timer stalled"));
+    sim_fault_set(world, SIM_KIND_STALL, member, 0, false); /* The new stall replaces an earlier one. */
+    sim_fault_begin_for(machine, SIM_KIND_STALL, duration_ns);
     sim_cover(machine, SIM_FAULT_TIMER);
     if (machine->as_member.stalled_until_ns <= world->now_ns) {
         machine->as_member.stalled_local_ns = begin_gap(machine);
@@ -271,6 +280,7 @@ const char *sim_member_stall_disk(struct sim_world *world, sim_machine_number me
     world->recorder.span_ns = (int64_t)duration_ns;
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(texts[part]));
     world->recorder.span_ns = 0;
+    sim_fault_begin_for(machine, SIM_KIND_DISK_STALL, duration_ns);
     sim_cover(machine, SIM_FAULT_DISK_STALL);
     sim_disturb(machine, world->now_ns + duration_ns);
     if (part == SIM_DISK_PART_COUNT) {
@@ -306,6 +316,7 @@ void sim_member_set_disk(struct sim_world *world, sim_machine_number member,
         check_lie(world->check, world->now_ns, member);
     }
     sim_disk_behave(machine->disk, behaviour);
+    sim_fault_note_disk(machine);
 }
 
 uint32_t sim_member_rot(struct sim_world *world, sim_machine_number member, uint32_t bit_count,
@@ -320,7 +331,7 @@ uint32_t sim_member_rot(struct sim_world *world, sim_machine_number member, uint
     machine->is_harmed = true;
     uint32_t flipped = sim_disk_rot(machine->disk, &machine->random_power, bit_count,
                                     where == SIM_ROT_ANYWHERE ? NULL : &snapshots);
-    sim_count_rot(machine, flipped > 0);
+    sim_count_damage(machine, SIM_KIND_BIT_FLIP, flipped > 0);
     const char *places = sim_disk_damage(machine->disk)->places;
     char words[256];
     (void)snprintf(words, sizeof words, "bits rot%s%s",
@@ -352,6 +363,7 @@ const char *sim_member_restart_from(struct sim_world *world, sim_machine_number 
                           world->image_count);
     }
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of("directory put back"));
+    sim_fault_begin(machine, SIM_KIND_STALE_DISK);
     sim_machine_changed(machine, SIM_CHANGE_WIPE);
     sim_disk_restore(machine->disk, world->images[image - 1]);
     machine->has_forgotten = true;
@@ -382,6 +394,7 @@ const char *sim_member_slow(struct sim_world *world, sim_machine_number member, 
                    is_all ? "processor" : sim_stage_texts[stage], thousandths / 1000, thousandths % 1000);
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(text));
     sim_disturb(machine, world->now_ns);
+    sim_fault_note_speed(machine);
     if (thousandths != SIM_USUAL_PACE) {
         sim_cover(machine, SIM_FAULT_SLOW);
     }
@@ -413,6 +426,7 @@ const char *sim_machine_drift(struct sim_world *world, sim_machine_number number
         check_drift(world->check, (uint32_t)(drift_ppm < 0 ? -drift_ppm : drift_ppm));
     }
     char words[SIM_FAULT_WORDS];
+    sim_fault_set(world, SIM_KIND_DRIFT, number, 0, drift_ppm != 0);
     sim_drift_words(drift_ppm, words);
     clock_changed(machine, words);
     return NULL;
@@ -426,6 +440,7 @@ const char *sim_machine_freeze(struct sim_world *world, sim_machine_number numbe
         check_freeze(world->check, duration_ns);
     }
     char words[SIM_FAULT_WORDS];
+    sim_fault_begin_for(machine, SIM_KIND_FREEZE, duration_ns);
     sim_shift_words("clock freezes for", (int64_t)duration_ns, words);
     clock_changed(machine, words);
     return NULL;
@@ -434,6 +449,7 @@ const char *sim_machine_freeze(struct sim_world *world, sim_machine_number numbe
 const char *sim_machine_skew(struct sim_world *world, sim_machine_number number, int64_t skew_ns)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
+    sim_fault_set(world, SIM_KIND_SKEW, number, 0, skew_ns != machine->clock.wall_offset_ns);
     machine->clock.wall_offset_ns = skew_ns;
     char words[SIM_FAULT_WORDS];
     sim_shift_words("wall clock is off by", skew_ns, words);
@@ -444,6 +460,7 @@ const char *sim_machine_skew(struct sim_world *world, sim_machine_number number,
 const char *sim_machine_jump(struct sim_world *world, sim_machine_number number, int64_t jump_ns)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
+    sim_fault_set(world, SIM_KIND_SKEW, number, 0, jump_ns != 0);
     machine->clock.wall_offset_ns += jump_ns; /* The wall clock only: no member asks it. */
     char words[SIM_FAULT_WORDS];
     sim_shift_words("wall clock jumps by", jump_ns, words);

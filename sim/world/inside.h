@@ -373,6 +373,7 @@ struct sim_world {
     struct sim_served *served;
     struct sim_steps *steps; /* NULL without --exhaust. */
     const struct sim_srv_set *srv_sets; /* Newest first. */
+    struct sim_fault_record *faults;
 };
 
 /* NULL if no machine has this number. */

@@ -2,6 +2,7 @@
  * order when it is released. A cut loses the queued frames. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
+#include "sim/world/fault_record.h"
 
 /* A frame with the random draws made when it was sent. */
 struct sim_held {
@@ -54,6 +55,7 @@ void sim_hold_link(struct sim_world *world, sim_machine_number a, sim_machine_nu
         return;
     }
     link->is_held = true;
+    sim_fault_set(world, SIM_KIND_DELAY, a, b, true);
     sim_emit(world, SIM_EVENT_HOLD, 0, (uint64_t[]){a, b});
     sim_cover(sim_machine_at(world, a), SIM_FAULT_HOLD);
     sim_disturb(sim_machine_at(world, b), world->now_ns);
@@ -67,6 +69,7 @@ void sim_release_link(struct sim_world *world, sim_machine_number a, sim_machine
     }
     struct sim_held *held = link->held_first;
     link->is_held = false;
+    sim_fault_set(world, SIM_KIND_DELAY, a, b, false);
     link->held_first = NULL;
     link->held_last = NULL;
     link->held_count = 0;

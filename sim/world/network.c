@@ -26,6 +26,7 @@
  * own and draws while it is on. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/fault_text.h"
 #include "sim/world/flow_control.h"
 
@@ -465,6 +466,7 @@ uint64_t sim_network_backlog_ns(const struct sim_world *world)
 void sim_network_heal(struct sim_world *world)
 {
     each_link(world, heal_one);
+    sim_fault_undo(world, SIM_UNDO_HEAL, 0);
     each_link(world, sim_release_link);
 }
 
@@ -475,11 +477,13 @@ void sim_heal(struct sim_world *world)
 
 void sim_cut(struct sim_world *world, sim_machine_number a, sim_machine_number b)
 {
+    sim_fault_set(world, SIM_KIND_CUT, a, b, true);
     cut_one(world, a, b);
 }
 
 void sim_isolate(struct sim_world *world, sim_machine_number member)
 {
+    sim_fault_begin(sim_machine_at(world, member), SIM_KIND_ISOLATE);
     for (const struct sim_machine *other = NULL; (other = sim_machine_next(world, other));) {
         bool are_apps = sim_is_app_number(member) && sim_is_app_number(other->number);
         if (other->number != member && (sim_is_member(other) || are_apps)) {
@@ -491,6 +495,7 @@ void sim_isolate(struct sim_world *world, sim_machine_number member)
 
 void sim_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count)
 {
+    sim_fault_partition(world, groups, machine_count);
     for (const struct sim_machine *from = NULL; (from = sim_machine_next(world, from));) {
         for (const struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
             uint32_t a = from->number;
@@ -541,6 +546,7 @@ void sim_link(struct sim_world *world, sim_machine_number a, sim_machine_number 
         link->options = (uint8_t)++world->link_count;
     }
     world->links[link->options - 1] = *options;
+    sim_fault_note_link(world, a, b);
     sim_disturb(sim_machine_at(world, a), world->now_ns);
     sim_disturb(sim_machine_at(world, b), world->now_ns);
     sim_emit_words(world, SIM_EVENT_LINK, 0, (uint64_t[]){a, b}, "", words);
@@ -554,6 +560,7 @@ void sim_network(struct sim_world *world, const struct sim_link_options *options
     char words[SIM_FAULT_WORDS];
     sim_link_words(&world->options.network, options, words);
     world->options.network = *options;
+    sim_fault_note_link(world, 0, 0);
     world->disturbed_ns = world->now_ns;
     check_disturbed(world->check);
     sim_emit_words(world, SIM_EVENT_LINK, 0, (uint64_t[]){0, 0}, "", words);

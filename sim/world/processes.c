@@ -3,6 +3,7 @@
 
 #include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 
 #include <assert.h>
@@ -69,6 +70,7 @@ const char *sim_process_signal(struct sim_world *world, sim_machine_number numbe
     sim_emit_text(world, SIM_EVENT_FAULT, number, NULL, base_bytes_of(text));
     sim_disturb(machine, world->now_ns);
     if (signal != SIGCONT) {
+        sim_fault_begin(machine, SIM_KIND_SIGNAL);
         sim_count_fault(world, "signal");
     }
     return NULL;
@@ -120,6 +122,7 @@ const char *sim_connections_reset(struct sim_world *world, sim_machine_number nu
     sim_emit_text(world, SIM_EVENT_FAULT, number, NULL, base_bytes_of(text));
     sim_disturb(machine, world->now_ns);
     if (*count > 0) {
+        sim_fault_set(world, SIM_KIND_RESET, number, peer, true);
         sim_count_fault(world, "connection reset");
     } else {
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "c:reset found no connection");

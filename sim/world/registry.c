@@ -8,6 +8,7 @@
  * dies is lost, and may have taken effect. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/kv/kv.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 
 #include <assert.h>
@@ -126,6 +127,8 @@ const char *sim_registry_crash(struct sim_world *world)
     if (!machine->is_alive) {
         return "discovery is down already";
     }
+    sim_fault_begin(machine, SIM_KIND_CRASH);
+    sim_fault_undo(world, SIM_UNDO_RESUME, machine->number);
     sim_emit(world, SIM_EVENT_CRASH, machine->number, (uint64_t[]){0});
     machine->is_alive = false;
     machine->is_paused = false;
@@ -147,6 +150,7 @@ const char *sim_registry_restart(struct sim_world *world)
     if (machine->is_alive) {
         return "discovery is running already";
     }
+    sim_fault_undo(world, SIM_UNDO_RESTART, machine->number);
     sim_emit(world, SIM_EVENT_RESTART, machine->number, (uint64_t[]){0});
     world->cost.operator_actions++;
     machine->is_alive = true;

@@ -11,6 +11,7 @@
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/processes.h"
@@ -106,6 +107,7 @@ void sim_world_heal_all(struct sim_world *world)
     }
     world->cost.operator_actions = actions; /* Nobody's work but the testbed's. */
     world->is_healed = true;
+    sim_fault_note_healing(world);
     world->disturbed_ns = world->now_ns;
     check_disturbed(world->check);
     uint64_t backlog_ns = sim_network_backlog_ns(world);

@@ -4,6 +4,7 @@
 #include "sim/world/bootstrap.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/plant/plant.h"
@@ -130,6 +131,7 @@ static void begin_incarnation(struct sim_machine *machine)
     machine->is_stopping = false;
     machine->is_leaving = false;
     machine->has_started = true;
+    sim_fault_note_start(machine);
     machine->is_wiped = false;
     machine->exit[0] = '\0';
     machine->end = MEMBER_END_OTHER;
@@ -233,6 +235,7 @@ const char *sim_member_leave_address(struct sim_machine *machine)
         return sim_refuse(world, "%s has moved %d times, which is the limit", machine->name,
                           SIM_ADDRESSES_MAX);
     }
+    sim_fault_begin(machine, SIM_KIND_MOVE);
     return machine->is_alive ? sim_member_crash(world, machine->number) : NULL;
 }
 

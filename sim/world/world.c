@@ -7,6 +7,7 @@
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
@@ -426,6 +427,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
     }
     world->seed = seed;
     world->served = sim_served_new();
+    world->faults = sim_fault_record_new(&options->network);
     world->watch_looks_to_skip = 0;
     world->target = sim_target_or_default(options->target);
     if (world->target->begin_run) {
@@ -505,6 +507,7 @@ static void depopulate(struct sim_world *world)
     free(world->images);
     world->images = NULL;
     world->image_count = 0;
+    sim_fault_record_free(world->faults);
     sim_heap_reset(world->client_heap);
     world->timer_free = NULL;
     for (uint32_t block = 0; block < world->timer_block_count; block++) {

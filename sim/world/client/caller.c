@@ -12,6 +12,7 @@
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/plant/plant.h"
 
 #include <assert.h>
@@ -619,6 +620,7 @@ const char *sim_client_pause(struct sim_world *world, sim_machine_number client)
         return "is paused already";
     }
     machine->is_paused = true;
+    sim_fault_begin(machine, SIM_KIND_PAUSE);
     sim_emit(world, SIM_EVENT_PAUSE, client, NULL);
     sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     return NULL;
@@ -632,6 +634,7 @@ const char *sim_client_resume(struct sim_world *world, sim_machine_number client
     }
     machine->is_paused = false;
     sim_disturb(machine, world->now_ns);
+    sim_fault_undo(world, SIM_UNDO_RESUME, client);
     sim_emit(world, SIM_EVENT_RESUME, client, NULL);
     sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     settle(machine);
@@ -641,6 +644,7 @@ const char *sim_client_resume(struct sim_world *world, sim_machine_number client
 void sim_client_disconnect(struct sim_world *world, sim_machine_number client)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
+    sim_fault_begin(machine, SIM_KIND_DISCONNECT);
     machine->as_client.is_hanging_up = true;
     client_disconnect(enter(machine), sim_machine_now(machine));
     machine->as_client.is_hanging_up = false;

@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/processes.h"
 #include "sim/world/services.h"
 
@@ -238,6 +239,7 @@ static void reset_connections(struct sim_world *world, struct sim_machine *sende
     sim_network_reset(world, receiver->number, sender->number, 0);
     sim_disturb(sender, world->now_ns);
     sim_disturb(receiver, world->now_ns);
+    sim_fault_set(world, SIM_KIND_RESET, sender->number, receiver->number, true);
     sim_count_fault(world, "connection reset");
 }
 

@@ -1,0 +1,66 @@
+/* The record of a run's faults. Whatever injects or undoes a fault tells it, so spans and counters are the same
+ * for scenarios, fuzzers and --exhaust. It only observes: it emits no event, and draws no random number. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_FAULT_RECORD_H
+#define SIM_WORLD_FAULT_RECORD_H
+
+#include "sim/world/fault_spans.h"
+#include "sim/world/options.h"
+
+struct sim_machine;
+
+enum { SIM_FAULT_ENTRIES_MAX = 2048 };
+
+/* One fault of one machine, link or partition. */
+struct sim_fault_entry {
+    uint64_t from_ns, to_ns;
+    enum sim_fault_kind kind;
+    enum sim_failure_mode mode;
+    uint32_t machine, peer; /* 0 for none; both are 0 for a partition and for the whole network. */
+    struct sim_machine_set machines, peers;
+};
+
+struct sim_fault_record {
+    struct sim_fault_entry *entries; /* By start. */
+    uint32_t count, capacity;
+    uint64_t dropped_count;
+    struct sim_fault_span *spans; /* The last result of sim_fault_spans. */
+    /* Counters go on when the entries are full. */
+    uint64_t injected[SIM_KIND_COUNT];
+    uint64_t injected_ns[SIM_KIND_COUNT];      /* When it last was. */
+    bool has_failed_operation[SIM_KIND_COUNT]; /* For SIM_EVIDENCE_FAILED_OPERATION. */
+    struct sim_link_options usual_network;     /* At the start of the run. */
+};
+
+struct sim_fault_record *sim_fault_record_new(const struct sim_link_options *network);
+void sim_fault_record_free(struct sim_fault_record *record);
+
+/* Call these before the fault changes the machine, since its role decides the failure mode. */
+
+/* The fault lasts until its row's undoing, or is an instant if the row has none. */
+void sim_fault_begin(struct sim_machine *machine, enum sim_fault_kind kind);
+/* For SIM_UNDO_TIME. */
+void sim_fault_begin_for(struct sim_machine *machine, enum sim_fault_kind kind, uint64_t duration_ns);
+/* Begins or ends a fault of the link from `machine` to `peer`; of the machine if `peer` is 0; or of the whole
+ * network if both are. Does nothing if the fault is in that state already. */
+void sim_fault_set(struct sim_world *world, enum sim_fault_kind kind, uint32_t machine, uint32_t peer,
+                   bool is_on);
+/* A partition replaces all earlier cuts. `groups` is as for sim_partition. */
+void sim_fault_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count);
+/* Ends the faults that are undone in this way: those of one machine, or all if `machine` is 0. */
+void sim_fault_undo(struct sim_world *world, enum sim_fault_undo undo, uint32_t machine);
+
+/* These compare a setting with the usual one. Call them after it has changed. */
+
+void sim_fault_note_link(struct sim_world *world, uint32_t from, uint32_t to);
+void sim_fault_note_disk(struct sim_machine *machine);
+void sim_fault_note_speed(struct sim_machine *machine);
+/* Initial members that are left behind by this start interrupt the bootstrap. */
+void sim_fault_note_start(struct sim_machine *machine);
+/* The final healing has reset the settings of all links, disks and processors. */
+void sim_fault_note_healing(struct sim_world *world);
+
+/* Has a disk operation failed during a fault of this kind? */
+bool sim_fault_has_failed_operation(const struct sim_world *world, enum sim_fault_kind kind);
+
+#endif

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/fault_table.h"
+
+#include <assert.h>
+#include <string.h>
+
+#define CALL(on, method_name, written) .objects = (on), .method = (method_name), .arguments = (written)
+#define TARGETS(text) .targets = (text)
+#define UNDO(how) .undo = SIM_UNDO_##how
+#define PATTERN_OF(kind) .is_pattern = true, .part = SIM_KIND_##kind
+#define EVIDENCE(what) .evidence = SIM_EVIDENCE_##what
+#define MODE(rule) .mode_rule = SIM_RULE_##rule
+#define DEFAULT_DRAW(nemesis, applications) .nemesis_place = (nemesis), .application_place = (applications)
+
+static const struct sim_fault_row rows[SIM_KIND_COUNT] = {
+#define FAULT(id, text, ...) {.name = (text), __VA_ARGS__},
+#include "sim/world/faults.def"
+};
+
+const struct sim_fault_row *sim_fault_row(enum sim_fault_kind kind)
+{
+    assert(kind < SIM_KIND_COUNT);
+    return &rows[kind];
+}
+
+const char *sim_fault_kind_name(enum sim_fault_kind kind)
+{
+    return sim_fault_row(kind)->name;
+}
+
+static bool is_word(const char *word, const char *text, size_t length)
+{
+    return word && strlen(word) == length && memcmp(word, text, length) == 0;
+}
+
+enum sim_fault_kind sim_fault_kind_named(const char *name, size_t length, uint32_t users)
+{
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = &rows[kind];
+        bool is_offered = users == 0 || (row->users & users) != 0;
+        if (is_offered && (is_word(row->name, name, length) || is_word(row->alias, name, length))) {
+            return kind;
+        }
+    }
+    return SIM_KIND_COUNT;
+}
+
+const char *sim_failure_mode_name(enum sim_failure_mode mode)
+{
+    static const char *const names[SIM_MODE_COUNT] = {"none",     "follower",  "leader",
+                                                      "majority", "partition", "bootstrap"};
+    assert(mode < SIM_MODE_COUNT);
+    return names[mode];
+}
