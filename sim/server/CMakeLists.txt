@@ -54,7 +54,10 @@ add_library(faultline_server STATIC
     etcd/command.c
     etcd/discovery.c
     etcd/config/config.c
+    etcd/config/document.c
     etcd/config/file.c
+    etcd/config/trial.c
+    etcd/config/unit.c
     etcd/config/yaml.c
     etcd/etcd.c
     etcd/exit_messages.c

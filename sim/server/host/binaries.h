@@ -68,6 +68,6 @@ char *server_probe(const struct server_binary *binary, const char *argument);
 bool server_probe_check(const struct server_binary *binary, char error[SERVER_ERROR_MAX]);
 char *server_probe_command(const struct server_command *command);
 /* Starts a server. Returns its output if it exits by itself, and otherwise NULL. */
-char *server_probe_refusal(const struct server_command *command);
+char *server_probe_refusal(const struct server_command *command, struct base_bytes input);
 
 #endif

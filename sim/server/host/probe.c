@@ -125,9 +125,10 @@ char *server_probe_command(const struct server_command *command)
     return (char *)run(command->binary, &start).output.data;
 }
 
-char *server_probe_refusal(const struct server_command *command)
+char *server_probe_refusal(const struct server_command *command, struct base_bytes input)
 {
-    const struct linux_command start = server_kernel_command(command);
+    struct linux_command start = server_kernel_command(command);
+    start.input = input;
     struct probe probe = run(command->binary, &start);
     if (!probe.has_exited) {
         base_buffer_release(&probe.output);

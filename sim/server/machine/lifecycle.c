@@ -11,6 +11,7 @@
 #include "sim/server/state.h"
 
 #include "core/base/hash.h"
+#include "sim/server/etcd/config/config.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
 #include "sim/server/syncs/syncs.h"
@@ -74,6 +75,7 @@ static void spawn_server(struct server_node *node)
         check_unobserved_compactions(node->world->check, node->world->now_ns);
     }
     node->command_hash = hash_command(&node->next);
+    etcd_config_write_file(node, &node->next);
     node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});
     node->server->driver->started(node);
 }

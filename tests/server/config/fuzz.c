@@ -47,7 +47,7 @@ static bool is_sound(const struct etcd_file *file, const char *text, bool is_rea
             return false;
         }
     }
-    return file->count > 0 && file->error[0] == '\0';
+    return file->error[0] == '\0';
 }
 
 static bool fuzz(const char *path, const char *sample)
@@ -70,6 +70,7 @@ static bool fuzz(const char *path, const char *sample)
             return false;
         }
         read_count += is_read;
+        etcd_file_release(&file);
     }
     printf("%s: read %u of %u\n", path, read_count, seed_count);
     return read_count > seed_count / 20 && read_count < seed_count;

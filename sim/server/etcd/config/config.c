@@ -1,26 +1,31 @@
-/* Each setting of the file has one of three fates.
+/* Each setting that etcd reads has one of three fates.
  *
  * - It is replaced if it ties etcd to its host, or to the way in which the driver observes it.
  * - It becomes the default of a cluster option if there is one, so that checkers and scenarios know its value.
- * - Otherwise it is passed on as a flag.
+ * - Otherwise it is passed on.
  *
- * Flags and their values differ between versions, so the binary itself decides what is valid, in a trial start. */
+ * Settings differ between versions, so the binary itself decides which it reads and what is valid (trial.h).
+ *
+ * A member's command is built from flags in any case. If the user gave a YAML file, the driver's flags are then written
+ * into a copy of it, since etcd has other defaults with a file than without. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/server/etcd/config/config.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/etcd/config/document.h"
 #include "sim/server/etcd/config/file.h"
+#include "sim/server/etcd/config/trial.h"
 #include "sim/server/etcd/etcd.h"
 #include "sim/server/host/identity.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
-enum fate { UNSET, FOREIGN, REPLACED, OPTION, FLAG };
+#define MEMBER_FILE "/etc/etcd/etcd.conf.yml"
+
+enum fate { UNSET, FOREIGN, IGNORED, REPLACED, OPTION, FLAG };
 
 struct etcd_config {
     struct etcd_file file;
@@ -44,50 +49,12 @@ static const char *const replaced_for_tls[] = {
     "auto-tls", "crl-file", "client-crl-file", "*allowed-cn", "*allowed-hostname", NULL};
 /* clang-format on */
 
-static bool read_file(struct etcd_file *file, const char *path)
-{
-    struct stat facts;
-    if (stat(path, &facts) == 0 && (!S_ISREG(facts.st_mode) || facts.st_size > ETCD_FILE_BYTES_MAX)) {
-        return etcd_file_fail(file, 0, "expected a regular file of at most %d KiB",
-                              ETCD_FILE_BYTES_MAX >> 10);
-    }
-    FILE *in = fopen(path, "rb");
-    if (!in) {
-        return etcd_file_fail(file, 0, "%s", strerror(errno));
-    }
-    char *text = sim_allocate(ETCD_FILE_BYTES_MAX + 1);
-    size_t size = fread(text, 1, ETCD_FILE_BYTES_MAX, in);
-    bool is_good = false;
-    if (ferror(in)) {
-        (void)etcd_file_fail(file, 0, "%s", strerror(errno));
-    } else if (strlen(text) != size) {
-        (void)etcd_file_fail(file, 1, "found a zero byte, as in UTF-16; save the file as UTF-8");
-    } else {
-        is_good = etcd_file_parse(file, text);
-    }
-    (void)fclose(in);
-    free(text);
-    return is_good;
-}
-
-/* An absent setting has an empty value and line 0. */
-static const struct etcd_setting *setting_named(const struct etcd_file *file, const char *name)
-{
-    static const struct etcd_setting absent;
-    for (uint32_t i = 0; i < file->count; i++) {
-        if (strcmp(file->settings[i].name, name) == 0) {
-            return &file->settings[i];
-        }
-    }
-    return &absent;
-}
-
 static bool check_is_member(struct etcd_file *file)
 {
     static const char *const off[] = {"", "off", "false", NULL};
-    const struct etcd_setting *other_file = setting_named(file, "config-file");
-    const struct etcd_setting *proxy = setting_named(file, "proxy");
-    if (other_file->value[0] != '\0') {
+    const struct etcd_setting *other_file = etcd_file_find(file, "config-file");
+    const struct etcd_setting *proxy = etcd_file_find(file, "proxy");
+    if (other_file->value[0] != '\0' && !file->document) {
         return etcd_file_fail(file, other_file->line,
                               "config-file: etcd then ignores all other settings; pass that file instead");
     }
@@ -100,21 +67,45 @@ static bool check_is_member(struct etcd_file *file)
 
 /* --- fates --- */
 
-static enum fate decide(const struct server_binary *binary, const struct etcd_setting *setting,
-                        json_t *options)
+static bool is_for_tls(const char *name)
 {
-    const char *name = setting->name;
     size_t prefix_size = strncmp(name, "peer-", strlen("peer-")) == 0 ? strlen("peer-") : 0;
+    return etcd_name_matches(name + prefix_size, replaced_for_tls);
+}
+
+static bool is_replaced(const struct etcd_setting *setting)
+{
+    return etcd_name_matches(setting->name, replaced) || is_for_tls(setting->name);
+}
+
+/* Each question about a key starts etcd, so those that would be replaced anyway are not asked. */
+static bool is_ignored(const struct server_binary *binary, const struct etcd_setting *setting)
+{
+    if (setting->is_ignored || setting->is_foreign || setting->value[0] == '\0') {
+        return setting->is_ignored;
+    }
+    if (setting->is_key && is_replaced(setting)) {
+        return is_for_tls(setting->name) && !setting->section;
+    }
+    return etcd_trial_ignores(binary, setting);
+}
+
+static enum fate decide(const struct server_binary *binary, struct etcd_setting *setting, json_t *options)
+{
+    setting->is_ignored = is_ignored(binary, setting);
     if (setting->is_foreign) {
         return FOREIGN;
+    }
+    if (setting->is_ignored) {
+        return IGNORED;
     }
     if (setting->value[0] == '\0') {
         return UNSET;
     }
-    if (etcd_name_matches(name, replaced) || etcd_name_matches(name + prefix_size, replaced_for_tls)) {
+    if (is_replaced(setting)) {
         return REPLACED;
     }
-    return etcd_option_from_flag(binary, name, setting->value, options) ? OPTION : FLAG;
+    return etcd_option_from_flag(binary, setting->name, setting->value, options) ? OPTION : FLAG;
 }
 
 static void decide_all(struct etcd_config *config, const struct server_binary *binary)
@@ -134,82 +125,20 @@ static void decide_all(struct etcd_config *config, const struct server_binary *b
         config->fates[i] = decide(binary, &config->file.settings[i], config->options);
     }
     for (size_t i = 0; i < sizeof switches / sizeof switches[0]; i++) {
-        if (strstr(setting_named(&config->file, switches[i].flag)->value, switches[i].part)) {
+        if (strstr(etcd_file_find(&config->file, switches[i].flag)->value, switches[i].part)) {
             (void)json_object_set(config->options, switches[i].option, json_true());
         }
     }
 }
 
-/* --- the trial start --- */
-
-/* Some replaced settings do not depend on the host, so etcd can still check their values. */
-static bool is_tried(const struct etcd_config *config, uint32_t slot)
+/* Leaves what all members' files have in common. */
+static void remove_replaced(struct etcd_file *file)
 {
-    static const char *const portable[] = {"log-level", "log-format", "logger", "tls-*-version", NULL};
-    enum fate fate = config->fates[slot];
-    return fate == OPTION || fate == FLAG ||
-           (fate == REPLACED && etcd_name_matches(config->file.settings[slot].name, portable));
-}
-
-/* Returns etcd's output, for free(), if it does not start with the first `count` settings. Otherwise NULL. */
-static char *try_start(const struct etcd_config *config, const struct server_binary *binary, uint32_t count)
-{
-    struct server_command command = {.binary = binary};
-    (void)server_arguments_split(&command.arguments, "etcd --data-dir=/tmp/trial");
-    server_arguments_add(&command.environment, "GODEBUG=netdns=go");
-    for (uint32_t i = 0; i < count; i++) {
-        const struct etcd_setting *setting = &config->file.settings[i];
-        if (is_tried(config, i) && setting->has_separate_value) {
-            server_arguments_add(&command.arguments, "--%s", setting->name);
-            server_arguments_add(&command.arguments, "%s", setting->value);
-        } else if (is_tried(config, i)) {
-            server_arguments_add(&command.arguments, "--%s=%s", setting->name, setting->value);
+    for (uint32_t i = 0; file->document && i < file->count; i++) {
+        if (is_replaced(&file->settings[i])) {
+            etcd_document_remove(file->document, &file->settings[i]);
         }
     }
-    char *output = server_probe_refusal(&command);
-    server_command_release(&command);
-    return output;
-}
-
-/* Chooses the line to quote, in place. Go's flag package prints the cause before the usage; etcd logs it last. */
-static const char *quote_cause(char *output)
-{
-    const char *cause = "";
-    char *rest = NULL;
-    for (char *line = strtok_r(output, "\n", &rest); line && strncmp(line, "Usage", strlen("Usage")) != 0;
-         line = strtok_r(NULL, "\n", &rest)) {
-        cause = line;
-        if (strncmp(line, "panic:", strlen("panic:")) == 0) {
-            break;
-        }
-    }
-    const char *field = strstr(cause, "\"error\":");
-    return field ? field : cause;
-}
-
-/* Drops settings from the end until etcd starts. From the front, one that needs a later one would be blamed. */
-static bool check_by_starting(struct etcd_config *config, const struct server_binary *binary)
-{
-    struct etcd_file *file = &config->file;
-    char *output = try_start(config, binary, file->count);
-    if (!output) {
-        return true;
-    }
-    for (uint32_t count = file->count; output && count-- > 0;) {
-        const struct etcd_setting *setting = &file->settings[count];
-        if (is_tried(config, count)) {
-            (void)etcd_file_fail(file, setting->line, "%s: etcd %s refuses it: %.300s", setting->name,
-                                 binary->version, quote_cause(output));
-            free(output);
-            output = try_start(config, binary, count);
-        }
-    }
-    if (output) {
-        (void)etcd_file_fail(file, 0, "etcd does not start even without these settings: %.300s",
-                             quote_cause(output));
-    }
-    free(output);
-    return false;
 }
 
 /* Comments and replaced settings do not change a run, so they do not count. */
@@ -227,6 +156,11 @@ static void add_identity(const struct etcd_config *config, struct server *server
                             (struct base_bytes){(const uint8_t *)setting->value, strlen(setting->value) + 1});
         }
     }
+    if (config->file.document) {
+        char *text = etcd_document_write(config->file.document);
+        base_sha256_put(&sha, base_bytes_of(text));
+        free(text);
+    }
     server_identity_add(&server->binaries, "configuration", "config", &sha);
 }
 
@@ -235,11 +169,11 @@ static bool load(struct etcd_config *config, const struct server *server)
     if (server->driver != &etcd_driver) {
         return etcd_file_fail(&config->file, 0, "only --server etcd takes a configuration file");
     }
-    if (!read_file(&config->file, server->options.config) || !check_is_member(&config->file)) {
+    if (!etcd_file_read(&config->file, server->options.config) || !check_is_member(&config->file)) {
         return false;
     }
     decide_all(config, server->binaries.initial);
-    return check_by_starting(config, server->binaries.initial);
+    return etcd_trial_start(server->binaries.initial, &config->file);
 }
 
 bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
@@ -258,6 +192,7 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
                        config->file.error);
         return false;
     }
+    remove_replaced(&config->file);
     config->options_text = json_dumps(config->options, JSON_SORT_KEYS);
     server->target.cluster_defaults = config->options_text;
     add_identity(config, server);
@@ -267,6 +202,7 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
 void etcd_config_close(struct server *server)
 {
     if (server->config) {
+        etcd_file_release(&server->config->file);
         json_decref(server->config->options);
         free(server->config->options_text);
         free(server->config);
@@ -291,13 +227,13 @@ static void note_settings(const struct server_node *node, const char *verb, enum
         if (config->fates[i] < first || config->fates[i] > last) {
             continue;
         }
-        if (used + strlen(setting->name) + sizeof ",  (line 65536)" > sizeof names) {
+        const char *name = setting->section ? setting->name : setting->key;
+        if (used + strlen(name) + sizeof ",  (line 65536)" > sizeof names) {
             note(node, verb, names);
             used = 0;
         }
-        used +=
-            (size_t)snprintf(names + used, sizeof names - used, "%s%s", used > 0 ? ", " : "", setting->name);
-        if (first == OPTION) {
+        used += (size_t)snprintf(names + used, sizeof names - used, "%s%s", used > 0 ? ", " : "", name);
+        if (first == OPTION || first == IGNORED) {
             used += (size_t)snprintf(names + used, sizeof names - used, " (line %u)", setting->line);
         }
     }
@@ -306,15 +242,23 @@ static void note_settings(const struct server_node *node, const char *verb, enum
     }
 }
 
-void etcd_config_apply(const struct server_node *node, struct server_command *command)
+/* The file's mode would change the unit of the scenario's retention. */
+static bool is_overridden_flag(const struct sim_cluster_options *own, const struct etcd_setting *setting)
 {
     static const char *const compaction[] = {"auto-compaction-*", NULL};
+    return (own->compact_period_ns > 0 || own->compact_revisions > 0) &&
+           etcd_name_matches(setting->name, compaction);
+}
+
+void etcd_config_apply(const struct server_node *node, struct server_command *command)
+{
     const struct etcd_config *config = node->server->config;
     const struct sim_cluster_options *own = &node->machine->options;
     if (!config) {
         return;
     }
     note_settings(node, "applied", OPTION, FLAG);
+    note_settings(node, "not applied, because etcd ignores", IGNORED, IGNORED);
     note_settings(node, "replaced", REPLACED, REPLACED);
     note_settings(node, "did not simulate", FOREIGN, FOREIGN);
     size_t slot = 0;
@@ -326,12 +270,76 @@ void etcd_config_apply(const struct server_node *node, struct server_command *co
         if (config->fates[i] != FLAG) {
             continue;
         }
-        /* The file's mode would change the unit of the scenario's retention. */
-        if ((own->compact_period_ns > 0 || own->compact_revisions > 0) &&
-            etcd_name_matches(setting->name, compaction)) {
+        if (is_overridden_flag(own, setting)) {
             note(node, "the scenario overrode", setting->name);
         } else {
             server_arguments_add(&command->arguments, "--%s=%s", setting->name, setting->value);
         }
     }
+}
+
+static bool is_overridden_option(const struct server_node *node, const struct etcd_setting *setting)
+{
+    size_t prefix_size =
+        strncmp(setting->name, "experimental-", strlen("experimental-")) == 0 ? strlen("experimental-") : 0;
+    const json_t *options = node->server->config->options;
+    size_t slot = 0;
+    for (const char *flag; (flag = etcd_next_changed_flag(&node->machine->options, options, &slot));) {
+        if (strcmp(flag, setting->name + prefix_size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Did etcd_config_apply add this flag? The file has the setting already, as the user wrote it. */
+static bool is_from_file(const struct server_node *node, const char *word)
+{
+    const struct etcd_config *config = node->server->config;
+    for (uint32_t i = 0; i < config->file.count; i++) {
+        const struct etcd_setting *setting = &config->file.settings[i];
+        char flag[ETCD_NAME_MAX + ETCD_VALUE_MAX + 4];
+        (void)snprintf(flag, sizeof flag, "--%s=%s", setting->name, setting->value);
+        if (config->fates[i] == FLAG && strcmp(flag, word) == 0 &&
+            !is_overridden_flag(&node->machine->options, setting)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void etcd_config_write_file(const struct server_node *node, struct server_command *command)
+{
+    const struct etcd_config *config = node->server->config;
+    const struct sim_cluster_options *own = &node->machine->options;
+    if (!config || !config->file.document) {
+        return;
+    }
+    /* With a file, etcd would ignore these flags, and not all of them have a key. */
+    if (node->server->options.arguments[0] != '\0' || own->arguments[0] != '\0' ||
+        etcd_has_flag(command, "--discovery-token")) {
+        note(node, "passed the settings as flags,", "because a member has further arguments");
+        return;
+    }
+    json_t *document = json_deep_copy(config->file.document);
+    for (uint32_t i = 0; i < config->file.count; i++) {
+        const struct etcd_setting *setting = &config->file.settings[i];
+        if (is_overridden_flag(own, setting) || is_overridden_option(node, setting)) {
+            etcd_document_remove(document, setting);
+        }
+    }
+    if (own->compact_period_ns > 0) { /* That is the flag's default, but not the key's. */
+        etcd_document_set_flag(document, "--auto-compaction-mode=periodic");
+    }
+    for (uint32_t i = 1; i < command->arguments.count; i++) {
+        if (!is_from_file(node, command->arguments.items[i])) {
+            etcd_document_set_flag(document, command->arguments.items[i]);
+        }
+    }
+    char *text = etcd_document_write(document);
+    (void)linux_kernel_write_file(node->kernel, MEMBER_FILE, base_bytes_of(text));
+    free(text);
+    json_decref(document);
+    server_arguments_release(&command->arguments);
+    (void)server_arguments_split(&command->arguments, "etcd --config-file=" MEMBER_FILE);
 }

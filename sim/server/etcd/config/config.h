@@ -7,11 +7,13 @@
 
 #include <jansson.h>
 
-/* These three do nothing without the option. The first needs the binaries, and extends their identity. */
+/* These four do nothing without the option. The first needs the binaries, and extends their identity. */
 bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX]);
 void etcd_config_close(struct server *server);
 /* Adds the settings that are no cluster options, and notes in the report what became of each. */
 void etcd_config_apply(const struct server_node *node, struct server_command *command);
+/* If the user gave a YAML file, moves the finished command's flags into the member's copy of that file. */
+void etcd_config_write_file(const struct server_node *node, struct server_command *command);
 
 /* ../flags.c. `values` is an object of cluster options, as a scenario would write them. */
 

@@ -4,13 +4,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/config/file.h"
 
+#include "sim/base/file_guard.h"
+#include "sim/base/memory.h"
 #include "sim/server/machine/arguments.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <fnmatch.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 #define BLANKS " \t"
@@ -38,51 +43,94 @@ bool etcd_name_matches(const char *name, const char *const *patterns)
     return *patterns != NULL;
 }
 
-enum form { FOREIGN, KEY, VARIABLE, FLAG, FLAG_AND_VALUE };
+const struct etcd_setting *etcd_file_find(const struct etcd_file *file, const char *name)
+{
+    static const struct etcd_setting absent;
+    for (const struct etcd_setting *setting = file->settings; setting < file->settings + file->count;
+         setting++) {
+        if (strcmp(setting->name, name) == 0 && !setting->is_foreign && !setting->is_ignored) {
+            return setting;
+        }
+    }
+    return &absent;
+}
+
+/* Returns NULL on failure. */
+static struct etcd_setting *store(struct etcd_file *file, uint32_t line, const char *section, const char *key,
+                                  const char *name, const char *value, bool is_foreign)
+{
+    if (name[0] == '\0' || name[0] == '-' || name[strspn(name, NAME_LETTERS "-.")] != '\0' ||
+        strlen(name) >= ETCD_NAME_MAX) {
+        (void)etcd_file_fail(file, line, "found \"%.100s\", expected the name of a setting", name);
+        return NULL;
+    }
+    if (strlen(value) >= ETCD_VALUE_MAX) {
+        (void)etcd_file_fail(file, line, "%s: found more than %d bytes, which is the limit", name,
+                             ETCD_VALUE_MAX - 1);
+        return NULL;
+    }
+    struct etcd_setting *setting = file->settings;
+    struct etcd_setting *end = file->settings + file->count;
+    while (setting < end && (strcmp(setting->key, key) != 0 || setting->section != section ||
+                             setting->is_foreign != is_foreign)) {
+        setting++;
+    }
+    if (setting == file->settings + ETCD_SETTINGS_MAX) {
+        (void)etcd_file_fail(file, line, "found more than %d settings, which is the limit",
+                             ETCD_SETTINGS_MAX);
+        return NULL;
+    }
+    if (setting == end) {
+        *setting = (struct etcd_setting){.section = section, .is_foreign = is_foreign, .is_text = true};
+        file->count++;
+    }
+    setting->line = line;
+    (void)snprintf(setting->key, sizeof setting->key, "%s", key);
+    memcpy(setting->name, name, strlen(name) + 1);
+    memcpy(setting->value, value, strlen(value) + 1);
+    return setting;
+}
+
+enum form { VARIABLE, FLAG, FLAG_AND_VALUE };
 
 static bool add(struct etcd_file *file, uint32_t line, const char *name, const char *value, enum form form)
 {
-    bool is_foreign = form == FOREIGN;
-    if (name[0] == '\0' || name[0] == '-' || name[strspn(name, NAME_LETTERS "-.")] != '\0' ||
-        strlen(name) >= ETCD_NAME_MAX) {
-        return etcd_file_fail(file, line, "found \"%.100s\", expected the name of a setting", name);
+    struct etcd_setting *setting = store(file, line, NULL, name, name, value, false);
+    if (!setting) {
+        return false;
     }
-    if (strlen(value) >= ETCD_VALUE_MAX) {
-        return etcd_file_fail(file, line, "%s: found more than %d bytes, which is the limit", name,
-                              ETCD_VALUE_MAX - 1);
-    }
-    uint32_t slot = 0;
-    while (slot < file->count &&
-           (strcmp(file->settings[slot].name, name) != 0 || file->settings[slot].is_foreign != is_foreign)) {
-        slot++;
-    }
-    if (slot == ETCD_SETTINGS_MAX) {
-        return etcd_file_fail(file, line, "found more than %d settings, which is the limit",
-                              ETCD_SETTINGS_MAX);
-    }
-    struct etcd_setting *setting = &file->settings[slot];
-    setting->line = line;
-    setting->is_foreign = is_foreign;
     setting->is_variable |= form == VARIABLE && value[0] != '\0';
     setting->is_flag |= form == FLAG;
     setting->has_separate_value = form == FLAG_AND_VALUE;
-    if (setting->is_variable && setting->is_flag) {
-        return etcd_file_fail(file, line, "%s: found both a flag and its variable, which etcd refuses", name);
-    }
-    memcpy(setting->name, name, strlen(name) + 1);
-    memcpy(setting->value, value, strlen(value) + 1);
-    file->count += slot == file->count;
-    return true;
+    return !setting->is_variable || !setting->is_flag ||
+           etcd_file_fail(file, line, "%s: found both a flag and its variable, which etcd refuses", name);
 }
 
-bool etcd_file_add(struct etcd_file *file, uint32_t line, const char *name, const char *value)
+struct etcd_setting *etcd_file_add_key(struct etcd_file *file, uint32_t line, const char *section,
+                                       const char *key, const char *name, const char *value)
 {
-    return add(file, line, name, value, KEY);
+    struct etcd_setting *setting = store(file, line, section, key, name, value, false);
+    if (setting) {
+        setting->is_key = true;
+    }
+    return setting;
+}
+
+void etcd_file_remove_section(struct etcd_file *file, const char *section)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < file->count; i++) {
+        const struct etcd_setting *setting = &file->settings[i];
+        if (strcmp(setting->section ? setting->section : setting->key, section) != 0) {
+            memmove(&file->settings[kept++], setting, sizeof *setting);
+        }
+    }
+    file->count = kept;
 }
 
 bool etcd_file_add_foreign(struct etcd_file *file, uint32_t line, const char *name)
 {
-    return add(file, line, name, "", FOREIGN);
+    return store(file, line, NULL, name, name, "", true) != NULL;
 }
 
 bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previous, const char *word)
@@ -116,21 +164,19 @@ static bool add_command_line(struct etcd_file *file, uint32_t line, const char *
 
 bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *name, const char *value)
 {
-    /* Units append these to the command, as Debian's does with the first. */
-    static const char *const with_flags[] = {"DAEMON_ARGS", "ETCD_ARGS", "ETCD_OPTS", "ETCD_OPTIONS", NULL};
     static const char *const without_flag[] = {"ETCD_UNSUPPORTED_ARCH", "ETCD_VERSION", NULL};
-    if (etcd_name_matches(name, with_flags)) {
-        return add_command_line(file, line, value);
-    }
     if (strncmp(name, "ETCD_", strlen("ETCD_")) != 0 || etcd_name_matches(name, without_flag)) {
         return etcd_file_add_foreign(file, line, name);
     }
     char flag[ETCD_NAME_MAX + 1];
     (void)snprintf(flag, sizeof flag, "%s", name + strlen("ETCD_"));
     for (char *at = flag; *at != '\0'; at++) {
-        if (islower((unsigned char)*at)) {
-            return etcd_file_fail(file, line, "found %.100s, but etcd reads only variables in upper case",
-                                  name);
+        if (islower((unsigned char)*at)) { /* etcd reads only variables in upper case. */
+            struct etcd_setting *setting = store(file, line, NULL, name, name, "", false);
+            if (setting) {
+                setting->is_ignored = true;
+            }
+            return setting != NULL;
         }
         *at = (char)(*at == '_' ? '-' : tolower((unsigned char)*at));
     }
@@ -215,8 +261,11 @@ static bool read_value(struct cursor *cursor, char value[ETCD_VALUE_MAX + 1])
     return !quote;
 }
 
-static bool parse_environment(struct etcd_file *file, struct cursor cursor)
+/* Without `values`, the file stands alone, and its assignments become settings. */
+static bool parse_environment(struct etcd_file *file, struct cursor cursor, json_t *values)
 {
+    /* Units append these to the command, as Debian's does with the first. */
+    static const char *const with_flags[] = {"DAEMON_ARGS", "ETCD_ARGS", "ETCD_OPTS", "ETCD_OPTIONS", NULL};
     for (; *cursor.at != '\0'; skip_comments(&cursor)) {
         char name[ETCD_NAME_MAX + 1];
         char value[ETCD_VALUE_MAX + 1];
@@ -227,7 +276,10 @@ static bool parse_environment(struct etcd_file *file, struct cursor cursor)
         if (!read_value(&cursor, value)) {
             return etcd_file_fail(file, line, "%s: found an unclosed quote", name);
         }
-        if (!etcd_file_add_variable(file, line, name, value)) {
+        if (values) {
+            (void)json_object_set_new(values, name, json_string_nocheck(value));
+        } else if (!(etcd_name_matches(name, with_flags) ? add_command_line(file, line, value)
+                                                         : etcd_file_add_variable(file, line, name, value))) {
             return false;
         }
     }
@@ -244,12 +296,11 @@ bool etcd_file_parse(struct etcd_file *file, const char *text)
     struct cursor first = {text, 1};
     skip_comments(&first);
     if (*first.at == '[') {
-        return etcd_file_fail(file, first.line,
-                              "found a section, as in a systemd unit; pass its EnvironmentFile");
+        return etcd_file_parse_unit(file, text);
     }
     struct cursor ahead = first;
     bool is_environment = *first.at == '\0' || read_name(&ahead, name);
-    if (!(is_environment ? parse_environment(file, first) : etcd_file_parse_yaml(file, text))) {
+    if (!(is_environment ? parse_environment(file, first, NULL) : etcd_file_parse_yaml(file, text))) {
         return false;
     }
     for (uint32_t i = 0; i < file->count; i++) {
@@ -258,4 +309,62 @@ bool etcd_file_parse(struct etcd_file *file, const char *text)
         }
     }
     return etcd_file_fail(file, 1, "found no setting of etcd");
+}
+
+/* Returns the text, for free(), or NULL. */
+static char *read_text(struct etcd_file *file, const char *path)
+{
+    struct stat facts;
+    if (stat(path, &facts) == 0 && (!S_ISREG(facts.st_mode) || facts.st_size > ETCD_FILE_BYTES_MAX)) {
+        (void)etcd_file_fail(file, 0, "expected a regular file of at most %d KiB", ETCD_FILE_BYTES_MAX >> 10);
+        return NULL;
+    }
+    FILE *in = fopen(path, "rb");
+    if (!in) {
+        (void)etcd_file_fail(file, 0, "%s", strerror(errno));
+        return NULL;
+    }
+    sim_guard_input(path);
+    char *text = sim_allocate(ETCD_FILE_BYTES_MAX + 1);
+    size_t size = fread(text, 1, ETCD_FILE_BYTES_MAX, in);
+    bool is_good = true;
+    if (ferror(in)) {
+        is_good = etcd_file_fail(file, 0, "%s", strerror(errno));
+    } else if (strlen(text) != size) {
+        is_good = etcd_file_fail(file, 1, "found a zero byte, as in UTF-16; save the file as UTF-8");
+    }
+    (void)fclose(in);
+    if (!is_good) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *values)
+{
+    char *text = read_text(file, path);
+    if (!text) {
+        return false;
+    }
+    struct cursor first = {text, 1};
+    skip_comments(&first);
+    bool is_good = parse_environment(file, first, values);
+    free(text);
+    return is_good;
+}
+
+bool etcd_file_read(struct etcd_file *file, const char *path)
+{
+    file->path = path;
+    char *text = read_text(file, path);
+    bool is_good = text && etcd_file_parse(file, text);
+    free(text);
+    return is_good;
+}
+
+void etcd_file_release(struct etcd_file *file)
+{
+    json_decref(file->document);
+    file->document = NULL;
 }

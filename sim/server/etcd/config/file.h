@@ -3,6 +3,7 @@
 #ifndef SIM_SERVER_ETCD_CONFIG_FILE_H
 #define SIM_SERVER_ETCD_CONFIG_FILE_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -12,9 +13,15 @@ enum { ETCD_FILE_BYTES_MAX = 1 << 16, ETCD_SETTINGS_MAX = 256, ETCD_NAME_MAX = 9
 struct etcd_setting {
     char name[ETCD_NAME_MAX];
     char value[ETCD_VALUE_MAX];
+    char key[ETCD_NAME_MAX]; /* In a YAML file; otherwise the name. */
+    const char *section;     /* Of that key, or NULL. */
     uint32_t line;
+    bool is_ignored; /* etcd does not read it. */
+    bool is_text;    /* Not a YAML number, Boolean, null, list or map. */
+    bool is_list;
     bool is_foreign; /* It is not for etcd's flags, like ETCDCTL_API or a pod's probe. */
     /* How the file gave it, which etcd can refuse whatever the value is. */
+    bool is_key;
     bool is_variable;
     bool is_flag;
     bool has_separate_value;
@@ -22,6 +29,8 @@ struct etcd_setting {
 
 /* Zero-initialise. */
 struct etcd_file {
+    const char *path; /* NULL if only text was parsed. */
+    json_t *document; /* Of etcd's own YAML file; see document.h. */
     struct etcd_setting settings[ETCD_SETTINGS_MAX];
     uint32_t count;
     uint32_t error_line;
@@ -29,7 +38,11 @@ struct etcd_file {
 };
 
 /* Each function that returns bool returns false with the file's error set. */
+bool etcd_file_read(struct etcd_file *file, const char *path);
 bool etcd_file_parse(struct etcd_file *file, const char *text);
+void etcd_file_release(struct etcd_file *file);
+/* A setting that is absent, foreign or ignored has an empty value and line 0. */
+const struct etcd_setting *etcd_file_find(const struct etcd_file *file, const char *name);
 bool etcd_file_fail(struct etcd_file *file, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Does the name match one of the shell patterns, which end with NULL? */
@@ -37,12 +50,17 @@ bool etcd_name_matches(const char *name, const char *const *patterns);
 
 /* --- for the readers of formats --- */
 
-/* Replaces an earlier setting of that name. */
-bool etcd_file_add(struct etcd_file *file, uint32_t line, const char *name, const char *value);
+/* Each replaces an earlier setting of that key or name. The first returns NULL on failure. */
+struct etcd_setting *etcd_file_add_key(struct etcd_file *file, uint32_t line, const char *section,
+                                       const char *key, const char *name, const char *value);
+void etcd_file_remove_section(struct etcd_file *file, const char *section);
 bool etcd_file_add_foreign(struct etcd_file *file, uint32_t line, const char *name);
 bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *name, const char *value);
 /* Takes a word of a command line. `previous` is the one before it, or "". */
 bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previous, const char *word);
+/* Adds the assignments of an environment file to the object `values`. */
+bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *values);
+bool etcd_file_parse_unit(struct etcd_file *file, const char *text);
 bool etcd_file_parse_yaml(struct etcd_file *file, const char *text);
 
 #endif

@@ -1,10 +1,10 @@
-/* The two formats in YAML: etcd's own --config-file, and the static pod that kubeadm writes.
- *
- * The keys of the first are the names of flags, except that TLS has two sections and durations are nanoseconds. */
+/* Tells the two formats in YAML apart, and reads the static pod that kubeadm writes. document.c reads the other one,
+ * etcd's own --config-file. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/config/file.h"
 
 #include "sim/base/exhaustion.h"
+#include "sim/server/etcd/config/document.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 
 struct reading {
     struct etcd_file *file;
+    const char *text;
     yaml_document_t document;
 };
 
@@ -58,105 +59,6 @@ static const yaml_node_t *find(struct reading *reading, const yaml_node_t *map, 
         }
     }
     return value;
-}
-
-/* --- etcd's own file --- */
-
-/* etcd reads YAML 1.1, whose words for null and the Booleans no flag takes. */
-static const char *flag_value(const yaml_node_t *node)
-{
-    static const char *const nulls[] = {"~", "[Nn]ull", "NULL", NULL};
-    static const char *const trues[] = {"[Yy]", "[Yy]es", "YES", "[Oo]n", "ON", NULL};
-    static const char *const falses[] = {"[Nn]", "[Nn]o", "NO", "[Oo]ff", "OFF", NULL};
-    const char *text = text_of(node);
-    if (node->type != YAML_SCALAR_NODE || node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
-        return text;
-    }
-    if (etcd_name_matches(text, nulls)) {
-        return "";
-    }
-    if (etcd_name_matches(text, trues)) {
-        return "true";
-    }
-    return etcd_name_matches(text, falses) ? "false" : text;
-}
-
-static bool is_in_nanoseconds(const char *name, const char *value)
-{
-    static const char *const durations[] = {"*-interval", "*-time", "*-timeout", "*-duration", NULL};
-    static const char *const in_milliseconds[] = {"heartbeat-interval", "election-timeout", NULL};
-    return value[0] != '\0' && value[strspn(value, "0123456789")] == '\0' &&
-           etcd_name_matches(name, durations) && !etcd_name_matches(name, in_milliseconds);
-}
-
-/* etcd does not convert a string to a number or a boolean. */
-static bool is_wrongly_quoted(const char *name, const yaml_node_t *node)
-{
-    static const char *const numbers[] = {"*-interval", "*-timeout", "*-count", "*-bytes",
-                                          "*-limit",    "max-*",     NULL};
-    static const char *const booleans[] = {"true", "false", NULL};
-    const char *text = text_of(node);
-    if (node->type != YAML_SCALAR_NODE || node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE) {
-        return false;
-    }
-    bool is_number = text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
-    return (is_number && etcd_name_matches(name, numbers)) || etcd_name_matches(text, booleans);
-}
-
-static bool read_setting(struct reading *reading, const char *prefix, const yaml_node_t *key,
-                         const yaml_node_t *node)
-{
-    char name[ETCD_NAME_MAX + 1];
-    char value[ETCD_VALUE_MAX + 1];
-    (void)snprintf(name, sizeof name, "%s%s", prefix, text_of(key));
-    if (node->type == YAML_MAPPING_NODE) {
-        return etcd_file_fail(reading->file, line_of(key),
-                              "%s: found a map, expected a setting of etcd with a value", name);
-    }
-    if (is_wrongly_quoted(name, node)) {
-        return etcd_file_fail(reading->file, line_of(key),
-                              "%s: found a string, which etcd refuses; remove the quotes", name);
-    }
-    const char *text = flag_value(node);
-    (void)snprintf(value, sizeof value, "%s%s", text, is_in_nanoseconds(name, text) ? "ns" : "");
-    const yaml_node_t *item = NULL;
-    for (int i = 0; (item = item_at(reading, node, i)); i++) {
-        if (item->type != YAML_SCALAR_NODE) {
-            return etcd_file_fail(reading->file, line_of(item), "%s: expected a list of plain values", name);
-        }
-        size_t used = strlen(value);
-        (void)snprintf(value + used, sizeof value - used, "%s%s", i > 0 ? "," : "", text_of(item));
-    }
-    return etcd_file_add(reading->file, line_of(key), name, value);
-}
-
-static bool read_section(struct reading *reading, const yaml_node_t *map, const char *prefix)
-{
-    const yaml_node_t *key = NULL;
-    const yaml_node_t *value = NULL;
-    bool is_good = true;
-    for (int i = 0; is_good && (value = entry_at(reading, map, i, &key)); i++) {
-        is_good = read_setting(reading, prefix, key, value);
-    }
-    return is_good;
-}
-
-static bool read_configuration(struct reading *reading, const yaml_node_t *top)
-{
-    const yaml_node_t *key = NULL;
-    const yaml_node_t *value = NULL;
-    bool is_good = true;
-    for (int i = 0; is_good && (value = entry_at(reading, top, i, &key)); i++) {
-        bool is_section = value->type == YAML_MAPPING_NODE;
-        if (is_section && strcmp(text_of(key), "client-transport-security") == 0) {
-            is_good = read_section(reading, value, "");
-        } else if (is_section && strcmp(text_of(key), "peer-transport-security") == 0) {
-            is_good = read_section(reading, value, "peer-");
-        } else {
-            is_good = read_setting(reading, "", key, value);
-        }
-    }
-    return is_good;
 }
 
 /* --- a static pod --- */
@@ -274,6 +176,14 @@ static bool read_document(struct reading *reading, const yaml_node_t *top)
     if (top->type == YAML_SCALAR_NODE && text_of(top)[0] == '\0') {
         return true;
     }
+    if (reading->file->document) { /* etcd reads only the first. */
+        struct etcd_setting *setting =
+            etcd_file_add_key(reading->file, line_of(top), NULL, "a further document", "document", "");
+        if (setting) {
+            setting->is_ignored = true;
+        }
+        return setting != NULL;
+    }
     if (reading->file->count > 0) {
         return etcd_file_fail(reading->file, line_of(top), "found a second YAML document, expected one");
     }
@@ -284,7 +194,8 @@ static bool read_document(struct reading *reading, const yaml_node_t *top)
     if (find(reading, top, "services")) {
         return etcd_file_fail(reading->file, line_of(top), "found a Compose file; pass it with --compose");
     }
-    return kind ? read_manifest(reading, top, kind) : read_configuration(reading, top);
+    return kind ? read_manifest(reading, top, kind)
+                : etcd_document_read(reading->file, &reading->document, reading->text);
 }
 
 /* libyaml gives only an offset for an error of the encoding. */
@@ -302,7 +213,7 @@ static uint32_t line_of_error(const yaml_parser_t *parser, const char *text)
 
 bool etcd_file_parse_yaml(struct etcd_file *file, const char *text)
 {
-    struct reading reading = {.file = file};
+    struct reading reading = {.file = file, .text = text};
     yaml_parser_t parser;
     if (!yaml_parser_initialize(&parser)) {
         sim_out_of_memory();
