@@ -18,6 +18,7 @@ target_sources(faultline PRIVATE
     explain_functions.c
     file.c
     file_roles.c
+    faults.c
     find.c
     folder.c
     help.c

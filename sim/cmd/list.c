@@ -21,6 +21,7 @@ struct list {
     struct cmd_plan plan; /* First: shared setters take it. */
     bool wants_bugs;
     bool wants_table;
+    bool wants_faults;
     bool wants_checks;
     bool wants_claims;
     bool wants_points;
@@ -39,6 +40,14 @@ static bool set_table(void *target, const char *value)
     struct list *list = target;
     list->wants_table = true;
     return set_bugs(target, value);
+}
+
+static bool set_faults(void *target, const char *value)
+{
+    (void)value;
+    struct list *list = target;
+    list->wants_faults = true;
+    return true;
 }
 
 static bool set_checks(void *target, const char *value)
@@ -77,6 +86,7 @@ static const struct campaign_argument known[] = {
      "a string"},
     {"--bugs", NULL, "with --server, its known bugs and whether they affect this binary", set_bugs, NULL},
     {"--bug-table", NULL, "with --server, its known bugs as a Markdown table", set_table, NULL},
+    {"--fault-table", NULL, "the faults of scenarios, fuzzers and --exhaust, as Markdown tables", set_faults, NULL},
     {"--checks", NULL, "the checkers: property, class and required observations", set_checks, NULL},
     {"--claims", NULL, "list the documented guarantees and the mechanism each depends on", set_claims, NULL},
     {"--points", NULL, "list the injection points; with --server, the functions whose names contain the given words", set_points, NULL},
@@ -260,6 +270,9 @@ int cmd_list(int argc, char **argv)
         status = cmd_usage_status(&arguments);
     } else if (list->wants_bugs) {
         status = print_bugs(list);
+    } else if (list->wants_faults) {
+        cmd_faults_print_tables(stdout);
+        status = CMD_HELD;
     } else if (list->wants_checks) {
         status = cmd_plan_use_core(&list->plan, "list") ? print_checks(list->plan.options.target) : CMD_WRONG;
     } else if (list->wants_claims) {

@@ -5,6 +5,7 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
+#include "sim/cmd/faults.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/diagnostics/run_warnings.h"
 
@@ -105,6 +106,7 @@ int main(int argc, char **argv)
 {
     keep_streams();
     script_warnings_collect();
+    cmd_faults_init();
     (void)sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = on_file_limit}, NULL);
     campaign_program_started_as(argv[0]);
     report_origin_commit(cmd_commit);

@@ -6,6 +6,7 @@
 
 #include "reports/db/db_costs.h"
 #include "sim/campaign/plan.h"
+#include "sim/cmd/faults.h"
 #include "sim/script/fuzz.h"
 #include "sim/target/target.h"
 #include "sim/world/plant/kinds.h"
@@ -63,7 +64,7 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
     {"--faults", "LIST", "the faults of a fuzzer, or of a scenario with applications: all, none or kinds", \
-     cmd_plan_set_faults, "all, none or a comma-separated list of kinds, such as " SCRIPT_FUZZ_KINDS ",stop,delay,loss,blackout,recreate"}
+     cmd_plan_set_faults, cmd_faults_expected}
 /* clang-format on */
 
 #define CMD_SEED_TIME_HELP "CPU budget of a run, beyond which it is not judged (default: 60s; servers: 10min)"

@@ -204,7 +204,7 @@ static const struct campaign_argument known[] = {
     CMD_PLAN_PLANT,
     {"--exhaust", "FAULTS",
      "run once for each step and fault: all, or kinds; add twice to fail each recovery too",
-     cmd_plan_set_exhaust, "all or a comma-separated list of " EXHAUST_FAULT_LIST ", and optionally twice"},
+     cmd_plan_set_exhaust, cmd_exhaust_expected},
     CMD_PLAN_SHARD,
     {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
      NULL},

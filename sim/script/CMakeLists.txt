@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         api.c
+        arguments.c
         bindings/application.c
         bindings/application_options.c
         bindings/application_output.c

@@ -2,6 +2,7 @@
 #include "sim/script/api.h"
 
 #include "sim/base/nearest.h"
+#include "sim/script/arguments.h"
 #include "sim/script/json.h"
 #include "sim/script/script.h"
 #include "sim/script/text.h"
@@ -103,4 +104,5 @@ void script_api_open(lua_State *lua)
     script_app_open(lua);
     script_json_open(lua);
     script_prelude_open(lua);
+    script_arguments_open(lua);
 }

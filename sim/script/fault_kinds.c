@@ -1,88 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/fault_kinds.h"
 
-#include "sim/world/fault_counts.h"
+#include "sim/script/object.h"
 
-#include <lua.h>
 #include <string.h>
 
-static const struct script_fault_kind kinds[] = {
-    /* Processes and machines */
-    {"crash", "crash", .exclusion = "kill"},
-    {"power_off", "power off", .exclusion = "kill", .needs = "power_loss"},
-    {"crash_all", "crash", .exclusion = "kill", .needs = "replication"},
-    {"blackout", "power off", .exclusion = "kill", .needs = "power_loss"},
-    {"stop", "stop", .exclusion = "stop"},
-    {"pause", "pause", .exclusion = "pause"},
-    {"slow", "slow processor", .exclusion = "pause"},
-    {"skew", "clock", .needs = "clock_jumps", .alias = "clock"},
-    {"recreate", "recreate", .exclusion = "kill"},
-    {"redeploy", "recreate", .exclusion = "kill"},
-    {"sick_host", .effect = NULL},
-    /* The network */
-    {"isolate", "cut", .exclusion = "network", .needs = "replication"},
-    {"partition", "cut", .exclusion = "network", .needs = "replication", .members_min = 2},
-    {"cut", "cut", .exclusion = "network", .needs = "replication", .members_min = 2},
-    {"delay", "hold", .exclusion = "network", .needs = "replication", .members_min = 2, .alias = "hold"},
-    {"late", "link change", .exclusion = "network", .needs = "replication", .members_min = 2},
-    {"lag", "link change", .exclusion = "network", .needs = "replication", .members_min = 2},
-    {"loss", "loss", .exclusion = "network"},
-    {"storm", "link change", .exclusion = "network"},
-    {"reset", "connection reset", .exclusion = "network"},
-    {"client", .exclusion = "network"},
-    {"dns", .effect = "name failure"},
-    {"certificate", "certificate", .needs = "tls"},
-    {"move", "new address", .members_min = 2},
-    /* Disks. Lasting damage is confined to one member, so that a majority keeps its data. */
-    {"disk_stall", "disk stall", .exclusion = "pause", .alias = "disk"},
-    {"sync_error", "disk fault", .needs = "power_loss"},
-    {"disk_full", "disk fault", .members_min = 3},
-    {"disk_error", "disk fault", .members_min = 3},
-    {"bit_flip", "bit rot", .needs = "file_damage", .members_min = 3},
-    /* Operations */
-    {"membership", "membership change", .needs = "change"},
-    {"update_member", .effect = "membership change"},
-    {"move_leader", "leader transfer", .needs = "transfer", .members_min = 2},
-    {"snapshot", "cut", .members_min = 2},
-    {"defrag", .effect = "defragmentation"},
-    {"compact", .effect = NULL},
-};
+static const struct {
+    enum sim_fault_object object;
+    const struct script_class *class;
+} classes[] = {{SIM_ON_CLUSTER, &script_cluster_class},
+               {SIM_ON_MEMBER, &script_member_class},
+               {SIM_ON_APPLICATION, &script_app_class},
+               {SIM_ON_CLIENT, &script_client_class},
+               {SIM_ON_DISCOVERY, &script_discovery_class}};
 
-enum { KIND_COUNT = sizeof kinds / sizeof kinds[0] };
+enum { CLASS_COUNT = sizeof classes / sizeof classes[0] };
 
-static bool starts_with_word(const char *list, const char *word)
+/* --- kinds --- */
+
+enum sim_fault_kind script_fault_kind_first(const char *list)
 {
-    return word && strlen(word) == strcspn(list, ",") && strncmp(word, list, strlen(word)) == 0;
-}
-
-const struct script_fault_kind *script_fault_kind_first(const char *list)
-{
-    for (size_t i = 0; i < KIND_COUNT; i++) {
-        if (starts_with_word(list, kinds[i].name) || starts_with_word(list, kinds[i].alias)) {
-            return &kinds[i];
-        }
-    }
-    return NULL;
-}
-
-bool script_fault_kind_has_occurred(const struct script_fault_kind *kind, const struct sim_world *world)
-{
-    if (strcmp(kind->name, "compact") == 0) { /* An ordinary request, which no count of faults has. */
-        uint32_t asked = 0;
-        for (uint32_t role = 0; role < SIM_STATION_COUNT; role++) {
-            asked |= sim_world_coverage(world)->asked[SIM_ASK_COMPACT][role];
-        }
-        return asked != 0;
-    }
-    if (!kind->effect) {
-        return sim_has_fault(world);
-    }
-    for (uint32_t number = 0; sim_coverage_name(number); number++) {
-        if (strcmp(sim_coverage_name(number), kind->effect) == 0) {
-            return sim_has_fault_of(world, number);
-        }
-    }
-    return sim_has_fault_named(world, kind->effect);
+    return sim_fault_kind_named(list, strcspn(list, ","), SIM_BY_FUZZERS);
 }
 
 static void set_text(lua_State *lua, const char *field, const char *text)
@@ -91,22 +29,131 @@ static void set_text(lua_State *lua, const char *field, const char *text)
     lua_setfield(lua, -2, field);
 }
 
+static void set_fuzzers(lua_State *lua, uint32_t users)
+{
+    lua_newtable(lua);
+    for (uint32_t user = 1; user <= SIM_BY_FUZZERS; user <<= 1) {
+        if (users & user) {
+            lua_pushboolean(lua, true);
+            lua_setfield(lua, -2, sim_fault_user_name(user));
+        }
+    }
+    lua_setfield(lua, -2, "fuzzers");
+}
+
 int script_call_fault_kinds(lua_State *lua)
 {
     lua_newtable(lua);
-    for (const struct script_fault_kind *kind = kinds; kind < kinds + KIND_COUNT; kind++) {
-        lua_newtable(lua);
-        set_text(lua, "name", kind->name);
-        set_text(lua, "alias", kind->alias);
-        set_text(lua, "exclusion", kind->exclusion);
-        set_text(lua, "needs", kind->needs);
-        lua_pushinteger(lua, kind->members_min);
-        lua_setfield(lua, -2, "members");
-        if (kind->alias) {
-            lua_pushvalue(lua, -1);
-            lua_setfield(lua, -3, kind->alias);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        if ((row->users & SIM_BY_FUZZERS) == 0) {
+            continue;
         }
-        lua_setfield(lua, -2, kind->name);
+        lua_createtable(lua, 0, 8);
+        set_text(lua, "name", row->name);
+        set_text(lua, "alias", row->alias);
+        set_text(lua, "exclusion", row->exclusion);
+        set_text(lua, "needs", row->needs);
+        set_text(lua, "method", row->method);
+        set_text(lua, "undo", sim_fault_undo_method(row->undo));
+        set_fuzzers(lua, row->users);
+        lua_pushinteger(lua, row->members_min);
+        lua_setfield(lua, -2, "members");
+        if (row->alias) {
+            lua_pushvalue(lua, -1);
+            lua_setfield(lua, -3, row->alias);
+        }
+        lua_setfield(lua, -2, row->name);
     }
     return 1;
+}
+
+void script_fault_push_defaults(lua_State *lua, enum sim_fault_user user)
+{
+    lua_newtable(lua);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        uint32_t place = user == SIM_BY_NEMESIS ? row->nemesis_place : row->application_place;
+        if (place > 0) {
+            (void)lua_pushstring(lua, row->name);
+            lua_rawseti(lua, -2, place);
+        }
+    }
+}
+
+/* --- calls --- */
+
+static bool has_object(const struct sim_fault_row *row, const struct script_class *class)
+{
+    for (size_t i = 0; i < CLASS_COUNT; i++) {
+        if (classes[i].class == class) {
+            return (row->objects & classes[i].object) != 0;
+        }
+    }
+    return false;
+}
+
+bool script_fault_has_method(const struct sim_fault_row *row, const struct script_class *class,
+                             const char *method)
+{
+    return has_object(row, class) && strcmp(row->method, method) == 0;
+}
+
+bool script_fault_is_call(lua_State *lua, const struct sim_fault_row *row, const struct script_class *class,
+                          const char *method)
+{
+    if (!script_fault_has_method(row, class, method)) {
+        return false;
+    }
+    bool has_option = !row->options;
+    for (const char *at = row->options; at && *at != '\0' && lua_istable(lua, 2); at += strspn(at, " ")) {
+        size_t length = strcspn(at, " ");
+        (void)lua_pushlstring(lua, at, length);
+        has_option |= lua_rawget(lua, 2) != LUA_TNIL;
+        lua_pop(lua, 1);
+        at += length;
+    }
+    return has_option;
+}
+
+const struct sim_fault_row *script_fault_of_call(lua_State *lua, const struct script_class *class,
+                                                 const char *method)
+{
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        if (script_fault_is_call(lua, sim_fault_row(kind), class, method)) {
+            return sim_fault_row(kind);
+        }
+    }
+    return NULL;
+}
+
+/* Adds it to the names unless it is NULL or there already. */
+static bool maybe_add(const char **names, size_t *count, const char *name)
+{
+    for (size_t i = 0; name && i < *count; i++) {
+        if (strcmp(names[i], name) == 0) {
+            return false;
+        }
+    }
+    if (name) {
+        names[(*count)++] = name;
+    }
+    return name != NULL;
+}
+
+void script_fault_each_method(script_fault_visitor visit, void *context)
+{
+    for (size_t i = 0; i < CLASS_COUNT; i++) {
+        const char *seen[2 * SIM_KIND_COUNT];
+        size_t count = 0;
+        for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+            const struct sim_fault_row *row = sim_fault_row(kind);
+            const char *const methods[] = {row->method, sim_fault_undo_method(row->undo)};
+            for (size_t j = 0; j < 2 && (row->objects & classes[i].object) != 0; j++) {
+                if (maybe_add(seen, &count, methods[j])) {
+                    visit(context, classes[i].class, methods[j]);
+                }
+            }
+        }
+    }
 }

@@ -1,27 +1,32 @@
-/* The one table of the faults that fuzzers inject. --faults, `--param faults` and the labels of Compose services take
- * their names and conditions from it; each fuzzer decides when a fault strikes, and how its victim is restarted. */
+/* The table of faults (sim/world/faults.def) as scripts see it: the kinds that fuzzers draw, and the calls that inject
+ * and undo them. Each fuzzer decides when a fault strikes, and how its victim is restarted. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_FAULT_KINDS_H
 #define SIM_SCRIPT_FAULT_KINDS_H
 
-#include "sim/world/world.h"
+#include "sim/world/fault_table.h"
 
 struct lua_State;
+struct script_class;
 
-/* Every text but the name may be NULL. */
-struct script_fault_kind {
-    const char *name;
-    const char *effect;    /* What the simulation counts when it strikes; NULL if that varies. */
-    const char *exclusion; /* The word by which a service's label opts out. */
-    const char *needs;     /* What a server must offer, as in offers(), for its members to get it unasked. */
-    uint32_t members_min;
-    const char *alias;
-};
-
-/* The kind that a comma-separated list starts with, or NULL. */
-const struct script_fault_kind *script_fault_kind_first(const char *list);
-/* Has the simulation counted its effect, whatever a fuzzer claims to have injected? */
-bool script_fault_kind_has_occurred(const struct script_fault_kind *kind, const struct sim_world *world);
+/* The kind that a comma-separated list for --faults starts with, or SIM_KIND_COUNT. */
+enum sim_fault_kind script_fault_kind_first(const char *list);
 int script_call_fault_kinds(struct lua_State *lua);
+/* Pushes the list of names that SIM_BY_NEMESIS or SIM_BY_APPLICATIONS draws from by default. */
+void script_fault_push_defaults(struct lua_State *lua, enum sim_fault_user user);
+
+/* Can a call of this method inject the fault? `class` may be NULL. */
+bool script_fault_has_method(const struct sim_fault_row *row, const struct script_class *class,
+                             const char *method);
+/* The same for the call whose arguments are on the stack: its options may matter. */
+bool script_fault_is_call(struct lua_State *lua, const struct sim_fault_row *row,
+                          const struct script_class *class, const char *method);
+/* The first such row, or NULL if the call is no fault. */
+const struct sim_fault_row *script_fault_of_call(struct lua_State *lua, const struct script_class *class,
+                                                 const char *method);
+
+typedef void (*script_fault_visitor)(void *context, const struct script_class *class, const char *method);
+/* Visits each method that injects or undoes a fault, once. */
+void script_fault_each_method(script_fault_visitor visit, void *context);
 
 #endif

@@ -23,7 +23,7 @@ bool script_fuzz_is_list(const char *list)
     if (strcmp(list, "all") == 0 || strcmp(list, "none") == 0) {
         return true;
     }
-    while (script_fault_kind_first(list)) {
+    while (script_fault_kind_first(list) != SIM_KIND_COUNT) {
         list += strcspn(list, ",");
         if (*list++ == '\0') {
             return true;
@@ -42,9 +42,9 @@ void script_fuzz_push_list(lua_State *lua, const char *list)
     luaL_buffinit(lua, &text);
     while (*list != '\0') {
         size_t length = strcspn(list, ",");
-        const struct script_fault_kind *kind = script_fault_kind_first(list);
-        if (kind) {
-            luaL_addstring(&text, kind->name);
+        enum sim_fault_kind kind = script_fault_kind_first(list);
+        if (kind != SIM_KIND_COUNT) {
+            luaL_addstring(&text, sim_fault_kind_name(kind));
         } else {
             luaL_addlstring(&text, list, length);
         }
@@ -75,10 +75,10 @@ void script_fuzz_count_inputs(const struct script_run *run, const char *list)
         return;
     }
     do {
-        const struct script_fault_kind *kind = script_fault_kind_first(list);
-        assert(kind);
-        bool has_occurred = script_fault_kind_has_occurred(kind, run->world);
-        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name, has_occurred);
+        enum sim_fault_kind kind = script_fault_kind_first(list);
+        assert(kind != SIM_KIND_COUNT);
+        bool has_occurred = sim_has_fault_kind(run->world, kind);
+        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, sim_fault_kind_name(kind), has_occurred);
         list += strcspn(list, ",");
     } while (*list++ != '\0');
 }
@@ -111,7 +111,11 @@ void script_fuzz_open(lua_State *lua)
         (void)lua_error(lua);
     }
     lua_insert(lua, -2);
-    script_fuzz_push_list(lua, strcmp(list, "all") == 0 ? SCRIPT_FUZZ_KINDS : list);
+    if (strcmp(list, "all") == 0) {
+        script_fault_push_defaults(lua, SIM_BY_APPLICATIONS);
+    } else {
+        script_fuzz_push_list(lua, list);
+    }
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
     lua_call(lua, 3, 1);

@@ -5,8 +5,6 @@
 
 #include "sim/world/world.h"
 
-#define SCRIPT_FUZZ_KINDS "crash,power_off,pause,isolate,partition,cut,disk_stall,slow,skew"
-
 struct lua_State;
 struct script_run;
 

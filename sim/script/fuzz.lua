@@ -10,8 +10,8 @@ local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
 local BETWEEN_MACHINES = { partition = true, cut = true, delay = true, loss = true }
 local KINDS = fault_kinds()
 
-local kinds = {}
-for kind in list:gmatch("[^,]+") do kinds[#kinds + 1] = kind end
+local kinds = type(list) == "table" and list or {}
+for kind in (kinds == list and "" or list):gmatch("[^,]+") do kinds[#kinds + 1] = kind end
 
 local fuzzer, apps, has_idled = {}, {}, false
 local c
@@ -25,8 +25,8 @@ local function members() return c:members() end
 ---@return (faultline.member|faultline.application)[]
 local function machines() return move(apps, 1, #apps, #c + 1, c:members()) end
 
--- The kinds that c:nemesis lacks, or has under another name.
-local own_faults = { delay = faults.hold }
+-- The kinds that c:nemesis lacks.
+local own_faults = {}
 
 ---@param pool fun(): table[]
 ---@return fun()? heal
@@ -83,7 +83,7 @@ end
 ---@param app faultline.application
 function fuzzer.add(cluster, app)
   for _, kind in ipairs(kinds) do
-    if not (own_faults[kind] or faults[kind]) then
+    if not KINDS[kind].fuzzers.applications then
       error("--faults: " .. kind .. " applies only to the fuzzers of servers or of Compose files", 0)
     end
   end

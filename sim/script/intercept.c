@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/script/bindings/member.h"
+#include "sim/script/fault_kinds.h"
 #include "sim/script/object.h"
 #include "sim/world/application.h"
 #include "sim/world/impairments.h"
@@ -16,77 +17,27 @@ enum { TEXT_MAX = sizeof((struct script_fault *)NULL)->text };
 struct method {
     const struct script_class *class;
     const char *name;
-    /* Describes the fault; a digit stands for that argument and * for all but self. NULL: the call is a
-     * fault only if it starts an impairment, since `m:slow(1)` is a repair. */
-    const char *text;
-    const char *option; /* If set, `text` applies only to calls with this option. */
-};
-
-static const struct method methods[] = {
-    {&script_cluster_class, "partition", "partition *", NULL},
-    {&script_cluster_class, "isolate", "partition that isolates 2", NULL},
-    {&script_cluster_class, "cut", "cut from 2 to 3", NULL},
-    {&script_cluster_class, "hold", "held traffic from 2 to 3", NULL},
-    {&script_cluster_class, "dns", "change of the DNS record of 2", NULL},
-    {&script_cluster_class, "reset", "reset of the connections of *", NULL},
-    {&script_cluster_class, "link", NULL, NULL},
-    {&script_cluster_class, "network", NULL, NULL},
-    {&script_cluster_class, "release", NULL, NULL},
-    {&script_cluster_class, "heal", NULL, NULL},
-    {&script_cluster_class, "start", NULL, NULL},
-    {&script_member_class, "crash", "crash of 1", NULL},
-    {&script_member_class, "power_off", "power-off of 1", NULL},
-    {&script_member_class, "stop", "graceful stop of 1", NULL},
-    {&script_member_class, "pause", "pause of 1", NULL},
-    {&script_member_class, "signal", "signal 2 to 1", NULL},
-    {&script_member_class, "recreate", "new container for 1", NULL},
-    {&script_member_class, "wipe", "disk wipe of 1", NULL},
-    {&script_member_class, "move", "address move of 1", NULL},
-    {&script_member_class, "restart", "stale disk image on 1", "image"},
-    {&script_member_class, "disk", "disk rot on 1", "rot"},
-    {&script_member_class, "certificate", "new certificate on 1", NULL},
-    {&script_member_class, "resume", NULL, NULL},
-    {&script_member_class, "stall", NULL, NULL},
-    {&script_member_class, "slow", NULL, NULL},
-    {&script_member_class, "clock", NULL, NULL},
-    {&script_client_class, "pause", "pause of 1", NULL},
-    {&script_client_class, "disconnect", "disconnect of 1", NULL},
-    {&script_client_class, "certificate", "new certificate on 1", NULL},
-    {&script_client_class, "resume", NULL, NULL},
-    {&script_client_class, "clock", NULL, NULL},
-    {&script_app_class, "crash", "crash of 1", NULL},
-    {&script_app_class, "power_off", "power-off of 1", NULL},
-    {&script_app_class, "stop", "graceful stop of 1", NULL},
-    {&script_app_class, "signal", "signal 2 to 1", NULL},
-    {&script_app_class, "pause", "pause of 1", NULL},
-    {&script_app_class, "recreate", "new container for 1", NULL},
-    {&script_app_class, "wipe", "disk wipe of 1", NULL},
-    {&script_app_class, "restart", "stale disk image on 1", "image"},
-    {&script_app_class, "disk", "disk rot on 1", "rot"},
-    {&script_app_class, "resume", NULL, NULL},
-    {&script_app_class, "slow", NULL, NULL},
-    {&script_app_class, "clock", NULL, NULL},
-    {&script_discovery_class, "crash", "crash of the discovery service", NULL},
-    {&script_discovery_class, "pause", "pause of the discovery service", NULL},
-    {&script_discovery_class, "restart", NULL, NULL},
-    {&script_discovery_class, "resume", NULL, NULL},
+    const char *text; /* Of an operation: as the explanation of a row in the table of faults. */
 };
 
 /* These wait for the cluster. A skipped one returns false, like one that failed. */
 static const struct method operations[] = {
-    {&script_member_class, "defrag", "defragmentation of 1 by m:defrag()", NULL},
-    {&script_cluster_class, "add_member", "addition of a member", NULL},
-    {&script_cluster_class, "promote", "promotion of 2", NULL},
-    {&script_cluster_class, "remove_member", "removal of 2", NULL},
-    {&script_cluster_class, "update_member", "peer URL update of 2", NULL},
-    {&script_cluster_class, "change_members", "joint membership change", NULL},
-    {&script_cluster_class, "move_leader", "leadership transfer to 2", NULL},
-    {&script_app_class, "command", "command 2 on 1", NULL},
-    {&script_client_class, "compact", "compactions", NULL},
-    {&script_client_class, "disarm", "clearing of alarms", NULL},
+    {&script_member_class, "defrag", "defragmentation of 1 by m:defrag()"},
+    {&script_cluster_class, "add_member", "addition of a member"},
+    {&script_cluster_class, "promote", "promotion of 2"},
+    {&script_cluster_class, "remove_member", "removal of 2"},
+    {&script_cluster_class, "update_member", "peer URL update of 2"},
+    {&script_cluster_class, "change_members", "joint membership change"},
+    {&script_cluster_class, "move_leader", "leadership transfer to 2"},
+    {&script_app_class, "command", "command 2 on 1"},
+    {&script_client_class, "compact", "compactions"},
+    {&script_client_class, "disarm", "clearing of alarms"},
 };
 
 struct script_intercept {
+    lua_State *lua;
+    struct method *methods; /* Those that inject or undo a fault. */
+    uint32_t method_count, method_capacity;
     struct script_variation variation;
     struct script_faults sites;      /* `nth` counts the calls at each. */
     struct script_faults triggered;  /* Faults of callbacks; `text` holds their arguments. */
@@ -122,6 +73,9 @@ static void append_machine(lua_State *lua, int index, char out[TEXT_MAX])
         (void)snprintf(name, sizeof name, "m%u",
                        member ? (unsigned)member->number : (unsigned)lua_tointeger(lua, index));
     }
+    if (script_object_at(lua, index, &script_discovery_class)) {
+        (void)snprintf(name, sizeof name, "the discovery service");
+    }
     append(out, lua_type(lua, index) == LUA_TSTRING ? lua_tostring(lua, index) : name);
 }
 
@@ -140,20 +94,22 @@ static void append_arguments(lua_State *lua, int first, int last, char out[TEXT_
     }
 }
 
-static bool has_option(lua_State *lua, const char *name)
+/* Returns NULL if only the impairments that the call starts can tell. Of several rows, the last is the most specific. */
+static const struct sim_fault_row *explained_row(lua_State *lua, const struct method *method)
 {
-    int top = lua_gettop(lua);
-    bool has_it = lua_istable(lua, 2) && lua_getfield(lua, 2, name) != LUA_TNIL;
-    lua_settop(lua, top);
-    return has_it;
+    for (enum sim_fault_kind kind = SIM_KIND_COUNT; kind-- > 0;) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        if (row->explanation && script_fault_is_call(lua, row, method->class, method->name)) {
+            return row;
+        }
+    }
+    return NULL;
 }
 
-static void describe(lua_State *lua, const struct method *method, char out[TEXT_MAX])
+static void describe(lua_State *lua, const char *text, char out[TEXT_MAX])
 {
-    bool applies = method->text && (!method->option || has_option(lua, method->option));
-    bool cuts_files = method->option && (has_option(lua, "truncate") || has_option(lua, "remove"));
     out[0] = '\0';
-    for (const char *at = cuts_files ? "file damage on 1" : applies ? method->text : ""; *at != '\0'; at++) {
+    for (const char *at = text; *at != '\0'; at++) {
         if (*at == '*') {
             append_arguments(lua, 2, lua_gettop(lua), out);
         } else if (*at >= '1' && *at <= '3') {
@@ -233,6 +189,12 @@ static int insert_original(lua_State *lua)
     return lua_gettop(lua) - 1;
 }
 
+static int call_original(lua_State *lua)
+{
+    lua_call(lua, insert_original(lua), LUA_MULTRET);
+    return lua_gettop(lua);
+}
+
 /* Without its crash, a member refuses the restart that follows. */
 static int call_tolerantly(lua_State *lua)
 {
@@ -251,7 +213,7 @@ static int skip(lua_State *lua, const struct method *method)
 static int call_fault(lua_State *lua)
 {
     struct script_intercept *intercept = lua_touserdata(lua, lua_upvalueindex(2));
-    const struct method *method = &methods[lua_tointeger(lua, lua_upvalueindex(3))];
+    const struct method *method = &intercept->methods[lua_tointeger(lua, lua_upvalueindex(3))];
     const struct script_variation *variation = &intercept->variation;
     struct script_run *run = script_run_check(lua, method->name);
     struct script_fault fault = identify(lua, intercept, run, method);
@@ -259,12 +221,13 @@ static int call_fault(lua_State *lua)
     if (is_omitted(intercept, &fault)) {
         return skip(lua, method);
     }
-    describe(lua, method, fault.text);
+    const struct sim_fault_row *row = explained_row(lua, method);
+    describe(lua, row ? row->explanation : "", fault.text);
     sim_impairments_update(impairments, run->world); /* A new machine's drift is not due to this call. */
     uint32_t before = impairments->count;
-    int results = variation->faults ? call_tolerantly(lua) : lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+    int results = variation->faults ? call_tolerantly(lua) : call_original(lua);
     sim_impairments_update(impairments, run->world);
-    for (uint32_t i = before; i < impairments->count && (!method->text || method->option); i++) {
+    for (uint32_t i = before; i < impairments->count && (!row || row->options); i++) {
         append(fault.text, fault.text[0] != '\0' ? " and " : "");
         append(fault.text, impairments->items[i].text);
         char *amount = strstr(fault.text, " ("); /* The script's line has it. */
@@ -302,7 +265,7 @@ static int call_operation(lua_State *lua)
         lua_pushliteral(lua, "skipped");
         return 2;
     }
-    describe(lua, method, fault.text);
+    describe(lua, method->text, fault.text);
     if (intercept->variation.record && !find(&intercept->operations, &fault)) {
         (void)add(&intercept->operations, &fault);
     }
@@ -349,12 +312,21 @@ static void wrap(lua_State *lua, struct script_intercept *intercept, const struc
         lua_pushglobaltable(lua);
     }
     (void)lua_getfield(lua, -1, name);
-    assert(wrapper == call_fault ? lua_iscfunction(lua, -1) : lua_isfunction(lua, -1));
+    assert(lua_isfunction(lua, -1));
     lua_pushlightuserdata(lua, intercept);
     lua_pushinteger(lua, (lua_Integer)slot);
     lua_pushcclosure(lua, wrapper, 3);
     lua_setfield(lua, -2, name);
     lua_pop(lua, 1);
+}
+
+static void wrap_fault(void *context, const struct script_class *class, const char *name)
+{
+    struct script_intercept *intercept = context;
+    intercept->methods = sim_grow(intercept->methods, &intercept->method_capacity, intercept->method_count + 1,
+                                  sizeof *intercept->methods);
+    intercept->methods[intercept->method_count] = (struct method){.class = class, .name = name};
+    wrap(intercept->lua, intercept, class, name, call_fault, intercept->method_count++);
 }
 
 struct script_intercept *script_intercept_new(struct script_state *state,
@@ -367,9 +339,9 @@ struct script_intercept *script_intercept_new(struct script_state *state,
     if (variation) {
         intercept->variation = *variation;
     }
-    for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
-        wrap(state->lua, intercept, methods[i].class, methods[i].name, call_fault, i);
-    }
+    intercept->lua = state->lua;
+    script_fault_each_method(wrap_fault, intercept);
+    wrap_fault(intercept, &script_cluster_class, "start"); /* It undoes a crash, as m:restart does. */
     for (size_t i = 0; variation && i < sizeof operations / sizeof operations[0]; i++) {
         wrap(state->lua, intercept, operations[i].class, operations[i].name, call_operation, i);
     }
@@ -418,6 +390,7 @@ void script_intercept_free(struct script_intercept *intercept)
             (void)add(intercept->variation.record, &intercept->operations.items[i]);
         }
         free(intercept->operations.items);
+        free(intercept->methods);
         free(intercept->sites.items);
         free(intercept->triggered.items);
         free(intercept);

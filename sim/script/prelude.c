@@ -3,11 +3,13 @@
 #include "sim/script/prelude.h"
 
 #include "sim/script/api.h"
+#include "sim/script/arguments.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/server_boot.h"
 #include "sim/script/dist.h"
+#include "sim/script/fault_kinds.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/bindings/lock.h"
 #include "sim/script/bindings/operation.h"
@@ -105,7 +107,37 @@ static bool is_always_now(const struct sim_dist *dist)
     return dist->a_ns == 0 && !(is_spread && dist->b > 0);
 }
 
-/* native.check_nemesis(options, faults): answers the kinds of faults, in order. */
+/* Pushes a copy of the list at `index`, with each kind's own name in place of an alias. */
+static void push_nemesis_kinds(lua_State *lua, int index, const struct script_path *path)
+{
+    const char *words[2 * SIM_KIND_COUNT + 1] = {NULL};
+    size_t word_count = 0;
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        if (row->users & SIM_BY_NEMESIS) {
+            words[word_count++] = row->name;
+            words[word_count] = row->alias;
+            word_count += row->alias != NULL;
+        }
+    }
+    const struct script_key key = {.name = "kind", .type = SCRIPT_CHOICE, .choices = words};
+    lua_Integer count = (lua_Integer)lua_rawlen(lua, index);
+    if (count == 0) {
+        script_path_error(lua, path, "found an empty list");
+    }
+    script_check_list(lua, index, "c:nemesis: kinds");
+    lua_newtable(lua);
+    for (lua_Integer i = 1; i <= count; i++) {
+        uint32_t choice = 0;
+        (void)lua_rawgeti(lua, index, i);
+        script_read_value(lua, -1, path, &key, &choice);
+        lua_pop(lua, 1);
+        (void)lua_pushstring(lua, sim_fault_kind_name(sim_fault_kind_named(words[choice], strlen(words[choice]), 0)));
+        lua_rawseti(lua, -2, i);
+    }
+}
+
+/* native.check_nemesis(options): answers the kinds of faults, in order. */
 static int check_nemesis(lua_State *lua)
 {
 #define NEMESIS(key, kind, member, low) {key, kind, offsetof(struct nemesis_reading, member), low, 0, NULL}
@@ -115,17 +147,9 @@ static int check_nemesis(lua_State *lua)
                                              NEMESIS("heal_after", SCRIPT_DIST, heal_after, 0),
                                              NEMESIS("during", SCRIPT_NS, during_ns, 1)};
 #undef NEMESIS
-    static const char *const names[] = {"crash", "power_off", "pause", "partition", "isolate", "cut",
-                                        "stall", "disk",      "slow",  "clock",     NULL};
-    static const char *const all_names[] = {"crash",  "power_off", "pause", "partition", "isolate",
-                                            "cut",    "stall",     "disk",  "slow",      "clock",
-                                            "member", "hold",      "move",  "stop",      "disk_stall",
-                                            "skew",   NULL};
-    static const struct script_key kind_key = {.name = "kind", .type = SCRIPT_CHOICE, .choices = all_names};
     const struct script_path path = {.call = "c:nemesis"};
     struct script_path inner = script_path_in(&path, "kinds");
     struct nemesis_reading reading = {.every = {.kind = SIM_DIST_CONSTANT, .a_ns = 1}};
-    uint32_t ignored = 0;
     if (!lua_istable(lua, 1)) {
         script_argument_error(lua, 1, "c:nemesis{kinds=, every=, during=, heal_after=}", "a table");
     }
@@ -137,22 +161,10 @@ static int check_nemesis(lua_State *lua)
         struct script_path every = script_path_in(&path, "every");
         script_path_error(lua, &every, "found 0, expected a positive interval between faults");
     }
-    if (lua_getfield(lua, 1, "kinds") != LUA_TNIL) {
-        lua_Integer count = (lua_Integer)lua_rawlen(lua, -1);
-        if (count == 0) {
-            script_path_error(lua, &inner, "found an empty list");
-        }
-        for (lua_Integer i = 1; i <= count; i++) {
-            (void)lua_rawgeti(lua, -1, i);
-            script_read_value(lua, -1, &inner, &kind_key, &ignored);
-            lua_pop(lua, 1);
-        }
-        return 1;
-    }
-    lua_newtable(lua);
-    for (lua_Integer i = 0; names[i]; i++) {
-        (void)lua_pushstring(lua, names[i]);
-        lua_rawseti(lua, -2, i + 1);
+    if (lua_getfield(lua, 1, "kinds") == LUA_TNIL) {
+        script_fault_push_defaults(lua, SIM_BY_NEMESIS);
+    } else {
+        push_nemesis_kinds(lua, lua_gettop(lua), &inner);
     }
     return 1;
 }
@@ -165,6 +177,19 @@ static int list_machines(lua_State *lua)
     if (lua_rawlen(lua, -1) == 0) {
         script_error(lua, "c:nemesis: on: found an empty list");
     }
+    return 1;
+}
+
+/* native.check_remove(options): `within` of c:remove_member, or nil. */
+static int check_remove(lua_State *lua)
+{
+    static const struct script_key key = {"within", SCRIPT_NS, 0, 0, 0, NULL};
+    uint64_t within_ns = UINT64_MAX;
+    script_read_table(lua, 1, &(struct script_path){.call = "c:remove_member"}, &key, 1, &within_ns);
+    if (within_ns == UINT64_MAX) {
+        return 0;
+    }
+    script_push_ns(lua, within_ns);
     return 1;
 }
 
@@ -220,6 +245,7 @@ void script_prelude_open(lua_State *lua)
     static const luaL_Reg native[] = {{"check", check_lock},
                                       {"check_elect", check_elect},
                                       {"check_nemesis", check_nemesis},
+                                      {"check_remove", check_remove},
                                       {"draw", draw},
                                       {"machines", list_machines},
                                       {"is_member", is_member},

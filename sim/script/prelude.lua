@@ -7,7 +7,7 @@ local client, cluster = {}, {}
 -- A scenario may give these names other meanings.
 local choose, ipairs, now, random, shuffle, sleep = choose, ipairs, now, random, shuffle, sleep
 local offers, spawn, table, type, uniform = offers, spawn, table, type, uniform
-local hex, max, number_type = string.format, math.max, math.type
+local hex, max, min, number_type = string.format, math.max, math.min, math.type
 
 -- The key of a holder stands, but was its lease granted or renewed too long ago to be sure
 -- of it? Not so after a renewal, unless that finds it gone. Answers the revision.
@@ -158,18 +158,36 @@ end
 -- seconds before it lets their number change.
 local passing = { ["unhealthy cluster"] = true, ["no leader"] = true, ["too many requests"] = true }
 
+---Makes a request, but waits for it only until the deadline. It may take effect later.
+---@type fun(deadline: number?, request: function, ...): boolean, table?
+local function until_deadline(deadline, request, ...)
+  if not deadline then return request(...) end
+  local is_over, done, err
+  spawn(function(...)
+    done, err = request(...)
+    is_over = true
+  end, ...)
+  repeat sleep(max(0, min(0.01, deadline - now()))) until is_over or now() + 1e-9 >= deadline
+  if is_over then return done, err end
+  err = native.failure("timeout")
+  err.unknown = true
+  return false, err
+end
+
 -- Ask for changes, a letter of `kinds` for each of `members`: a(dd), l(earner), r(emove),
 -- p(romote), d(emote). Joint: all in one change. What may have been made is asked for
 -- longer: who was let in holds a seat in the quorum, and is to be started.
-local function change(c, call, kinds, members, joint)
+local function change(c, call, kinds, members, joint, within)
   local began, open = now(), false
+  local deadline = within and began + within
   while true do
-    local done, err = native.change(c, call, kinds, members, joint)
+    local done, err = until_deadline(deadline, native.change, c, call, kinds, members, joint)
     if done then return true end
     -- What became of a call without an answer, the list of members tells.
     open = open or err.unknown
-    if open and native.listed(c, call, kinds, members) then return true end
-    if not (open or passing[err.code]) or now() - began >= (open and 120 or 10) then
+    if open and until_deadline(deadline, native.listed, c, call, kinds, members) then return true end
+    local is_late = now() - began >= (within and within - 0.5 or open and 120 or 10)
+    if not (open or passing[err.code]) or is_late then
       err.unknown = open
       return false, err
     end
@@ -185,12 +203,12 @@ local function machine(c, call, on)
 end
 
 ---A driver's hooks are idempotent, so any failure is retried.
----@type fun(c: faultline.cluster, call: string, hook: string, m: faultline.member): boolean, table?
-local function retry_hook(c, call, hook, m)
+---@type fun(c: faultline.cluster, call: string, hook: string, m: faultline.member, limit: number?): boolean, table?
+local function retry_hook(c, call, hook, m, limit)
   local patience = native.hooks(c)
-  local deadline, is_unknown = now() + patience, false
+  local deadline, is_unknown = limit and limit - patience / 120 or now() + patience, false
   while true do
-    local done, err = native.call_hook(c, call, hook, m)
+    local done, err = until_deadline(limit, native.call_hook, c, call, hook, m)
     if done then return true end
     is_unknown = is_unknown or err.unknown
     if now() >= deadline then
@@ -223,12 +241,12 @@ local function shut_down(m, patience)
 end
 
 ---Few servers exit when they are removed, so the operator stops them.
----@type fun(c: faultline.cluster, m: faultline.member|integer|string): boolean, table?
-local function remove_by_hook(c, m)
+---@type fun(c: faultline.cluster, m: faultline.member|integer|string, within: number?): boolean, table?
+local function remove_by_hook(c, m, within)
   local call, patience, _, stops_first = "c:remove_member", native.hooks(c)
   m = native.member(call, m)
   if stops_first then shut_down(m, patience) end
-  local done, err = retry_hook(c, call, "remove_member", m)
+  local done, err = retry_hook(c, call, "remove_member", m, within and now() + within)
   if not done then return false, err end
   shut_down(m, patience)
   return true
@@ -255,9 +273,10 @@ function cluster.promote(c, m)
   return change(c, "c:promote", "p", { m }, false)
 end
 
-function cluster.remove_member(c, m)
-  if native.hooks(c) then return remove_by_hook(c, m) end
-  return change(c, "c:remove_member", "r", { m }, false)
+function cluster.remove_member(c, m, options)
+  local call, within = "c:remove_member", native.check_remove(options)
+  if native.hooks(c) then return remove_by_hook(c, m, within) end
+  return change(c, call, "r", { native.member(call, m) }, false, within)
 end
 
 function cluster.change_members(c, options)
@@ -358,7 +377,7 @@ function faults.partition(c, _, pool)
   return function() c:heal() end
 end
 
-function faults.hold(c, _, pool)
+function faults.delay(c, _, pool)
   local order = shuffle(pool())
   if order[2] then
     local from, to = order[1], order[2]
@@ -405,7 +424,7 @@ function faults.stall(_, length, pool)
   if m and offers "internals" then m:stall { timer = length } end
 end
 
-function faults.disk(_, length, pool)
+function faults.disk_stall(_, length, pool)
   local m = victim(pool)
   if m then m:disk { stall = length } end
 end
@@ -418,16 +437,14 @@ function faults.slow(_, _, pool)
   end
 end
 
-function faults.clock(_, _, pool)
+function faults.skew(_, _, pool)
   local m = choose(pool())
   m:clock { jump = random(-10.0, 10.0) }
 end
 
-faults.disk_stall, faults.skew = faults.disk, faults.clock -- As the fuzzers call them.
-
 -- One more member, one fewer, or a learner that becomes a voter: between three and
 -- seven voters, as long as the world lets it.
-function faults.member(c)
+function faults.membership(c)
   local voters, learners = c:followers(), {}
   for _, m in ipairs(c:members()) do
     if m.role == "learner" then learners[#learners + 1] = m end
@@ -444,7 +461,7 @@ function faults.member(c)
 end
 
 function cluster.nemesis(c, options)
-  local kinds = native.check_nemesis(options, faults)
+  local kinds = native.check_nemesis(options)
   local stop = now() + options.during
   local function pool() return native.machines(options.on or c) end
   pool() -- Reports a wrong `on` at the caller's line.

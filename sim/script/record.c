@@ -2,6 +2,7 @@
  * answers as tables. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/client.h"
+#include "sim/script/arguments.h"
 
 #include <assert.h>
 
@@ -138,6 +139,7 @@ static void read_compare(lua_State *lua, const struct script_path *path, struct 
     if (!lua_istable(lua, top)) {
         script_path_error(lua, path, "found no table, expected {key, \"mod\", \"=\", n}");
     }
+    script_doubt_list(lua, top, 5, "cli:txn: compare");
     for (lua_Integer i = 1; i <= 5; i++) {
         (void)lua_rawgeti(lua, top, i);
     }
@@ -177,12 +179,14 @@ static void read_op(lua_State *lua, const struct script_path *path, uint32_t dep
     }
     script_read_value(lua, top + 1, path, &verb_key, &verb);
     if (verb == 4) {
+        script_doubt_list(lua, top, 2, txn_written);
         out->kind = KV_TXN;
         out->txn = read_txn(lua, top + 2, depth + 1);
         return;
     }
     out->key = script_check_bytes(lua, top + 2, txn_written);
     int options = verb == 1 || ((verb == 2 || verb == 3) && lua_istable(lua, top + 3)) ? top + 3 : top + 4;
+    script_doubt_list(lua, top, options - top, txn_written);
     if (verb == 0) {
         out->kind = KV_PUT;
         script_op_put(lua, options, path, out);
@@ -210,6 +214,7 @@ static const struct kv_op *read_ops(lua_State *lua, int index, const struct scri
     (void)lua_getfield(lua, index, key);
     int list = lua_gettop(lua);
     size_t size = lua_istable(lua, list) ? (size_t)lua_rawlen(lua, list) : 0;
+    script_doubt_list(lua, list, LUA_MAXINTEGER, txn_written);
     struct kv_op *ops = block(lua, size, sizeof *ops);
     for (size_t i = 0; i < size; i++) {
         (void)lua_rawgeti(lua, list, (lua_Integer)i + 1);

@@ -3,6 +3,7 @@
 
 #include "sim/script/bindings/client.h"
 #include "sim/script/dist.h"
+#include "sim/script/fault_kinds.h"
 #include "sim/script/prelude.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/needs.h"
@@ -286,6 +287,17 @@ static int quote(lua_State *lua)
 
 /* --- opening --- */
 
+static void add_fault(void *context, const struct script_class *class, const char *method)
+{
+    lua_State *lua = context;
+    lua_newtable(lua);
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, class);
+    lua_setfield(lua, -2, "methods");
+    (void)lua_pushstring(lua, method);
+    lua_setfield(lua, -2, "name");
+    lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+}
+
 static void add_class(lua_State *lua, const char *name, const struct script_class *class)
 {
     (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, class);
@@ -323,6 +335,9 @@ static int open_tape(lua_State *lua)
     add_class(lua, "discovery", &script_discovery_class);
     add_class(lua, "app", &script_app_class);
     lua_setfield(lua, -2, "classes");
+    lua_newtable(lua);
+    script_fault_each_method(add_fault, lua);
+    lua_setfield(lua, -2, "faults");
     lua_pushboolean(lua, script_target(lua)->faults != NULL);
     lua_setfield(lua, -2, "is_fuzzing");
     lua_pushglobaltable(lua);

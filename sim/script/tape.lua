@@ -169,35 +169,32 @@ local function take_down(methods, method, mode)
   end
 end
 
--- What is not among these only asks, or is made of those that are.
+-- What is neither among these nor in the table of faults only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = [[bootstrap start partition isolate cut hold release link heal dns reset network client
-      load app service kill_commands end_boot]],
+    act = "bootstrap start client load app service kill_commands end_boot",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       move_leader backup restore force_new_cluster exec http]],
     demand = "await_leader await_applied",
   },
   member = {
-    act = [[crash power_off restart move stop pause resume wipe image stall slow disk clock certificate signal may_exit
-      recreate]],
+    act = "image may_exit",
     call = "defrag",
     demand = "await",
   },
   client = {
-    act = "pause resume disconnect clock lease certificate",
+    act = "lease",
     call = [[put get range delete txn watch compact grant lock unlock elect proclaim resign elected sync members
       status leases alarms disarm add_user remove_user set_password add_role remove_role grant_role revoke_role
       grant_permission revoke_permission transact append read_log add read_set enqueue dequeue invoke]],
   },
-  app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock recreate",
-    call = "command health", demand = "await" },
+  app = { act = "image", call = "command health", demand = "await" },
   lease = { act = "auto", call = "ttl keepalive revoke" },
   watch = { act = "progress cancel" },
   load = { act = "stop" },
   backup = { act = "truncate flip copy" },
-  discovery = { act = "crash restart pause resume" },
 }
+for _, fault in ipairs(native.faults) do take_down(fault.methods, fault.name, "act") end
 for class, kinds in pairs(modes) do
   for mode, methods in pairs(kinds) do
     for method in methods:gmatch "[%a_]+" do take_down(native.classes[class], method, mode) end

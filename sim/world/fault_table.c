@@ -2,6 +2,7 @@
 #include "sim/world/fault_table.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 #define CALL(on, method_name, written) .objects = (on), .method = (method_name), .arguments = (written)
@@ -43,6 +44,36 @@ enum sim_fault_kind sim_fault_kind_named(const char *name, size_t length, uint32
         }
     }
     return SIM_KIND_COUNT;
+}
+
+const char *sim_fault_undo_method(enum sim_fault_undo undo)
+{
+    static const char *const methods[SIM_UNDO_TIME + 1] = {[SIM_UNDO_RESTART] = "restart",
+                                                           [SIM_UNDO_RESUME] = "resume",
+                                                           [SIM_UNDO_HEAL] = "heal",
+                                                           [SIM_UNDO_RELEASE] = "release"};
+    assert(undo <= SIM_UNDO_TIME);
+    return methods[undo];
+}
+
+const char *sim_fault_user_name(uint32_t user)
+{
+    static const char *const names[] = {"cores",   "etcd",         "drivers", "deployments",
+                                        "compose", "applications", "nemesis", "exhaust"};
+    assert(__builtin_popcount(user) == 1 && user <= SIM_BY_EXHAUST);
+    return names[__builtin_ctz(user)];
+}
+
+void sim_fault_names(uint32_t users, char *out, size_t size)
+{
+    size_t used = 0;
+    assert(size > 0);
+    out[0] = '\0';
+    for (const struct sim_fault_row *row = rows; row < rows + SIM_KIND_COUNT && used < size; row++) {
+        if (row->users & users) {
+            used += (size_t)snprintf(out + used, size - used, "%s%s", used > 0 ? "," : "", row->name);
+        }
+    }
 }
 
 const char *sim_failure_mode_name(enum sim_failure_mode mode)

@@ -81,7 +81,8 @@ struct sim_fault_row {
     const char *name;
     const char *alias;
     const char *effect;  /* For the manual, in Markdown. */
-    const char *targets; /* Likewise; NULL for all. */
+    const char *at_step; /* Likewise, its effect with --exhaust. */
+    const char *targets; /* Likewise; NULL for all targets. */
 
     const char *method;    /* The call of a scenario that injects it, */
     const char *arguments; /* and how its arguments are written. */
@@ -115,6 +116,12 @@ const char *sim_fault_kind_name(enum sim_fault_kind kind);
 /* The kind with this name or alias that one of `users` injects, or any kind if `users` is 0.
  * Returns SIM_KIND_COUNT if there is none. */
 enum sim_fault_kind sim_fault_kind_named(const char *name, size_t length, uint32_t users);
+/* The method that ends a fault, such as "resume", or NULL if that takes no method of its own. */
+const char *sim_fault_undo_method(enum sim_fault_undo undo);
+/* For one bit of enum sim_fault_user: "cores", "etcd" and so on. */
+const char *sim_fault_user_name(uint32_t user);
+/* Writes the names of the kinds that one of `users` injects, separated by commas. */
+void sim_fault_names(uint32_t users, char *out, size_t size);
 /* Stable as well: "none", "follower", "leader", "majority", "partition" or "bootstrap". */
 const char *sim_failure_mode_name(enum sim_failure_mode mode);
 

@@ -71,7 +71,13 @@ struct sim_link {
     raft_index append_index;
     uint64_t bulk_flow; /* Of the last large packet. */
     uint64_t full_ns; /* When a watch last found the window full; 0 if never. */
+    uint16_t cut_ports[4]; /* Packets from or to these are dropped; unused slots are 0, and come last. */
 };
+
+static inline bool sim_link_is_obstructed(const struct sim_link *link)
+{
+    return link->is_cut || link->is_held || link->cut_ports[0] != 0;
+}
 
 enum sim_work_kind { SIM_WORK_FRAME, SIM_WORK_TICK, SIM_WORK_DUE, SIM_WORK_DISK, SIM_WORK_STAGE };
 

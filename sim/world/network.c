@@ -29,6 +29,7 @@
 #include "sim/world/fault_record.h"
 #include "sim/world/fault_text.h"
 #include "sim/world/flow_control.h"
+#include "sim/world/port_cut.h"
 
 #include <assert.h>
 
@@ -346,7 +347,7 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame)
         link->stream = frame->connection;
         link->stream_cuts = stream_cuts(world, frame->from, frame->to);
     }
-    if (link->is_cut) {
+    if (link->is_cut || sim_port_cut_drops(link, frame)) {
         befall(world, SIM_FRAME_SEVER, frame);
         lose(world, frame);
     } else if (link->waiting + link->held_count >= options->queue_frames && is_counted(frame) &&
@@ -404,7 +405,7 @@ bool sim_stream_arrive(struct sim_world *world, struct sim_frame *frame)
 bool sim_frame_is_lost(const struct sim_world *world, const struct sim_frame *frame)
 {
     const struct sim_link *link = sim_link_of(world, frame->from, frame->to);
-    return link->is_cut || link->cuts != frame->cuts;
+    return link->is_cut || link->cuts != frame->cuts || sim_port_cut_drops(link, frame);
 }
 
 static void cut_one(struct sim_world *world, uint32_t a, uint32_t b)
@@ -424,8 +425,9 @@ static void cut_one(struct sim_world *world, uint32_t a, uint32_t b)
 static void heal_one(struct sim_world *world, uint32_t a, uint32_t b)
 {
     struct sim_link *link = sim_link_of(world, a, b);
-    if (link->is_cut) {
+    if (link->is_cut || link->cut_ports[0] != 0) {
         link->is_cut = false;
+        memset(link->cut_ports, 0, sizeof link->cut_ports);
         sim_disturb(world->machines[a], world->now_ns);
         sim_disturb(world->machines[b], world->now_ns);
         sim_emit(world, SIM_EVENT_HEAL, 0, (uint64_t[]){a, b});
@@ -520,7 +522,7 @@ bool sim_is_network_whole(const struct sim_world *world)
         for (const struct sim_machine *b = NULL; (b = sim_machine_next(world, b));) {
             const struct sim_link *link =
                 sim_has_link(world, a->number, b->number) ? sim_link_of(world, a->number, b->number) : NULL;
-            if (link && (link->is_cut || link->is_held)) {
+            if (link && sim_link_is_obstructed(link)) {
                 return false;
             }
         }

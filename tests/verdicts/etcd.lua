@@ -28,7 +28,7 @@ scenario "a follower returns without its directory" {
     local m = c:followers()[1]
     m:crash()
     m:wipe()
-    c:start(m, { state = "existing" })
+    c:start(m)
     eventually(function() return not m.alive end)
   end,
 }

@@ -244,7 +244,7 @@ local function unsafe_remove(swarm, leader)
   healthy = healthy or leader
   for _, m in ipairs(down) do m:crash() end
   setup.quiesce(swarm) -- A member counts as down after 5 s of silence.
-  local done = c:remove_member(healthy, { within = 5*s })
+  local done = c:remove_member(healthy)
   for _, m in ipairs(down) do -- Undoing an earlier fault may have restarted it.
     if m.alive then done = nil end
   end

@@ -9,8 +9,6 @@
 #include "sim/script/script.h"
 #include "sim/world/steps/steps.h"
 
-#define EXHAUST_FAULT_LIST "crash,power_off,blackout,disk_error,disk_full,reset"
-
 enum { EXHAUST_TRIAL_COUNT_MAX = 500000, EXHAUST_SEED_COUNT_MAX = 10000, EXHAUST_RUN_NAME_BYTES = 160 };
 
 /* The argument of --exhaust, if it is a list of faults. */

@@ -2,6 +2,7 @@
 #include "sim/script/bindings/application.h"
 
 #include "sim/script/api.h"
+#include "sim/script/arguments.h"
 #include "sim/script/bindings/processes.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/fuzz.h"
@@ -43,6 +44,7 @@ static void add_machines(lua_State *lua, int index, const char *call, int depth)
     enum { DEPTH_MAX = 8 };
     luaL_checkstack(lua, 4, call);
     if (lua_istable(lua, index) && depth < DEPTH_MAX) {
+        script_doubt_list(lua, index, LUA_MAXINTEGER, call);
         for (lua_Integer i = 1; i <= (lua_Integer)lua_rawlen(lua, index); i++) {
             (void)lua_rawgeti(lua, index, i);
             lua_insert(lua, -2);

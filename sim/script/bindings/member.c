@@ -3,6 +3,7 @@
 
 #include "core/host.h"
 #include "sim/script/api.h"
+#include "sim/script/arguments.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/file.h"
@@ -116,6 +117,7 @@ uint64_t script_check_members(lua_State *lua, int index, const char *call)
     if (!lua_istable(lua, index)) {
         return script_member_bit(script_check_member(lua, index, call));
     }
+    script_doubt_list(lua, index, LUA_MAXINTEGER, call);
     for (lua_Integer i = 1; i <= (lua_Integer)lua_rawlen(lua, index); i++) {
         (void)lua_rawgeti(lua, index, i);
         members |= script_member_bit(script_check_member(lua, -1, call));

@@ -1,13 +1,18 @@
 /* The network between members and clients, as a scenario changes it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/arguments.h"
+#include "sim/script/bindings/member.h"
 #include "sim/script/file.h"
+#include "sim/script/needs.h"
+#include "sim/world/port_cut.h"
 
 /* Put the machines of the list (or the one machine) at `index` into a group. */
 static void add_group(lua_State *lua, int index, uint32_t group, uint32_t *groups, uint32_t *count)
 {
     static const char call[] = "c:partition({a, b}, {c, d, e})";
     bool is_list = lua_istable(lua, index);
+    script_check_list(lua, index, call);
     lua_Integer size = is_list ? (lua_Integer)lua_rawlen(lua, index) : 1;
     for (lua_Integer i = 1; i <= size; i++) {
         if (is_list) {
@@ -60,10 +65,12 @@ static sim_machine_number machine_at(lua_State *lua, int index, lua_Integer i, c
     return machine;
 }
 
-/* Do it to the link from each machine at 2 to each at 3; both may be lists. */
-static int each_link(lua_State *lua, const char *call, struct sim_world *world,
+/* Do it to the link from each machine at 2 to each at 3; both may be lists. A port replaces `act` by its cut. */
+static int each_link(lua_State *lua, const char *call, struct sim_world *world, uint16_t port,
                      void (*act)(struct sim_world *world, sim_machine_number a, sim_machine_number b))
 {
+    script_check_list(lua, 2, call);
+    script_check_list(lua, 3, call);
     for (lua_Integer i = 1; i <= count_at(lua, 2); i++) {
         sim_machine_number from = machine_at(lua, 2, i, call);
         for (lua_Integer j = 1; j <= count_at(lua, 3); j++) {
@@ -74,7 +81,11 @@ static int each_link(lua_State *lua, const char *call, struct sim_world *world,
             if (!sim_has_link(world, from, to)) {
                 script_error(lua, "%s: found two clients, but clients have no link to each other", call);
             }
-            act(world, from, to);
+            if (port != 0) {
+                script_check_done(lua, call, sim_port_cut(world, from, to, port));
+            } else {
+                act(world, from, to);
+            }
         }
     }
     return 0;
@@ -83,6 +94,7 @@ static int each_link(lua_State *lua, const char *call, struct sim_world *world,
 int script_cluster_isolate(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "isolate");
+    script_check_list(lua, 2, "c:isolate(m)");
     for (lua_Integer i = 1; i <= count_at(lua, 2); i++) {
         sim_isolate(run->world, machine_at(lua, 2, i, "c:isolate(m)"));
     }
@@ -92,19 +104,28 @@ int script_cluster_isolate(lua_State *lua)
 int script_cluster_cut(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "cut");
-    return each_link(lua, "c:cut(a, b)", run->world, sim_cut);
+    static const struct script_key key = {"port", SCRIPT_U32, 0, 1, UINT16_MAX, NULL};
+    uint32_t port = 0;
+    if (!lua_isnoneornil(lua, 4) && (!lua_istable(lua, 4) || lua_rawlen(lua, 4) > 0)) {
+        script_argument_error(lua, 4, "c:cut(a, b, {port=})", "options; several machines go in a list, as in c:cut(a, {b, c})");
+    }
+    script_read_table(lua, 4, &(struct script_path){.call = "c:cut"}, &key, 1, &port);
+    if (port != 0) {
+        script_need(lua, SIM_CAN_PROCESSES);
+    }
+    return each_link(lua, "c:cut(a, b)", run->world, (uint16_t)port, sim_cut);
 }
 
 int script_cluster_hold(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "hold");
-    return each_link(lua, "c:hold(a, b)", run->world, sim_hold_link);
+    return each_link(lua, "c:hold(a, b)", run->world, 0, sim_hold_link);
 }
 
 int script_cluster_release(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "release");
-    return each_link(lua, "c:release(a, b)", run->world, sim_release_link);
+    return each_link(lua, "c:release(a, b)", run->world, 0, sim_release_link);
 }
 
 int script_cluster_heal(lua_State *lua)

@@ -22,7 +22,7 @@ static bool is_link_fast(const struct sim_machine *from, const struct sim_machin
     const struct sim_link *link = sim_link_of(world, from->number, to->number);
     const struct sim_link_options *options = sim_options_of(world, link);
     bool is_lossy = options->loss_ppm != 0 || options->corrupt_ppm != 0 || options->bandwidth_bytes != 0;
-    return !is_lossy && !link->is_cut && !link->is_held && sim_reach_longest(&options->latency) <= LONG_NS &&
+    return !is_lossy && !sim_link_is_obstructed(link) && sim_reach_longest(&options->latency) <= LONG_NS &&
            link->last_arrival_ns <= world->now_ns + LONG_NS;
 }
 

@@ -50,7 +50,7 @@ static bool is_link_healthy(const struct sim_machine *from, const struct sim_mac
     bool is_late = link->last_arrival_ns > from->world->now_ns + one_way_ns;
     delays->one_way_ns = greater(delays->one_way_ns, one_way_ns);
     delays->is_prompt &= options->loss_ppm == 0 && options->corrupt_ppm == 0 && options->reorder_ppm == 0;
-    return !is_late && !link->is_cut && !link->is_held && options->bandwidth_bytes == 0 &&
+    return !is_late && !sim_link_is_obstructed(link) && options->bandwidth_bytes == 0 &&
            options->loss_ppm + options->corrupt_ppm <= LOSS_PPM && sim_reach_is_known(from, to, true);
 }
 

@@ -94,7 +94,7 @@ static bool is_link_healthy(const struct sim_machine *from, const struct sim_mac
     const struct sim_world *world = from->world;
     const struct sim_link *link = &from->out[to->number];
     const struct sim_link_options *options = link_options(from, to);
-    return !link->is_cut && !link->is_held && options->loss_ppm == 0 && options->duplicate_ppm == 0 &&
+    return !sim_link_is_obstructed(link) && options->loss_ppm == 0 && options->duplicate_ppm == 0 &&
            options->reorder_ppm == 0 && options->corrupt_ppm == 0 &&
            link->free_ns <= world->now_ns + 5 * SECOND_NS;
 }

@@ -2,6 +2,7 @@
 #include "sim/world/steps/trial.h"
 
 #include "sim/disk/watcher.h"
+#include "sim/world/fault_table.h"
 #include "sim/world/options.h"
 
 #include <assert.h>
@@ -14,10 +15,13 @@ static const char *const keep_names[SIM_KEEP_MIXTURE] = {"", "/none", "/names", 
 
 const char *sim_step_fault_name(enum sim_step_fault kind)
 {
-    static const char *const names[SIM_STEP_FAULT_COUNT] = {"crash",      "power_off", "blackout",
-                                                            "disk_error", "disk_full", "reset"};
+    static const enum sim_fault_kind rows[SIM_STEP_FAULT_COUNT] = {
+        [SIM_STEP_CRASH] = SIM_KIND_CRASH,         [SIM_STEP_POWER_OFF] = SIM_KIND_POWER_OFF,
+        [SIM_STEP_BLACKOUT] = SIM_KIND_BLACKOUT,   [SIM_STEP_DISK_ERROR] = SIM_KIND_DISK_ERROR,
+        [SIM_STEP_DISK_FULL] = SIM_KIND_DISK_FULL, [SIM_STEP_RESET] = SIM_KIND_RESET};
     assert(kind < SIM_STEP_FAULT_COUNT);
-    return names[kind];
+    assert(sim_fault_row(rows[kind])->users & SIM_BY_EXHAUST);
+    return sim_fault_kind_name(rows[kind]);
 }
 
 bool sim_step_fault_cuts_power(enum sim_step_fault kind)

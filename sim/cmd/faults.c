@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/cmd/faults.h"
+
+#include "sim/world/fault_table.h"
+
+enum { NAMES_BYTES = 640, EXPECTED_BYTES = NAMES_BYTES + 80 };
+
+char cmd_faults_expected[EXPECTED_BYTES];
+char cmd_exhaust_expected[EXPECTED_BYTES];
+
+void cmd_faults_init(void)
+{
+    char names[NAMES_BYTES];
+    sim_fault_names(SIM_BY_FUZZERS, names, sizeof names);
+    (void)snprintf(cmd_faults_expected, EXPECTED_BYTES, "all, none or a comma-separated list of %s", names);
+    sim_fault_names(SIM_BY_EXHAUST, names, sizeof names);
+    (void)snprintf(cmd_exhaust_expected, EXPECTED_BYTES,
+                   "all or a comma-separated list of %s, and optionally twice", names);
+}
+
+static const char *object_of(const struct sim_fault_row *row)
+{
+    if (row->objects & SIM_ON_CLUSTER) {
+        return "c";
+    }
+    return row->objects & SIM_ON_MEMBER ? "m" : "cli";
+}
+
+static void print_calls(FILE *out)
+{
+    (void)fputs("| Call | Effect | Ends with | Targets |\n|---|---|---|---|\n", out);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        const char *undo = sim_fault_undo_method(row->undo);
+        if (!row->method) {
+            continue;
+        }
+        (void)fprintf(out, "| `%s:%s%s` | %s | ", object_of(row), row->method, row->arguments, row->effect);
+        if (undo) {
+            (void)fprintf(out, "`%s` ", undo);
+        } else if (row->undo != SIM_UNDO_NONE) {
+            (void)fputs(row->undo == SIM_UNDO_TIME ? "Time " : "The usual value ", out);
+        }
+        (void)fprintf(out, "| %s |\n", row->targets ? row->targets : "All");
+    }
+}
+
+static void print_users(uint32_t users, FILE *out)
+{
+    static const struct {
+        uint32_t users;
+        const char *name;
+    } groups[] = {{SIM_BY_FUZZERS, "all"}, {SIM_BY_SERVERS, "servers"}};
+    const char *lead = "";
+    for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
+        if ((users & groups[i].users) == groups[i].users) {
+            (void)fputs(groups[i].name, out);
+            users &= ~groups[i].users;
+            lead = ", ";
+        }
+    }
+    for (uint32_t user = 1; user <= SIM_BY_NEMESIS; user <<= 1) {
+        if (users & user) {
+            (void)fprintf(out, "%s%s", lead, sim_fault_user_name(user));
+            lead = ", ";
+        }
+    }
+}
+
+static void print_kinds(FILE *out)
+{
+    (void)fputs("| Name | Meaning | Fuzzers |\n|---|---|---|\n", out);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        if ((row->users & (SIM_BY_FUZZERS | SIM_BY_NEMESIS)) == 0) {
+            continue;
+        }
+        (void)fprintf(out, "| `%s`", row->name);
+        if (row->alias) {
+            (void)fprintf(out, " or `%s`", row->alias);
+        }
+        if (row->method) {
+            (void)fprintf(out, " | `%s:%s%s` | ", object_of(row), row->method, row->arguments);
+        } else {
+            (void)fprintf(out, " | %s | ", row->effect);
+        }
+        print_users(row->users, out);
+        (void)fputs(" |\n", out);
+    }
+}
+
+static void print_step_faults(FILE *out)
+{
+    (void)fputs("| Fault | Effect |\n|---|---|\n", out);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        if (row->users & SIM_BY_EXHAUST) {
+            (void)fprintf(out, "| `%s` | %s |\n", row->name, row->at_step);
+        }
+    }
+}
+
+void cmd_faults_print_tables(FILE *out)
+{
+    print_calls(out);
+    (void)fputc('\n', out);
+    print_kinds(out);
+    (void)fputc('\n', out);
+    print_step_faults(out);
+}
