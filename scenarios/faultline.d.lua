@@ -529,8 +529,8 @@ function cluster:partition(options, options) end
 ---`c:isolate(m)`: disconnect a machine, or each of a list, from all other members; an application also from the other applications
 function cluster:isolate(m) end
 
----`c:cut(a, b)`: drop traffic from a to b; both may be lists
-function cluster:cut(a, b) end
+---`c:cut(a, b, {port=})`: drop traffic from a to b; both may be lists. With --server, port limits that to connections with this port at either end
+function cluster:cut(a, b, options) end
 
 ---`c:hold(a, b)`: buffer traffic from a to b
 function cluster:hold(a, b) end
@@ -587,9 +587,9 @@ function cluster:add_member(options) end
 ---@return boolean, faultline.error?
 function cluster:promote(m) end
 
----`c:remove_member(m)`: remove a member
+---`c:remove_member(m, {within=})`: remove a member; within limits the attempts, after which the outcome may be unknown
 ---@return boolean, faultline.error?
-function cluster:remove_member(m) end
+function cluster:remove_member(m, options) end
 
 ---`c:replace_member(m, {joint=false})`: remove a member and add a new one
 ---@param options? faultline.replace_member_options
@@ -1280,7 +1280,7 @@ function param(name, default) end
 ---@return string?
 function declare_param(name, options) end
 
----`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels)}
+---`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels), method=, undo=, fuzzers=, inject=}; inject(m), if present, returns the function that undoes the fault
 ---@return table<string, table>
 function fault_kinds() end
 

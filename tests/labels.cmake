@@ -36,14 +36,14 @@ faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wro
 faultline_label(sim/image "server_(containers|image_archives|images)")
 faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machine|marks|memory|storage|supervisor|tcp)"
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
-faultline_label(sim/script "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
+faultline_label(sim/script faults_calls "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
 faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|hooks|http|processes|replay|scenarios|tls)"
     "verdicts_(crash|exit_table|members|restore)" clients_decoders etcd_wal_file)
-faultline_label(sim/shrink shrink campaign_reduce server_shared_boots)
+faultline_label(sim/shrink faults_calls shrink campaign_reduce server_shared_boots)
 faultline_label(sim/symbols server_functions debugger_gdb)
 faultline_label(sim/target script_golden cores_legal_raft server_scenarios workloads_guarded)
 faultline_label(sim/trace "sim_(event_text|record|trace)" trace)
-faultline_label(sim/world "sim_(clock|fault_spans|queue|world)" script_golden exhaust_cores)
+faultline_label(sim/world "sim_(clock|fault_spans|queue|world)" "faults_.*" script_golden exhaust_cores)
 faultline_label(reports/ci reports consumers ci)
 faultline_label(reports/db reports_db results campaign_storage shards trend)
 faultline_label(reports/export exports perfetto tla)
@@ -68,7 +68,7 @@ faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postg
 # the reproductions of etcd's bugs, and the pages in a browser,
 faultline_label(extended server_bugs server_rules browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
-faultline_label(extended calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
+faultline_label(extended faults_digests calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
     "models_(published|stores)" debugger_walks_etcd "verdicts_(exit_matrix|plants|served)" "linux_(endless|marks|mistakes|preemption)"
     server_applications server_bootstrap server_config)
 

@@ -71,7 +71,7 @@ scenario "quota: an alarm comes with a snapshot" {
     until not ok or count > 200
     eventually(function() return #cli:alarms() > 0 end, { within = 5*s })
     for i = 1, count do cli:delete("k" .. i) end
-    expect(cli:compact(cli:delete("k")), "delete and compaction succeed")
+    expect(cli:compact((cli:delete("k"))), "delete and compaction succeed")
     sleep(1*s)
     c:heal()
     c:await_converged { within = 20*s }

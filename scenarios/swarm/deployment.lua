@@ -82,8 +82,7 @@ end
 ---@return function? undo
 local function recreate(m)
   if not (m and m.alive) then return nil end
-  m:recreate()
-  return function() if not m.alive then m:restart() end end
+  return fault_kinds().recreate.inject(m)
 end
 
 ---@type table<string, string> the method that each outage applies to all machines
@@ -94,6 +93,7 @@ local function add_kinds()
   for name, method in pairs(OUTAGES) do
     kinds[name] = function(swarm, m, length) as_task(outage(swarm.project, method))(swarm, m, length) end
   end
+  faults.add_plain("deployments")
   names.declare_faults(kinds)
 end
 

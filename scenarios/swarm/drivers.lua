@@ -63,6 +63,7 @@ local function offered(list, optional)
   return list
 end
 
+faults.add_plain("drivers")
 faults.kinds.membership = operator.change_members
 
 local is_failing = {} -- By member name.

@@ -31,6 +31,11 @@ end
 local kinds = {}
 faults.kinds = kinds
 
+local needs_victim = {
+  piece = true, stop = true, isolate = true, hold = true, move = true, stall = true, disk_stall = true, slow = true,
+  skew = true, move_leader = true, defrag = true, late = true, lag = true,
+}
+
 -- May who votes change without a majority being at stake? A change needs all that a ruined disk,
 -- or an address that nobody knows yet, has left.
 local function is_settled(swarm)
@@ -63,14 +68,18 @@ local function restart(m)
   end
 end
 
-function kinds.crash(_, m)
-  m:crash()
-  return restart(m)
-end
-
-function kinds.power_off(_, m)
-  m:power_off()
-  return restart(m)
+-- Adds the fuzzer's faults that only need a victim, which the table of faults injects.
+---@param fuzzer string as in fault_kinds()
+function faults.add_plain(fuzzer)
+  for name, kind in pairs(fault_kinds()) do
+    if name == kind.name and kind.inject and kind.fuzzers[fuzzer] and not kinds[name] then
+      needs_victim[name] = true
+      kinds[name] = function(_, m)
+        local undo = kind.inject(m)
+        return kind.undo == "restart" and restart(m) or undo
+      end
+    end
+  end
 end
 
 -- It hands over what it can first, and may be gone only after its time is over or all others were healed.
@@ -91,11 +100,6 @@ function kinds.stop(swarm, m)
     is_over = true
     restart(m)()
   end
-end
-
-function kinds.pause(_, m)
-  m:pause()
-  return function() if m.paused then m:resume() end end
 end
 
 function kinds.partition(swarm)
@@ -384,12 +388,7 @@ function kinds.ruin(swarm)
 end
 
 kinds.piece = compound.inject
-
-local needs_victim = {
-  piece = true,
-  crash = true, power_off = true, stop = true, pause = true, isolate = true, hold = true, move = true, stall = true,
-  disk_stall = true, slow = true, skew = true, move_leader = true, defrag = true, late = true, lag = true,
-}
+faults.add_plain("cores")
 
 -- Of a member in the middle of a step these cannot be asked.
 local asks = { stop = true, move = true }

@@ -10,7 +10,7 @@ extern char cmd_faults_expected[];
 extern char cmd_exhaust_expected[];
 
 void cmd_faults_init(void);
-/* Three tables in Markdown, with an empty line between them: those of faults.md, fuzzing.md and exhaustive.md. */
+/* Three tables in Markdown, with an empty line between them: calls, the kinds of fuzzers, and --exhaust. */
 void cmd_faults_print_tables(FILE *out);
 
 #endif

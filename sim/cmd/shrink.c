@@ -90,6 +90,9 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
         fprintf(out, "; %" PRIu64 " runs in %.1f s%s", shrink->run_count, (double)real_ns / 1e9,
                 shrink->is_late ? ", stopped by --time" : "");
     }
+    if (shrink->lacks_control) {
+        fputs("; all are kept, since the expectation also fails without the faults, and any may be its set-up", out);
+    }
 }
 
 static void print_lost(const char *prefix, uint64_t count, FILE *out)

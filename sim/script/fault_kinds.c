@@ -2,6 +2,7 @@
 #include "sim/script/fault_kinds.h"
 
 #include "sim/script/object.h"
+#include "sim/script/value.h"
 
 #include <string.h>
 
@@ -32,7 +33,7 @@ static void set_text(lua_State *lua, const char *field, const char *text)
 static void set_fuzzers(lua_State *lua, uint32_t users)
 {
     lua_newtable(lua);
-    for (uint32_t user = 1; user <= SIM_BY_FUZZERS; user <<= 1) {
+    for (uint32_t user = 1; user <= SIM_BY_NEMESIS; user <<= 1) {
         if (users & user) {
             lua_pushboolean(lua, true);
             lua_setfield(lua, -2, sim_fault_user_name(user));
@@ -41,12 +42,49 @@ static void set_fuzzers(lua_State *lua, uint32_t users)
     lua_setfield(lua, -2, "fuzzers");
 }
 
+/* The upvalues are the row and the machine. Another fault, or a fuzzer's healing, may have undone it already. */
+static int undo(lua_State *lua)
+{
+    const struct sim_fault_row *row = lua_touserdata(lua, lua_upvalueindex(1));
+    bool resumes = row->undo == SIM_UNDO_RESUME;
+    (void)lua_getfield(lua, lua_upvalueindex(2), resumes ? "paused" : "alive");
+    if ((lua_toboolean(lua, -1) != 0) == resumes) {
+        (void)lua_getfield(lua, lua_upvalueindex(2), sim_fault_undo_method(row->undo));
+        lua_pushvalue(lua, lua_upvalueindex(2));
+        lua_call(lua, 1, 0);
+    }
+    return 0;
+}
+
+/* kind.inject(machine), whose upvalue is the row. Returns the function that undoes the fault. */
+static int inject(lua_State *lua)
+{
+    const struct sim_fault_row *row = lua_touserdata(lua, lua_upvalueindex(1));
+    if (!script_object_at(lua, 1, &script_member_class) && !script_object_at(lua, 1, &script_app_class)) {
+        script_argument_error(lua, 1, "inject(m)", "a member or an application");
+    }
+    (void)lua_getfield(lua, 1, row->method);
+    lua_pushvalue(lua, 1);
+    lua_call(lua, 1, 0);
+    lua_pushvalue(lua, lua_upvalueindex(1));
+    lua_pushvalue(lua, 1);
+    lua_pushcclosure(lua, undo, 2);
+    return 1;
+}
+
+/* A fault that takes one machine down, and has no arguments to draw, is the same in every fuzzer. */
+static bool is_plain(const struct sim_fault_row *row)
+{
+    return (row->objects & SIM_ON_MACHINES) != 0 && strcmp(row->arguments, "()") == 0 &&
+           (row->undo == SIM_UNDO_RESTART || row->undo == SIM_UNDO_RESUME);
+}
+
 int script_call_fault_kinds(lua_State *lua)
 {
     lua_newtable(lua);
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
-        if ((row->users & SIM_BY_FUZZERS) == 0) {
+        if ((row->users & (SIM_BY_FUZZERS | SIM_BY_NEMESIS)) == 0) {
             continue;
         }
         lua_createtable(lua, 0, 8);
@@ -57,6 +95,11 @@ int script_call_fault_kinds(lua_State *lua)
         set_text(lua, "method", row->method);
         set_text(lua, "undo", sim_fault_undo_method(row->undo));
         set_fuzzers(lua, row->users);
+        if (is_plain(row)) {
+            lua_pushlightuserdata(lua, (void *)(uintptr_t)row);
+            lua_pushcclosure(lua, inject, 1);
+            lua_setfield(lua, -2, "inject");
+        }
         lua_pushinteger(lua, row->members_min);
         lua_setfield(lua, -2, "members");
         if (row->alias) {
@@ -93,16 +136,25 @@ static bool has_object(const struct sim_fault_row *row, const struct script_clas
     return false;
 }
 
-bool script_fault_has_method(const struct sim_fault_row *row, const struct script_class *class,
-                             const char *method)
+static bool has_method(const struct sim_fault_row *row, const struct script_class *class, const char *method)
 {
     return has_object(row, class) && strcmp(row->method, method) == 0;
+}
+
+bool script_fault_always_injects(const struct script_class *class, const char *method)
+{
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        if (has_method(sim_fault_row(kind), class, method) && !sim_fault_row(kind)->options) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool script_fault_is_call(lua_State *lua, const struct sim_fault_row *row, const struct script_class *class,
                           const char *method)
 {
-    if (!script_fault_has_method(row, class, method)) {
+    if (!has_method(row, class, method)) {
         return false;
     }
     bool has_option = !row->options;

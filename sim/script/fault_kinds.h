@@ -15,10 +15,9 @@ int script_call_fault_kinds(struct lua_State *lua);
 /* Pushes the list of names that SIM_BY_NEMESIS or SIM_BY_APPLICATIONS draws from by default. */
 void script_fault_push_defaults(struct lua_State *lua, enum sim_fault_user user);
 
-/* Can a call of this method inject the fault? `class` may be NULL. */
-bool script_fault_has_method(const struct sim_fault_row *row, const struct script_class *class,
-                             const char *method);
-/* The same for the call whose arguments are on the stack: its options may matter. */
+/* Does the method inject faults, and not only with a certain option? */
+bool script_fault_always_injects(const struct script_class *class, const char *method);
+/* Can the call whose arguments are on the stack inject this fault? `class` may be NULL. */
 bool script_fault_is_call(struct lua_State *lua, const struct sim_fault_row *row,
                           const struct script_class *class, const char *method);
 /* The first such row, or NULL if the call is no fault. */

@@ -7,6 +7,7 @@ local client, cluster = {}, {}
 -- A scenario may give these names other meanings.
 local choose, ipairs, now, random, shuffle, sleep = choose, ipairs, now, random, shuffle, sleep
 local offers, spawn, table, type, uniform = offers, spawn, table, type, uniform
+local fault_kinds, rawget = fault_kinds, rawget
 local hex, max, min, number_type = string.format, math.max, math.min, math.type
 
 -- The key of a holder stands, but was its lease granted or renewed too long ago to be sure
@@ -329,21 +330,15 @@ local function victim(pool)
   return #live > 0 and choose(live) or nil
 end
 
-function faults.crash(_, _, pool)
-  local m = victim(pool)
-  if m then
-    m:crash()
-    return function() if not m.alive then m:restart() end end
+-- The table of faults has the injection and undoing of those that only need a victim.
+setmetatable(faults, { __index = function(_, name)
+  local inject = fault_kinds()[name].inject
+  faults[name] = inject and function(_, _, pool)
+    local m = victim(pool)
+    return m and inject(m)
   end
-end
-
-function faults.power_off(_, _, pool)
-  local m = victim(pool)
-  if m then
-    m:power_off()
-    return function() if not m.alive then m:restart() end end
-  end
-end
+  return rawget(faults, name)
+end })
 
 -- Like a service manager, it kills a process that is slow to shut down.
 function faults.stop(_, _, pool)
@@ -354,14 +349,6 @@ function faults.stop(_, _, pool)
       if m.alive then m:crash() end
       m:restart()
     end
-  end
-end
-
-function faults.pause(_, _, pool)
-  local m = victim(pool)
-  if m then
-    m:pause()
-    return function() if m.paused then m:resume() end end
   end
 end
 

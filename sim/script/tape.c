@@ -97,7 +97,7 @@ static struct script_act *add_act(struct script_tape *tape)
     return act;
 }
 
-/* native.act(text, mode, point, is_polled): a call is made; answers its number. `point`,
+/* native.act(text, mode, point, is_polled, is_fault): a call is made; answers its number. `point`,
  * if any, is the place that native.mark answered and how the point is written. */
 static int take_act(lua_State *lua)
 {
@@ -114,6 +114,7 @@ static int take_act(lua_State *lua)
     act->is_demand = strcmp(mode, "demand") == 0 || is_invariant;
     act->task = run->current ? run->current->number : 0;
     act->is_polled = lua_toboolean(lua, 4) != 0;
+    act->is_fault = lua_toboolean(lua, 5) != 0;
     memcpy(act->why, tape->why, sizeof act->why);
     tape->why[0] = '\0';
     if (has_point) {
@@ -295,6 +296,8 @@ static void add_fault(void *context, const struct script_class *class, const cha
     lua_setfield(lua, -2, "methods");
     (void)lua_pushstring(lua, method);
     lua_setfield(lua, -2, "name");
+    lua_pushboolean(lua, script_fault_always_injects(class, method));
+    lua_setfield(lua, -2, "injects");
     lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
 }
 

@@ -22,6 +22,7 @@ struct script_act {
     bool is_polled;            /* A call that eventually or always makes again and again. */
     bool is_void;              /* It was refused, or was a demand that came true. */
     char why[SCRIPT_TAPE_WHY]; /* What of it cannot be written down; "" nothing. */
+    bool is_fault;             /* It injects one. */
 };
 
 /* A table of the scenario: "network", "{ loss = 0.1 }". */

@@ -151,7 +151,7 @@ local function is_timed_by_point(self, method, text)
 end
 
 -- mode: "act" answers at once, "call" waits, "demand" waits and does nothing.
-local function take_down(methods, method, mode)
+local function take_down(methods, method, mode, is_fault)
   local original = methods[method]
   methods[method] = function(self, ...)
     local task = running()
@@ -163,7 +163,7 @@ local function take_down(methods, method, mode)
     local place, act_mode = origin and origin.point or point, origin and "call" or mode
     if origin and now() > origin.time then text = format("sleep(%.9f*s); %s", now() - origin.time, text) end
     if place and place[3] then text = format("if m.id == %d then %s end", place[3], text) end
-    local act = native.act(text, act_mode, place, polling[task])
+    local act = native.act(text, act_mode, place, polling[task], is_fault)
     doing[task] = true
     return finish(task, act, method, mode, pcall(original, self, ...))
   end
@@ -194,7 +194,7 @@ local modes = {
   load = { act = "stop" },
   backup = { act = "truncate flip copy" },
 }
-for _, fault in ipairs(native.faults) do take_down(fault.methods, fault.name, "act") end
+for _, fault in ipairs(native.faults) do take_down(fault.methods, fault.name, "act", fault.injects) end
 for class, kinds in pairs(modes) do
   for mode, methods in pairs(kinds) do
     for method in methods:gmatch "[%a_]+" do take_down(native.classes[class], method, mode) end

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_sources(sim
     SOURCES
+        control.c
         family.c
         pins.c
         reduce.c

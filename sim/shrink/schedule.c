@@ -37,17 +37,22 @@ static int compare_acts(const void *a, const void *b)
     return *first < *second ? -1 : *first > *second; /* Places in one array. */
 }
 
+static bool is_of_demanding_task(const struct script_tape *tape, const struct script_act *act)
+{
+    bool has_demand = false;
+    for (uint32_t i = 0; i < tape->act_count; i++) {
+        const struct script_act *demand = &tape->acts[i];
+        has_demand = has_demand || (demand->is_demand && !demand->is_void && demand->task == act->task);
+    }
+    return has_demand;
+}
+
 /* Has a coroutine that makes a demand made this call before, as a client or an operator?
  * The demand may well be about what it did. */
 static bool is_setup(const struct script_tape *tape, const struct script_act *act)
 {
     bool is_client = act->name && strncmp(act->name, "cli", 3) == 0;
-    bool has_demand = false;
-    for (uint32_t i = 0; (act->waits || is_client) && !act->is_polled && i < tape->act_count; i++) {
-        const struct script_act *demand = &tape->acts[i];
-        has_demand = has_demand || (demand->is_demand && !demand->is_void && demand->task == act->task);
-    }
-    return has_demand;
+    return (act->waits || is_client) && !act->is_polled && is_of_demanding_task(tape, act);
 }
 
 void campaign_schedule_init(struct campaign_schedule *schedule, const struct script_tape *tape,
@@ -77,6 +82,8 @@ void campaign_schedule_init(struct campaign_schedule *schedule, const struct scr
                                                   .waits = order[i]->waits,
                                                   .is_demand = order[i]->is_demand,
                                                   .is_setup = with_demands && is_setup(tape, order[i])};
+        schedule->acts[i].is_fault = order[i]->is_fault;
+        schedule->acts[i].is_own = with_demands && order[i]->is_fault && is_of_demanding_task(tape, order[i]);
     }
     for (size_t i = 0; i < SCRIPT_TAPE_OPTIONS; i++) {
         schedule->options[i] = tape->options[i];

@@ -18,6 +18,9 @@ struct campaign_act {
     bool is_demand; /* What is broken: it stays as it is. */
     bool is_setup;  /* A call on the way to it. */
     const char *wait; /* Static: a call that replaces the time since the previous act; or NULL. */
+    bool is_fault;    /* It injects one. */
+    bool is_own;      /* The task of a demand has made it. */
+    bool is_cause;    /* See control.h. */
 };
 
 /* Acts stand in order of time. A copy is a schedule of its own with the same texts. */

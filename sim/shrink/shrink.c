@@ -10,6 +10,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/check/signature.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/shrink/control.h"
 #include "sim/shrink/reduce.h"
 #include "sim/shrink/setup.h"
 #include "sim/shrink/transactions.h"
@@ -32,6 +33,7 @@ struct search {
     size_t start;
     size_t chunk;
     bool is_rounding; /* A round end stays, also when it comes later than the violation. */
+    bool needs_control;    /* See control.h. */
     bool used_wait[WAITS]; /* By the original script. */
 };
 
@@ -84,21 +86,45 @@ static void adopt(struct search *search, struct campaign_schedule *take_schedule
     }
 }
 
+/* The candidates of a row from `first` on. */
+struct row {
+    struct search *search;
+    campaign_trial_make make;
+    size_t first;
+};
+
+static bool make_later(void *context, size_t number, struct campaign_schedule *out, uint64_t *seed)
+{
+    const struct row *row = context;
+    return row->make(row->search, row->first + number, out, seed);
+}
+
 /* Try a row of candidates and go on with the first that breaks the promise. Answers its
  * place in the row; `count`: none does. */
 static size_t try_row(struct search *search, size_t count, campaign_trial_make make)
 {
-    struct campaign_trial trial = {.time_ns = 0};
-    size_t found = campaign_trial_first(&search->trials, count, make, search, true, &trial);
-    if (found < count) {
+    for (struct row row = {search, make, 0}; row.first < count; row.first++) {
+        struct campaign_trial trial = {.time_ns = 0};
+        row.first += campaign_trial_first(&search->trials, count - row.first, make_later, &row, true, &trial);
+        if (row.first == count) {
+            break;
+        }
         struct campaign_schedule schedule;
         uint64_t seed = 0;
-        bool is_made = make(search, found, &schedule, &seed);
+        bool is_made = make(search, row.first, &schedule, &seed);
         assert(is_made);
-        adopt(search, &schedule, &trial);
+        bool is_same_failure = !search->needs_control || campaign_control_holds(&search->trials, &schedule);
+        if (is_same_failure) {
+            adopt(search, &schedule, &trial);
+        } else {
+            campaign_schedule_release(&schedule);
+        }
+        campaign_trial_release(&trial);
+        if (is_same_failure) {
+            return row.first;
+        }
     }
-    campaign_trial_release(&trial);
-    return found;
+    return count;
 }
 
 /* --- acts --- */
@@ -252,6 +278,13 @@ static bool make_fewer(void *context, size_t number, struct campaign_schedule *o
 static bool drop_members(struct search *search)
 {
     bool has_dropped = false;
+    /* With fewer members, a fault could take the quorum that a request of the set-up needs. */
+    for (size_t i = 0; search->needs_control && i < best(search)->act_count; i++) {
+        const struct campaign_act *act = &best(search)->acts[i];
+        if (act->is_setup && act->waits && !act->is_demand) {
+            return false;
+        }
+    }
     while (best(search)->members > 1) {
         size_t count = best(search)->members;
         if (try_row(search, count, make_fewer) == count) {
@@ -700,7 +733,11 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
         return;
     }
     search.trials.stop_ns = stop_ns - options->limit_ns / 5; /* The rest is for the waits. */
-    make_small(&search);
+    search.needs_control = search.trials.judge == CHECK_EXPECT;
+    shrink->lacks_control = search.needs_control && !campaign_control_find(&search.trials, best(&search));
+    if (!shrink->lacks_control) {
+        make_small(&search);
+    }
     search.trials.stop_ns = stop_ns;
     restore_waits(&search);
     finish(&search);

@@ -51,6 +51,18 @@ void sim_count_operation(struct sim_world *world, enum sim_ask ask)
     world->faults->injected[SIM_KIND_COMPACT] += ask == SIM_ASK_COMPACT;
 }
 
+void sim_count_pattern(struct sim_world *world, enum sim_fault_kind kind)
+{
+    struct sim_fault_record *record = world->faults;
+    const struct sim_fault_row *row = sim_fault_row(kind);
+    bool is_of_cuts = kind == SIM_KIND_PARTITION || kind == SIM_KIND_ISOLATE;
+    enum sim_fault_kind part = is_of_cuts ? SIM_KIND_CUT : row->part;
+    if ((row->is_pattern || is_of_cuts) && record->injected[part] > 0 &&
+        record->injected_ns[part] == world->now_ns) {
+        record->injected[kind]++;
+    }
+}
+
 static void note_idle_fault(struct sim_world *world, const char *what)
 {
     check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", what);

@@ -19,6 +19,8 @@ bool sim_is_injected(uint32_t number);
 void sim_count_fault(struct sim_world *world, const char *kind);
 /* Counts a request that changes the membership, the leader or a member's files. */
 void sim_count_operation(struct sim_world *world, enum sim_ask ask);
+/* Counts a kind that consists of other faults, provided that one of those was injected in this instant. */
+void sim_count_pattern(struct sim_world *world, enum sim_fault_kind kind);
 /* Bit rot affects only synced data, so it may find nothing to flip. */
 void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, bool has_effect);
 /* The machine's disk is about to stop returning errors. */

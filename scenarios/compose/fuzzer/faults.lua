@@ -41,6 +41,7 @@ local function black_out(fault)
     service.is_held = true
     service.app:power_off()
   end
+  fault.project.count_pattern("blackout")
   fault.wait(fault.length / 2)
   for _, service in ipairs(fault.candidates) do
     fault.project.start(service)
@@ -59,12 +60,14 @@ local function split(fault, size)
   else
     fault.c:cut(left, right)
     fault.c:cut(right, left)
+    fault.project.count_pattern("partition")
+    if #left == 1 then fault.project.count_pattern("isolate") end
   end
   fault.wait(fault.length)
   fault.c:heal()
 end
 
----@type {name: string, exclusion: string?, is_default: boolean?, inject: fun(fault: faultline.service_fault)}[]
+---@type {name: string, exclusion: string?, is_default: boolean?, inject: fun(fault: faultline.service_fault)?}[]
 local kinds = {
   { name = "isolate", is_default = true, inject = function(fault) split(fault, 1) end },
   { name = "partition", is_default = true, inject = function(fault)
@@ -90,21 +93,16 @@ local kinds = {
     fault.wait(fault.length)
     set(0)
   end },
-  { name = "pause", is_default = true, inject = function(fault)
-    local app = fault.victim.app
-    app:pause()
-    fault.wait(fault.length)
-    if app.paused then app:resume() end
-  end },
+  { name = "pause", is_default = true },
   { name = "slow", is_default = true, inject = function(fault)
     local service = fault.victim
     service.app:slow(2 + math.floor(98 * fault.share))
     fault.wait(fault.length)
     if service.app.alive then service.app:slow(1) else service.is_slow = true end
   end },
-  { name = "crash", inject = function(fault) end_and_restart(fault, "crash") end },
-  { name = "power_off", inject = function(fault) end_and_restart(fault, "power_off") end },
-  { name = "stop", inject = function(fault) end_and_restart(fault, "stop") end },
+  { name = "crash" },
+  { name = "power_off" },
+  { name = "stop" },
   { name = "disk_stall", inject = function(fault)
     local ends_at = now() + fault.length
     fault.victim.app:disk { stall = fault.length }
@@ -119,8 +117,23 @@ local kinds = {
 }
 
 local known, is_defined = fault_kinds(), { all = true, none = true }
+for _, kind in ipairs(kinds) do is_defined[kind.name] = true end
+for name, row in pairs(known) do
+  if row.fuzzers.compose and name == row.name and not is_defined[name] then
+    kinds[#kinds + 1], is_defined[name] = { name = name }, true
+  end
+end
+
+-- A kind without an injection of its own only needs a victim. The project restarts services, in their order.
 for _, kind in ipairs(kinds) do
-  kind.exclusion, is_defined[kind.name] = kind.exclusion or known[kind.name].exclusion, true
+  local row = known[kind.name]
+  kind.exclusion = kind.exclusion or row.exclusion
+  kind.inject = kind.inject or function(fault)
+    if row.undo == "restart" then return end_and_restart(fault, row.method) end
+    local undo = row.inject(fault.victim.app)
+    fault.wait(fault.length)
+    undo()
+  end
 end
 
 ---Test commands need their container, so nothing ends it.

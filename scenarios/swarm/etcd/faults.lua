@@ -3,6 +3,7 @@
 local faults = require "faults"
 
 local kinds = faults.kinds
+faults.add_plain("etcd")
 
 -- The seed's workloads may write too little for the other members to take a snapshot.
 ---@param swarm swarm.state

@@ -7,16 +7,8 @@ local bootstrap = {}
 ---@type table<string, fun(c: faultline.cluster, m: faultline.member, length: number): function?>
 local kinds = {}
 
-for _, method in ipairs { "crash", "power_off" } do
-  kinds[method] = function(_, m)
-    m[method](m)
-    return function() if not m.alive then m:restart() end end
-  end
-end
-
-function kinds.pause(_, m)
-  m:pause()
-  return function() if m.paused then m:resume() end end
+for name, kind in pairs(fault_kinds()) do
+  kinds[name] = kind.inject and function(_, m) return kind.inject(m) end
 end
 
 function kinds.disk_stall(_, m, length) m:disk { stall = length } end

@@ -3,6 +3,7 @@
 
 #include "core/kv/watch.h"
 #include "sim/script/api.h"
+#include "sim/script/arguments.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
@@ -108,6 +109,7 @@ static void push_without_ports(lua_State *lua, int index, const char *call, stru
         take_port(lua, call, out);
         return;
     }
+    script_doubt_list(lua, index, count, call);
     lua_newtable(lua);
     for (lua_Integer i = 1; i <= count; i++) {
         (void)lua_rawgeti(lua, index, i);

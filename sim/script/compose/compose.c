@@ -18,6 +18,7 @@
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
 #include "sim/script/sandbox/sandbox.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/services.h"
 #include "sim/world/steps/steps.h"
 
@@ -214,6 +215,18 @@ static int note(lua_State *lua)
     return 0;
 }
 
+/* Labels can spare services, so only the fuzzer knows that its faults have hit all that they may. */
+static int count_pattern(lua_State *lua)
+{
+    const char *name = luaL_checkstring(lua, 1);
+    enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), SIM_BY_COMPOSE);
+    if (kind == SIM_KIND_COUNT) {
+        script_error(lua, "project.count_pattern: found \"%.40s\", expected a fault of the Compose fuzzer", name);
+    }
+    sim_count_pattern(world_of(lua), kind);
+    return 0;
+}
+
 static int fail(lua_State *lua)
 {
     script_state_of(lua)->run->is_failure_final = true;
@@ -244,6 +257,7 @@ static void load_services(lua_State *lua)
                                       {"has_lasting_fault", has_lasting_fault},
                                       {"waive", waive},
                                       {"faults", get_faults},
+                                      {"count_pattern", count_pattern},
                                       {"note", note},
                                       {"fail", fail},
                                       {"give_up", give_up},

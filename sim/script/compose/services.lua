@@ -53,6 +53,7 @@ local SHORTEST_ROUND = 1
 ---@field await_recovery fun(healed_at: number, linger: number)
 ---@field note fun(text: string) Adds a line to the report's limits.
 ---@field give_up fun(text: string) Ends the run as not judged.
+---@field count_pattern fun(name: string) The faults of this instant were a blackout, a partition or an isolation.
 ---@field refuse fun(text: string) Ends the run with a usage error.
 
 ---Waits until `is_over` returns true, the duration has passed or `may_wait` returns false.
@@ -355,7 +356,7 @@ end
 return function(c, services)
   local apps, project = {}, {
     c = c, services = services, by_name = {}, await = await_in_run, start = start,
-    note = native.note, give_up = native.give_up, refuse = native.refuse,
+    note = native.note, give_up = native.give_up, refuse = native.refuse, count_pattern = native.count_pattern,
   }
   -- Reading the field counts as a use of --faults.
   setmetatable(project, { __index = function(_, key) return key == "faults" and native.faults() or nil end })

@@ -2,6 +2,7 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/script/diagnostics/run_warnings.h"
 
+#include "sim/script/run.h"
 #include "sim/script/state.h"
 
 #include <stdatomic.h>
@@ -54,9 +55,10 @@ void script_warnings_collect(void)
 
 void script_warn(lua_State *lua, const char *text)
 {
-    struct script_place place;
-    lua_Debug record;
-    if (!shared || line_count() == WARNINGS_MAX || !script_where(lua, &place, &record)) {
+    /* A method that is spawned directly has no line of its own, so its task's first one stands in. */
+    const struct script_run *run = script_state_of(lua)->run;
+    struct script_place place = run && run->current ? run->current->place : (struct script_place){0};
+    if (!shared || line_count() == WARNINGS_MAX || (!script_where(lua, &place, NULL) && !place.source)) {
         return;
     }
     char line[SCRIPT_TEXT_MAX];

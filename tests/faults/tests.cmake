@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_test_script(faults_calls "script" faults/calls.sh $<TARGET_FILE:faultline>)
+faultline_test_script(faults_digests "server;unsanitized" faults/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
