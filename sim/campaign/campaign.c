@@ -323,7 +323,8 @@ static void look_around(void *context, uint64_t finished)
     campaign->options->progress(campaign->options->context, campaign);
 }
 
-/* Why the campaign ended early, or NULL. Using up --time is a normal end once a run has finished. */
+/* Why the campaign ended early, or NULL. Using up --time is a normal end once a run has finished, unless
+ * the campaign is to try every step. */
 static const char *early_end(const struct campaign *campaign)
 {
     if (campaign->stopped != 0) {
@@ -339,7 +340,7 @@ static const char *early_end(const struct campaign *campaign)
         return "--fail-fast";
     }
     if (campaign->options->time_ns > 0) {
-        return campaign->tallied == 0 ? "--time" : NULL;
+        return campaign->tallied == 0 || campaign->plan.units[0].scenario->exhaust ? "--time" : NULL;
     }
     return "a worker failure";
 }

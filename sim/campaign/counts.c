@@ -5,6 +5,8 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/reached.h"
 #include "sim/check/ledger.h"
+#include "sim/script/inputs.h"
+#include "sim/world/evidence/used.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/plant/kinds.h"
 
@@ -178,6 +180,33 @@ static void add_plants(const struct campaign_tally *tallies, size_t tally_count,
     }
 }
 
+/* Lists what has a count under `idle` and none under `used`. That fails no campaign, but its report must not suggest
+ * that these were tested. */
+static void add_idle(const struct campaign_tally *tallies, size_t tally_count, const char *idle,
+                     const char *used, const char *lead, struct campaign_count_lines *lines)
+{
+    char *line = NULL;
+    for (size_t slot = 0; slot < tally_count; slot++) {
+        for (size_t i = 0; i < tallies[slot].count_count; i++) {
+            const char *count = tallies[slot].counts[i].limit.text;
+            if (strncmp(count, idle, strlen(idle)) != 0) {
+                continue;
+            }
+            char other[CHECK_LIMIT_TEXT_MAX + 32];
+            bool is_counted = false;
+            bool is_listed = false;
+            (void)snprintf(other, sizeof other, "%s%s", used, count + strlen(idle));
+            (void)campaign_count(tallies, tally_count, other, &is_counted);
+            (void)campaign_count(tallies, slot, count, &is_listed);
+            if (!is_counted && !is_listed) {
+                const char *before = line ? "," : lead;
+                line = line ? line : new_line(lines);
+                append(line, "%s %s", before, count + strlen(idle));
+            }
+        }
+    }
+}
+
 void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
                           struct campaign_count_lines *out)
 {
@@ -197,6 +226,10 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
         char text[SCRIPT_TEXT_MAX];
         append(new_line(out), "unused input: %s", campaign_input_text(unused, text));
     }
+    add_idle(tallies, tally_count, SIM_IDLE_GUARANTEE, SIM_USED_GUARANTEE,
+             "guarantees not judged, since no scenario tested them:", out);
+    add_idle(tallies, tally_count, SCRIPT_IDLE_POINT, script_input_prefix(SCRIPT_INPUT_POINT),
+             "injection points that never fired:", out);
     add_plants(tallies, tally_count, out);
 }
 

@@ -9,7 +9,23 @@
 bool campaign_input_is_mistake(const char *input)
 {
     const char *name = NULL;
-    return script_input_of(input, &name) != SCRIPT_INPUT_FAULT_KIND;
+    return script_input_of(input, &name) < SCRIPT_INPUT_FAULT_KIND;
+}
+
+/* Does a scenario give it, rather than the command? Then it concerns no other scenario. */
+static bool is_of_scenario(const char *input)
+{
+    const char *name = NULL;
+    enum script_input kind = script_input_of(input, &name);
+    return kind >= SCRIPT_INPUT_WORKLOAD && kind <= SCRIPT_INPUT_COMMAND;
+}
+
+static bool is_unused(const struct campaign_tally *tallies, size_t tally_count,
+                      const struct check_limit *count)
+{
+    const char *name = NULL;
+    return count->count == 0 && script_input_of(count->text, &name) != SCRIPT_INPUT_COUNT &&
+           campaign_count(tallies, tally_count, count->text, NULL) == 0;
 }
 
 const char *campaign_unused_input(const struct campaign_tally *tallies, size_t tally_count)
@@ -18,9 +34,7 @@ const char *campaign_unused_input(const struct campaign_tally *tallies, size_t t
     for (size_t slot = 0; slot < tally_count; slot++) {
         for (size_t i = 0; i < tallies[slot].count_count; i++) {
             const struct check_limit *count = &tallies[slot].counts[i].limit;
-            const char *name = NULL;
-            if (count->count > 0 || script_input_of(count->text, &name) == SCRIPT_INPUT_COUNT ||
-                campaign_count(tallies, tally_count, count->text, NULL) > 0) {
+            if (!is_unused(tallies, tally_count, count)) {
                 continue;
             }
             if (campaign_input_is_mistake(count->text)) {
@@ -61,6 +75,18 @@ static bool is_left_to_merge(const struct campaign *campaign, const char *input)
     return run_count != declared_count || !campaign_input_is_mistake(input);
 }
 
+/* The first unused input that concerns this tally, or NULL. */
+static const char *unused_by(const struct campaign *campaign, const struct campaign_tally *tally,
+                             const char *of_command)
+{
+    for (size_t i = 0; i < tally->count_count && !of_command; i++) {
+        if (is_unused(campaign->tallies, campaign->tally_count, &tally->counts[i].limit)) {
+            return tally->counts[i].limit.text;
+        }
+    }
+    return of_command;
+}
+
 void campaign_inputs_conclude(struct campaign *campaign)
 {
     const char *input = campaign_unused_input(campaign->tallies, campaign->tally_count);
@@ -68,8 +94,9 @@ void campaign_inputs_conclude(struct campaign *campaign)
         return;
     }
     for (size_t i = 0; i < campaign->tally_count; i++) {
-        if (campaign->tallies[i].runs > campaign->tallies[i].inapplicable) {
-            campaign->tallies[i].unused_input = input;
+        struct campaign_tally *tally = &campaign->tallies[i];
+        if (tally->runs > tally->inapplicable) {
+            tally->unused_input = unused_by(campaign, tally, is_of_scenario(input) ? NULL : input);
         }
     }
 }
@@ -90,6 +117,22 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
             {"--faults: found no scenario that calls c:app or is a fuzzer, so it injected nothing. A "
              "scenario can call c:nemesis",
              ""},
+        [SCRIPT_INPUT_GUARANTEE] =
+            {"the driver guarantees \"",
+             "\", but no run gave that checker anything to examine; replay with -v to see "
+             "whether its requests fail, or run more seeds"},
+        [SCRIPT_INPUT_WORKLOAD] = {"no ",
+                                   " of the scenario had a result that could be checked, in any run; replay "
+                                   "with -v to see why. If that is intended, assert it with expect"},
+        [SCRIPT_INPUT_WRITES] =
+            {"no write of the scenario was checked, because an unobserved client may have "
+             "replaced each one. Write after that client has ended, declare its keys, or "
+             "check the data with expect",
+             ""},
+        [SCRIPT_INPUT_POINT] =
+            {"",
+             ": the injection point never fired in any run; correct its point or options, or run more seeds"},
+        [SCRIPT_INPUT_COMMAND] = {"the test command ", " never ran; run more seeds or longer ones"},
         [SCRIPT_INPUT_FAULT_KIND] = {"--faults ",
                                      ": no such fault took effect in any run; run more seeds or longer ones"},
     };

@@ -276,7 +276,12 @@ static void print_counts(FILE *out, const struct campaign_tally *tally)
         {tally->unjudged, "not judged"}, {tally->parted, "not deterministic"},
         {tally->inapplicable, "do not apply to this core"}, {tally->known, "known"},
     };
-    fprintf(out, "  (%" PRIu64 " %s%s", tally->runs, exhaust_run_noun(tally->scenario), tally->runs == 1 ? "" : "s");
+    uint64_t total = tally->scenario->exhaust ? tally->scenario->exhaust->trial_count : tally->runs;
+    fprintf(out, "  (%" PRIu64, tally->runs);
+    if (total > tally->runs) {
+        fprintf(out, " of %" PRIu64, total);
+    }
+    fprintf(out, " %s%s", exhaust_run_noun(tally->scenario), total == 1 ? "" : "s");
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (parts[i].count > 0) {
             fprintf(out, ", %" PRIu64 " %s", parts[i].count, parts[i].text);

@@ -2,6 +2,7 @@
 #include "sim/check/check.h"
 
 #include "sim/check/client/state.h"
+#include "sim/check/deferred.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/ledger.h"
 #include "sim/check/plan.h"
@@ -33,8 +34,7 @@ static void reset_black_box(struct check *check, uint64_t checkers)
     check_peers_free(check->peers);
     check_rules_free(check->rules);
     check->rules = NULL;
-    check_finding_free(check->deferred);
-    check->deferred = NULL;
+    check_deferred_reset(check);
     free(check->generations);
     check->clients = checkers & check_with_fallback(CHECK_SEES_CLIENTS) ? check_clients_new(check) : NULL;
     check->peers = checkers & check_with_fallback(CHECK_SEES_PEER_TRAFFIC) ? check_peers_new() : NULL;

@@ -49,6 +49,24 @@ void check_ledger_settle(struct check *check, enum check_account account, enum c
     check->ledger->accounts[account].settled[exemption] += count;
 }
 
+enum check_judge check_ledger_checker(enum wire_request_kind kind)
+{
+    if (kind >= WIRE_LEASE_GRANT && kind <= WIRE_LEASE_LEASES) {
+        return CHECK_LEASE;
+    }
+    if ((kind >= WIRE_MEMBER_ADD && kind <= WIRE_MEMBER_PROMOTE) || kind == WIRE_MEMBER_CHANGE) {
+        return CHECK_CONFIGURATION;
+    }
+    return CHECK_COUNT;
+}
+
+void check_ledger_settle_by(struct check *check, enum check_account account, enum check_judge checker)
+{
+    assert(checker < CHECK_COUNT);
+    bool is_heard = (check->plan.running & ~check->muted) >> checker & 1;
+    check_ledger_settle(check, account, is_heard ? CHECK_EXEMPT_NONE : CHECK_EXEMPT_DISABLED, 1);
+}
+
 void check_last_pass(struct check *check)
 {
     check_clients_last_pass(check);

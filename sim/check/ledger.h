@@ -1,6 +1,7 @@
 /* The ledger shows that no operation was dropped: recorded = checked + exempt.
  *
- * An operation is a key-value request or a general operation whose outcome became known. It is recorded where it
+ * An operation is a key-value request, a general operation, a call about a lease or the membership, or a delivery
+ * of a watch's events, whose outcome became known. It is recorded where it
  * enters the checkers, and counted as checked only where its check has finished, which may be much later. Code that
  * skips one must name an exemption. No count is derived from the others, so a path that forgets an operation leaves
  * the run not judged.
@@ -20,8 +21,8 @@
 
 /* The ways into the checkers. Each must balance by itself. */
 enum check_account {
-    CHECK_ACCOUNT_APPLIED, /* Key-value calls, compared with the applied entries. */
-    CHECK_ACCOUNT_TRAFFIC, /* Key-value replies, in the client-side checkers. */
+    CHECK_ACCOUNT_APPLIED, /* Calls, compared with the applied entries. */
+    CHECK_ACCOUNT_TRAFFIC, /* Replies, in the client-side checkers. */
     CHECK_ACCOUNT_WORKLOADS,
     CHECK_ACCOUNT_COUNT
 };
@@ -40,6 +41,10 @@ enum check_exemption {
 };
 
 void check_ledger_reset(struct check *check);
+/* The checker of a request about a lease or the membership; CHECK_COUNT for any other. */
+enum check_judge check_ledger_checker(enum wire_request_kind kind);
+/* Counts one operation as checked by `checker`, or as exempt if that would not report a violation. */
+void check_ledger_settle_by(struct check *check, enum check_account account, enum check_judge checker);
 void check_ledger_record(struct check *check, enum check_account account);
 /* Counts operations as exempt, or with CHECK_EXEMPT_NONE as checked. */
 void check_ledger_settle(struct check *check, enum check_account account, enum check_exemption exemption,

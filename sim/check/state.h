@@ -220,7 +220,7 @@ struct check {
     struct check_facts *facts;
     struct check_ledger *ledger;
     struct check_rules *rules;      /* NULL until a server's driver reports to them. */
-    struct check_finding *deferred; /* Or NULL. */
+    struct check_deferred *deferred; /* The earliest first; or NULL. */
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

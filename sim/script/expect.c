@@ -68,6 +68,10 @@ int script_call_expect(lua_State *lua)
     if (lua_isnone(lua, 1)) {
         script_argument_error(lua, 1, "expect(cond, text)", "a condition");
     }
+    if (lua_isfunction(lua, 1)) { /* It would always hold. */
+        script_error(lua, "expect(cond, text): found a function, expected a condition; call it, or pass it to "
+                          "eventually or always");
+    }
     if (lua_type(lua, 1) == LUA_TSTRING && lua_isboolean(lua, 2)) { /* It would always hold. */
         script_error(lua, "expect(cond, text): the condition must come before the message");
     }
@@ -147,6 +151,7 @@ static int asked(lua_State *lua, int status, lua_KContext context)
     if (poll->is_always && !is_true) {
         fail_poll(lua, poll);
     }
+    sim_served_observed(run->world);
     if (is_true && !poll->is_always) {
         return 0;
     }

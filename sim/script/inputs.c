@@ -7,6 +7,7 @@
 #include "sim/script/run.h"
 #include "sim/world/application.h"
 #include "sim/world/evidence/served.h"
+#include "sim/world/evidence/used.h"
 #include "sim/world/services.h"
 
 #include <stdio.h>
@@ -42,6 +43,17 @@ static bool has_read_param(const struct script_state *state, const char *name)
     return false;
 }
 
+/* Does the command leave it to a shipped fuzzer to choose among all of the driver's workloads? */
+static bool draws_workloads(const struct script_run *run, const struct sim_target *target)
+{
+    for (uint32_t i = 0; i < run->state->param_count; i++) {
+        if (strcmp(run->state->params[i].name, "workloads") == 0) {
+            return false;
+        }
+    }
+    return target->is_fuzzing && has_read_param(run->state, "workloads");
+}
+
 void script_inputs_conclude(const struct script_run *run)
 {
     const struct script_state *state = run->state;
@@ -60,5 +72,7 @@ void script_inputs_conclude(const struct script_run *run)
         }
     }
     script_fuzz_count_inputs(run, target->faults);
+    script_points_count(run);
+    sim_used_conclude(run->world, draws_workloads(run, target));
     check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);
 }

@@ -20,18 +20,27 @@ enum script_input {
     SCRIPT_INPUT_SERVER,     /* The members of --server, beside a Compose file. */
     SCRIPT_INPUT_FAULTS,     /* --faults, which a fuzzer must take. */
     SCRIPT_INPUT_FAULT_KIND, /* One word of it, which must take effect. */
+    SCRIPT_INPUT_GUARANTEE,  /* One that the driver declares: see sim/world/evidence/used.h. */
+    SCRIPT_INPUT_WORKLOAD,   /* A kind of request that a scenario sends. */
+    SCRIPT_INPUT_WRITES,     /* A scenario's writes, beside an unobserved client. */
+    SCRIPT_INPUT_POINT,      /* One call of `at`. */
+    SCRIPT_INPUT_COMMAND,    /* A test command of a service. */
     SCRIPT_INPUT_COUNT
 };
 
 /* The names of a trial run's counts. The first is followed by the file's name. */
 #define SCRIPT_WANTS_COMPOSE "wants compose: "
 #define SCRIPT_WANTS_FAULTS "wants faults"
+/* Before the name of a point that has not fired, and need not. */
+#define SCRIPT_IDLE_POINT "idle point: "
 
 /* `name` is that of a parameter or fault, and "" otherwise. */
 void script_input_count(const struct script_run *run, enum script_input input, const char *name,
                         bool is_used);
 /* Ends a trial run with that count. Does nothing in any other run. */
 void script_input_wanted(struct lua_State *lua, const char *count, const char *name);
+/* Counts the injection points of a run; in bindings/point.c. */
+void script_points_count(const struct script_run *run);
 /* Gives every input its count, at the end of a run. */
 void script_inputs_conclude(const struct script_run *run);
 

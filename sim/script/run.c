@@ -8,6 +8,7 @@
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/evidence.h"
+#include "sim/script/catalogue/unmask.h"
 #include "sim/script/claims.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/inputs.h"
@@ -403,6 +404,9 @@ static bool advance(struct script_run *run, struct script_outcome *out)
 {
     if (!run->is_trial) {
         return run_ready(run, out);
+    }
+    if (!sim_steps_have_fault(run->world)) {
+        run->refusals_before_fault = run->refusal_count;
     }
     if (sim_steps_advance(run->world) && !run_ready(run, out)) {
         return false;
@@ -841,6 +845,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
         target->apps->services->explain(run.world, out->finding);
         check_finding_render(out->finding, &out->violation);
     }
+    script_unmask(&run, setup.evidence, out);
     script_continuation_free(setup.continuation);
     script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {

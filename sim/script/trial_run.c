@@ -2,6 +2,7 @@
 #include "sim/script/trial_run.h"
 
 #include "sim/check/finding/finding.h"
+#include "sim/check/verdict.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/target/target.h"
@@ -58,6 +59,23 @@ void script_end_after_known(struct script_run *run)
     forget_script(run);
 }
 
+/* A fault explains a failed expectation only through a request that it made fail. Otherwise the script may have
+ * found wrong data, or may only have assumed that nothing fails, and only its author can tell which. */
+static void note_early_end(struct script_run *run, const struct script_place *place)
+{
+    struct check *check = sim_world_check(run->world);
+    sim_steps_note_early_end(run->world);
+    check_tally(check, SIM_TRIAL_ENDED_EARLY, 1);
+    if (run->failed_expectation && run->refusal_count == run->refusals_before_fault &&
+        (check_plan_of(check).running & CHECK_BIT(EXPECT))) {
+        check_fact_missing(
+            check, CHECK_FACT_OPERATIONS,
+            "%.200s:%u: %.100s, which failed after the fault although no request did. Set checks = "
+            "{ expect = true } if it must hold under any fault, and false if it need not",
+            place->source->path, (unsigned)place->line, run->failed_expectation->rule);
+    }
+}
+
 bool script_trial_end_script(struct script_run *run)
 {
     struct script_state *state = run->state;
@@ -83,7 +101,7 @@ bool script_trial_end_script(struct script_run *run)
     check_limit(sim_world_check(run->world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
                 "the script failed after the fault, and ended at %s:%u", place.source->path,
                 (unsigned)place.line);
-    sim_steps_note_early_end(run->world);
+    note_early_end(run, &place);
     abandon_tasks(run, true);
     forget_script(run);
     return true;

@@ -18,7 +18,9 @@ faultline_sources(sim
         disaster.c
         evidence/clusters.c
         evidence/grace.c
+        evidence/outage.c
         evidence/served.c
+        evidence/used.c
         export.c
         fault_counts.c
         fault_patterns.c

@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
 #include "core/raft/id_set.h"
+#include "sim/check/client/other_clients.h"
 #include "sim/world/application.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/client/final_reads.h"
@@ -29,7 +30,7 @@ static uint64_t bound_ns(const struct sim_world *world)
 }
 
 /* Came to an end by a fault, not by a verdict of its own, and has not lost its disk. */
-static bool comes_back(const struct sim_machine *machine)
+bool sim_member_comes_back(const struct sim_machine *machine)
 {
     bool is_removed_server = sim_world_can(machine->world, SIM_CAN_PROCESSES) &&
                              machine->world->target->removal(machine) == SIM_REMOVED;
@@ -101,7 +102,7 @@ void sim_world_heal_all(struct sim_world *world)
         sim_processes_heal(machine);
         if (machine->is_paused) {
             (void)sim_member_resume(world, number);
-        } else if (comes_back(machine)) {
+        } else if (sim_member_comes_back(machine)) {
             (void)sim_member_restart(world, number);
         }
     }
@@ -333,7 +334,7 @@ static void probe(struct sim_world *world, const struct cluster_view *view)
     char url[32];
     struct wire_request request = {
         .kind = WIRE_KV,
-        .op = {.kind = KV_PUT, .key = base_bytes_of("faultline/probe"), .value = base_bytes_of("healed")},
+        .op = {.kind = KV_PUT, .key = base_bytes_of(CHECK_PROBE_KEY), .value = base_bytes_of("healed")},
     };
     if (!sim_has_registers(world)) {
         request = sim_operation_probe(world);
@@ -382,7 +383,9 @@ static void settled(struct sim_world *world, const struct cluster_view *views, u
         world->settle_deadline_ns = world->now_ns + bound_ns(world); /* Leases may expire meanwhile. */
         return;
     }
+    bool is_any_able = false;
     for (uint32_t slot = 0; slot < count; slot++) {
+        is_any_able |= has_quorum(world, &views[slot]);
         if (!has_quorum(world, &views[slot]) || !is_converged(world, &views[slot])) {
             continue;
         }
@@ -393,6 +396,9 @@ static void settled(struct sim_world *world, const struct cluster_view *views, u
             check_settled(world->check, world->now_ns, member.number, member.applied, member.revision,
                           member.state_hash);
         }
+    }
+    if (!is_any_able) {
+        sim_served_lost_quorum(world);
     }
     check_end(world->check, world->now_ns);
     world->is_settled = true;
@@ -477,12 +483,30 @@ static bool is_anyone_booting(const struct sim_world *world)
     return false;
 }
 
+/* A restarted member knows its voters only once it has applied its log again. */
+static bool may_find_quorum(struct sim_world *world, const struct cluster_view *views, uint32_t count)
+{
+    bool is_replaying = false;
+    for (uint32_t slot = 0; slot < count; slot++) {
+        if (has_quorum(world, &views[slot])) {
+            return false;
+        }
+        struct sim_member_view newest;
+        sim_member_view(world, views[slot].newest, false, &newest);
+        is_replaying |= newest.applied < newest.commit;
+    }
+    return is_replaying;
+}
+
 static void look(struct sim_world *world)
 {
     struct cluster_view views[4];
     uint32_t count = views_of(world, views, 4);
     if (is_anyone_booting(world) && world->now_ns < world->settle_deadline_ns) {
         return; /* Who asks around will know soon who it is. */
+    }
+    if (world->now_ns < world->settle_deadline_ns && may_find_quorum(world, views, count)) {
+        return;
     }
     const struct cluster_view *lagging = NULL;
     uint64_t applied = 0;
@@ -501,6 +525,11 @@ static void look(struct sim_world *world)
     bool is_probed = world->probe_state == PROBE_ANSWERED;
     for (uint32_t slot = 0; slot < count && !lagging && !is_probed; slot++) {
         lagging = has_quorum(world, &views[slot]) ? &views[slot] : NULL;
+    }
+    uint32_t rivals[2];
+    if (!lagging && sim_served_find_rivals(world, rivals) && world->final_reads.client == 0 &&
+        world->now_ns < world->settle_deadline_ns) {
+        return; /* A deposed leader may not know it yet. */
     }
     if (!lagging) {
         settled(world, views, count);

@@ -92,6 +92,13 @@ printf '#!/bin/sh\nsleep 2; echo broken >&2; exit 4\n' >project/tests/main/seria
 template='command: sh -c ". /usr/lib/sdk.sh; setup_complete; exec sleep infinity"
 volumes: [./tests:/opt/antithesis/test/v1:ro]'
 with 2 'anytime_idle is not an executable file' "$template"
+test_case 'a misspelt test command'
+chmod +x project/tests/main/anytime_idle
+cp -p project/tests/main/anytime_idle project/tests/main/finaly_check
+with 2 'nothing would run the test command .*finaly_check; start its name with finally_' "$template"
+rm project/tests/main/finaly_check
+chmod -x project/tests/main/anytime_idle
+test_case ''
 chmod +x project/tests/main/*
 with 1 'the command main/serial_driver_fail in app exited with status 4 after: broken' "$template"
 

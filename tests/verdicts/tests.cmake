@@ -14,6 +14,8 @@ faultline_test_script(verdicts_probes "server" verdicts/probes.sh $<TARGET_FILE:
 faultline_test_script(verdicts_endings "server;unsanitized" verdicts/facts/endings.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_inputs "server" verdicts/facts/inputs.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_served "server;unsanitized" verdicts/facts/served.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_evidence "server;unsanitized" verdicts/facts/evidence.sh $<TARGET_FILE:faultline>
+    ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_damage "server;unsanitized" verdicts/exits/damage.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_restore "server;unsanitized" verdicts/exits/restore.sh $<TARGET_FILE:faultline>

@@ -19,13 +19,19 @@ void exhaust_note_result(struct campaign_tally *tally, uint64_t run, struct exha
 
 enum exhaust_status exhaust_status_if_held(const struct script_outcome *outcome)
 {
+    enum exhaust_status status = EXHAUST_SURVIVED;
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
-        if (outcome->limits[i].kind == CHECK_LIMIT_TALLY &&
-            strcmp(outcome->limits[i].text, EXHAUST_NEEDED_WIPE) == 0) {
+        if (outcome->limits[i].kind != CHECK_LIMIT_TALLY) {
+            continue;
+        }
+        if (strcmp(outcome->limits[i].text, EXHAUST_NEEDED_WIPE) == 0) {
             return EXHAUST_NEEDS_WIPE;
         }
+        if (strcmp(outcome->limits[i].text, SIM_TRIAL_ENDED_EARLY) == 0) {
+            status = EXHAUST_CUT_SHORT;
+        }
     }
-    return EXHAUST_SURVIVED;
+    return status;
 }
 
 static struct exhaust_result result_of(const struct exhaust_map *map, uint32_t slot)

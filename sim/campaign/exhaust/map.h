@@ -12,7 +12,8 @@
 enum exhaust_status {
     EXHAUST_UNAFFECTED, /* Only steps: none of the chosen faults applies. */
     EXHAUST_SURVIVED,
-    EXHAUST_LEFT, /* Not run, because of --time, a shard or an early end. */
+    EXHAUST_LEFT,      /* Not run, because of --time, a shard or an early end. */
+    EXHAUST_CUT_SHORT, /* The script failed after the fault, and the checkers found nothing. */
     EXHAUST_NEEDS_WIPE,
     EXHAUST_KNOWN,
     EXHAUST_NOT_JUDGED,

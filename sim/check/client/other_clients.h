@@ -42,4 +42,10 @@ void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
 /* Bytes have reached `member`'s server from another member, or from one of the simulator's own clients. */
 void check_member_received(struct check *check, uint32_t member, bool is_from_member);
 
+/* The key of Faultline's own final write. */
+#define CHECK_PROBE_KEY "faultline/probe"
+bool check_had_unobserved_client(const struct check *check);
+/* In a store without revisions: have unobserved clients kept every write of the scenario from being checked? */
+bool check_hides_all_writes(const struct check *check);
+
 #endif

@@ -5,6 +5,7 @@
 #include "sim/check/client/registers.h"
 
 #include "sim/check/client/operands.h"
+#include "sim/check/client/other_clients.h"
 #include "sim/check/client/swap.h"
 
 #include <stdlib.h>
@@ -98,6 +99,8 @@ static void record_read(struct reply *reply, struct seen_key *key, struct seen_v
     }
     (void)add(reply, key, CHECK_READ, value);
     adopt_value(reply, key, &value);
+    clients->has_read_own_write |= key->plain.checked_stamp > clients->unobserved_until &&
+                                   !base_bytes_equal(key->name, base_bytes_of(CHECK_PROBE_KEY));
     if (is_final) {
         compare_final(reply, key, value);
     }
@@ -167,6 +170,9 @@ static void record_write(struct reply *reply, struct seen_key *key, const struct
             access->action = CHECK_CAS;
             access->expected = check_seen_expected(compare);
         }
+    }
+    if (access->returned != CHECK_STILL_OPEN) {
+        key->plain.checked_stamp = clients->stamp;
     }
     adopt_value(reply, key, access->action == CHECK_CAS ? &access->expected : NULL);
     if (op->lease != 0) {
@@ -461,4 +467,15 @@ void check_registers_forget(struct check_clients *clients)
     exempt_if_disabled(clients);
     clients->accesses.count = clients->accesses_checked = 0;
     clients->searched_stamp = 0;
+}
+
+bool check_had_unobserved_client(const struct check *check)
+{
+    return check->clients && (check->clients->has_unobserved_membership || check->clients->scopes.count > 0);
+}
+
+bool check_hides_all_writes(const struct check *check)
+{
+    return check_had_unobserved_client(check) && !check->clients->has_revisions &&
+           !check->clients->has_read_own_write;
 }

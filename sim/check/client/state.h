@@ -131,6 +131,7 @@ struct seen_write {
 
 /* A key of a store without revisions. */
 struct seen_register {
+    uint64_t checked_stamp; /* Of the last write that no unobserved client can have replaced at once. */
     uint64_t known_stamp;   /* The first reply that revealed its value after an unobserved client ran. */
     uint64_t written_stamp; /* The last acknowledgement of a write. */
     int64_t lease;          /* Of that write, unless it overlapped another. */
@@ -303,6 +304,8 @@ struct check_clients {
     uint32_t unobserved_count;
     CHECK_LIST(struct seen_scope) scopes; /* Of unobserved clients whose keys are known. */
     bool has_unobserved_revisions;        /* Any unobserved client may have added some. */
+    bool
+        has_read_own_write; /* A read was compared with a write of the scenario, in a store without revisions. */
     bool has_unobserved_membership;
     bool has_unobserved_compactions;
 

@@ -285,6 +285,19 @@ static void on_rejection(struct check_clients *clients, struct seen_cluster *clu
     }
 }
 
+/* For a call about a lease or the membership, once its checker has seen the reply. */
+static void settle_other(struct check_clients *clients, enum wire_request_kind kind)
+{
+    if (check_ledger_checker(kind) != CHECK_COUNT) {
+        check_ledger_settle_by(clients->check, CHECK_ACCOUNT_TRAFFIC, check_ledger_checker(kind));
+    }
+}
+
+static bool is_counted(enum wire_request_kind kind)
+{
+    return kind == WIRE_KV || check_ledger_checker(kind) != CHECK_COUNT;
+}
+
 static void on_reply(struct check_clients *clients, struct seen_request *request,
                      const struct wire_message *reply)
 {
@@ -309,13 +322,14 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     check_permissions_replied(clients, request, response->status);
     if (!cluster && request->generation >= clients->check->generations->intact_from) {
         on_rejection(clients, likely_cluster(clients, request), request, response->status);
+        settle_other(clients, kind);
         return;
     }
     if (!is_intact) {
         check_clients_limit(
             clients, CHECK_STORE_CHECKERS | CHECK_BIT(MONOTONE) | CHECK_BIT(CONFIGURATION),
             "the scenario permits data loss, so replies after a restart or wipe are unchecked");
-        check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, CHECK_EXEMPT_DATA_LOSS, kind == WIRE_KV);
+        check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, CHECK_EXEMPT_DATA_LOSS, is_counted(kind));
         if (cluster && cluster == clients->register_cluster) {
             check_registers_forget(clients);
         }
@@ -329,6 +343,7 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     }
     check_leases_replied(clients, cluster, request, response);
     check_watches_replied(clients, cluster, request, response);
+    settle_other(clients, kind);
     if (response->status != BASE_OK) {
         on_rejection(clients, cluster, request, response->status);
     } else if (kind == WIRE_KV) {
@@ -363,7 +378,7 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     if (request.stamp > clients->final_stamp && message->response.status != BASE_OK) {
         clients->members[request.member].final_error = message->response.status;
     }
-    if (is_known && request.message->request.kind == WIRE_KV) {
+    if (is_known && is_counted(request.message->request.kind)) {
         check_ledger_record(check, CHECK_ACCOUNT_TRAFFIC);
     }
     if (is_known) {

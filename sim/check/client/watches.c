@@ -595,7 +595,17 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
         close_watch(clients, watch);
         return;
     }
-    if (!watch || !is_checked(clients, watch)) {
+    if (!watch) {
+        return;
+    }
+    if (batch->event_count > 0) {
+        check_ledger_record(check, CHECK_ACCOUNT_TRAFFIC);
+    }
+    if (!is_checked(clients, watch)) {
+        check_ledger_settle(check, CHECK_ACCOUNT_TRAFFIC,
+                            watch->is_created && watch->cluster ? CHECK_EXEMPT_DATA_LOSS
+                                                                : CHECK_EXEMPT_UNKNOWN_STATE,
+                            batch->event_count > 0);
         return;
     }
     check_clients_arm(clients, CHECK_WATCH);
@@ -626,6 +636,9 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
     }
     advance(clients, watch, batch->event_count > 0 ? last : batch->revision, &delivered);
     check_table_release(&delivered);
+    if (batch->event_count > 0) {
+        check_ledger_settle_by(check, CHECK_ACCOUNT_TRAFFIC, CHECK_WATCH);
+    }
 }
 
 /* The watch still lags, and no reply has shown that its connection works. It is excused only if that connection, or

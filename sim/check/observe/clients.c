@@ -25,7 +25,7 @@ void check_return(struct check *check, uint64_t now, uint32_t client, uint64_t c
         return;
     }
     if (is_told(check, CHECK_HISTORY)) {
-        if (request->kind == WIRE_KV && !is_unknown) {
+        if ((request->kind == WIRE_KV || check_ledger_checker(request->kind) != CHECK_COUNT) && !is_unknown) {
             check_ledger_record(check, CHECK_ACCOUNT_APPLIED);
         }
         check_history_return(check, now, client, call, request, response, is_unknown);
@@ -38,6 +38,10 @@ void check_watched(struct check *check, uint64_t now, uint32_t client, uint64_t 
     check_watches_batch(check, now, client, watch, batch);
     if (sees(check, CHECK_SEES_APPLY) && is_told(check, CHECK_WATCH)) {
         check_watch_batch(check, now, client, watch, batch);
+        if (batch->event_count > 0) {
+            check_ledger_record(check, CHECK_ACCOUNT_APPLIED);
+            check_ledger_settle_by(check, CHECK_ACCOUNT_APPLIED, CHECK_WATCH);
+        }
     }
 }
 

@@ -334,6 +334,14 @@ static void settle_call(struct check *check, const struct wire_request *request,
     check_ledger_settle(check, CHECK_ACCOUNT_APPLIED, exemption, request->kind == WIRE_KV);
 }
 
+/* The same for a call about a lease or the membership, which another checker has examined. */
+static void settle_other_call(struct check *check, const struct wire_request *request)
+{
+    if (check_ledger_checker(request->kind) != CHECK_COUNT) {
+        check_ledger_settle_by(check, CHECK_ACCOUNT_APPLIED, check_ledger_checker(request->kind));
+    }
+}
+
 static void judge_answer(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
                          const struct wire_request *request, const struct wire_response *response,
                          struct check_cluster *cluster)
@@ -395,6 +403,7 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
     }
     if (!cluster) {
         settle_call(check, request, NULL, CHECK_EXEMPT_NONE);
+        settle_other_call(check, request);
         return;
     }
     check_lease_return(check, now, client, &call, request, response, cluster);
@@ -404,6 +413,7 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
     } else if (is_ok) {
         check_membership_changed(check, now, client, request, response, cluster);
     }
+    settle_other_call(check, request);
     if (is_ok && request->kind == WIRE_MOVE_LEADER) {
         check_election_moved(check, now, client, cluster, request->member.id, call.invoke_ns);
     }

@@ -4,9 +4,11 @@
 
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 
 #include <stdio.h>
+#include <string.h>
 
 /* One `at`, in the run's arena. */
 struct script_trigger {
@@ -19,6 +21,9 @@ struct script_trigger {
     uint64_t nth;
     uint64_t every;
     uint64_t hold_ns;
+    struct script_place place;
+    bool has_fired;
+    uint64_t earlier_expects;
     uint64_t counts[SIM_MEMBERS_MAX + 1]; /* Matches, by member. */
 };
 
@@ -131,6 +136,7 @@ static void on_point(void *context, const struct sim_point *point)
         uint64_t count = ++trigger->counts[point->machine];
         bool is_due = trigger->nth > 0 ? count == trigger->nth : count % trigger->every == 0;
         if (is_due) {
+            trigger->has_fired = true;
             if (point->hold_ns && trigger->hold_ns > *point->hold_ns) {
                 *point->hold_ns = trigger->hold_ns;
             }
@@ -151,13 +157,12 @@ struct at_options {
 int script_call_at(lua_State *lua)
 {
     static const char call[] = "at(point, {member=, peer=, nth=, every=, hold=}, fn)";
-    static const struct script_key keys[] = {{"member", SCRIPT_ANY, 0, 0, 0, NULL},
-                                             {"peer", SCRIPT_ANY, 0, 0, 0, NULL},
-                                             {"nth", SCRIPT_U64, offsetof(struct at_options, nth), 1, 0,
-                                              NULL},
-                                             {"every", SCRIPT_U64, offsetof(struct at_options, every), 1, 0,
-                                              NULL},
-                                             {"hold", SCRIPT_NS, offsetof(struct at_options, hold_ns), 0, 0, NULL}};
+    static const struct script_key keys[] = {
+        {"member", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"peer", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"nth", SCRIPT_U64, offsetof(struct at_options, nth), 1, 0, NULL},
+        {"every", SCRIPT_U64, offsetof(struct at_options, every), 1, 0, NULL},
+        {"hold", SCRIPT_NS, offsetof(struct at_options, hold_ns), 0, 0, NULL}};
     const struct script_path path = {.call = "at"};
     struct script_run *run = script_run_check(lua, call);
     struct at_options options = {.every = 1};
@@ -189,6 +194,9 @@ int script_call_at(lua_State *lua)
                                        .every = options.every,
                                        .hold_ns = options.hold_ns};
     (void)snprintf(trigger->text, sizeof trigger->text, "%s", point);
+    trigger->earlier_expects = run->expects;
+    trigger->place = run->start;
+    (void)script_where(lua, &trigger->place, NULL);
     if (lua_istable(lua, 2)) {
         if (lua_getfield(lua, 2, "member") != LUA_TNIL) {
             trigger->members = script_check_members(lua, -1, "at: member");
@@ -204,6 +212,56 @@ int script_call_at(lua_State *lua)
     *end = trigger;
     sim_world_points(run->world, on_point, run);
     return 0;
+}
+
+/* A fuzzer sets points at random, and counts on only some of them firing. */
+static bool is_fuzzer(const struct script_run *run)
+{
+    for (const char *const *tag = run->scenario->tags; tag && *tag; tag++) {
+        if (strcmp(*tag, "swarm") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A scenario may watch for an event in order to assert or measure that it never happens, also in the callback. */
+static bool is_optional(const struct script_run *run, const struct script_trigger *trigger)
+{
+    if (run->scenario->claims[0]) {
+        return true; /* Claims run on any server, and have a fallback for one that never reaches the point. */
+    }
+    if (trigger->nth > 0 || trigger->hold_ns > 0) {
+        return false; /* These serve only to inject. */
+    }
+    bool is_protocol_event =
+        trigger->match.verb >= SIM_VERB_SEND && trigger->match.verb <= SIM_VERB_BOOTSTRAP;
+    return is_protocol_event || run->expects > trigger->earlier_expects || run->metric_count > 0 ||
+           run->sometimes_count > 0;
+}
+
+void script_points_count(const struct script_run *run)
+{
+    if (is_fuzzer(run)) {
+        return;
+    }
+    for (size_t verb = 0; verb < SIM_VERB_COUNT; verb++) {
+        for (const struct script_trigger *trigger = run->triggers[verb]; trigger; trigger = trigger->next) {
+            /* Shards may find the file under different folders. */
+            const char *path = trigger->place.source->path;
+            const char *slash = strrchr(path, '/');
+            char name[256];
+            (void)snprintf(name, sizeof name, "%.200s:%u", slash ? slash + 1 : path,
+                           (unsigned)trigger->place.line);
+            if (trigger->has_fired || !is_optional(run, trigger)) {
+                script_input_count(run, SCRIPT_INPUT_POINT, name, trigger->has_fired);
+            } else {
+                char count[sizeof SCRIPT_IDLE_POINT + sizeof name];
+                (void)snprintf(count, sizeof count, SCRIPT_IDLE_POINT "%s", name);
+                check_tally(sim_world_check(run->world), count, 0);
+            }
+        }
+    }
 }
 
 int script_call_when(lua_State *lua)

@@ -7,6 +7,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/linux/control.h"
 #include "sim/server/others.h"
+#include "sim/world/evidence/used.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -22,12 +23,31 @@ struct service_command {
     bool is_killed;
 };
 
+/* Only a fuzz campaign is meant to run them all. A scenario may use the same images for something else. */
+static void count_use(struct sim_world *world, const char *name, bool is_used)
+{
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, SIM_USED_COMMAND "%.250s", name);
+    if (world->target->is_fuzzing) {
+        check_tally(world->check, text, is_used);
+    }
+}
+
 void service_declare_commands(struct sim_world *world, const struct server_service *service)
 {
     const json_t *commands = json_object_get(service->settings, "commands");
     for (size_t i = 0; i < json_array_size(commands); i++) {
         service_tally(world, false, SIM_REACHED_COMMAND "%s in %s",
                       service_text(json_array_get(commands, i), "name"), service->name);
+        count_use(world, service_text(json_array_get(commands, i), "name"), false);
+    }
+    const json_t *strays = json_object_get(service->settings, "stray_commands");
+    for (size_t i = 0; i < json_array_size(strays); i++) {
+        check_limit(
+            world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+            "unused input: %.200s in %s is executable, but its name starts with no kind of test command, "
+            "nor with helper_",
+            json_string_value(json_array_get(strays, i)), service->name);
     }
     if (service->health.count > 0) {
         service_tally(world, false, SIM_REACHED_HEALTH "%s", service->name);
@@ -150,6 +170,7 @@ static void start(struct server_node *node, struct sim_service_command request,
         sim_app_note(world, node->machine->number, base_bytes_of(note));
         service_tally(world, true, SIM_REACHED_COMMAND "%s in %s", request.name,
                       server_service_name(server_service_of(node->machine), 0));
+        count_use(world, request.name, true);
         return;
     }
     const json_t *health = json_object_get(server_service_of(node->machine)->settings, "health");

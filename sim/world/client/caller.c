@@ -12,6 +12,7 @@
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
+#include "sim/world/evidence/used.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/plant/plant.h"
 
@@ -190,6 +191,7 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
         check_unserved(world->check, world->now_ns, machine->number, &call.request->request, response->status,
                        call.began_ns);
     }
+    sim_used_returned(world, machine->number, &call.request->request, response);
     sim_served_returned(world,
                         (struct sim_served_call){.client = machine->number,
                                                  .access = sim_access_of(&call.request->request),
@@ -290,13 +292,15 @@ static uint64_t call_note(struct sim_machine *machine, const struct wire_request
         .began_ns = world->now_ns,
     };
     sim_served_sent(world, machine->number, sim_access_of(request));
+    sim_used_sent(world, machine->number, request);
     world->cost.operator_actions += is_operators(request->kind);
     world->recorder.asked = request;
     sim_emit(world, SIM_EVENT_INVOKE, machine->number,
              (uint64_t[]){call->number, request->kind, key_digest(request), sim_machine_now(machine)});
     world->recorder.asked = NULL;
     if (request->kind == WIRE_OPERATION) {
-        check_operation_invoked(world->check, world->now_ns, machine->number, call->number, &request->operation);
+        check_operation_invoked(world->check, world->now_ns, machine->number, call->number,
+                                &request->operation);
     } else {
         check_invoke(world->check, world->now_ns, machine->number, call->number, request);
     }
@@ -513,6 +517,7 @@ uint64_t sim_client_watch(struct sim_world *world, sim_machine_number client,
     uint64_t watch = ++machine->as_client.watch_number;
     machine->as_client.watchers[machine->as_client.watcher_count++] =
         (struct sim_watcher){.watch = watch, .batch = batch, .context = context};
+    sim_used_sent(world, client, &(struct wire_request){.kind = WIRE_WATCH_CREATE});
     client_watch(enter(machine), sim_machine_now(machine), watch, create);
     settle(machine);
     return watch;
@@ -525,7 +530,8 @@ bool sim_client_watch_has_begun(struct sim_world *world, sim_machine_number clie
 
 bool sim_client_has_watch(struct sim_world *world, sim_machine_number client, uint64_t watch)
 {
-    return watcher_of(sim_machine_at(world, client), watch) || sim_client_watch_has_begun(world, client, watch);
+    return watcher_of(sim_machine_at(world, client), watch) ||
+           sim_client_watch_has_begun(world, client, watch);
 }
 
 uint64_t sim_client_timeout(struct sim_world *world, sim_machine_number client)

@@ -134,7 +134,7 @@ static void report(const struct sim_machine *client, struct served_cluster clust
     check_report(world->check, finding);
 }
 
-static struct served_client *client_at(struct sim_served *served, uint32_t number)
+struct served_client *served_client_at(struct sim_served *served, uint32_t number)
 {
     assert(number >= 1 && number <= SIM_NUMBER_MAX);
     served->clients =
@@ -149,7 +149,7 @@ void served_check_client(struct sim_world *world, struct sim_served_call call,
                          const struct wire_response *response)
 {
     const struct sim_machine *machine = sim_machine_at(world, call.client);
-    struct served_client *client = client_at(world->served, call.client);
+    struct served_client *client = served_client_at(world->served, call.client);
     uint32_t member = response->member_id != RAFT_NONE ? sim_number_of(world, response->member_id) : 0;
     if (member == 0 || response->cluster_id == 0) {
         return;
@@ -173,6 +173,24 @@ void served_check_client(struct sim_world *world, struct sim_served_call call,
             report(machine, cluster, "but its endpoints also lead to", cluster_of(world, rival));
         }
     }
+}
+
+/* A driver reports no cluster id, so there only a second leader that does not give way shows a second cluster. */
+bool sim_served_find_rivals(const struct sim_world *world, uint32_t out[2])
+{
+    if (!world->target->hooks || sim_world_can(world, SIM_CAN_SEVERAL_LEADERS)) {
+        return false;
+    }
+    uint32_t count = 0;
+    for (uint32_t member = 1; member <= world->member_count && count < 2; member++) {
+        const struct sim_machine *machine = world->machines[member];
+        if (is_leader(machine) && sim_member_is_current(world, member) &&
+            world->target->removal(machine) == SIM_NOT_REMOVED &&
+            (count == 0 || is_same(cluster_of(world, out[0]), cluster_of(world, member)))) {
+            out[count++] = member;
+        }
+    }
+    return count == 2;
 }
 
 bool served_find_split(const struct sim_world *world, struct served_cluster out[2])

@@ -55,6 +55,7 @@ void sim_served_starting(const struct sim_machine *member)
     struct sim_served *served = member->world->served;
     struct served_member *own = &served->members[member->number];
     served->has_started = true;
+    own->started_ns = member->world->now_ns;
     own->started_empty = !member->has_started || member->is_wiped;
     if (own->started_empty) {
         own->epoch = served->epoch;
@@ -66,8 +67,9 @@ void sim_served_starting(const struct sim_machine *member)
 void sim_served_forced(const struct sim_machine *member)
 {
     struct sim_served *served = member->world->served;
-    served->members[member->number] =
-        (struct served_member){.epoch = ++served->epoch, .recovered_ns = member->world->now_ns};
+    served->members[member->number] = (struct served_member){.epoch = ++served->epoch,
+                                                             .recovered_ns = member->world->now_ns,
+                                                             .started_ns = member->world->now_ns};
 }
 
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)
@@ -104,7 +106,7 @@ static bool is_starting(const struct sim_world *world)
 
 /* Do the scenario's own conditions explain the failure? A timeout of a driver's client may as well mean that this
  * client is broken, so there only a fault does, and only one that came before the reply. */
-static void note_failure(const struct sim_world *world, struct served_outcomes *outcomes,
+void served_note_failure(const struct sim_world *world, struct served_outcomes *outcomes,
                          enum base_status status)
 {
     bool is_our_client = !sim_world_can(world, SIM_CAN_PROCESSES) || sim_world_can(world, SIM_CAN_ETCD);
@@ -132,7 +134,7 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
     if (response->status != BASE_OK) {
         outcomes->has_failed = true;
         if (!served->writes.has_succeeded) {
-            note_failure(world, outcomes, response->status);
+            served_note_failure(world, outcomes, response->status);
         }
         return;
     }
@@ -156,6 +158,12 @@ void sim_served_asserted(struct sim_world *world)
 {
     world->served->is_start_asserted = true;
     world->served->is_request_asserted = world->served->has_sent;
+    sim_served_observed(world);
+}
+
+void sim_served_lost_quorum(struct sim_world *world)
+{
+    world->served->lacks_quorum = true;
 }
 
 bool sim_served_has_workload(const struct sim_world *world)
@@ -163,8 +171,7 @@ bool sim_served_has_workload(const struct sim_world *world)
     return world->served->has_sent || world->served->was_contacted;
 }
 
-/* Returns false if the scenario has not said that it expects this. */
-static bool maybe_waive(struct sim_world *world, bool is_asserted, const char *what)
+bool served_maybe_waive(struct sim_world *world, bool is_asserted, const char *what)
 {
     if (world->options.tolerance_exceeded) {
         check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits",
@@ -178,8 +185,8 @@ static bool maybe_waive(struct sim_world *world, bool is_asserted, const char *w
 static void conclude_unserved(struct sim_world *world, const char *what)
 {
     const struct sim_served *served = world->served;
-    if (maybe_waive(world, served->has_sent ? served->is_request_asserted : served->is_start_asserted,
-                    what)) {
+    if (served_maybe_waive(world, served->has_sent ? served->is_request_asserted : served->is_start_asserted,
+                           what)) {
         return;
     }
     const struct served_outcomes *failed = served->writes.has_failed ? &served->writes : &served->reads;
@@ -199,7 +206,7 @@ static void conclude_unserved(struct sim_world *world, const char *what)
 }
 
 /* A driver may run a program that is no store, and so has no use for the final write. */
-static bool guarantees_service(const struct sim_world *world)
+bool served_guarantees_service(const struct sim_world *world)
 {
     uint64_t guarantees = world->target->guarantees;
     return guarantees == 0 || (guarantees & ~(CHECK_BIT(ASSERTION) | CHECK_BIT(EXPECT))) != 0;
@@ -224,7 +231,7 @@ static void conclude_workload(struct sim_world *world)
     } else if (!served->has_sent && world->led_count > 0 && sim_has_fault(world)) {
         check_fact_waived(check, CHECK_FACT_SERVED,
                           "the scenario has no workload, and no write followed its faults");
-    } else if (!served->has_sent && world->led_count > 0 && !guarantees_service(world)) {
+    } else if (!served->has_sent && world->led_count > 0 && !served_guarantees_service(world)) {
         check_fact_waived(check, CHECK_FACT_SERVED,
                           "the scenario has no workload, and the driver declares no guarantee");
     } else if (world->options.tolerance_exceeded) {
@@ -243,11 +250,26 @@ void sim_served_conclude(struct sim_world *world)
         return;
     }
     if (served_find_split(world, split) &&
-        !maybe_waive(world, world->served->is_start_asserted, "the members formed several clusters")) {
+        !served_maybe_waive(world, world->served->is_start_asserted, "the members formed several clusters")) {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
                            "the members formed several clusters: m%" PRIu32 " leads %" PRIx64
                            ", and m%" PRIu32 " leads %" PRIx64 ". " REMEDY,
                            split[0].member, split[0].id, split[1].member, split[1].id);
     }
+    uint32_t rivals[2];
+    if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) &&
+        !served_maybe_waive(world, world->served->is_start_asserted && world->options.cluster.start_none,
+                            "the members formed several clusters")) {
+        check_fact_missing(
+            world->check, CHECK_FACT_SERVED,
+            "the members formed several clusters: m%" PRIu32 " and m%" PRIu32
+            " both still lead after healing. Check the peers in the driver's start and its leader "
+            "function, or declare several_leaders",
+            rivals[0], rivals[1]);
+    }
     conclude_workload(world);
+    if (world->led_count > 0) {
+        served_check_outage(world);
+    }
+    served_check_refusals(world);
 }

@@ -39,6 +39,14 @@ void sim_served_contacted(struct sim_world *world);
 void sim_served_stalled(struct sim_world *world);
 /* The scenario has evaluated an assertion of its own. */
 void sim_served_asserted(struct sim_world *world);
+/* An assertion that took time, such as `eventually`, has ended. */
+void sim_served_observed(struct sim_world *world);
+/* The run has settled, and no cluster has a live quorum. */
+void sim_served_lost_quorum(struct sim_world *world);
+/* Finds two members of a driver's cluster that both say that they lead. */
+bool sim_served_find_rivals(const struct sim_world *world, uint32_t out[2]);
+/* Will the final healing restart this member? Defined in settle.c. */
+bool sim_member_comes_back(const struct sim_machine *machine);
 
 /* Has a client or program of the scenario used any member? */
 bool sim_served_has_workload(const struct sim_world *world);

@@ -1,0 +1,135 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# evidence.sh PROGRAM CC: a run holds only if it tested what it was asked to, and ended with a cluster that serves.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../../server/common.sh"
+"$2" -O0 -o kv "$here/../kv.c"
+cp "$here/../kv_driver.lua" .
+
+# report EXPRESSION: prints it for `s`, the first scenario in r.json.
+report() { python3 -c 'import json, sys; s = json.load(open("r.json"))["scenarios"][0]; print(eval(sys.argv[1]))' "$1"; }
+
+# verdict STATUS BODY [ARGUMENT…]: one seed, with a client `cli`. $options are the scenario's.
+options=''
+verdict() {
+    echo "scenario 'case' { seeds = 1, $options run = function(c) c:await_healthy(); local cli = c:client(); $2 end }" >case.lua
+    wanted=$1
+    shift 2
+    ends "$wanted" run case.lua --jobs 1 --json r.json "$@"
+}
+
+lacks() { is "missing fact" "['$1']" "$(report '[k for k, v in s["not_shown"].items() if v["missing"]]')"; }
+driver() { printf 'local d = require "kv_driver"\n%s\nreturn d\n' "$1" >d.lua; }
+
+test_case 'a cluster that is dead at the end'
+verdict 3 'expect(cli:put("k", "v")); sleep(1); for i = 1, 3 do c[i]:crash(); c[i]:disk { rot = 200 } end'
+lacks served
+wipe='for i = 1, 2 do c[i]:crash(); c[i]:wipe() end'
+verdict 3 "$wipe"
+lacks served
+verdict 3 "$wipe" --server etcd --server-binary "$etcd"
+lacks served
+
+test_case 'only an assertion after the loss excuses it'
+verdict 3 "expect(cli:put('k', 'v')); $wipe"
+verdict 0 "expect(cli:put('k', 'v')); $wipe expect(not cli:put('k', 'w'))"
+verdict 0 "cli:put('k', 'v'); for i = 1, 3 do c[i]:crash() end"
+options='tolerance = "exceeded",'
+verdict 0 "$wipe"
+options=''
+
+test_case 'a server that never recovers, and guarantees no progress'
+driver 'd.guarantees = { "history" }
+local stuck, started
+function d.ready(m) return not stuck and tcp(m, 7000) end
+function d.start() stuck, started = started, true; return { "kv" } end'
+verdict 3 'cli:put("k", "v"); c[1]:crash()' --server d.lua
+lacks served
+
+test_case 'a member that refuses to start'
+refuse='local m = c:followers()[1]; m:crash(); m:wipe(); m:restart()'
+verdict 3 "expect(cli:put('k', 'v')); $refuse; c:await_healthy()"
+lacks processes
+verdict 0 "expect(cli:put('k', 'v')); $refuse; eventually(function() return not m.alive end)"
+
+test_case 'unconnected leaders behind a driver'
+driver 'd.cluster, d.guarantees = { members = 3 }, { "history" }; function d.leader() return true end'
+echo 'scenario "idle" { seeds = 1, run = function() sleep(5) end }' >idle.lua
+ends 3 run idle.lua --server d.lua --json r.json
+lacks served
+
+test_case 'a declared guarantee whose requests all fail'
+driver 'table.insert(d.guarantees, "lease")
+function d.grant() fail("no") end
+function d.renew() return true end
+function d.revoke() return true end'
+verdict 3 'cli:put("k", "v"); cli:grant(5)' --server d.lua
+lacks inputs
+ends_saying 3 'the driver guarantees "lease"' fuzz --server d.lua --seeds 1 --jobs 1 --param workloads=leases,registers
+verdict 0 'cli:put("k", "v"); expect(not cli:grant(5))' --server d.lua
+verdict 0 'cli:put("k", "v")' --server d.lua
+says 'since no scenario tested them: lease'
+
+test_case 'a workload whose requests all fail'
+driver 'function d.delete() fail("no") end'
+verdict 3 'cli:put("k", "v"); cli:delete("k")' --server d.lua
+says 'no delete of the scenario'
+verdict 3 'c[1]:crash(); c[1]:restart(); c:await_healthy()
+    for i = 1, 4 do cli:put("k", "v" .. i); cli:delete("k") end' --server d.lua
+verdict 0 'cli:put("k", "v"); c:isolate(c[1]); c:client { endpoints = c[1], timeout = 1 }:get("k")'
+verdict 3 'cli:watch("other"); cli:put("k", "v")'
+verdict 0 'cli:watch("k"); cli:put("k", "v"); sleep(1)'
+
+test_case 'an unobserved client hides every write'
+driver ''
+post='c:http("POST", "http://m1:7000/")'
+verdict 3 "cli:put('k', 'v'); $post; c[1]:crash()" --server d.lua
+says 'no write of the scenario was checked'
+verdict 0 "cli:put('k', 'v'); $post; expect(cli:get('k') == 'v')" --server d.lua
+
+test_case 'leases, watches and membership changes are counted'
+# counts BODY: the checked operations of a run that also does this.
+counts() {
+    verdict 0 "cli:put('k', 'v'); sleep(6); $1; sleep(1)" --checks "$checks"
+    report 's["operations"]["checked"]'
+}
+for checks in all client; do
+    plain=$(counts 'cli:put("k", "w")')
+    is "a delivery, with $checks" $((plain + 1)) "$(counts 'cli:watch("k"); cli:put("k", "w")')"
+    is "a failed revocation, with $checks" $(($(counts 'cli:grant(600):revoke()') + 1)) \
+        "$(counts 'local lease = cli:grant(600); lease:revoke(); lease:revoke()')"
+    is "a second change, with $checks" $(($(counts 'c:update_member(c[1])') + 1)) \
+        "$(counts 'c:update_member(c[1]); c:update_member(c[1])')"
+done
+
+test_case 'an injection point that never fires'
+verdict 3 'at("before:sync Entry", { nth = 500 }, function(m) m:power_off() end); expect(cli:put("k", "v"))'
+says 'case.lua:1: the injection point never fired'
+verdict 3 'at("before:rename", function(m) m:crash() end); cli:put("k", "v")'
+verdict 0 'at("role:candidate", function() expect(false) end); cli:put("k", "v")'
+verdict 0 'local count = 0; at("role:candidate", function() count = count + 1 end); sleep(1); expect(count == 0)'
+says 'injection points that never fired: case.lua:1'
+
+test_case 'expect of a function'
+verdict 2 'expect(function() return false end)'
+says 'case.lua:1: expect(cond, text): found a function'
+
+test_case 'a known bug does not hide a broken rule'
+set -- run "$root/scenarios/servers/etcd/21966-status-panic.lua" --seeds 1 --jobs 1 --known shipped
+on_etcd 0 '^1 scenario: ' "$@"
+on_etcd 1 '^persisted: ' "$@" --server-args --unsafe-no-fsync
+
+test_case '--exhaust with steps left'
+verdict 3 'for i = 1, 200 do cli:put("k" .. i, "v") end' --exhaust all --time 0.2s --html r.html
+is verdict 'not judged' "$(report 's["verdict"]')"
+has 'not judged  case  ([0-9]* of [0-9]* trials)' said
+
+test_case '--exhaust with a failed expectation'
+explore='c:explore(c:leader()); local leader = c:leader()'
+verdict 3 "$explore; local term = leader.term; c:load { rate = 2 }; sleep(1); c:explore(false); sleep(5)
+    expect(leader.term == term)" --exhaust crash
+is 'steps that are not judged' True "$(report 's["steps"]["not_judged"] > 0')"
+verdict 0 "$explore; expect(c:client { endpoints = leader }:put('k', 'v')); c:explore(false)" --exhaust crash
+is 'steps that cut the script short' True "$(report 's["steps"]["cut_short"] > 0')"
+finish
