@@ -25,7 +25,7 @@ faultline_label(sim/base "sim_(affinity|dist|heap|pool|random)" csv_fuzz input_c
 faultline_label(sim/bench cli)
 faultline_label(sim/campaign exhaust_parsers campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|stalls)" "models_(cli|stores)" "txn_.*"
-    history_fuzz input_histories published verdicts_allowances workloads_guarded)
+    history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results results_outputs sweep trace server_commands)
 faultline_label(sim/compat installed released)
 faultline_label(sim/compose "compose_(containers|differential|environment|files|forms|fuzz|public|specification)")

@@ -32,6 +32,7 @@ faultline_sources(sim
         deferred.c
         generations.c
         histories/configs.c
+        histories/contents.c
         histories/datum.c
         histories/etcd_report.c
         histories/event.c

@@ -19,7 +19,7 @@ struct check_etcd_call {
     int64_t modified;
 };
 
-/* Fills `calls`, an array of CHECK_ETCD_CALLS_MAX, and returns the number used. */
+/* Fills `calls`, an array of CHECK_ETCD_CALLS_MAX, with the reads and writes, and returns the number used. */
 uint32_t check_etcd_report_read(const struct check_data *data, const struct check_event *event,
                                 struct check_etcd_call *calls);
 

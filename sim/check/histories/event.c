@@ -186,6 +186,36 @@ static size_t simplify(struct base_bytes text, char *out, size_t capacity)
     return size;
 }
 
+static bool is_among(const struct check_datum *datum, const char *const *words)
+{
+    char word[24];
+    if (!datum || simplify(datum->text, word, sizeof word) == 0) {
+        return false;
+    }
+    while (*words && strcmp(*words, word) != 0) {
+        words++;
+    }
+    return *words != NULL;
+}
+
+/* An empty map is an error: that is how Go writes most of its own. */
+bool check_event_is_error(const struct check_datum *datum)
+{
+    static const char *const successes[] = {"ok",  "false", "0",    "200",     "success", "succeeded", "none",
+                                            "nil", "<nil>", "null", "noerror", "errok",   "errnone",   NULL};
+    if (!datum || datum->kind == CHECK_DATUM_NIL || (datum->kind == CHECK_DATUM_LIST && datum->count == 0)) {
+        return false;
+    }
+    return datum->text.size > 0 && !is_among(datum, successes);
+}
+
+bool check_event_is_absence(const struct check_datum *datum)
+{
+    return check_event_is(datum, "NotFound") || check_event_is(datum, "not found") ||
+           check_event_is(datum, "not_found") || check_event_is(datum, "ErrNoKey") ||
+           check_event_is(datum, "key not found");
+}
+
 static enum field find_field(const char *name)
 {
     static const char *const units[] = {"",     "ns",     "us",     "ms",     "s",  "at",
@@ -294,6 +324,7 @@ struct whole {
     const struct check_datum *input;
     bool is_undone;
     bool is_unknown;
+    bool is_not_found; /* The error says so. */
 };
 
 static bool is_true(const struct check_datum *datum)
@@ -375,7 +406,8 @@ static void set_field(struct check_event *event, struct whole *whole, enum field
         whole->is_unknown |= is_true(value);
         break;
     case FIELD_ERROR:
-        whole->is_unknown |= value->kind != CHECK_DATUM_NIL && value->text.size > 0;
+        whole->is_not_found |= check_event_is_absence(value);
+        whole->is_unknown |= check_event_is_error(value) && !check_event_is_absence(value);
         break;
     case FIELD_INDEX:
         event->index = value->kind == CHECK_DATUM_NUMBER ? check_event_number(value) : -1;
@@ -489,13 +521,47 @@ static void open_maps(struct check_events *events, struct check_event *event, st
     }
 }
 
+/* "No such key" is a read's result. It does not say what became of another operation. */
+static void settle_not_found(struct check_event *event, struct whole *whole)
+{
+    if (whole->is_not_found && is_read(event->function)) {
+        event->is_missing = true;
+    } else if (whole->is_not_found) {
+        whole->is_unknown = true;
+    }
+}
+
+static bool is_etcd_request(const struct check_data *data, const struct check_datum *input)
+{
+    static const char *const fields[] = {"Txn",         "Range",   "LeaseGrant",
+                                         "LeaseRevoke", "Compact", "Defragment"};
+    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
+        if (check_event_field(data, input, fields[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Is it a time, or a word for none? Anything else must not pass for an unknown outcome. */
+static bool is_end(const struct check_datum *ended)
+{
+    static const char *const nevers[] = {"inf", "+inf", "##inf", "infinity", "never", "none", "null",
+                                         "nil", "nan",  "n/a",   "na",       "false", "?",    NULL};
+    struct check_moment moment;
+    char word[4];
+    bool is_blank = ended->text.size < sizeof word && simplify(ended->text, word, sizeof word) == 0;
+    return (ended->kind != CHECK_DATUM_TEXT && ended->kind != CHECK_DATUM_WORD) || is_blank ||
+           is_among(ended, nevers) || type_of(ended->text) == CHECK_EVENT_INFO ||
+           check_moment_read(ended->text, &moment);
+}
+
 /* An operation with start and end times. */
 static bool set_whole(struct check_events *events, struct check_event *event, struct whole *whole)
 {
     struct check_data *data = &events->data;
     event->is_whole = true;
-    if (whole->input &&
-        (check_event_field(data, whole->input, "Txn") || check_event_field(data, whole->input, "Range"))) {
+    if (is_etcd_request(data, whole->input)) {
         event->request = whole->input;
         event->response = event->result;
     } else {
@@ -507,6 +573,10 @@ static bool set_whole(struct check_events *events, struct check_event *event, st
     if (!check_moment_read(whole->began->text, &event->time)) {
         return check_data_refuse(data, whole->began->text, "the time at which the call began");
     }
+    if (whole->ended && !is_end(whole->ended)) {
+        return check_data_refuse(data, whole->ended->text, "the time at which the call ended, or null");
+    }
+    settle_not_found(event, whole);
     event->has_time = true;
     bool has_end = whole->ended && whole->ended->kind != CHECK_DATUM_NIL &&
                    check_moment_read(whole->ended->text, &event->ended) && event->ended.whole != INT64_MAX &&
@@ -544,6 +614,7 @@ static bool set_map(struct check_events *events, const struct check_datum *map, 
         return check_data_refuse(data, whole.type->text, "invoke, ok, fail or info");
     }
     open_maps(events, event, &whole);
+    settle_not_found(event, &whole);
     if (event->type == CHECK_EVENT_NONE || (!event->process.data && event->type != CHECK_EVENT_INFO)) {
         return check_data_refuse(data, base_bytes_of("an event"), "process and type fields");
     }

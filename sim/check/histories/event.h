@@ -69,6 +69,10 @@ const struct check_datum *check_event_field(const struct check_data *data, const
 /* The integer value, or 0 for anything else. */
 int64_t check_event_number(const struct check_datum *datum);
 bool check_event_is(const struct check_datum *datum, const char *text);
+/* Many clients fill their error field after a success too, with "OK", false or 0. */
+bool check_event_is_error(const struct check_datum *datum);
+/* Is it a client's word for a key that does not exist? */
+bool check_event_is_absence(const struct check_datum *datum);
 /* Whether these names could be the header of a table of events or operations. */
 bool check_event_has_names(const struct base_bytes *names, uint32_t count);
 

@@ -153,15 +153,21 @@ static struct verdict judge_revisions(const struct check_revisions *revised)
         [CHECK_REVISED_TWICE] = "two writes returned the same revision",
         [CHECK_REVISED_OLD] = "a later revision was returned before this operation began",
         [CHECK_REVISED_CONTENT] = "a read returned a value that the key did not have at that revision",
+        [CHECK_REVISED_BRANCH] = "a transaction took the branch that its conditions did not select",
+        [CHECK_REVISED_OMITTED] = "a list or its count differs from the keys of its range at that revision",
+        [CHECK_REVISED_LEASE] = "a key outlived the revocation of its lease",
+        [CHECK_REVISED_REPLY] = "a reply does not fit its request",
     };
     struct check_revised_result result = check_revisions_judge(revised);
     struct verdict verdict = {.word = "linearizable",
-                              .why = reasons[result.fault],
-                              .operations = revised->count};
+                              .why = reasons[result.fault]};
+    for (uint32_t i = 0; i < revised->count; i++) { /* A request to etcd may say several things. */
+        verdict.operations += i == 0 || revised->calls[i].event != revised->calls[i - 1].event;
+    }
     if (result.fault != CHECK_REVISED_FINE) {
         verdict.status = VIOLATED;
         verdict.word = "not linearizable";
-        if (result.witness != result.culprit) {
+        if (revised->calls[result.witness].event != revised->calls[result.culprit].event) {
             show_revised(&verdict, &revised->calls[result.witness]);
         }
         show_revised(&verdict, &revised->calls[result.culprit]);

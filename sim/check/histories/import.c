@@ -2,7 +2,7 @@
 #include "sim/check/histories/import.h"
 
 #include "core/base/hash.h"
-#include "sim/check/histories/etcd_report.h"
+#include "sim/check/histories/etcd_request.h"
 #include "sim/check/histories/event.h"
 #include "sim/check/histories/order.h"
 #include "sim/check/histories/steps.h"
@@ -226,14 +226,6 @@ static uint32_t place_of(struct reader *reader, const struct check_event *event,
     return reader->recording->event_count++;
 }
 
-/* Nobody's value, but many a client's word for none. */
-static bool is_absent(const struct check_datum *answer)
-{
-    return check_event_is(answer, "NotFound") || check_event_is(answer, "not found") ||
-           check_event_is(answer, "not_found") || check_event_is(answer, "ErrNoKey") ||
-           check_event_is(answer, "key not found");
-}
-
 static bool begin_operation(struct reader *reader, const struct check_event *event)
 {
     static const enum check_action actions[] = {CHECK_READ, CHECK_WRITE, CHECK_CAS, CHECK_APPEND,
@@ -311,7 +303,7 @@ static bool end_operation(struct reader *reader, const struct check_event *event
         operation->is_refused = true;
     } else if (operation->action == CHECK_READ && !event->is_missing) {
         const struct check_datum *answer = event->result ? event->result : value_in(reader, event);
-        operation->value = is_absent(answer) ? CHECK_VALUE_NONE : value_of(reader, answer);
+        operation->value = check_event_is_absence(answer) ? CHECK_VALUE_NONE : value_of(reader, answer);
     } else if (operation->action == CHECK_WRITE && completes(reader, event, WRITE)) {
         operation->value = value_of(reader, value_in(reader, event));
     } else if (!event->expected && completes(reader, event, CAS) && is_pair(value_in(reader, event))) {
@@ -371,39 +363,71 @@ static bool end_revised(struct reader *reader, const struct check_event *event, 
     return true;
 }
 
+struct request {
+    struct reader *reader;
+    const struct check_event *event;
+};
+
+static uint32_t add_name(struct reader *reader, const struct check_datum *text, uint32_t key)
+{
+    return check_revisions_add_name(reader->revised, check_value_text(&reader->buffer, text), key);
+}
+
+static uint32_t value_of_fact(struct reader *reader, const struct check_etcd_fact *fact)
+{
+    const struct check_etcd_call *told = &fact->call;
+    if (told->is_absent) {
+        return CHECK_VALUE_NONE;
+    }
+    if (fact->detail.kind != CHECK_REVISED_VALUE) {
+        return CHECK_VALUE_ANY;
+    }
+    return told->value || told->hash ? value_of(reader, told->value ? told->value : told->hash) : CHECK_VALUE_EMPTY;
+}
+
+static void take_fact(void *context, const struct check_etcd_fact *fact)
+{
+    struct reader *reader = ((struct request *)context)->reader;
+    const struct check_event *event = ((struct request *)context)->event;
+    const struct check_etcd_call *told = &fact->call;
+    uint32_t slot = reader->revised->count;
+    struct check_revised call = {.is_write = told->is_write,
+                                 .is_delete = told->is_write && told->is_absent,
+                                 .value = value_of_fact(reader, fact),
+                                 .revision = told->revision,
+                                 .modified = told->modified,
+                                 .returned = told->revision > 0 ? 0 : CHECK_NEVER,
+                                 .line = event->line,
+                                 .return_line = event->line,
+                                 .event = reader->first_event + event->number,
+                                 .return_event = reader->first_event + event->number,
+                                 .transaction = reader->first_event + event->number + 1,
+                                 .detail = fact->detail};
+    if (fact->detail.kind == CHECK_REVISED_LIST) {
+        call.detail.start = add_name(reader, told->key, CHECK_NEVER);
+        call.detail.end = add_name(reader, fact->end, CHECK_NEVER);
+    } else if (told->key) {
+        uint32_t known_count = reader->recording->key_count;
+        call.key = key_of(reader, told->key);
+        if (call.key == known_count) {
+            (void)add_name(reader, told->key, call.key);
+        }
+    }
+    *check_revisions_add(reader->revised) = call;
+    /* What is read at an old revision may have been asked for at any time. */
+    check_order_add(reader->order, told->is_dated ? (struct check_moment){.whole = INT64_MIN} : event->time,
+                    slot, false);
+    if (told->revision > 0) {
+        check_order_add(reader->order, event->ended, slot, true);
+    }
+}
+
 /* What etcd's robustness tests report: one request may touch several keys. */
 static bool take_request(struct reader *reader, const struct check_event *event)
 {
-    struct check_etcd_call calls[CHECK_ETCD_CALLS_MAX];
-    uint32_t count = check_etcd_report_read(reader->data, event, calls);
-    for (uint32_t i = 0; i < count; i++) {
-        const struct check_etcd_call *told = &calls[i];
-        uint32_t slot = reader->revised->count;
-        uint32_t value = told->hash ? value_of(reader, told->hash) : CHECK_VALUE_EMPTY;
-        value = told->is_absent ? CHECK_VALUE_NONE : told->value ? value_of(reader, told->value) : value;
-        *check_revisions_add(reader->revised) =
-            (struct check_revised){.key = key_of(reader, told->key),
-                                   .is_write = told->is_write,
-                                   .is_delete = told->is_write && told->is_absent,
-                                   .value = value,
-                                   .revision = told->revision,
-                                   .modified = told->modified,
-                                   .returned = CHECK_NEVER,
-                                   .line = event->line,
-                                   .return_line = event->line,
-                                   .event = reader->first_event + event->number,
-                                   .return_event = reader->first_event + event->number,
-                                   .transaction = reader->first_event + event->number + 1};
-        /* What is read at an old revision may have been asked for at any time. */
-        check_order_add(reader->order,
-                        told->is_dated ? (struct check_moment){.whole = INT64_MIN} : event->time, slot,
-                        false);
-        if (told->revision > 0) {
-            reader->revised->calls[slot].returned = 0;
-            check_order_add(reader->order, event->ended, slot, true);
-        }
-    }
-    return true;
+    const char *expected =
+        check_etcd_request_read(reader->data, event, take_fact, &(struct request){reader, event});
+    return !expected || refuse(reader, event, base_bytes_of("a request to etcd"), expected);
 }
 
 /* --- events --- */
@@ -435,6 +459,19 @@ static uint32_t take_open(struct reader *reader, const struct check_event *event
     return CHECK_TABLE_NONE;
 }
 
+/* Taking a completion for that of another operation would hide what it says. */
+static bool is_of_other_operation(struct reader *reader, const struct check_event *event, uint32_t slot)
+{
+    bool is_etcd = reader->import->model == CHECK_MODEL_ETCD;
+    bool is_read = is_etcd ? !reader->revised->calls[slot].is_write
+                           : reader->recording->operations[slot].action == CHECK_READ;
+    uint32_t invoked_key = is_etcd ? reader->revised->calls[slot].key : reader->recording->operations[slot].key;
+    enum function function = function_of(event->function, reader->import->model);
+    const struct check_datum *key = key_in(reader, event);
+    return (function != OTHER && is_read != (function == READ)) ||
+           (check_value_is_stored(key) && key_of(reader, key) != invoked_key);
+}
+
 static bool take_event(struct reader *reader, const struct check_event *event)
 {
     bool is_etcd = reader->import->model == CHECK_MODEL_ETCD;
@@ -462,6 +499,10 @@ static bool take_event(struct reader *reader, const struct check_event *event)
     if (slot == CHECK_TABLE_NONE) {
         return refuse(reader, event, base_bytes_of(event->type == CHECK_EVENT_OK ? "ok" : "fail"),
                       "an earlier invoke by this process");
+    }
+    if (event->type == CHECK_EVENT_OK && is_of_other_operation(reader, event, slot)) {
+        return refuse(reader, event, base_bytes_of("another key or function"),
+                      "those of this process's open operation");
     }
     return end(reader, event, slot);
 }
