@@ -147,6 +147,9 @@ struct compose_node *compose_new_node(struct compose_reader *reader, struct comp
 /* Returns the new end of the list. */
 struct compose_item **compose_append(struct compose_reader *reader, struct compose_item **end,
                                      struct compose_item from);
+/* Drops each volume, config or secret whose target comes again. */
+const struct compose_item *compose_last_mounts(struct compose_reader *reader,
+                                               const struct compose_item *items, bool are_volumes);
 const struct compose_node *compose_hosts_as_list(struct compose_reader *reader,
                                                  const struct compose_node *node);
 
@@ -211,6 +214,10 @@ const struct compose_node *compose_section(struct compose_reader *reader, const 
 
 json_t *compose_new_list(const struct compose_service *service, const char *key);
 void compose_read_service(const struct compose_service *service);
+/* Fails unless the top-level section has the name. */
+const struct compose_item *compose_find_declared(struct compose_reader *reader,
+                                                 const struct compose_node *top, const char *section,
+                                                 const char *name, uint32_t line);
 void compose_read_mounts(const struct compose_service *service);
 void compose_read_networks(const struct compose_service *service);
 void compose_read_hosts(const struct compose_service *service);

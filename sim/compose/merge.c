@@ -154,6 +154,28 @@ static const char *identity_of(struct compose_reader *reader, const struct compo
     return compose_format(reader, "%.*s", (int)size - (size > 0 && target[size - 1] == '/'), target);
 }
 
+const struct compose_item *compose_last_mounts(struct compose_reader *reader,
+                                               const struct compose_item *items, bool are_volumes)
+{
+    enum method method = are_volumes ? MOUNTS : GRANTS;
+    json_t *lasts = compose_own(reader, json_object());
+    json_int_t slot = 0;
+    for (const struct compose_item *item = items; item; item = item->next) {
+        (void)json_object_set_new_nocheck(lasts, identity_of(reader, item, method), json_integer(slot++));
+    }
+    struct compose_item *kept = NULL;
+    struct compose_item **end = &kept;
+    slot = 0;
+    for (const struct compose_item *item = items; item; item = item->next, slot++) {
+        const json_t *last = json_object_get(lasts, identity_of(reader, item, method));
+        if (!last || json_integer_value(last) == slot) {
+            end =
+                compose_append(reader, end, (struct compose_item){.line = item->line, .value = item->value});
+        }
+    }
+    return kept;
+}
+
 static size_t count_items(const struct compose_node *node)
 {
     size_t count = 0;

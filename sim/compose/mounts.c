@@ -11,12 +11,14 @@ struct mount {
     const char *target;
     bool is_read_only;
     bool is_not_copied;
+    bool must_exist;
     json_t *attributes; /* NULL, or the mode, uid and gid of a tmpfs. */
     uint32_t line;
 };
 
-static const struct compose_item *find_declared(struct compose_reader *reader, const struct compose_node *top,
-                                                const char *section, const char *name, uint32_t line)
+const struct compose_item *compose_find_declared(struct compose_reader *reader,
+                                                 const struct compose_node *top, const char *section,
+                                                 const char *name, uint32_t line)
 {
     const struct compose_item *item = compose_items(reader, compose_get(top, section), COMPOSE_MAP, section);
     while (item && strcmp(item->key, name) != 0) {
@@ -100,7 +102,7 @@ static void resolve_volume(const struct compose_service *service, struct mount *
 {
     struct compose_reader *reader = service->reader;
     const struct compose_item *volume =
-        find_declared(reader, service->top, "volumes", mount->source, mount->line);
+        compose_find_declared(reader, service->top, "volumes", mount->source, mount->line);
     const struct compose_node *driver = compose_get(volume->value, "driver");
     const struct compose_node *options = compose_get(volume->value, "driver_opts");
     const char *name = compose_declared_name(reader, volume->value, volume->key);
@@ -208,6 +210,8 @@ static struct mount read_long(struct compose_reader *reader, const struct compos
                      "volumes: expected a type (volume, bind or tmpfs), a target, and a source for a bind");
     }
     mount.source = strcmp(mount.type, "tmpfs") == 0 ? NULL : mount.source;
+    const struct compose_node *creates = compose_get(compose_get(node, "bind"), "create_host_path");
+    mount.must_exist = creates && !compose_boolean(reader, creates, "create_host_path");
     mount.attributes = compose_own(reader, json_object());
     read_attributes(reader, compose_get(node, "tmpfs"), mount.attributes);
     return mount;
@@ -236,8 +240,9 @@ static void add_file(const struct compose_service *service, const char *section,
     struct compose_reader *reader = service->reader;
     const struct compose_node *node = service->node;
     const struct compose_item *declared =
-        find_declared(reader, service->top, section,
-                      compose_short_or_long(reader, node, "configs or secrets", "source"), node->line);
+        compose_find_declared(reader, service->top, section,
+                              compose_short_or_long(reader, node, "configs or secrets", "source"),
+                              node->line);
     compose_check_keys(reader, declared->value, declared->key, "file");
     const struct compose_node *file = compose_get(declared->value, "file");
     const char *target = compose_text_at(reader, node, "target");
@@ -283,6 +288,10 @@ static void add_volume(const struct compose_service *service)
             return;
         }
         mount.source = compose_host_path(reader, mount.line, mount.source);
+        if (mount.must_exist && access(mount.source, F_OK) != 0) {
+            compose_fail(reader, mount.line, "%.300s does not exist, and create_host_path is false",
+                         mount.source);
+        }
     } else if (mount.source) {
         resolve_volume(service, &mount);
     }
@@ -309,9 +318,12 @@ static void try_each(const struct compose_service *service, const struct compose
     }
 }
 
+/* As between files, the last item for a target counts. */
 static const struct compose_item *list_at(const struct compose_service *service, const char *key)
 {
-    return compose_items(service->reader, compose_get(service->node, key), COMPOSE_LIST, key);
+    const struct compose_item *items =
+        compose_items(service->reader, compose_get(service->node, key), COMPOSE_LIST, key);
+    return compose_last_mounts(service->reader, items, strcmp(key, "volumes") == 0);
 }
 
 void compose_read_mounts(const struct compose_service *service)

@@ -106,6 +106,9 @@ static void join(const struct compose_service *service, const char *key, const s
 {
     struct compose_reader *reader = service->reader;
     const struct compose_node *network = compose_get(compose_get(service->top, "networks"), key);
+    if (strcmp(key, "default") != 0) {
+        (void)compose_find_declared(reader, service->top, "networks", key, line);
+    }
     compose_check_keys(reader, network, key, "network");
     compose_check_keys(reader, settings, "networks", "attachment");
     json_t *aliases = compose_texts(reader, compose_get(settings, "aliases"), "aliases");
@@ -210,6 +213,21 @@ void compose_assign_addresses(const struct compose_service *service)
     }
 }
 
+static const char *read_host_address(struct compose_reader *reader, uint32_t line, const char *text)
+{
+    text += text[0] == '[';
+    const char *address = compose_format(reader, "%.*s", (int)strcspn(text, "]"), text);
+    if (strcmp(address, "host-gateway") == 0) {
+        compose_note(reader, line, COMPOSE_NO_HOST, "host-gateway");
+        return "172.17.0.1";
+    }
+    struct in6_addr parsed;
+    if (inet_pton(strchr(address, ':') ? AF_INET6 : AF_INET, address, &parsed) != 1) {
+        compose_fail(reader, line, "extra_hosts: found \"%.60s\", expected an IP address", address);
+    }
+    return address;
+}
+
 void compose_read_hosts(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
@@ -220,16 +238,9 @@ void compose_read_hosts(const struct compose_service *service)
          item = item->next) {
         char *rest = compose_format(reader, "%s", compose_text(reader, item->value, "extra_hosts"));
         const char *name = json_string_value(compose_host_name(reader, item->line, strsep(&rest, ":=")));
-        const char *address = rest ? rest + (rest[0] == '[') : "";
-        address = compose_format(reader, "%.*s", (int)strcspn(address, "]"), address);
-        if (strcmp(address, "host-gateway") == 0) {
-            compose_note(reader, item->line, COMPOSE_NO_HOST, "host-gateway");
-            address = "172.17.0.1";
-        }
-        struct in6_addr parsed;
-        if (inet_pton(strchr(address, ':') ? AF_INET6 : AF_INET, address, &parsed) != 1) {
-            compose_fail(reader, item->line, "extra_hosts: found \"%.60s\", expected an IP address", address);
-        }
-        (void)json_array_append_new(lines, json_sprintf("%s %s", address, name));
+        do {
+            const char *address = read_host_address(reader, item->line, rest ? strsep(&rest, ",") : "");
+            (void)json_array_append_new(lines, json_sprintf("%s %s", address, name));
+        } while (rest);
     }
 }

@@ -181,6 +181,9 @@ static void read_restart(const struct compose_service *service)
     struct compose_reader *reader = service->reader;
     const struct compose_node *node = compose_get(service->node, "restart");
     const char *policy = node ? compose_text(reader, node, "restart") : "no";
+    if (policy[0] == '\0') {
+        policy = "no";
+    }
     if (node && strncmp(policy, limited, strlen(limited)) == 0) {
         set(service, "restart_limit", compose_count(reader, node->line, policy + strlen(limited), "restart"));
         policy = "on-failure";

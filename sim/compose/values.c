@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 static const char *const kind_names[] = {"nothing", "text", "a list", "a map"};
@@ -36,8 +37,12 @@ const char *compose_text(struct compose_reader *reader, const struct compose_nod
 bool compose_boolean(struct compose_reader *reader, const struct compose_node *node, const char *key)
 {
     const char *text = node ? compose_text(reader, node, key) : "false";
-    bool is_true = compose_is_among(text, "true True TRUE yes on");
-    if (node && !is_true && !compose_is_among(text, "false False FALSE no off")) {
+    char *lower = compose_format(reader, "%s", text);
+    for (char *at = lower; *at != '\0'; at++) {
+        *at = (char)tolower((unsigned char)*at);
+    }
+    bool is_true = compose_is_among(lower, "true y yes on");
+    if (node && !is_true && !compose_is_among(lower, "false n no off")) {
         compose_fail(reader, node->line, "%s: found \"%.60s\", expected true or false", key, text);
     }
     return is_true;
@@ -52,15 +57,17 @@ json_t *compose_count(struct compose_reader *reader, uint32_t line, const char *
     return compose_own(reader, json_integer(strtol(text, NULL, 10)));
 }
 
-/* Go's notation, as in "1m30s". */
+/* Go's notation, as in "1m30s", with days and weeks. */
 json_t *compose_seconds(struct compose_reader *reader, const struct compose_node *node, const char *key)
 {
     static const struct {
         const char *name;
         double seconds;
-    } units[] = {{"ns", 1e-9}, {"us", 1e-6}, {"ms", 1e-3}, {"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}};
+    } units[] = {{"ns", 1e-9}, {"us", 1e-6}, {"µs", 1e-6}, {"μs", 1e-6}, {"ms", 1e-3},
+                 {"s", 1},     {"m", 60},    {"h", 3600},  {"d", 86400}, {"w", 604800}};
     enum { UNIT_COUNT = sizeof units / sizeof units[0], DIGITS_MAX = 12 };
     const char *text = compose_text(reader, node, key);
+    text += text[0] == '+';
     double sum = 0;
     for (const char *at = text; strcmp(text, "0") != 0 && (at == text || *at != '\0');) {
         size_t size = strspn(at, "0123456789.");

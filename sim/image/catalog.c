@@ -1,4 +1,5 @@
-/* A catalog maps each full name to {path, tag, id}. An image's owners are kept beside its files in the cache. */
+/* A catalog maps each full name to {path, tag, id}. It has each digest of an index under "@DIGEST", and each image
+ * without a name under "#ID". An image's owners are kept beside its files in the cache. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/image/catalog.h"
 
@@ -16,8 +17,8 @@
 
 enum { NAME_BYTES = 512 };
 
-/* "redis" is "docker.io/library/redis:latest". Podman puts "localhost/" before what it builds. A digest is
- * dropped, because `docker save` does not keep it. */
+/* "redis" is "docker.io/library/redis:latest". Podman puts "localhost/" before what it builds. A digest after a
+ * tag is dropped, because `docker save` may not keep it. */
 static void full_name(const char *name, char out[NAME_BYTES])
 {
     static const char *const prefixes[] = {"docker.io/", "index.docker.io/", "localhost/", "library/"};
@@ -35,8 +36,78 @@ static void full_name(const char *name, char out[NAME_BYTES])
 const json_t *image_catalog_find(const json_t *catalog, const char *name)
 {
     char full[NAME_BYTES];
+    const char *digest = strchr(name, '@');
+    const json_t *pinned = digest ? json_object_get(catalog, digest) : NULL;
     full_name(name, full);
-    return json_object_get(catalog, full);
+    return pinned ? pinned : json_object_get(catalog, full);
+}
+
+bool image_catalog_lacks_digest(const json_t *catalog, const char *name)
+{
+    return strchr(name, '@') && !json_object_get(catalog, strchr(name, '@'));
+}
+
+/* Counts the images whose keys start with the prefix, up to two. */
+static int find_by_prefix(const json_t *catalog, const char *prefix, const json_t **found)
+{
+    json_t *all = (json_t *)(uintptr_t)catalog; /* Jansson has no constant iterators. */
+    *found = NULL;
+    for (void *at = json_object_iter(all); at; at = json_object_iter_next(all, at)) {
+        const json_t *entry = json_object_iter_value(at);
+        if (strncmp(json_object_iter_key(at), prefix, strlen(prefix)) != 0) {
+            continue;
+        }
+        if (*found && !json_equal(json_object_get(*found, "id"), json_object_get(entry, "id"))) {
+            return 2;
+        }
+        *found = entry;
+    }
+    return *found != NULL;
+}
+
+const json_t *image_catalog_guess(const json_t *catalog, const char *name, bool may_be_nameless)
+{
+    char full[NAME_BYTES];
+    const json_t *found = NULL;
+    if (!strchr(name, '@')) {
+        return NULL;
+    }
+    if (may_be_nameless && find_by_prefix(catalog, (char[]){IMAGE_BY_CONFIG, '\0'}, &found) == 1) {
+        return found;
+    }
+    full_name(name, full);
+    char *digest = strchr(full, '@'); /* It is kept only if there is no tag. */
+    if (!digest) {
+        return NULL;
+    }
+    memcpy(digest, ":", sizeof ":");
+    return find_by_prefix(catalog, full, &found) == 1 ? found : NULL;
+}
+
+static void add_by_id(json_t *catalog, const struct image_source *source, char key_mark, char tag_mark,
+                      const json_t *id)
+{
+    char key[NAME_BYTES];
+    if (json_is_string(id)) {
+        (void)snprintf(key, sizeof key, "%c%s", key_mark, json_string_value(id));
+        (void)json_object_set_new(catalog, key,
+                                  json_pack("{s:o, s:o, s:s}", "path", json_string_nocheck(source->path),
+                                            "tag", json_sprintf("%c%s", tag_mark, json_string_value(id)),
+                                            "id", json_string_value(id)));
+    }
+}
+
+/* Docker's containerd store and OCI tools keep the digest under which an image was pulled. */
+static void add_digests(json_t *catalog, const struct image_source *source)
+{
+    char ignored[IMAGE_ERROR_MAX];
+    json_t *index = image_json_load(source, "index.json", "", NULL, ignored);
+    const json_t *list = json_object_get(index, "manifests");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        add_by_id(catalog, source, IMAGE_BY_DIGEST, IMAGE_BY_DIGEST,
+                  json_object_get(json_array_get(list, i), "digest"));
+    }
+    json_decref(index);
 }
 
 static bool add_tag(json_t *catalog, const struct image_source *source, const json_t *tag, const json_t *id,
@@ -59,7 +130,8 @@ static bool add_tag(json_t *catalog, const struct image_source *source, const js
     return true;
 }
 
-static bool add_source(json_t *catalog, const struct image_source *source, char error[IMAGE_ERROR_MAX])
+static bool add_source(json_t *catalog, const struct image_source *source, bool with_digests,
+                       char error[IMAGE_ERROR_MAX])
 {
     bool is_missing = false;
     bool is_good = true;
@@ -74,15 +146,21 @@ static bool add_source(json_t *catalog, const struct image_source *source, char 
         const json_t *tags = json_object_get(image, "RepoTags");
         const json_t *notes = json_object_get(image, "annotations");
         const json_t *name = json_object_get(notes, "io.containerd.image.name");
-        is_good = add_tag(catalog, source,
-                          name ? name : json_object_get(notes, "org.opencontainers.image.ref.name"),
-                          json_object_get(image, "digest"), error);
+        name = name ? name : json_object_get(notes, "org.opencontainers.image.ref.name");
+        is_good = add_tag(catalog, source, name, json_object_get(image, "digest"), error);
+        if (!name && json_array_size(tags) == 0) {
+            add_by_id(catalog, source, IMAGE_BY_CONFIG, IMAGE_BY_CONFIG, json_object_get(image, "Config"));
+            add_by_id(catalog, source, IMAGE_BY_CONFIG, IMAGE_BY_DIGEST, json_object_get(image, "digest"));
+        }
         for (size_t j = 0; is_good && j < json_array_size(tags); j++) {
             is_good =
                 add_tag(catalog, source, json_array_get(tags, j), json_object_get(image, "Config"), error);
         }
     }
     json_decref(top);
+    if (with_digests) {
+        add_digests(catalog, source);
+    }
     return is_good;
 }
 
@@ -105,7 +183,7 @@ static bool holds_images(const struct image_source *source)
     return image_tree_resolve(source->path, "index.json", 0, path) == 0 && access(path, F_OK) == 0;
 }
 
-bool image_catalog_add(json_t *catalog, const char *path, char error[IMAGE_ERROR_MAX])
+bool image_catalog_add(json_t *catalog, const char *path, bool with_digests, char error[IMAGE_ERROR_MAX])
 {
     struct image_source source;
     struct dirent **entries = NULL;
@@ -113,7 +191,7 @@ bool image_catalog_add(json_t *catalog, const char *path, char error[IMAGE_ERROR
         return false;
     }
     if (!source.is_folder || holds_images(&source)) {
-        return add_source(catalog, &source, error);
+        return add_source(catalog, &source, with_digests, error);
     }
     int count = scandir(path, &entries, NULL, alphasort);
     bool is_good = count >= 0 || image_fail(error, "%s", strerror(errno));
@@ -123,7 +201,7 @@ bool image_catalog_add(json_t *catalog, const char *path, char error[IMAGE_ERROR
         (void)snprintf(inner, sizeof inner, "%s/%s", path, entries[i]->d_name);
         if (is_good && entries[i]->d_name[0] != '.' && open_source(&source, inner, cause) &&
             holds_images(&source)) {
-            is_good = add_source(catalog, &source, cause) ||
+            is_good = add_source(catalog, &source, with_digests, cause) ||
                       image_fail(error, "%.100s: %.600s", entries[i]->d_name, cause);
         }
         free(entries[i]);

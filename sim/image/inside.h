@@ -85,6 +85,10 @@ struct image_manifest {
 /* Reads a JSON file of the source. `digest` may be "", and `is_missing` NULL. */
 json_t *image_json_load(const struct image_source *source, const char *name, const char *digest,
                         bool *is_missing, char error[IMAGE_ERROR_MAX]);
+/* A `tag` that starts with one of these selects an image without a name: by its digest in index.json, or by its Config
+ * in manifest.json. */
+enum { IMAGE_BY_DIGEST = '@', IMAGE_BY_CONFIG = '#' };
+
 /* `manifest` is zeroed; release it after a failure too. `tag` may be NULL. */
 bool image_manifest_read(struct image_manifest *manifest, const struct image_source *source, const char *tag,
                          char error[IMAGE_ERROR_MAX]);

@@ -135,6 +135,11 @@ static bool note_tag(struct choice *choice, const char *own, const char *tag)
     return strcmp(end, tag) == 0 && (end == own || end[-1] == ':' || end[-1] == '/');
 }
 
+static bool is_selected(const char *tag, char mark, const char *id)
+{
+    return tag && tag[0] == mark && strcmp(tag + 1, id) == 0;
+}
+
 static void consider(struct choice *choice, json_t *image, const char *key)
 {
     choice->first = choice->first ? choice->first : image;
@@ -168,6 +173,7 @@ static json_t *choose_descriptor(const json_t *index, const char *tag, bool is_t
         const json_t *notes = json_object_get(descriptor, "annotations");
         bool is_named = note_tag(&choice, text_of(notes, "org.opencontainers.image.ref.name"), tag);
         is_named |= note_tag(&choice, text_of(notes, "io.containerd.image.name"), tag);
+        is_named |= is_selected(tag, IMAGE_BY_DIGEST, text_of(descriptor, "digest"));
         if ((is_named || !tag) && is_our_platform(json_object_get(descriptor, "platform"), choice.platform)) {
             consider(&choice, descriptor, "digest");
         }
@@ -222,7 +228,8 @@ static bool read_docker(struct image_manifest *manifest, const struct image_sour
     struct choice choice = {0};
     for (size_t i = 0; i < json_array_size(images); i++) {
         const json_t *tags = json_object_get(json_array_get(images, i), "RepoTags");
-        bool is_wanted = !tag;
+        bool is_wanted =
+            !tag || is_selected(tag, IMAGE_BY_CONFIG, text_of(json_array_get(images, i), "Config"));
         for (size_t j = 0; j < json_array_size(tags); j++) {
             is_wanted |= note_tag(&choice, json_string_value(json_array_get(tags, j)), tag);
         }
@@ -288,7 +295,12 @@ bool image_manifest_read(struct image_manifest *manifest, const struct image_sou
 {
     bool is_missing = false;
     bool is_read = false;
-    json_t *top = image_json_load(source, "manifest.json", "", &is_missing, error);
+    json_t *top = NULL;
+    if (tag && tag[0] == IMAGE_BY_DIGEST) {
+        is_missing = true; /* Only index.json has digests. */
+    } else {
+        top = image_json_load(source, "manifest.json", "", &is_missing, error);
+    }
     if (json_is_array(top)) {
         is_read = read_docker(manifest, source, top, tag, error) &&
                   read_other_platforms(manifest, source, tag, error);

@@ -103,8 +103,10 @@ uint64_t linux_node_number(const struct linux_node *node)
     if (node->number != 0) {
         return node->number;
     }
-    bool is_shared_top = node->volume->share && !linux_volume_is_layer(node->volume);
-    const char *rest = is_shared_top ? "" : linux_path_after(node->path, "/usr");
+    if (node->volume->share && !linux_volume_is_layer(node->volume)) {
+        return UINT32_MAX; /* A shared volume's top, under any path. readdir skips an entry with the number 0. */
+    }
+    const char *rest = linux_path_after(node->path, "/usr");
     return base_hash_bytes(0, base_bytes_of(rest ? rest : node->path)) >> 12;
 }
 

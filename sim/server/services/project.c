@@ -76,11 +76,44 @@ static bool refuse_missing(const struct server_project *project, const struct se
         (void)snprintf(files + used, sizeof files - used, " -f %s%.*s%s", quote, (int)size, path, quote);
         path += size;
     } while (*path++ == ':');
+    const char *name = service_text(service->settings, "image");
+    if (strchr(name, '@')) {
+        int size = (int)strcspn(name, "@");
+        return service_fail(
+            project, service, service->settings, error,
+            "found no image %.200s in --images, or cannot tell which it is: docker save may drop the name "
+            "of a pinned image. Name it, and save it with the others:\n"
+            "  docker tag %.200s %.*s\n"
+            "  docker save %.*s … -o images.tar",
+            name, name, size, name, size, name);
+    }
     return service_fail(project, service, service->settings, error,
                         "found no image %.200s in --images. Build or pull the images, and save them with\n"
                         "  docker save $(docker compose%s config --images) -o images.tar\n"
                         "Then pass --images images.tar",
-                        service_text(service->settings, "image"), files);
+                        name, files);
+}
+
+static const char *image_of(const struct server_project *project, uint32_t slot)
+{
+    return service_text(project->services[slot].settings, "image");
+}
+
+/* An image without a name can stand for only one digest. */
+static const json_t *find_image(const struct server_project *project, uint32_t slot, const json_t *catalog)
+{
+    const char *name = image_of(project, slot);
+    const json_t *entry = image_catalog_find(catalog, name);
+    if (entry || !strchr(name, '@')) {
+        return entry;
+    }
+    bool is_only_digest = true;
+    for (uint32_t i = 0; i < project->count; i++) {
+        const char *digest = strchr(image_of(project, i), '@');
+        is_only_digest &= !digest || strcmp(digest, strchr(name, '@')) == 0 ||
+                          image_catalog_find(catalog, image_of(project, i));
+    }
+    return image_catalog_guess(catalog, name, is_only_digest);
 }
 
 static bool open_image(struct server_project *project, uint32_t slot, const json_t *catalog,
@@ -88,17 +121,23 @@ static bool open_image(struct server_project *project, uint32_t slot, const json
 {
     struct server_service *service = &project->services[slot];
     const char *name = service_text(service->settings, "image");
-    const json_t *entry = image_catalog_find(catalog, name);
+    const json_t *entry = find_image(project, slot, catalog);
     char cache[SERVER_PATH_MAX];
     char cause[IMAGE_ERROR_MAX];
     if (!entry) {
         return refuse_missing(project, service, error);
     }
     uint32_t first = 0;
-    while (image_catalog_find(catalog, service_text(project->services[first].settings, "image")) != entry) {
+    while (find_image(project, first, catalog) != entry) {
         first++;
     }
     service->image = &project->images[first];
+    if (image_catalog_lacks_digest(catalog, name)) {
+        (void)json_array_append_new(
+            json_object_get(json_array_get(project->settings, 0), "notes"),
+            json_sprintf("the digest of %s's image was not checked, because --images lacks it",
+                         service->name));
+    }
     return first < slot ||
            image_details_open(&project->images[slot], entry, server_cache_images(cache) ? cache : NULL,
                               cause) ||
@@ -111,8 +150,12 @@ static bool open_images(struct server_project *project, const char *const *paths
     json_t *catalog = json_object();
     char cause[IMAGE_ERROR_MAX];
     bool is_good = true;
+    bool has_digest = false;
+    for (uint32_t slot = 0; slot < project->count; slot++) {
+        has_digest |= strchr(image_of(project, slot), '@') != NULL;
+    }
     for (; is_good && paths && *paths; paths++) {
-        is_good = image_catalog_add(catalog, *paths, cause);
+        is_good = image_catalog_add(catalog, *paths, has_digest, cause);
         if (!is_good) {
             (void)snprintf(error, SERVER_ERROR_MAX, "--images: %.200s: %s", *paths, cause);
         }

@@ -1,5 +1,11 @@
 /* Decides where each mount lives. A volume or writable folder that is mounted once is on its machine's disk, and one
- * that is mounted more often is shared. What nobody can write, and a single file, is read from the host. */
+ * that is mounted more often is shared. What nobody can write, and a single file, is read from the host.
+ *
+ * A folder that one service binds may lie within another's bind. That service then gets a mount for the inner folder as
+ * well, which makes it shared:
+ *
+ *     writer   ./state/1 -> /out
+ *     reader   ./state   -> /all,   and so ./state/1 -> /all/1 */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/server/services/inside.h"
@@ -19,8 +25,7 @@ enum { COPIED_MIB_MAX = 256, COPIED_FILES_MAX = 10000 };
 struct usage {
     uint32_t count;
     bool is_written;
-    const struct server_service
-        *overlapping; /* Mounts a part of it or a folder around it, and would miss changes. */
+    bool is_in_other_bind; /* Another service mounts a folder around it. */
 };
 
 static bool is_type(const json_t *mount, const char *type)
@@ -49,7 +54,7 @@ static struct usage usage_of(const struct server_project *project, const struct 
                 usage.is_written |= !is_read_only(other);
             } else if (its && service != owner && is_type(mount, "bind") && server_path_below(source, its) &&
                        !is_read_only(mount)) {
-                usage.overlapping = service;
+                usage.is_in_other_bind = true;
             }
         }
     }
@@ -91,14 +96,8 @@ static bool plan_bind(const struct server_project *project, const struct server_
     }
     if (out->host_path && (S_ISREG(facts.st_mode) || !usage.is_written)) {
         out->kind = LINUX_MOUNT_HOST;
-        out->has_other_users = usage.count > 1 || usage.overlapping;
+        out->has_other_users = usage.count > 1 || usage.is_in_other_bind;
         return true;
-    }
-    if (usage.overlapping) {
-        return service_fail(
-            project, service, mount, error,
-            "%s mounts a folder around %.300s, and would not see changes; mount the same folder in both",
-            usage.overlapping->name, source);
     }
     return out->starts_empty || is_small(source) ||
            service_fail(
@@ -174,6 +173,92 @@ static void add_image_volumes(const struct server_service *service, json_t *list
     }
 }
 
+/* --- binds within binds --- */
+
+struct bind {
+    const struct server_service *service;
+    const json_t *mount;
+    const char *source;
+};
+
+static bool lies_within(const struct bind *inner, const struct bind *outer)
+{
+    return strcmp(inner->source, outer->source) != 0 && server_path_below(inner->source, outer->source);
+}
+
+/* Within one service, the inner folder stays on its own disk, where all faults reach it. */
+static bool must_share(const struct bind *binds, size_t count, const struct bind *inner)
+{
+    struct stat facts;
+    bool is_written = false;
+    bool is_in_other_service = false;
+    for (const struct bind *outer = binds; outer < binds + count; outer++) {
+        is_written |= server_path_below(inner->source, outer->source) && !is_read_only(outer->mount);
+        is_in_other_service |= outer->service != inner->service && lies_within(inner, outer);
+    }
+    return is_written && is_in_other_service && (stat(inner->source, &facts) != 0 || S_ISDIR(facts.st_mode));
+}
+
+/* Does the service have the mount already, or one of its own that hides the place? */
+static bool is_covered(const json_t *list, const char *outer_target, const char *target)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *mount = json_array_get(list, i);
+        const char *its = service_text(mount, "target");
+        bool is_between = server_path_below(target, its) && server_path_below(its, outer_target) &&
+                          strcmp(its, outer_target) != 0;
+        if (json_object_get(mount, "is_derived") ? strcmp(its, target) == 0 : is_between) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_inner_bind(const struct bind *outer, const struct bind *inner)
+{
+    json_t *list = json_object_get(outer->service->settings, "mounts");
+    const char *outer_target = service_text(outer->mount, "target");
+    const char *rest = inner->source + strlen(outer->source);
+    json_t *target = json_sprintf("%s/%s", outer_target, rest + (rest[0] == '/'));
+    if (!is_covered(list, outer_target, json_string_value(target))) {
+        json_t *mount = json_deep_copy(outer->mount);
+        (void)json_object_set_new(mount, "source", json_string(inner->source));
+        (void)json_object_set(mount, "target", target);
+        (void)json_object_set(mount, "is_derived", json_true());
+        (void)json_array_append_new(list, mount);
+    }
+    json_decref(target);
+}
+
+static void add_inner_binds(const struct server_project *project)
+{
+    struct bind *binds = NULL;
+    uint32_t count = 0;
+    uint32_t capacity = 0;
+    for (const struct server_service *service = project->services;
+         service < project->services + project->count; service++) {
+        const json_t *list = json_object_get(service->settings, "mounts");
+        for (size_t i = 0; i < json_array_size(list); i++) {
+            const json_t *mount = json_array_get(list, i);
+            if (is_type(mount, "bind")) {
+                binds = sim_grow(binds, &capacity, count + 1, sizeof *binds);
+                binds[count++] = (struct bind){service, mount, service_text(mount, "source")};
+            }
+        }
+    }
+    for (uint32_t inner = 0; inner < count; inner++) {
+        bool is_shared = must_share(binds, count, &binds[inner]);
+        for (uint32_t outer = 0; is_shared && outer < count; outer++) {
+            if (lies_within(&binds[inner], &binds[outer])) {
+                add_inner_bind(&binds[outer], &binds[inner]);
+            }
+        }
+    }
+    free(binds);
+}
+
+/* --- the plan --- */
+
 static int compare_mounts(const void *a, const void *b)
 {
     return strcmp(((const struct service_mount *)a)->settings.path,
@@ -184,10 +269,13 @@ bool service_plan_volumes(struct server_project *project, char error[SERVER_ERRO
 {
     json_t *shares = json_object();
     bool is_good = true;
+    for (uint32_t i = 0; i < project->count; i++) {
+        add_image_volumes(&project->services[i], json_object_get(project->services[i].settings, "mounts"));
+    }
+    add_inner_binds(project);
     for (struct server_service *service = project->services;
          is_good && service < project->services + project->count; service++) {
-        json_t *list = json_object_get(service->settings, "mounts");
-        add_image_volumes(service, list);
+        const json_t *list = json_object_get(service->settings, "mounts");
         service->mounts = sim_allocate((json_array_size(list) + 1) * sizeof *service->mounts);
         for (size_t i = 0; is_good && i < json_array_size(list); i++) {
             is_good = plan_mount(project, service, json_array_get(list, i), shares, error);
