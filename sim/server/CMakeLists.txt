@@ -76,6 +76,7 @@ add_library(faultline_server STATIC
     etcd/reply.c
     etcd/request.c
     etcd/request_decoder.c
+    etcd/restore.c
     etcd/rules.c
     etcd/security.c
     etcd/session.c

@@ -89,6 +89,10 @@ struct server_driver {
     void (*close)(struct server_session *session);
 
     enum base_status (*read_backup)(struct base_bytes file, struct member_backup_info *out);
+    /* These two may be NULL. A scenario's program has printed the line. */
+    void (*tool_output)(struct server_node *node, struct base_bytes line);
+    /* If this start is the first on a backup that such a program restored, returns its revision. Otherwise 0. */
+    int64_t (*take_restored)(struct server_node *node, const struct server_command *command);
 
     void (*conclude)(struct sim_world *world);
     /* What the server does to a file. server_syncs_is_dirty still answers for the time before. */

@@ -20,7 +20,7 @@ faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/remov
 faultline_test_script(verdicts_damage "server;unsanitized" verdicts/exits/damage.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_restore "server;unsanitized" verdicts/exits/restore.sh $<TARGET_FILE:faultline>
     ${CMAKE_C_COMPILER})
-foreach(name brief etcd first_run limits runtimes)
+foreach(name brief etcd first_run limits restore_by_hand runtimes)
     faultline_test_script(verdicts_${name} "server;unsanitized" verdicts/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()

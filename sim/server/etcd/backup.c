@@ -111,15 +111,9 @@ static bool has_checksum(struct base_bytes file)
     return memcmp(digest, file.data + file.size - sizeof digest, sizeof digest) == 0;
 }
 
-enum base_status etcd_read_backup(struct base_bytes file, struct member_backup_info *out)
+struct member_backup_info etcd_read_database(struct base_bytes file)
 {
     const struct database database = {file, integer(file, META_PAGE_SIZE, 4)};
-    if (integer(file, META_MAGIC, 4) != BOLT_MAGIC) {
-        return BASE_BACKUP_FOREIGN;
-    }
-    if (!has_checksum(file)) {
-        return BASE_BACKUP_DAMAGED;
-    }
     struct base_bytes second = page_at(&database, 1);
     bool is_second = integer(second, META_TRANSACTION, 8) > integer(file, META_TRANSACTION, 8);
     struct base_bytes root = page_at(&database, integer(is_second ? second : file, META_ROOT, 8));
@@ -128,7 +122,18 @@ enum base_status etcd_read_backup(struct base_bytes file, struct member_backup_i
     uint64_t written = big_endian(seek(&database, bucket(&database, root, "key"), base_bytes_of("\xff")).key);
     uint64_t compacted = big_endian(get(&database, meta, "finishedCompactRev"));
     uint64_t revision = written > compacted ? written : compacted;
-    *out = (struct member_backup_info){.index = big_endian(get(&database, meta, "consistent_index")),
+    return (struct member_backup_info){.index = big_endian(get(&database, meta, "consistent_index")),
                                        .revision = revision > 0 ? (int64_t)revision : 1};
+}
+
+enum base_status etcd_read_backup(struct base_bytes file, struct member_backup_info *out)
+{
+    if (integer(file, META_MAGIC, 4) != BOLT_MAGIC) {
+        return BASE_BACKUP_FOREIGN;
+    }
+    if (!has_checksum(file)) {
+        return BASE_BACKUP_DAMAGED;
+    }
+    *out = etcd_read_database(file);
     return BASE_OK;
 }

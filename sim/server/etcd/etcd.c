@@ -104,4 +104,6 @@ const struct server_driver etcd_driver = {
     .pause = etcd_session_pause,
     .close = etcd_session_close,
     .read_backup = etcd_read_backup,
+    .tool_output = etcd_see_tool_line,
+    .take_restored = etcd_take_restored,
 };

@@ -65,6 +65,12 @@ struct etcd_token {
     char text[ETCD_TOKEN_MAX]; /* Empty while the cluster demands none. */
 };
 
+/* A database that a tool has restored, and on which the member has not started yet. */
+struct etcd_restored {
+    uint64_t hash; /* Of its bytes; 0 if there is none. */
+    int64_t revision;
+};
+
 /* In a member's server_node.driver_state. */
 struct etcd_member {
     struct etcd_log log;
@@ -76,6 +82,7 @@ struct etcd_member {
     struct tls_draws draws;
     struct server_other *gateway; /* NULL until it has connected. */
     uint64_t restored_ns;         /* When it last started from a backup; 0 if never. */
+    struct etcd_restored restored;
     bool has_http_client;
     bool awaits_auth; /* It started without data, and has not yet been seen to demand a login. */
 };
@@ -149,5 +156,11 @@ void etcd_session_close(struct server_session *base);
 
 /* backup.c */
 enum base_status etcd_read_backup(struct base_bytes file, struct member_backup_info *out);
+/* For a database without a backup's checksum. */
+struct member_backup_info etcd_read_database(struct base_bytes file);
+
+/* restore.c */
+void etcd_see_tool_line(struct server_node *node, struct base_bytes line);
+int64_t etcd_take_restored(struct server_node *node, const struct server_command *command);
 
 #endif

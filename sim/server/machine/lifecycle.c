@@ -117,6 +117,29 @@ static bool is_forced_by_flag(const struct server_node *node)
            !driver->forces_new_cluster(node->world->options.cluster.arguments);
 }
 
+/* Has the effects of c:restore, except that the old files stay on the disk. */
+static void maybe_begin_restored(struct server_node *node)
+{
+    const struct server_driver *driver = node->server->driver;
+    struct sim_world *world = node->world;
+    int64_t revision = driver->take_restored ? driver->take_restored(node, &node->next) : 0;
+    if (revision == 0) {
+        return;
+    }
+    if (world->plant) {
+        plant_forget(world->plant);
+    }
+    server_forget_cluster(node);
+    node->has_lost_directory = false;
+    node->term_count = 0;
+    sim_served_restored(node->machine);
+    check_restoring(world->check, node->machine->number);
+    check_restored(world->check, world->now_ns, node->machine->number,
+                   &(struct check_restored){.revision = revision});
+    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                "a member started on a backup that the scenario restored by hand, which began a new history");
+}
+
 void server_start(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
@@ -154,6 +177,8 @@ void server_start(struct sim_machine *machine)
     } else if (is_forced) {
         sim_served_forced(machine);
         check_forced(world->check, world->now_ns, machine->number);
+    } else {
+        maybe_begin_restored(node);
     }
     if (world->halt != SIM_HALT_NONE) {
         server_command_release(&before);

@@ -168,6 +168,9 @@ bool server_tool_output(struct server_node *node, int pid, int stream, struct ba
     if (tool && stream == 2) {
         server_program_see_line(&tool->evidence, text, node->world->now_ns);
     }
+    if (tool && tool->other && node->server->driver->tool_output) {
+        node->server->driver->tool_output(node, line);
+    }
     if (tool && tool->line) {
         if (stream == 1 && tool->command.done) {
             tool->line(tool->command.context, line);

@@ -72,6 +72,14 @@ void sim_served_forced(const struct sim_machine *member)
                                                              .started_ns = member->world->now_ns};
 }
 
+void sim_served_restored(const struct sim_machine *member)
+{
+    struct sim_served *served = member->world->served;
+    served->members[member->number] = (struct served_member){.epoch = served->epoch,
+                                                             .recovered_ns = member->world->now_ns,
+                                                             .started_empty = true};
+}
+
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)
 {
     if (access != SIM_ACCESS_NONE && !sim_client_is_probe(world, client)) {

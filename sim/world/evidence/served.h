@@ -29,6 +29,8 @@ bool sim_client_is_probe(const struct sim_world *world, uint32_t client);
 void sim_served_starting(const struct sim_machine *member);
 /* The scenario has made it continue alone. That is another cluster, although the id stays. */
 void sim_served_forced(const struct sim_machine *member);
+/* It starts on a backup that the scenario restored by hand. */
+void sim_served_restored(const struct sim_machine *member);
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access);
 /* May find a violation. */
 void sim_served_returned(struct sim_world *world, struct sim_served_call call,
