@@ -14,12 +14,14 @@ function(faultline_page_bytes variable)
     string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
     set(${variable} "${bytes}" PARENT_SCOPE)
 endfunction()
-faultline_page_bytes(page_style style.css)
+faultline_page_bytes(page_style style.css activity.css)
 faultline_page_bytes(page_body body.html)
-faultline_page_bytes(page_script data.js spans.js state.js scene.js leases.js causes.js timeline.js pick.js map.js panel.js moment.js main.js)
-faultline_page_bytes(campaign_style campaign.css)
+faultline_page_bytes(page_script data.js spans.js state.js scene.js activity.js leases.js causes.js timeline.js pick.js map.js panel.js moment.js main.js)
+faultline_page_bytes(campaign_style campaign.css activity.css)
+faultline_page_bytes(activity_style activity.css)
 faultline_page_bytes(campaign_script campaign.js)
 file(CONFIGURE OUTPUT ${report_page_parts} @ONLY CONTENT [=[
+#include "reports/activity/plot.h"
 #include "reports/html/page_text.h"
 const unsigned char report_page_style[] = {@page_style@};
 const size_t report_page_style_size = sizeof report_page_style;
@@ -31,6 +33,8 @@ const unsigned char report_campaign_style[] = {@campaign_style@};
 const size_t report_campaign_style_size = sizeof report_campaign_style;
 const unsigned char report_campaign_script[] = {@campaign_script@};
 const size_t report_campaign_script_size = sizeof report_campaign_script;
+const unsigned char report_activity_style[] = {@activity_style@};
+const size_t report_activity_style_size = sizeof report_activity_style;
 ]=])
 
 faultline_library(reports
@@ -47,6 +51,7 @@ faultline_sources(reports
         functions.c
         functions_write.c
         json.c
+        json_modes.c
         json_values.c
         markdown.c
         origin.c
@@ -73,6 +78,7 @@ faultline_sources(reports
         trend.h
         xml.h
 )
+add_subdirectory(activity)
 add_subdirectory(ci)
 add_subdirectory(db)
 add_subdirectory(export)

@@ -5,6 +5,7 @@
  *   made         what made the results: a list, as origin.h has it
  *   claims       a list: {claim promise verdict scenarios runs notes main_figure broken_by: [{id title fix}]
  *                  figures: [{scenario metric count min median p99 max}]}, optionally with `difference` and `needs`
+ *   failure_modes   see json_modes.c
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/formats.md describes `finding`
  *   unused_known a list: {line pattern}, of the known-findings file
@@ -39,6 +40,7 @@
  * Times are simulated. Nothing in it depends on how long the campaign took. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/functions.h"
+#include "reports/json_modes.h"
 #include "reports/json_values.h"
 #include "reports/regressions.h"
 #include "reports/report.h"
@@ -626,6 +628,7 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "made", made_of(campaign));
     json_object_set_new(document, "status", json_integer(campaign_exit_status(campaign)));
     json_object_set_new(document, "claims", claims_of(campaign));
+    json_object_set_new(document, "failure_modes", report_modes_json(campaign));
     json_object_set_new(document, "findings", findings_of(campaign));
     json_object_set_new(document, "unused_known", unused_known(campaign));
     json_object_set_new(document, "scenarios", all);

@@ -254,8 +254,9 @@ bool report_trend_init(struct report_trend *trend, const struct report_trend_pat
             return false;
         }
         add_campaign(trend, report_loaded_campaign(loaded), paths->paths[i]);
-        if (paths->has_limit && i + 1 == paths->count) {
-            trend->baseline = loaded;
+        if (i + 1 == paths->count) {
+            trend->previous = loaded;
+            trend->baseline = paths->has_limit ? loaded : NULL;
         } else {
             report_loaded_free(loaded);
         }
@@ -289,8 +290,8 @@ void report_trend_release(struct report_trend *trend)
         free(trend->rows[i].why);
     }
     campaign_changes_free(trend->changes);
-    if (trend->baseline) {
-        report_loaded_free(trend->baseline);
+    if (trend->previous) {
+        report_loaded_free(trend->previous);
     }
     free(trend->campaigns);
     free(trend->rows);

@@ -85,6 +85,7 @@ struct report_trend {
     struct report_loaded *baseline;
     double limit_percent;
     struct campaign_changes *changes;
+    struct report_loaded *previous; /* The last of the earlier campaigns, which `baseline` borrows. */
 };
 
 /* Adds a path. Returns false if it is empty or the list is full. */

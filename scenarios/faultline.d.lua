@@ -45,6 +45,7 @@
 ---@field shows? string[] `shows = {}`: checkers expected to report a violation; the campaign fails if no run does
 ---@field needs? string[] `needs = {}`: required capabilities, as in offers(); otherwise the scenario does not apply
 ---@field measures? table<string, string[]> `measures = {}`: metrics to report for each claim
+---@field failure_mode? "follower"|"leader"|"majority"|"partition"|"bootstrap" `failure_mode = nil`: the section of the report that shows the figures and pictures of its c:measure_failure
 ---@field note? string|table<string, string> `note = nil`: caveat to report with the claims
 ---@field expect? faultline.expect_options[] `expect = {}`: bounds on metrics across all seeds: {{stat=, of=, …}}
 ---@field limit? faultline.duration `limit = 24*hour`: maximum simulated time
@@ -657,6 +658,9 @@ function cluster:lost() end
 ---`c:nemesis{kinds={…}, on={…}, every=dist, during=, heal_after=dist}`: inject random faults in the background, using the scenario's random stream
 ---@param options? faultline.nemesis_options
 function cluster:nemesis(options) end
+
+---`c:measure_failure(fn)`: send reads and writes at a fixed rate through each member and through all, while fn injects a fault and repairs it; record what the clients saw
+function cluster:measure_failure(fn) end
 
 ---`c:lease_margin()`: return the smallest margin by which a lease outlived its guarantee, or nil
 ---@return faultline.duration?

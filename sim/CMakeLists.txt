@@ -4,7 +4,7 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(name bootstrap prelude tape fuzz workloads)
+foreach(name bootstrap prelude tape fuzz workloads measure)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${name}.lua)
     file(READ script/${name}.lua hex HEX)
     string(REGEX REPLACE "(..)" "0x\\1," ${name}_bytes "${hex}")
@@ -23,6 +23,8 @@ const unsigned char script_fuzz_text[] = {@fuzz_bytes@};
 const size_t script_fuzz_text_size = sizeof script_fuzz_text;
 const unsigned char script_workloads_text[] = {@workloads_bytes@};
 const size_t script_workloads_text_size = sizeof script_workloads_text;
+const unsigned char script_measure_text[] = {@measure_bytes@};
+const size_t script_measure_text_size = sizeof script_measure_text;
 ]=])
 
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)

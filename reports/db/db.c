@@ -41,6 +41,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_LOG] = "INSERT OR REPLACE INTO log VALUES(?,?,?)",
     [DB_PUT_STACKS] = "INSERT OR REPLACE INTO stacks VALUES(?,?,?)",
     [DB_PUT_DIAGRAM] = "INSERT OR REPLACE INTO diagram VALUES(?,?,?)",
+    [DB_PUT_ACTIVITY] = "INSERT OR REPLACE INTO activity VALUES(?,?,?)",
     [DB_PUT_MEASURED] = "INSERT OR REPLACE INTO covered VALUES(?,?)",
     [DB_FIND_SCENARIO] = "SELECT id FROM scenario WHERE file = ? AND name = ?",
 };
@@ -382,6 +383,7 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     put_word(db, DB_PUT_FINDING, id, seed, finding);
     free(finding);
     put_word(db, DB_PUT_LOG, id, seed, outcome->log);
+    put_word(db, DB_PUT_ACTIVITY, id, seed, outcome->activity);
     put_coverage(db, id, seed, outcome->coverage);
 }
 

@@ -40,6 +40,7 @@ static const char superseding[] =
                 "DELETE FROM main.log WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.stacks WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.diagram WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.activity WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.coverage WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.limitation WHERE (scenario, seed) IN superseded;"
                 "DROP TABLE superseded;";
@@ -87,6 +88,8 @@ static const struct {
      "INSERT OR IGNORE INTO stacks SELECT new, seed, text FROM other.stacks JOIN same ON scenario = old;"},
     {"diagram",
      "INSERT OR IGNORE INTO diagram SELECT new, seed, json FROM other.diagram JOIN same ON scenario = old;"},
+    {"activity",
+     "INSERT OR IGNORE INTO activity SELECT new, seed, json FROM other.activity JOIN same ON scenario = old;"},
     {"covered",
      "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.covered JOIN same ON scenario = old;"},
     {"coverage",

@@ -73,6 +73,8 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
         [DB_MARKS] =
             "SELECT seed, word FROM marks WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_LOG] = "SELECT seed, text FROM log WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
+        [DB_ACTIVITY] =
+            "SELECT seed, json FROM activity WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_FINDING] =
             "SELECT seed, json FROM finding WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_INPUTS] = "SELECT seed, word FROM inputs WHERE scenario = ? AND seed >= ? AND seed <= ?"
@@ -231,6 +233,10 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
         free_text(outcome->log);
         outcome->log = report_db_text(row, 1);
     }
+    while ((row = take(reader, DB_ACTIVITY, seed, &is_taken)) != NULL) {
+        free_text(outcome->activity);
+        outcome->activity = report_db_text(row, 1);
+    }
     while ((row = take(reader, DB_FINDING, seed, &is_taken)) != NULL) {
         check_finding_free(outcome->finding);
         outcome->finding = campaign_finding_decode((const char *)sqlite3_column_text(row, 1));
@@ -275,5 +281,6 @@ void report_db_result_release(struct campaign_result *result)
     }
     free_text(outcome->inputs);
     free_text(outcome->log);
+    free_text(outcome->activity);
     campaign_result_release(result);
 }

@@ -31,6 +31,7 @@ enum report_db_list {
     DB_MARKS,
     DB_LOG,
     DB_FINDING,
+    DB_ACTIVITY,
     DB_LISTS
 };
 

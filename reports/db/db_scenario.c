@@ -142,6 +142,8 @@ sqlite3_int64 report_db_scenario(struct report_db *db, const struct script_scena
     put_words(db, id, "arms", scenario->arms);
     const char *note[] = {scenario->note, NULL};
     put_words(db, id, "note", note);
+    const char *failure_mode[] = {scenario->failure_mode, NULL};
+    put_words(db, id, "failure_mode", failure_mode);
     if (scenario->exhaust) {
         char *steps = exhaust_plan_write(scenario->exhaust);
         put_words(db, id, "steps", (const char *[]){steps, NULL});

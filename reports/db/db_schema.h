@@ -52,6 +52,8 @@ static const char report_db_more_tables[] =
     "seed));"
     "CREATE TABLE IF NOT EXISTS diagram(scenario INTEGER, seed INTEGER, json TEXT, PRIMARY KEY(scenario, "
     "seed));"
+    "CREATE TABLE IF NOT EXISTS activity(scenario INTEGER, seed INTEGER, json TEXT, PRIMARY KEY(scenario, "
+    "seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS covered(scenario INTEGER, seed INTEGER, PRIMARY KEY(scenario, seed)) WITHOUT "
     "ROWID;"
     "CREATE TABLE IF NOT EXISTS part(id TEXT PRIMARY KEY, campaign TEXT, shard INTEGER, shards INTEGER,"

@@ -28,6 +28,7 @@ enum report_db_statement {
     DB_PUT_DIAGRAM,
     DB_PUT_STACKS,
     DB_PUT_MEASURED,
+    DB_PUT_ACTIVITY,
     DB_STATEMENTS
 };
 

@@ -9,7 +9,9 @@ faultline_sources(reports
         html_failure.c
         html_limits.c
         html_model.c
+        html_modes.c
         html_origin.c
+        html_pictures.c
         html_runs.c
         html_scenario.c
         html_steps.c

@@ -5,6 +5,7 @@
 #include "reports/html/html.h"
 
 #include "reports/functions.h"
+#include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/page_text.h"
 #include "reports/html/svg.h"
@@ -15,6 +16,7 @@
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/modes/figures.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/units.h"
 #include "sim/trace/call_text.h"
@@ -53,28 +55,36 @@ void report_html_value(const char *metric, double value, FILE *out)
     fputs(campaign_value_text(metric, value, text), out);
 }
 
-void report_html_figure(const struct campaign_metric *metric, FILE *out)
+void report_html_figure_label(const char *claim, const char *metric, FILE *out)
+{
+    char label[SCRIPT_TEXT_MAX];
+    report_text_escape(out, campaign_figure_label(claim, metric, label, sizeof label));
+}
+
+void report_html_claim_figure(const char *claim, const struct campaign_metric *metric, FILE *out)
 {
     struct campaign_quantiles all;
+    char text[CAMPAIGN_VALUE_TEXT_MAX];
     campaign_metric_quantiles(metric, &all);
     fputs("<div class=\"figure\">", out);
-    report_svg_distribution(metric, out);
+    report_svg_claim_distribution(claim, metric, out);
     fputs("<span><b>", out);
-    report_html_name(metric->name, out);
+    report_html_figure_label(claim, metric->name, out);
     fputs("</b> ", out);
     if (all.min == all.max) {
-        report_html_value(metric->name, all.min, out);
+        fputs(campaign_figure_text(claim, metric->name, all.min, text), out);
         fprintf(out, metric->count == 1 ? " (1 value)" : ", constant (%zu values)", metric->count);
     } else {
-        fputs("median ", out);
-        report_html_value(metric->name, all.median, out);
-        fputs(", range ", out);
-        report_html_value(metric->name, all.min, out);
-        fputs(" to ", out);
-        report_html_value(metric->name, all.max, out);
-        fprintf(out, " (%zu values)", metric->count);
+        fprintf(out, "median %s", campaign_figure_text(claim, metric->name, all.median, text));
+        fprintf(out, ", range %s", campaign_figure_text(claim, metric->name, all.min, text));
+        fprintf(out, " to %s (%zu values)", campaign_figure_text(claim, metric->name, all.max, text), metric->count);
     }
     fputs("</span></div>\n", out);
+}
+
+void report_html_figure(const struct campaign_metric *metric, FILE *out)
+{
+    report_html_claim_figure("", metric, out);
 }
 
 /* A square for each scenario: where to look, at a glance. */
@@ -103,12 +113,36 @@ static void write_system(const struct campaign *campaign, const char *lead, FILE
     }
 }
 
-static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)
+static void write_totals(const struct campaign *campaign, size_t held, FILE *out)
 {
     char time[32];
     campaign_text_time(campaign->time_ns, time);
+    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " run%s · %.*s s simulated · version %s, %s</p>\n",
+            held, campaign->tallied, campaign->tallied == 1 ? "" : "s", (int)strcspn(time, "."), time, report_version(), report_build());
+}
+
+static void write_contents(const struct campaign *campaign, FILE *out)
+{
+    fputs("<ul class=\"contents\">", out);
+    for (const struct campaign_mode *mode = campaign_modes; mode < campaign_modes + CAMPAIGN_MODE_COUNT; mode++) {
+        if (campaign_mode_is_covered(campaign, mode)) {
+            fprintf(out, "<li><a href=\"#%s\">%s</a></li>", sim_failure_mode_name(mode->id), mode->title);
+        }
+    }
+    fputs("</ul>\n", out);
+}
+
+static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)
+{
+    bool has_modes = campaign_has_modes(campaign);
     size_t broken = campaign_claims_with_bugs(campaign);
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
+    if (has_modes) {
+        const char *system = campaign_system(campaign);
+        fputs("What clients see when ", out);
+        report_text_escape(out, system[0] != '\0' ? system : "the cluster");
+        fputs(" fails</h1>\n<p class=\"answer\">", out);
+    }
     if (failed == 0 && campaign_changes_status(campaign->changes) != 0) {
         fprintf(out, "<span class=\"bad\">%s</span>",
                 campaign->changes->regressed_count > 0 ? "Metrics regressed" : "No metric could be compared");
@@ -129,9 +163,10 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
                 campaign->tally_count == 1 ? "" : "s", failed > 0 ? "failed" : "held");
     }
     write_system(campaign, " on ", out);
-    fputs("</h1>\n", out);
-    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " run%s · %.*s s simulated · version %s, %s</p>\n",
-            held, campaign->tallied, campaign->tallied == 1 ? "" : "s", (int)strcspn(time, "."), time, report_version(), report_build());
+    fputs(has_modes ? ".</p>\n" : "</h1>\n", out);
+    if (!has_modes) {
+        write_totals(campaign, held, out);
+    }
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);
         fputs("<p><span class=\"tag bad\">not judged</span> ", out);
@@ -139,7 +174,7 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
         fputs("</p>\n", out);
         free(line);
     }
-    write_wall(campaign, out);
+    (has_modes ? write_contents : write_wall)(campaign, out);
     if (broken > 0) {
         report_html_broken_claims(campaign, out);
     }
@@ -169,6 +204,12 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     if (campaign->changes) {
         report_regressions_html(campaign->changes, out);
     }
+    if (campaign_has_modes(campaign)) { /* The answer comes first, and the counts after it. */
+        report_html_modes(campaign, files, out);
+        fputs("<h2 id=\"ran\">What ran</h2>\n", out);
+        write_totals(campaign, held, out);
+        write_wall(campaign, out);
+    }
     report_html_limits(campaign, out);
     if (files->trend) {
         report_trend_html(files->trend, out);
@@ -176,7 +217,9 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     if (files->model) {
         report_html_model(campaign, files->model, out);
     }
-    report_html_claims(campaign, out);
+    if (!campaign_has_modes(campaign)) {
+        report_html_modes(campaign, files, out);
+    }
     report_html_scenarios(campaign, out);
     report_html_coverage(campaign, out);
     if (campaign->options->functions) {

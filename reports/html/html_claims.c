@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html.h"
+#include "reports/html/html_modes.h"
 #include "reports/text.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/memory.h"
@@ -47,7 +48,7 @@ static void write_some(const struct campaign *campaign, const char *claim, bool 
             }
             struct campaign_metric all = campaign_claim_pool(campaign, claim, name);
             fputs(names->count == 2 ? "<details class=\"more\"><summary>more metrics</summary>\n" : "", out);
-            report_html_figure(&all, out);
+            report_html_claim_figure(claim, &all, out);
             free(all.values);
         }
     }
@@ -61,7 +62,7 @@ static void write_figures(const struct campaign *campaign, const char *claim, FI
     if (main_metric) {
         struct campaign_metric all = campaign_claim_pool(campaign, claim, main_metric);
         (void)add_name(&names, main_metric);
-        report_html_figure(&all, out);
+        report_html_claim_figure(claim, &all, out);
         free(all.values);
     }
     write_some(campaign, claim, true, &names, out);
@@ -83,7 +84,7 @@ static void write_legend(const struct campaign_claims *claims, FILE *out)
 {
     for (size_t i = 0; i < claims->count; i++) {
         if (claims->rows[i].verdict == CAMPAIGN_VERDICT_MATCHES || claims->rows[i].difference) {
-            fputs("<p class=\"soft\">These are etcd's guarantees. Those that the driver does not claim "
+            fputs("<p class=\"soft\">The guarantees above are etcd's. Those that the driver does not claim "
                   "cannot fail: "
                   "the measured behaviour <em>matches</em> etcd's, or <em>differs</em> from it in some "
                   "run.</p>\n",
@@ -189,36 +190,62 @@ void report_html_broken_claims(const struct campaign *campaign, FILE *out)
     campaign_claims_release(&claims);
 }
 
-void report_html_claims(const struct campaign *campaign, FILE *out)
+static void write_claim(const struct campaign *campaign, const struct campaign_claim *claim, size_t number,
+                        FILE *out)
+{
+    fprintf(out, "<article class=\"claim\" id=\"claim%zu\">", number);
+    report_html_claim_tag(claim, out);
+    fputs("<div><p class=\"promise\">", out);
+    report_text_escape(out, campaign_claim_sentence(claim));
+    fputs("</p>\n", out);
+    if (claim->has_bugs) {
+        write_bugs_of(campaign, claim, out);
+    }
+    write_note(claim->difference, out);
+    write_note(claim->needs, out);
+    write_figures(campaign, claim->id, out);
+    write_notes(campaign, claim->id, out);
+    write_carriers(campaign, claim, out);
+    fputs("</div></article>\n", out);
+}
+
+size_t report_html_claims_of(const struct campaign *campaign, const struct campaign_mode *mode, FILE *out)
+{
+    struct campaign_claims claims;
+    size_t count = 0;
+    campaign_claims_init(&claims, campaign);
+    for (size_t i = 0; i < claims.count; i++) {
+        if (campaign_mode_of_claim(claims.rows[i].id) != mode) {
+            continue;
+        }
+        count++;
+        if (out) {
+            write_claim(campaign, &claims.rows[i], i + 1, out);
+        }
+    }
+    campaign_claims_release(&claims);
+    return count;
+}
+
+void report_html_claims_legend(const struct campaign *campaign, FILE *out)
 {
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
-    if (claims.count > 0) {
-        fputs("<h2 id=\"claims\">Documented guarantees</h2>\n<section class=\"card\" "
-              "aria-labelledby=\"claims\">\n",
-              out);
-        write_legend(&claims, out);
-    }
-    for (size_t i = 0; i < claims.count; i++) {
-        const struct campaign_claim *claim = &claims.rows[i];
-        fprintf(out, "<article class=\"claim\" id=\"claim%zu\">", i + 1);
-        report_html_claim_tag(claim, out);
-        fputs("<div><p class=\"promise\">", out);
-        report_text_escape(out, campaign_claim_sentence(claim));
-        fputs("</p>\n", out);
-        if (claim->has_bugs) {
-            write_bugs_of(campaign, claim, out);
-        }
-        write_note(claim->difference, out);
-        write_note(claim->needs, out);
-        write_figures(campaign, claim->id, out);
-        write_notes(campaign, claim->id, out);
-        write_carriers(campaign, claim, out);
-        fputs("</div></article>\n", out);
-    }
-    fputs(claims.count > 0 ? "</section>\n" : "", out);
+    write_legend(&claims, out);
+    campaign_claims_release(&claims);
+}
+
+void report_html_bugs(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_claims claims;
+    campaign_claims_init(&claims, campaign);
     if (claims.count > 0 && campaign->options->bugs && campaign->options->bugs->count > 0) {
         write_all_bugs(campaign->options->bugs, out);
     }
     campaign_claims_release(&claims);
+}
+
+void report_html_claims(const struct campaign *campaign, FILE *out)
+{
+    report_html_modes(campaign, &(struct report_files){0}, out);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/anomaly.h"
 #include "reports/html/html.h"
+#include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/svg.h"
 #include "reports/text.h"
@@ -66,6 +67,7 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
         write_timeline(failure, out);
         report_svg_timeline(failure, out);
     }
+    report_html_activity(failure->activity, out);
     char *anomaly = has_checker(failure) ? report_anomaly_svg(failure) : NULL;
     if (anomaly) {
         fprintf(out, "<div class=\"anomaly\" tabindex=\"0\">%s</div>\n", anomaly);

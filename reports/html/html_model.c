@@ -1,8 +1,10 @@
 /* A server's claims beside the built-in model's. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html.h"
+#include "reports/html/html_modes.h"
 #include "reports/text.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/modes/figures.h"
 
 #include <stdlib.h>
 
@@ -16,13 +18,14 @@ static void write_result(const struct campaign *campaign, const struct campaign_
     fputs(" ", out);
     if (pooled.count > 0) {
         struct campaign_quantiles all;
+        char text[CAMPAIGN_VALUE_TEXT_MAX];
         campaign_metric_quantiles(&pooled, &all);
-        report_html_value(name, all.median, out);
+        fputs(campaign_figure_text(claim->id, name, all.median, text), out);
         if (all.min != all.max) {
             fputs(" <span class=\"soft\">(", out);
-            report_html_value(name, all.min, out);
+            fputs(campaign_figure_text(claim->id, name, all.min, text), out);
             fputs(" to ", out);
-            report_html_value(name, all.max, out);
+            fputs(campaign_figure_text(claim->id, name, all.max, text), out);
             fputs(")</span>", out);
         }
     }
@@ -53,7 +56,7 @@ void report_html_model(const struct campaign *campaign, const struct campaign *m
         fputs("<tr><td class=\"promise\">", out);
         report_text_escape(out, campaign_claim_sentence(&claims.rows[i]));
         fputs("</td><td>", out);
-        report_html_name(metric, out);
+        report_html_figure_label(id, metric, out);
         fputs("</td>", out);
         write_result(campaign, &claims.rows[i], metric, out);
         write_result(model, &modelled.rows[i], metric, out);

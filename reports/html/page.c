@@ -10,6 +10,7 @@
 #include "core/base/status.h"
 #include "core/raft/types.h"
 #include "core/wire/wire.h"
+#include "reports/activity/plot.h"
 #include "reports/explanation.h"
 #include "reports/flight.h"
 #include "reports/origin.h"
@@ -351,6 +352,7 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "drawn", drawn(run->outcome));
     json_object_set_new(all, "story", story(run->failure));
     json_object_set_new(all, "impairments", impairments(page));
+    json_object_set_new(all, "activity", report_activity_for_page(run->outcome->activity));
     json_object_set_new(all, "explanation", run->explanation ? report_explanation_object(run) : json_null());
     json_object_set_new(all, "parted", parted(run->parted));
     json_object_set_new(all, "end", json_integer((json_int_t)run->outcome->time_ns));

@@ -14,6 +14,7 @@ function redraw() {
     requestAnimationFrame(() => {
       isDrawing = false;
       draw();
+      drawActivity();
       drawMap();
     });
   }
@@ -199,6 +200,9 @@ window.matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () 
 readPalette();
 sayVerdict();
 addFilters();
+if (about.activity) {
+  addChip(element("marks"), "plot", null, true, showActivity);
+}
 sayDetail();
 setMoment(slotAt((about.failure?.time ?? runEnd) + 1) - 1);
 element("tab-story").hidden = !about.story;

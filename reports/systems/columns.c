@@ -93,7 +93,7 @@ static const char *check_campaign(const struct campaign *campaign)
     bool has_results = false;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
-        has_results |= tally->scenario->exhaust || has_claims(tally);
+        has_results |= tally->scenario->exhaust || has_claims(tally) || tally->scenario->failure_mode;
         /* A campaign has one list of known bugs, which would be held against each of them. */
         if (tally->system && strcmp(tally->system, campaign_system(campaign)) != 0) {
             return "it merges the results of several systems; pass their own files";

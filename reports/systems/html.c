@@ -3,10 +3,13 @@
 #include "reports/systems/systems.h"
 
 #include "reports/html/html.h"
+#include "reports/html/html_modes.h"
 #include "reports/html/page_text.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/memory.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const char introduction[] =
@@ -70,7 +73,7 @@ static void write_rows(const struct report_systems *systems, FILE *out)
         write_element("<tr><th scope=\"row\">", row->label, "", out);
         if (row->metric) {
             fputs("<small>", out);
-            report_html_name(row->metric, out);
+            report_html_figure_label(row->claim, row->metric, out);
             fputs("</small>", out);
         }
         fputs("</th>", out);
@@ -79,6 +82,56 @@ static void write_rows(const struct report_systems *systems, FILE *out)
         }
         fputs("</tr>\n", out);
     }
+}
+
+/* Has an earlier column's measurement already brought this one onto the page? */
+static bool is_drawn(const struct report_systems *systems, const struct campaign_mode *mode, size_t column,
+                     const struct campaign_tally *tally)
+{
+    for (size_t i = 0; i < column; i++) {
+        size_t slot = 0;
+        for (const struct campaign_tally *earlier;
+             (earlier = campaign_mode_next(&systems->columns[i].scenarios, mode, &slot));) {
+            if (campaign_mode_counterpart(&systems->columns[column].scenarios, earlier) == tally) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void write_comparison(const struct report_systems *systems, const struct campaign_tally *tally,
+                             FILE *out)
+{
+    struct report_side *sides = campaign_alloc(systems->column_count * sizeof *sides);
+    for (size_t i = 0; i < systems->column_count; i++) {
+        const struct report_column *column = &systems->columns[i];
+        sides[i] =
+            (struct report_side){&column->scenarios, campaign_mode_counterpart(&column->scenarios, tally),
+                                 column->title, column->settings};
+    }
+    report_html_sides(sides, systems->column_count, out);
+    free(sides);
+}
+
+static void write_pictures(const struct report_systems *systems, const struct campaign_mode *mode, FILE *out)
+{
+    bool has_begun = false;
+    for (size_t i = 0; i < systems->column_count; i++) {
+        size_t slot = 0;
+        for (const struct campaign_tally *tally;
+             (tally = campaign_mode_next(&systems->columns[i].scenarios, mode, &slot));) {
+            if (!has_begun) {
+                fprintf(out, "<h2 id=\"%s\">%s</h2>\n<section class=\"card mode\">\n",
+                        sim_failure_mode_name(mode->id), mode->title);
+            }
+            has_begun = true;
+            if (!is_drawn(systems, mode, i, tally)) {
+                write_comparison(systems, tally, out);
+            }
+        }
+    }
+    fputs(has_begun ? "</section>\n" : "", out);
 }
 
 void report_systems_html(const struct report_systems *systems, FILE *out)
@@ -90,9 +143,12 @@ void report_systems_html(const struct report_systems *systems, FILE *out)
     (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
     fprintf(out,
             "</style></head>\n<body class=\"systems\" style=\"--columns:%zu\">\n<header>\n"
-            "<p class=\"brand\">Faultline %s</p>\n<h1>Failure modes by system</h1>\n%s</header>\n"
-            "<main><table>\n<thead><tr><td></td>",
-            systems->column_count, report_version(), introduction);
+            "<p class=\"brand\">Faultline %s</p>\n<h1>Failure modes by system</h1>\n</header>\n<main>\n",
+            systems->column_count, report_version());
+    for (size_t i = 0; i < CAMPAIGN_MODE_COUNT; i++) {
+        write_pictures(systems, &campaign_modes[i], out);
+    }
+    fprintf(out, "<h2>Claims and steps</h2>\n%s<table>\n<thead><tr><td></td>", introduction);
     for (size_t i = 0; i < systems->column_count; i++) {
         write_element("<th scope=\"col\">", systems->columns[i].title, "</th>", out);
     }

@@ -5,7 +5,8 @@
 
 #include "reports/html/html.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/units.h"
+#include "sim/campaign/modes/figures.h"
+#include "sim/campaign/modes/modes.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -28,16 +29,6 @@ static const struct measurement {
     {"Leases", "TTL granted before an outage", "majority.lease-kept", "granted_life"},
     {"Leases", "life left after the recovery", "majority.lease-kept", "life_after_recovery"},
 };
-
-/* The headings of etcd's page on failure modes, by the first part of a claim's id. */
-static const struct {
-    const char *prefix;
-    const char *section;
-} modes[] = {{"minority.", "Followers fail"},
-             {"leader.", "The leader fails"},
-             {"majority.", "A majority fails"},
-             {"partition.", "The network partitions"},
-             {"bootstrap.", "A bootstrap fails"}};
 
 static struct report_row *row_for(struct report_systems *systems, const char *section, const char *label)
 {
@@ -263,15 +254,8 @@ static const struct campaign_claim *find_claim(const struct report_column *colum
 
 static const char *section_of(const struct campaign_claim *claim)
 {
-    if (claim->promise[0] == '\0') {
-        return "Other claims";
-    }
-    for (size_t i = 0; i < sizeof modes / sizeof modes[0]; i++) {
-        if (strncmp(claim->id, modes[i].prefix, strlen(modes[i].prefix)) == 0) {
-            return modes[i].section;
-        }
-    }
-    return "Backups and disks";
+    const struct campaign_mode *mode = campaign_mode_of_claim(claim->id);
+    return mode ? mode->title : "Other claims";
 }
 
 /* All cells of a row show one metric. Without `metric`, the first system chooses it. */
@@ -292,8 +276,27 @@ static void add_claim(struct report_systems *systems, const char *id, const char
         struct campaign_quantiles all;
         char median[CAMPAIGN_VALUE_TEXT_MAX];
         if (metric && find_quantiles(column, id, metric, &all)) {
+            row->claim = id;
             row->metric = metric;
-            row->cells[i].figure = campaign_text_copy(campaign_value_text(metric, all.median, median));
+            row->cells[i].figure = campaign_text_copy(campaign_figure_text(id, metric, all.median, median));
+        }
+    }
+}
+
+static void add_claims_of(struct report_systems *systems, const struct campaign_mode *mode)
+{
+    const struct campaign_promise *promise;
+    for (size_t i = 0; (promise = campaign_promise(i)); i++) {
+        if (campaign_mode_of_claim(promise->id) == mode) {
+            add_claim(systems, promise->id, promise->figures[1]);
+        }
+    }
+    for (size_t i = 0; i < systems->column_count; i++) {
+        const struct campaign_claims *claims = &systems->columns[i].claims;
+        for (size_t j = 0; j < claims->count; j++) {
+            if (campaign_mode_of_claim(claims->rows[j].id) == mode) {
+                add_claim(systems, claims->rows[j].id, NULL);
+            }
         }
     }
 }
@@ -316,13 +319,8 @@ void report_systems_finish(struct report_systems *systems)
     for (size_t i = 0; i < systems->column_count; i++) {
         add_steps(systems, i);
     }
-    const struct campaign_promise *promise;
-    for (size_t i = 0; (promise = campaign_promise(i)); i++) {
-        add_claim(systems, promise->id, promise->figures[1]);
+    for (size_t i = 0; i < CAMPAIGN_MODE_COUNT; i++) {
+        add_claims_of(systems, &campaign_modes[i]);
     }
-    for (size_t i = 0; i < systems->column_count; i++) {
-        for (size_t j = 0; j < systems->columns[i].claims.count; j++) {
-            add_claim(systems, systems->columns[i].claims.rows[j].id, NULL);
-        }
-    }
+    add_claims_of(systems, NULL);
 }

@@ -45,6 +45,7 @@ struct report_cell {
 struct report_row {
     const char *section;
     char *label;
+    const char *claim;         /* Set together with `metric`. */
     const char *metric;        /* Of the cells' figures, if the label does not name it; else NULL. */
     struct report_cell *cells; /* One for each column. */
 };

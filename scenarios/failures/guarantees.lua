@@ -10,6 +10,19 @@ guarantees.notes = {
   ["bootstrap.all"] = "a quorum of the initial members is enough to serve; the documentation asks for all of them",
   ["leader.queued"] = "a write is queued only if its member knows that there is no leader; a write forwarded to the "
     .. "dead leader times out after 5 s + 2E with an unknown outcome",
+  ["partition.heal"] = "real etcd 3.5 can need many seconds to catch up where the model needs under one: its peer "
+    .. "connections outlast the cut and wait for TCP's retransmission timer, which the model lacks",
+}
+
+---What explains the pictures of modes.lua, by failure mode.
+---@type table<string, string>
+guarantees.causes = {
+  leader = "Writes forwarded to the dead leader are never answered. Real etcd's clients then wait for TCP's "
+    .. "retransmission timer (5 s after an outage of 8 s); the model lacks it, and recovers sooner.",
+  majority = "Writes are queued while no leader is known, so the latest succeed. Real etcd's clients wait for TCP's "
+    .. "retransmission timer (5 s after an outage of 8 s); the model lacks it, and recovers sooner.",
+  partition = "Real etcd 3.5 keeps its peer connections, so the old leader waits for TCP's retransmission timer "
+    .. "(6 s after a cut of 8 s); 3.4 reconnects, and the model lacks that timer, so both recover sooner.",
 }
 
 ---Every claim about a failed member holds for a crash and for a power loss.

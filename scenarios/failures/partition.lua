@@ -176,6 +176,7 @@ for _, n in ipairs { 3, 5, 7 } do
   -- its own that has to go; after a second or after ten minutes.
   scenario("a healed minority catches up, n=" .. n) {
     claims = { "partition.heal" },
+    note = guarantees.notes["partition.heal"],
     measures = { ["partition.heal"] = { "caught_up_after", "behind" } },
     seeds = common.seeds(100, 10),
     cluster = { members = n, snapshot_entries = 200, catchup_entries = 100 },

@@ -26,6 +26,11 @@ faultline_sources(sim
         limits.c
         look.c
         memory.c
+        modes/figures.c
+        modes/modes.c
+        modes/pictures.c
+        modes/print.c
+        modes/sentence.c
         names.c
         part.c
         plan.c

@@ -4,7 +4,8 @@
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/units.h"
+#include "sim/campaign/modes/figures.h"
+#include "sim/campaign/modes/print.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -61,13 +62,13 @@ static void print_metric_name(struct line *line, const char *metric, int columns
     print_cell(line, name, columns);
 }
 
-static void print_median(struct line *line, const struct campaign_metric *metric)
+static void print_median(struct line *line, const char *claim, const struct campaign_metric *metric)
 {
     char text[CAMPAIGN_VALUE_TEXT_MAX] = "-";
     if (metric->count > 0) {
         struct campaign_quantiles all;
         campaign_metric_quantiles(metric, &all);
-        (void)campaign_value_text(metric->name, all.median, text);
+        (void)campaign_figure_text(claim, metric->name, all.median, text);
     }
     print_cell(line, text, VALUE_COLUMNS);
 }
@@ -76,7 +77,7 @@ static void print_pooled(struct line *line, const struct campaign *campaign, con
                          const char *name)
 {
     struct campaign_metric pooled = campaign_claim_pool(campaign, claim, name);
-    print_median(line, &pooled);
+    print_median(line, claim, &pooled);
     free(pooled.values);
 }
 
@@ -93,7 +94,9 @@ struct claim_table {
     const struct campaign_printer *printer;
     const struct campaign *campaign;
     const struct campaign *model; /* May be NULL. */
-    int indent;                   /* Of the sentences. */
+    const struct campaign_claims *claims;
+    struct campaign_claims modelled;
+    int indent; /* Of the sentences. */
     int name_end;
 };
 
@@ -133,14 +136,19 @@ static void print_bugs(const struct claim_table *table, const struct campaign_cl
     fputc('\n', out);
 }
 
-static void print_claim(const struct claim_table *table, const struct campaign_claim *claim,
-                        enum campaign_verdict on_model)
+static void print_claim(const void *context, size_t slot)
 {
+    const struct claim_table *table = context;
+    const struct campaign_claim *claim = &table->claims->rows[slot];
+    enum campaign_verdict on_model =
+        slot < table->modelled.count ? table->modelled.rows[slot].verdict : claim->verdict;
     const char *metric = campaign_claim_main_metric(table->campaign, claim->id);
     struct line line = {table->printer->out, 0};
     campaign_print_verdict_in(table->printer, claim->verdict, table->indent - 4);
     if (metric) {
-        print_sentence_and_name(table, &line, campaign_claim_sentence(claim), metric);
+        char label[SCRIPT_TEXT_MAX];
+        print_sentence_and_name(table, &line, campaign_claim_sentence(claim),
+                                campaign_figure_label(claim->id, metric, label, sizeof label));
         print_pooled(&line, table->campaign, claim->id, metric);
     } else {
         (void)print_cut(line.out, campaign_claim_sentence(claim), LINE_COLUMNS - table->indent);
@@ -180,14 +188,13 @@ static void print_source(FILE *out, const struct campaign *campaign)
 static void print_claims(const struct campaign_printer *printer, const struct campaign *campaign,
                          const struct campaign_claims *claims, const struct campaign *model)
 {
-    struct claim_table table = {printer, campaign, model, 0, LINE_COLUMNS - VALUE_COLUMNS - 1};
+    struct claim_table table = {printer, campaign, model, claims, {0}, 0, LINE_COLUMNS - VALUE_COLUMNS - 1};
     for (size_t i = 0; i < claims->count; i++) {
         int indent = columns_of(campaign_verdict_word(claims->rows[i].verdict)) + 4;
         table.indent = indent > table.indent ? indent : table.indent;
     }
-    struct campaign_claims modelled = {0};
     if (model) {
-        campaign_claims_init(&modelled, model);
+        campaign_claims_init(&table.modelled, model);
         table.name_end -= VALUE_COLUMNS + 1;
     }
     struct line line = {printer->out, 0};
@@ -199,11 +206,8 @@ static void print_claims(const struct campaign_printer *printer, const struct ca
         print_cell(&line, "model", VALUE_COLUMNS);
     }
     fputc('\n', line.out);
-    for (size_t i = 0; i < claims->count; i++) {
-        print_claim(&table, &claims->rows[i],
-                    i < modelled.count ? modelled.rows[i].verdict : claims->rows[i].verdict);
-    }
-    campaign_claims_release(&modelled);
+    campaign_modes_print(line.out, campaign, claims, print_claim, &table);
+    campaign_claims_release(&table.modelled);
     const struct script_bugs *bugs = campaign->options->bugs;
     if (bugs && bugs->count > 0) {
         fprintf(line.out,
@@ -231,7 +235,7 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
                    tally->metric_count > 0 ? SCENARIO_COLUMNS : LINE_COLUMNS - 16);
         if (tally->metric_count > 0) {
             print_metric_name(&line, tally->metrics[0].name, METRIC_COLUMNS);
-            print_median(&line, &tally->metrics[0]);
+            print_median(&line, "", &tally->metrics[0]);
         }
         fputc('\n', printer->out);
     }
@@ -276,6 +280,7 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
     if (claims.count > 0) {
         print_claims(printer, campaign, &claims, model);
     } else {
+        campaign_modes_print(printer->out, campaign, &claims, print_claim, NULL);
         print_scenarios(printer, campaign);
     }
     campaign_claims_release(&claims);

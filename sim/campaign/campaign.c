@@ -8,6 +8,7 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/pool.h"
@@ -233,6 +234,9 @@ static bool tally_result(struct campaign *campaign, uint64_t task, struct base_b
     struct campaign_result result;
     campaign_result_get(&result, bytes);
     bool is_good = campaign_tally_add(tally, seed, &result);
+    if (result.outcome.verdict == SCRIPT_HELD && !campaign_pictures_has(tally, seed)) {
+        result.outcome.activity = NULL; /* No report will draw it, so it is not stored. */
+    }
     campaign->time_ns += result.outcome.time_ns;
     tell(campaign, tally, seed, &result);
     campaign_result_release(&result);

@@ -156,13 +156,19 @@ void campaign_claim_print_bugs(FILE *out, const struct campaign *campaign, const
     }
 }
 
-static void print_wrapped(FILE *out, const char *text, int indent)
+/* A line must not break between a number and its unit. */
+static bool starts_with_unit(const char *text)
+{
+    return text[0] == '%' || (text[0] == 's' && strchr(" ,;.)", text[1]));
+}
+
+void campaign_print_wrapped(FILE *out, const char *text, int indent)
 {
     enum { LINE_COLUMNS = 100 };
     while (text && *text != '\0') {
         size_t size = strcspn(text, " ");
         for (size_t end = size; end <= strlen(text) && (int)end + indent <= LINE_COLUMNS; end++) {
-            if (text[end] == ' ' || text[end] == '\0') {
+            if (text[end] == '\0' || (text[end] == ' ' && !starts_with_unit(text + end + 1))) {
                 size = end;
             }
         }
@@ -173,8 +179,8 @@ static void print_wrapped(FILE *out, const char *text, int indent)
 
 void campaign_claim_print_details(FILE *out, const struct campaign_claim *claim, int indent)
 {
-    print_wrapped(out, claim->difference, indent);
-    print_wrapped(out, claim->needs, indent);
+    campaign_print_wrapped(out, claim->difference, indent);
+    campaign_print_wrapped(out, claim->needs, indent);
 }
 
 const char *campaign_system(const struct campaign *campaign)

@@ -45,6 +45,8 @@ const char *campaign_claim_sentence(const struct campaign_claim *claim);
 size_t campaign_claims_with_bugs(const struct campaign *campaign);
 /* A line for each bug that breaks the claim. */
 void campaign_claim_print_bugs(FILE *out, const struct campaign *campaign, const char *claim, int indent);
+/* Prints the text, which may be NULL, in indented lines of at most 100 columns. */
+void campaign_print_wrapped(FILE *out, const char *text, int indent);
 /* A line each for the difference and the missing hook. */
 void campaign_claim_print_details(FILE *out, const struct campaign_claim *claim, int indent);
 /* The figure that claims.def names, if a scenario recorded it. Otherwise the metric that says most about the

@@ -4,6 +4,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/modes/print.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/coverage.h"
@@ -363,9 +364,18 @@ static void print_claim_figures(FILE *out, const struct campaign_tally *tally, c
     }
 }
 
-static void print_claim(const struct campaign_printer *printer, const struct campaign *campaign,
-                        const struct campaign_claim *claim)
+struct claim_list {
+    const struct campaign_printer *printer;
+    const struct campaign *campaign;
+    struct campaign_claims claims;
+};
+
+static void print_claim(const void *context, size_t slot)
 {
+    const struct claim_list *list = context;
+    const struct campaign_printer *printer = list->printer;
+    const struct campaign *campaign = list->campaign;
+    const struct campaign_claim *claim = &list->claims.rows[slot];
     FILE *out = printer->out;
     bool has_head = false;
     campaign_print_verdict(printer, claim->verdict);
@@ -392,13 +402,11 @@ static void print_claim(const struct campaign_printer *printer, const struct cam
 
 void campaign_print_claims(const struct campaign_printer *printer, const struct campaign *campaign)
 {
-    struct campaign_claims claims;
-    campaign_claims_init(&claims, campaign);
+    struct claim_list list = {.printer = printer, .campaign = campaign};
+    campaign_claims_init(&list.claims, campaign);
     fprintf(printer->out, "claims\n");
-    for (size_t i = 0; i < claims.count; i++) {
-        print_claim(printer, campaign, &claims.rows[i]);
-    }
-    campaign_claims_release(&claims);
+    campaign_modes_print(printer->out, campaign, &list.claims, print_claim, &list);
+    campaign_claims_release(&list.claims);
 }
 
 /* Most campaigns leave some judge without work: who wants to know asks, with -v or arms. */

@@ -133,6 +133,7 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
     put_text(buffer, finding ? finding : "");
     free(finding);
     put_text(buffer, outcome->log ? outcome->log : "");
+    put_text(buffer, outcome->activity ? outcome->activity : "");
     put_text(buffer, outcome->error);
     put_text(buffer, outcome->digest);
     put_text(buffer, digest_again);
@@ -221,6 +222,8 @@ void campaign_result_get(struct campaign_result *result, struct base_bytes bytes
     outcome->finding = campaign_finding_decode(get_text(&reader));
     const char *log = get_text(&reader);
     outcome->log = log[0] != '\0' ? log : NULL;
+    const char *activity = get_text(&reader);
+    outcome->activity = activity[0] != '\0' ? activity : NULL;
     get_text_into(&reader, outcome->error, sizeof outcome->error);
     get_text_into(&reader, outcome->digest, sizeof outcome->digest);
     get_text_into(&reader, result->digest_again, sizeof result->digest_again);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/claims_table.h"
 
-#include "sim/campaign/claims.h"
+#include "sim/campaign/modes/print.h"
 #include "sim/target/target.h"
 
 #include <string.h>
@@ -34,34 +34,50 @@ static void print_figures(const struct campaign_tally *model, const struct campa
     }
 }
 
-void cmd_print_claims_beside_model(const struct campaign *model, const struct campaign *server, FILE *out)
-{
+struct comparison {
+    const struct campaign *model;
+    const struct campaign *server;
     struct campaign_claims left;
     struct campaign_claims right;
-    campaign_claims_init(&left, model);
-    campaign_claims_init(&right, server);
-    fprintf(out, "claims; figures are median (minimum to maximum), times in seconds\n%-28s %-32s %s\n",
-            "claim", "model", server->options->plan.target->name);
-    for (size_t row = 0; row < right.count && row < left.count; row++) {
-        const char *id = right.rows[row].id;
-        fprintf(out, "%-28s %-32s %s\n", id, campaign_verdict_word(left.rows[row].verdict),
-                campaign_verdict_word(right.rows[row].verdict));
-        if (right.rows[row].promise[0] != '\0') {
-            fprintf(out, "  %s\n", right.rows[row].promise);
+    FILE *out;
+};
+
+static void print_claim(const void *context, size_t row)
+{
+    const struct comparison *comparison = context;
+    const struct campaign *server = comparison->server;
+    const struct campaign_claim *claim = &comparison->right.rows[row];
+    FILE *out = comparison->out;
+    if (row >= comparison->left.count) {
+        return;
+    }
+    fprintf(out, "%-28s %-32s %s\n", claim->id, campaign_verdict_word(comparison->left.rows[row].verdict),
+            campaign_verdict_word(claim->verdict));
+    if (claim->promise[0] != '\0') {
+        fprintf(out, "  %s\n", claim->promise);
+    }
+    campaign_claim_print_details(out, claim, 2);
+    campaign_claim_print_bugs(out, server, claim->id, 2);
+    for (size_t i = 0; i < server->tally_count; i++) {
+        if (campaign_claim_is_carried(server->tallies[i].scenario, claim->id)) {
+            print_figures(&comparison->model->tallies[i], &server->tallies[i], claim->id, out);
         }
-        campaign_claim_print_details(out, &right.rows[row], 2);
-        campaign_claim_print_bugs(out, server, id, 2);
-        for (size_t i = 0; i < server->tally_count; i++) {
-            if (campaign_claim_is_carried(server->tallies[i].scenario, id)) {
-                print_figures(&model->tallies[i], &server->tallies[i], id, out);
-            }
-            if (campaign_claim_has_note(server, i, id)) {
-                fprintf(out, "  note: %s\n", server->tallies[i].scenario->note);
-            }
+        if (campaign_claim_has_note(server, i, claim->id)) {
+            fprintf(out, "  note: %s\n", server->tallies[i].scenario->note);
         }
     }
-    campaign_claims_release(&left);
-    campaign_claims_release(&right);
+}
+
+void cmd_print_claims_beside_model(const struct campaign *model, const struct campaign *server, FILE *out)
+{
+    struct comparison comparison = {.model = model, .server = server, .out = out};
+    campaign_claims_init(&comparison.left, model);
+    campaign_claims_init(&comparison.right, server);
+    fprintf(out, "claims; figures are median (minimum to maximum), times in seconds\n%-28s %-32s %s\n",
+            "claim", "model", server->options->plan.target->name);
+    campaign_modes_print(out, server, &comparison.right, print_claim, &comparison);
+    campaign_claims_release(&comparison.left);
+    campaign_claims_release(&comparison.right);
 }
 
 /* A file may define other scenarios for each target, by asking `offers`. */

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/activity/plot.h"
 #include "reports/export/export.h"
 #include "reports/export/perfetto.h"
 #include "reports/html/page.h"
@@ -148,10 +149,16 @@ static bool set_against(void *target, const char *value)
     return value[0] != '\0';
 }
 
+static bool is_plot(const char *path)
+{
+    const char *extension = strrchr(path, '.');
+    return extension && strcmp(extension, ".svg") == 0;
+}
+
 static bool set_export(void *target, const char *value)
 {
     struct replay *replay = target;
-    if (!report_export_knows(value) || replay->export_count == EXPORTS_MAX) {
+    if ((!report_export_knows(value) && !is_plot(value)) || replay->export_count == EXPORTS_MAX) {
         return false;
     }
     replay->exports[replay->export_count++] = value;
@@ -203,8 +210,8 @@ static const struct campaign_argument known[] = {
     {"--against", "TRACE", CMD_EARLIER_NAME, set_against, "a file name"},
     {"--export", "FILE",
      "export by file extension: .csv, .edn (Jepsen), .mmd (Mermaid), .ndjson (etcd's TLA+ trace validation), "
-     ".shiviz; repeatable",
-     set_export, "a name that ends in .csv, .edn, .mmd, .ndjson or .shiviz"},
+     ".shiviz, .svg (the activity plot); repeatable",
+     set_export, "a name that ends in .csv, .edn, .mmd, .ndjson, .shiviz or .svg"},
     CMD_INSPECT_OPTIONS,
     {"--md", NULL, "print a bug report in Markdown", set_markdown, NULL},
     {"-v", NULL, "print every event", set_loud, NULL},
@@ -399,6 +406,11 @@ static bool write_export(struct replay *replay, const struct campaign_unit *unit
     FILE *file = sim_guard_open(path, "w");
     if (!file) {
         return false;
+    }
+    if (is_plot(path)) {
+        report_activity_file(about, file);
+        bool is_drawn = ferror(file) == 0;
+        return fclose(file) == 0 && is_drawn;
     }
     if (is_of_operations(replay, path)) {
         if (check_operations_used(script_last_check(replay->worlds)) > 1) {

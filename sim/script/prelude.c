@@ -19,7 +19,7 @@
 #include <stdlib.h>
 
 /* Compiled once in a process; never given back. */
-static struct base_buffer prelude_code, workloads_code;
+static struct base_buffer prelude_code, workloads_code, measure_code;
 
 static int write_code(lua_State *lua, const void *data, size_t size, void *context)
 {
@@ -231,6 +231,13 @@ static int wrong(lua_State *lua)
     script_argument_error(lua, 2, lua_tostring(lua, 1), lua_tostring(lua, 3));
 }
 
+/* native.load_measure(): few runs need that module, so it is loaded on demand. */
+static int load_measure(lua_State *lua)
+{
+    load_module(lua, "=measure", (struct base_bytes){script_measure_text, script_measure_text_size}, &measure_code);
+    return 1;
+}
+
 static void add_methods(lua_State *lua, int table, const struct script_class *class, const char *const *names)
 {
     for (size_t i = 0; names[i]; i++) {
@@ -266,6 +273,7 @@ void script_prelude_open(lua_State *lua)
                                       {"lock", script_lock_wait},
                                       {"release", script_lock_release},
                                       {"wrong", wrong},
+                                      {"load_measure", load_measure},
                                       {NULL, NULL}};
     static const char *const client_names[] = {
 #define CLIENT_LUA(name, written, text) #name,

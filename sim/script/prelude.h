@@ -11,5 +11,7 @@ extern const unsigned char script_tape_text[];
 extern const size_t script_tape_text_size;
 extern const unsigned char script_fuzz_text[];
 extern const size_t script_fuzz_text_size;
+extern const unsigned char script_measure_text[];
+extern const size_t script_measure_text_size;
 
 #endif

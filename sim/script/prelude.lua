@@ -253,6 +253,9 @@ local function remove_by_hook(c, m, within)
   return true
 end
 
+---@type fun(c: faultline.cluster, fault: fun())
+function cluster.measure_failure(c, fault) native.load_measure()(native)(c, fault) end
+
 function cluster.add_member(c, options)
   local call = "c:add_member"
   local learner, start, within, on = native.check_add(c, options)

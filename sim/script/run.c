@@ -28,6 +28,7 @@
 #include "sim/script/shared_boot.h"
 #include "sim/script/trial_run.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/application.h"
 #include "sim/world/evidence/grace.h"
 #include "sim/world/export.h"
@@ -685,6 +686,10 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
         out->log = script_log_tail_text(run->log_tail, out->violation.machine);
     }
     script_claims_conclude(run, out);
+    bool has_failed = out->verdict == SCRIPT_VIOLATED || out->verdict == SCRIPT_UNJUDGED;
+    if (has_failed || run->options->sink || (run->scenario->failure_mode && out->verdict == SCRIPT_HELD)) {
+        out->activity = sim_activity_encode(world);
+    }
     out->checkers = check_plan_of(check);
     const struct check_limit *limits = check_limits(check, &out->limit_count);
     if (out->limit_count > 0) {
@@ -961,6 +966,8 @@ void script_outcome_release(struct script_outcome *outcome)
     outcome->inputs = NULL;
     free((void *)(uintptr_t)outcome->log);
     outcome->log = NULL;
+    free((void *)(uintptr_t)outcome->activity);
+    outcome->activity = NULL;
     free(outcome->coverage);
     outcome->coverage = NULL;
     free(outcome->metrics);

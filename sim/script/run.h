@@ -31,6 +31,8 @@ struct script_wait {
     struct wire_message *answer; /* Of a call: a flat copy of the response. */
     size_t answer_bytes;
     bool is_unknown;
+    bool is_write;    /* Of an HTTP request, for the activity plot. */
+    uint64_t sent_ns; /* Likewise. */
 };
 
 /* A coroutine of the scenario: run, what it spawned, calls made by async. */

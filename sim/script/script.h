@@ -116,6 +116,7 @@ struct script_scenario {
     uint64_t seeds_per_boot; /* 0 or 1: every seed boots in its own way. */
     /* Set by a plan with --exhaust. The campaign's "seeds" of this scenario are then the numbers of its trials. */
     const struct exhaust_plan *exhaust;
+    const char *failure_mode; /* The one of the five that it measures, such as "leader"; or NULL. */
 };
 
 /* The seed that determines a run until c:end_boot(). */
@@ -232,6 +233,9 @@ struct script_outcome {
     const char *log; /* Of a server's failed run: the last lines that its programs wrote. May be NULL. */
     /* The record of `violation`, also of an unconfirmed one in a run that is not judged. May be NULL. */
     struct check_finding *finding;
+    /* What clients saw, as JSON (sim/world/activity). NULL for a run that held, unless it had a sink or its scenario
+     * measures a failure mode. */
+    const char *activity;
 };
 
 struct plant;

@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_sources(sim
     SOURCES
+        activity/activity.c
+        activity/encode.c
+        activity/leases.c
+        activity/members.c
+        activity/requests.c
         application.c
         bootstrap.c
         client/caller.c

@@ -76,10 +76,12 @@ void sim_fault_names(uint32_t users, char *out, size_t size)
     }
 }
 
+const char *const sim_failure_mode_names[SIM_MODE_COUNT + 1] = {"none",     "follower",  "leader",
+                                                                "majority", "partition", "bootstrap",
+                                                                NULL};
+
 const char *sim_failure_mode_name(enum sim_failure_mode mode)
 {
-    static const char *const names[SIM_MODE_COUNT] = {"none",     "follower",  "leader",
-                                                      "majority", "partition", "bootstrap"};
     assert(mode < SIM_MODE_COUNT);
-    return names[mode];
+    return sim_failure_mode_names[mode];
 }

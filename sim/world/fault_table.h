@@ -124,5 +124,7 @@ const char *sim_fault_user_name(uint32_t user);
 void sim_fault_names(uint32_t users, char *out, size_t size);
 /* Stable as well: "none", "follower", "leader", "majority", "partition" or "bootstrap". */
 const char *sim_failure_mode_name(enum sim_failure_mode mode);
+/* The same as a list, which ends with NULL. */
+extern const char *const sim_failure_mode_names[SIM_MODE_COUNT + 1];
 
 #endif

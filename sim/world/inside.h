@@ -377,6 +377,7 @@ struct sim_world {
     } final_reads;
     struct plant *plant; /* NULL without --plant. */
     struct sim_served *served;
+    struct sim_activity *activity;
     struct sim_steps *steps; /* NULL without --exhaust. */
     const struct sim_srv_set *srv_sets; /* Newest first. */
     struct sim_fault_record *faults;

@@ -4,6 +4,7 @@
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
 #include "sim/trace/call_text.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/inside.h"
 
@@ -290,6 +291,9 @@ static void on_apply(void *context, const struct raft_entry *entry, const struct
     sim_emit_words(world, SIM_EVENT_APPLY, machine->number,
                    (uint64_t[]){entry->index, entry->term, status, (uint64_t)revision}, "",
                    words[0] != '\0' ? words : NULL);
+    if (proposal && proposal->request.kind == WIRE_LEASE_REVOKE && status == BASE_OK) {
+        sim_activity_lease_gone(world, proposal->request.lease);
+    }
     check_apply(world->check, world->now_ns, machine->number, entry, proposal, status, revision);
     const struct sim_point point = {.when = SIM_POINT_AFTER,
                                     .verb = SIM_VERB_APPLY,

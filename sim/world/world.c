@@ -5,6 +5,7 @@
 #include "sim/check/verdict.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
@@ -27,6 +28,9 @@ enum { TIMER_BLOCK = 64 };
 void sim_emit_text(struct sim_world *world, enum sim_event_kind kind, uint32_t machine,
                    const uint64_t *fields, struct base_bytes text)
 {
+    if (sim_activity_follows(kind)) {
+        sim_activity_event(world, kind, machine, fields);
+    }
     sim_record(&world->recorder, world->now_ns, kind, machine, fields, text);
 }
 
@@ -82,6 +86,9 @@ const struct sim_coverage *sim_world_coverage(const struct sim_world *world)
 
 void sim_emit(struct sim_world *world, enum sim_event_kind kind, uint32_t machine, const uint64_t *fields)
 {
+    if (sim_activity_follows(kind)) {
+        sim_activity_event(world, kind, machine, fields);
+    }
     sim_record(&world->recorder, world->now_ns, kind, machine, fields, (struct base_bytes){0});
 }
 
@@ -428,6 +435,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
     world->seed = seed;
     world->served = sim_served_new();
     world->faults = sim_fault_record_new(&options->network);
+    world->activity = sim_activity_new();
     world->watch_looks_to_skip = 0;
     world->target = sim_target_or_default(options->target);
     if (world->target->begin_run) {
@@ -472,6 +480,7 @@ static void depopulate(struct sim_world *world)
     }
     sim_loads_drop(world);
     sim_served_free(world->served);
+    sim_activity_free(world->activity);
     world->holds = NULL;
     struct sim_item item;
     while (sim_queue_pop(world->queue, &item)) {

@@ -58,6 +58,37 @@ function checkContrast() {
 
 /* --- both pages --- */
 
+/* The crash must be at the same place on the screen in the plot and in the lanes below it. */
+function checkPlot() {
+  const crash = data.time[data.kind.indexOf(KIND.crash)];
+  const scene = canvas.getBoundingClientRect();
+  const bar = document.querySelector("#activity rect.a-fault").getBoundingClientRect();
+  check("the plot shares the lanes' time axis", Math.abs(bar.left - scene.left - Math.max(GUTTER, xOf(crash))) < 2);
+  check("the plot is above the lanes", bar.height > 0 && bar.bottom < scene.top);
+  check("the plot has the requests", document.querySelector("#activity > path.a-read").getBBox().width > 0);
+}
+
+async function useModes() {
+  const sections = [...document.querySelectorAll("section.mode")];
+  check("there are five sections", sections.length === 5);
+  for (const section of sections) {
+    const [median, worst] = section.querySelectorAll("svg.activity");
+    check("the median run is shown", median.checkVisibility() && median.getBoundingClientRect().height > 200);
+    check("the worst run is hidden at first", !worst.checkVisibility());
+    section.querySelector(".worst summary").click();
+    check("and one click away", worst.checkVisibility());
+    const frame = median.getBoundingClientRect();
+    const paper = light(groundOf(median));
+    for (const text of median.querySelectorAll("text")) {
+      const box = text.getBoundingClientRect();
+      const ink = light(rgba(getComputedStyle(text).fill));
+      check(`"${text.textContent}" is inside the picture`, box.left >= frame.left - 1 && box.right <= frame.right + 1);
+      check(`"${text.textContent}" can be read`, text.matches(".a-inverse") ||
+        (Math.max(ink, paper) + 0.05) / (Math.min(ink, paper) + 0.05) >= 4.5);
+    }
+  }
+}
+
 async function useRun() {
   const text = (id) => document.getElementById(id).textContent;
   await wait(50);
@@ -85,6 +116,12 @@ async function useRun() {
   press("+");
   await wait(600);
   check("the address follows", location.hash !== link && location.hash.includes("event="));
+  press("0");
+  await wait(50);
+  checkPlot();
+  zoom(0.5, size.width);
+  await wait(50);
+  checkPlot();
   press("0");
   const search = document.getElementById("search");
   document.getElementById("tab-matters").click();
@@ -129,7 +166,7 @@ async function useCampaign() {
 
 (async () => {
   try {
-    await (document.getElementById("scene") ? useRun() : useCampaign());
+    await (document.getElementById("scene") ? useRun() : document.querySelector(".contents") ? useModes() : useCampaign());
     checkContrast();
   } catch (error) {
     found.push(`error: ${error.message}`);

@@ -81,8 +81,9 @@ browse --virtual-time-budget=1000 --dump-dom "file://$work/asks.html" >dom
 "$program" replay case.lua --seed 1 --html run.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" run case.lua "$root/tests/campaign/held.lua" --seeds 2 --jobs 1 --html campaign.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" explain case.lua --seed 1 --runs 2 --html explain.html >said || [ $? = 1 ] || { cat said; exit 1; }
+"$program" run "$root/scenarios/failures/modes.lua" --seeds 3 --jobs 1 --html modes.html >said || { cat said; exit 1; }
 look explain light
-for page in run campaign; do
+for page in run campaign modes; do
     look "$page" light
     look "$page" dark
     if [ -n "$pictures" ]; then

@@ -7,15 +7,15 @@ set -eu
 
 fits() {
     LC_ALL=C.UTF-8 grep -E '.{101}' out && fail "a line is wider than 100 columns"
-    [ "$(wc -l <out)" -le 40 ] || fail "more than 40 lines"
+    [ "$(wc -l <out)" -le "${1:-40}" ] || fail "more than ${1:-40} lines"
 }
 
-failover='failover lasts roughly one election timeout  *election time [0-9.]* m\?s'
+failover='failover lasts roughly one election timeout  *a new leader after [0-9.]* m\?s'
 gives 0 "^  held  $failover\$" run "$root/scenarios/failures" --claims --brief \
     --seeds 3 --param quick=true --html page.html --json report.json
-fits
+fits 90 # With the sentences of the five failure modes.
 python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 out page.html report.json || fail "the model's reports"
-has '<h1>.*All held' page.html
+has '<p class="answer">.*All held' page.html
 has '<title>Faultline: .* held on the built-in core</title>' page.html
 gives 0 'figure  *count  *min' run "$root/scenarios/failures" --claim leader.elected --claims --brief -v --seeds 1
 gives 0 '^  held  a failed leader is replaced' run "$root/scenarios/failures" --claim leader.elected --claims --brief -q --seeds 1

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""claim_reports.py CLAIMS_DEF SET CONSOLE PAGE JSON: each report has every claim's sentence and its main figure.
+"""claim_reports.py CLAIMS_DEF SET CONSOLE PAGE JSON: each report has every claim's sentence and its main figure,
+with a label and a unit.
 
 SET is 0 for scenarios/failures, and 1 for scenarios/servers/claims.
 """
@@ -20,10 +21,11 @@ def main(definitions: str, scenario_set: str, *reports: str) -> None:
     for row in rows:
         name, sentence, _, *figures = re.findall(r'"([^"]*)"', row)
         figure = figures[int(scenario_set)]
-        label = figure.replace("_", " ")
+        label = on_page[sentence]
         assert claims[name]["main_figure"] == figure, f"JSON: {name}"
-        assert re.search(rf"{re.escape(sentence)}\s+{re.escape(label)} -?\d", console), f"console: {name}"
-        assert on_page[sentence] == label, f"page: {name}"
+        assert label != figure.replace("_", " ") or label == "caught up after", f"{name} has only its metric's name"
+        value = r"(-?[\d.]+( [a-z%]+|×)|yes|no)\s"
+        assert re.search(rf"{re.escape(sentence)}\s+{re.escape(label)} {value}", console), f"console: {name}"
 
 
 main(*sys.argv[1:])

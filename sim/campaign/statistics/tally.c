@@ -7,6 +7,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/pictures.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
@@ -36,6 +37,7 @@ static void release_failure(struct campaign_failure *failure)
     free(failure->log);
     free(failure->stacks);
     free(failure->diagram);
+    free(failure->activity);
     check_finding_free(failure->finding);
 }
 
@@ -67,6 +69,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     free(tally->counts);
     free(tally->needs);
     free(tally->trials);
+    campaign_pictures_free(tally->pictures);
     free(tally->held_times.values);
     free(tally->metrics);
     free(tally->sometimes);
@@ -284,6 +287,7 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .inputs = violation && outcome->inputs ? campaign_text_copy(outcome->inputs) : NULL,
         .marks = violation && outcome->marks[0] != '\0' ? campaign_text_copy(outcome->marks) : NULL,
         .log = outcome->log ? campaign_text_copy(outcome->log) : NULL,
+        .activity = outcome->activity ? campaign_text_copy(outcome->activity) : NULL,
         .finding = kind == CAMPAIGN_PARTED ? NULL : script_outcome_finding(outcome),
     };
     if (failure->finding) {
@@ -343,6 +347,7 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
     exhaust_note_result(tally, seed, (struct exhaust_result){.status = EXHAUST_NOT_JUDGED});
     if (!tally->scenario->exhaust) { /* A scenario's figures are about runs without an added fault. */
         add_lists(tally, seed, outcome);
+        campaign_pictures_add(tally, seed, outcome);
     }
     add_figures(tally, seed, outcome);
     if (result->digest_again[0] != '\0' && strcmp(outcome->digest, result->digest_again) != 0) {

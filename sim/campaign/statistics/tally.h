@@ -102,6 +102,7 @@ struct campaign_failure {
     char *stacks;  /* Of a server that hangs, once looked for; else NULL. */
     char *diagram; /* For the campaign's page, if it has been drawn ahead or loaded; else NULL. */
     struct check_finding *finding; /* The record of the violation, confirmed or not; else NULL. */
+    char *activity; /* As in struct script_outcome; may be NULL. */
 };
 
 /* How much happened in a run. */
@@ -174,6 +175,7 @@ struct campaign_tally {
     const char *unused_input; /* One that no run of the campaign used, or NULL; borrowed from `counts`. */
     struct exhaust_result *trials; /* With --exhaust: by the number of the trial. */
     struct campaign_run_means held_times; /* Simulated seconds. */
+    struct campaign_pictures *pictures; /* Of a scenario that measures a failure mode; may be NULL. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

@@ -4,6 +4,7 @@
 #include "sim/check/client/leases.h"
 
 #include "sim/check/client/operands.h"
+#include "sim/check/lease_ends.h"
 
 #include <inttypes.h>
 
@@ -22,6 +23,13 @@ static struct seen_lease *lease_of(struct check_clients *clients, int64_t id)
         *CHECK_PUSH(clients->leases) = (struct seen_lease){.id = id, .stamp = clients->stamp};
     }
     return &clients->leases.at[slot];
+}
+
+uint64_t check_lease_seen_gone_ns(const struct check *check, int64_t id)
+{
+    const struct check_clients *clients = check->clients;
+    uint32_t slot = clients ? check_table_find(&clients->lease_table, (uint64_t)id) : CHECK_TABLE_NONE;
+    return slot == CHECK_TABLE_NONE ? 0 : clients->leases.at[slot].gone_ns;
 }
 
 /* Whether the clients saw everything that was done to the lease in this cluster. */

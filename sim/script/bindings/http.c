@@ -3,10 +3,11 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
+#include "sim/world/activity/activity.h"
 
 #include <stdlib.h>
 
-enum { OPTIONS = 4, HEADERS_MAX = 64 };
+enum { OPTIONS = 4, HEADERS_MAX = 64, HTTP_SERVER_ERROR = 500 };
 enum { PART_ERROR, PART_HEADERS, PART_BODY, PART_COUNT };
 
 static const char call[] = "c:http(method, url, {body=, json=, headers=, timeout=, on=})";
@@ -18,6 +19,12 @@ static void on_response(void *context, const struct sim_http_response *response)
                                                  response->headers, response->body};
     wait->number = (uint64_t)response->status;
     wait->is_unknown = response->was_sent;
+    bool is_ok = !response->error && response->status < HTTP_SERVER_ERROR;
+    sim_activity_request(script_state_of(wait->task->thread)->run->world,
+                         (struct sim_request_sample){.sent_ns = wait->sent_ns,
+                                                     .is_write = wait->is_write,
+                                                     .outcome = sim_request_outcome_of(
+                                                         is_ok, response->error && response->was_sent)});
     script_wait_answer(wait, parts, PART_COUNT);
 }
 
@@ -144,6 +151,8 @@ int script_cluster_http(lua_State *lua)
     }
     struct script_wait *wait = script_wait_begin(lua, path.call);
     request.context = wait;
+    wait->sent_ns = sim_world_now(run->world);
+    wait->is_write = strcmp(request.method, "GET") != 0 && strcmp(request.method, "HEAD") != 0;
     script_check_done(lua, path.call, script_target(lua)->apps->request(run->world, &request));
     return script_wait(lua, wait, UINT64_MAX, push_response);
 }

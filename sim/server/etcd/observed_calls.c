@@ -15,6 +15,7 @@
 #include "sim/server/etcd/codec.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/protocols/grpc.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/evidence/served.h"
 
 #include <stdio.h>
@@ -50,6 +51,7 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
         call->latest.client = machine->number;
     }
     sim_served_sent(world, call->latest.client, call->latest.access);
+    sim_activity_sent(world, observer->client, request);
     server_saw_request(observer->flow->other->node, request);
     check_client_sent(world->check, world->now_ns, observer->client, observer->member->machine->number,
                       observer->flow->connection,
@@ -60,6 +62,16 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
     return &call->requests[call->count++];
 }
 
+static void count_request(const struct etcd_observed_call *call, enum sim_request_outcome outcome)
+{
+    if (call->latest.access != SIM_ACCESS_NONE) {
+        sim_activity_request(world_of(call),
+                             (struct sim_request_sample){.sent_ns = call->latest.sent_ns,
+                                                         .is_write = call->latest.access == SIM_ACCESS_WRITE,
+                                                         .outcome = outcome});
+    }
+}
+
 void etcd_observed_reply(const struct etcd_observed_call *call, uint64_t id, struct wire_response *response)
 {
     struct etcd_observer *observer = call->observer;
@@ -67,6 +79,9 @@ void etcd_observed_reply(const struct etcd_observed_call *call, uint64_t id, str
     response->id = id;
     etcd_plain_urls(world, response, &observer->arena);
     sim_served_returned(world, call->latest, response);
+    count_request(call, sim_request_outcome_of(response->status == BASE_OK,
+                                               check_outcome_is_unknown(response->status)));
+    sim_activity_received(world, observer->client, response);
     server_saw_reply(observer->flow->other->node, response);
     check_client_received(world->check, world->now_ns, observer->client,
                           &(struct wire_message){.kind = WIRE_RESPONSE, .response = *response});
@@ -246,6 +261,8 @@ static void on_ended(void *context, int code, const char *text)
     } else if (call->count == 1 && kind != WIRE_LEASE_KEEPALIVE && code > GRPC_OK) {
         etcd_observed_reply(call, call->requests[0].id,
                             &(struct wire_response){.status = etcd_status(code, text)});
+    } else if (call->count > 0) { /* The program gave up, or lost its connection. */
+        count_request(call, SIM_REQUEST_UNKNOWN);
     }
     base_buffer_release(&call->fragments);
     free(call->requests);

@@ -9,6 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/workloads/operations.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
@@ -81,6 +82,9 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
                        world->now_ns - machine->as_client.notice_ns);
     }
     record_attempt(machine, message);
+    if (message->kind == WIRE_REQUEST) {
+        sim_activity_sent(world, machine->number, &message->request);
+    }
     check_client_sent(world->check, world->now_ns, machine->number, member, connection, message);
     if (world->plant) {
         plant_sent(world->plant, machine->number, connection, message);
@@ -184,6 +188,7 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
     world->recorder.asked = NULL;
     world->recorder.answer = NULL;
     world->recorder.took_ns = 0;
+    sim_activity_call(machine, &call, sim_request_outcome_of(response->status == BASE_OK, completion->is_unknown));
     bool is_operation = call.request->request.kind == WIRE_OPERATION;
     /* That a member was begun anew long ago it may only find by the call. */
     if (response->status != BASE_OK && !call.is_for_one && !is_operation &&
@@ -676,6 +681,9 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
               : frame->message;
     if (message) {
         record_attempt(machine, message);
+        if (message->kind == WIRE_RESPONSE) {
+            sim_activity_received(machine->world, machine->number, &message->response);
+        }
         check_client_received(machine->world->check, machine->world->now_ns, machine->number, message);
         client_receive(machine->as_client.client, local_ns, endpoint, frame->connection, message);
     }

@@ -78,6 +78,12 @@ cluster 5 "$volume"
 checks 0 '^majority.recovers .* held' run "$root/scenarios/servers/claims" --compose compose.yaml --claims \
     --claim majority.recovers
 
+echo "case: a deployment's bootstrap is measured and drawn"
+cluster 3 "$volume"
+checks 0 '^  Writes stopped for [0-9.]* s' run "$root/scenarios/servers/claims/modes.lua" --compose compose.yaml --brief \
+    --scenario 'one member starts long before the others' --html page.html
+has 'class="a-failed"' page.html
+
 echo "case: separate clusters"
 cluster 2 "$volume" --initial-cluster=@=http://@:2380
 outage none 1 'split brain.*founded another cluster'

@@ -1,0 +1,10 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(reports
+    SOURCES
+        activity.c
+        layout.c
+        layout_leases.c
+        layout_requests.c
+        page_data.c
+        svg.c
+)

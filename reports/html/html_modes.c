@@ -1,0 +1,77 @@
+/* etcd's page on failure modes, measured: for each mode what clients saw, its pictures, and then its claims. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html_modes.h"
+
+#include "reports/trend.h"
+#include "sim/campaign/claims.h"
+
+/* With --against, the earlier campaign stands beside this one. */
+static void write_measurement(const struct campaign *campaign, const struct campaign_tally *tally,
+                              const struct report_trend *trend, FILE *out)
+{
+    const struct campaign *earlier =
+        trend && trend->previous ? report_loaded_campaign(trend->previous) : NULL;
+    const struct campaign_tally *counterpart = earlier ? campaign_mode_counterpart(earlier, tally) : NULL;
+    if (!counterpart) {
+        report_html_sides(&(struct report_side){.campaign = campaign, .tally = tally}, 1, out);
+        return;
+    }
+    const struct report_side sides[] = {{earlier, counterpart, trend->campaigns[trend->count - 2].name,
+                                         campaign_system(earlier)},
+                                        {campaign, tally, trend->campaigns[trend->count - 1].name,
+                                         campaign_system(campaign)}};
+    report_html_sides(sides, 2, out);
+}
+
+static void write_model(const struct campaign *campaign, const struct campaign_tally *tally,
+                        const struct campaign *model, FILE *out)
+{
+    const struct campaign_tally *counterpart = campaign_mode_counterpart(model, tally);
+    if (counterpart && counterpart->pictures && tally->pictures) {
+        const struct report_side sides[] = {{campaign, tally, campaign_system(campaign), NULL},
+                                            {model, counterpart, campaign_system(model), NULL}};
+        fputs("<details class=\"more\"><summary>beside the built-in model</summary>\n", out);
+        report_html_sides(sides, 2, out);
+        fputs("</details>\n", out);
+    }
+}
+
+static void write_mode(const struct campaign *campaign, const struct campaign_mode *mode,
+                       const struct report_files *files, FILE *out)
+{
+    const char *id = sim_failure_mode_name(mode->id);
+    fprintf(out, "<h2 id=\"%s\">%s</h2>\n<section class=\"card mode\" aria-labelledby=\"%s\">\n", id,
+            mode->title, id);
+    size_t slot = 0;
+    for (const struct campaign_tally *tally; (tally = campaign_mode_next(campaign, mode, &slot));) {
+        write_measurement(campaign, tally, files->trend, out);
+        if (files->model) {
+            write_model(campaign, tally, files->model, out);
+        }
+    }
+    if (report_html_claims_of(campaign, mode, NULL) > 0) {
+        fputs("<h3>Documented guarantees</h3>\n", out);
+        (void)report_html_claims_of(campaign, mode, out);
+    }
+    fputs("</section>\n", out);
+}
+
+void report_html_modes(const struct campaign *campaign, const struct report_files *files, FILE *out)
+{
+    bool has_sections = false;
+    for (const struct campaign_mode *mode = campaign_modes; mode < campaign_modes + CAMPAIGN_MODE_COUNT;
+         mode++) {
+        if (campaign_mode_is_covered(campaign, mode)) {
+            write_mode(campaign, mode, files, out);
+            has_sections = true;
+        }
+    }
+    if (report_html_claims_of(campaign, NULL, NULL) > 0) {
+        fprintf(out, "<h2 id=\"claims\">%s</h2>\n<section class=\"card\" aria-labelledby=\"claims\">\n",
+                has_sections ? "Other claims" : "Documented guarantees");
+        (void)report_html_claims_of(campaign, NULL, out);
+        fputs("</section>\n", out);
+    }
+    report_html_claims_legend(campaign, out);
+    report_html_bugs(campaign, out);
+}

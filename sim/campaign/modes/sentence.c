@@ -1,0 +1,209 @@
+/* Puts the metrics of c:measure_failure (sim/script/measure.lua) into one sentence. A clause whose metric no run
+ * recorded is left out, or says that it is unknown where silence would read as good news. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/base/exhaustion.h"
+#include "sim/campaign/modes/modes.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+struct figure {
+    size_t count; /* 0 if no run recorded it. */
+    size_t positive_count;
+    double least;
+    double median;
+    double worst;
+};
+
+struct amount {
+    char text[32];
+};
+
+static struct figure figure_of(const struct campaign_tally *tally, const char *name)
+{
+    const struct campaign_metric *metric = campaign_tally_metric(tally, name);
+    if (!metric || metric->count == 0) {
+        return (struct figure){0};
+    }
+    struct campaign_quantiles all;
+    campaign_metric_quantiles(metric, &all);
+    struct figure figure = {.count = metric->count, .least = all.min, .median = all.median, .worst = all.max};
+    for (size_t i = 0; i < metric->count; i++) {
+        figure.positive_count += metric->values[i] > 0;
+    }
+    return figure;
+}
+
+/* Clients sample a few times per second, so more digits would be noise. */
+static struct amount seconds(double value)
+{
+    struct amount amount;
+    (void)snprintf(amount.text, sizeof amount.text, "%.*f s", fabs(value) < 0.095 && value != 0 ? 2 : 1,
+                   value);
+    return amount;
+}
+
+static struct amount percent(double share)
+{
+    struct amount amount;
+    bool is_near_end = (share > 0 && share < 0.01) || (share > 0.99 && share < 1);
+    (void)snprintf(amount.text, sizeof amount.text, "%.*f %%", is_near_end ? 1 : 0, 100 * share);
+    return amount;
+}
+
+static void print_figure(FILE *out, struct figure figure, struct amount (*format)(double value))
+{
+    fputs(format(figure.median).text, out);
+    if (strcmp(format(figure.median).text, format(figure.worst).text) != 0) {
+        fprintf(out, " (worst %s)", format(figure.worst).text);
+    }
+}
+
+static void print_runs(FILE *out, struct figure figure)
+{
+    fprintf(out, " in %zu of %zu run%s", figure.positive_count, figure.count, figure.count == 1 ? "" : "s");
+}
+
+static void print_gap(FILE *out, const char *subject, struct figure gap)
+{
+    if (gap.worst == 0) {
+        fprintf(out, "%s never stopped", subject);
+    } else if (gap.median == 0) {
+        fprintf(out, "%s stopped", subject);
+        print_runs(out, gap);
+        fprintf(out, " (worst %s)", seconds(gap.worst).text);
+    } else {
+        fprintf(out, "%s stopped for ", subject);
+        print_figure(out, gap, seconds);
+    }
+}
+
+static void print_gaps(FILE *out, struct figure writes, struct figure reads)
+{
+    if (reads.count > 0 && writes.worst == 0 && reads.worst == 0) {
+        fputs("Writes and reads never stopped", out);
+        return;
+    }
+    print_gap(out, "Writes", writes);
+    if (reads.median > 0 && writes.median > 0) {
+        fputs(" and reads for ", out);
+        print_figure(out, reads, seconds);
+    } else if (reads.count > 0) {
+        print_gap(out, " and reads", reads);
+    }
+}
+
+static void print_failures(FILE *out, struct figure pinned, struct figure balanced, struct figure duration)
+{
+    if (pinned.count == 0 || balanced.count == 0) {
+        return;
+    }
+    if (pinned.worst == 0 && balanced.worst == 0) {
+        fprintf(out, "; no request failed in the fault's %.3g s", duration.median);
+        return;
+    }
+    fprintf(out, "; in the fault's %.3g s, ", duration.median);
+    print_figure(out, pinned, percent);
+    fputs(" of requests failed for clients of one member each, and ", out);
+    print_figure(out, balanced, percent);
+    fputs(" for a client of all members", out);
+}
+
+static void print_losses(FILE *out, struct figure lost, size_t runs)
+{
+    if (lost.worst > 0) {
+        fputs("; acknowledged writes were lost", out);
+        print_runs(out, lost);
+        fprintf(out, " (worst %.0f write%s)", lost.worst, lost.worst == 1 ? "" : "s");
+    } else if (lost.count < runs) {
+        fprintf(out, "; the writes could not be read back in %zu of %zu run%s", runs - lost.count, runs,
+                runs == 1 ? "" : "s");
+    } else {
+        fputs("; no acknowledged write was lost", out);
+    }
+}
+
+static void print_leases(FILE *out, const struct campaign_tally *tally)
+{
+    struct figure lost = figure_of(tally, "renewed_leases_lost");
+    struct figure lasting = figure_of(tally, "leases_not_expired");
+    struct figure overrun = figure_of(tally, "lease_overrun_time");
+    if (lost.worst > 0) {
+        fputs("; a lease that was being renewed was lost", out);
+        print_runs(out, lost);
+    } else if (lost.count > 0) {
+        fputs("; a renewed lease survived", out);
+    }
+    const char *subject = lost.count > 0 ? ", and an unrenewed one" : "; an unrenewed lease";
+    if (overrun.least < 0) {
+        fprintf(out, "%s ended up to %s early", subject, seconds(-overrun.least).text);
+    } else if (lasting.worst > 0) {
+        fprintf(out, "%s was not seen to expire", subject);
+        print_runs(out, lasting);
+    } else if (overrun.count > 0) {
+        fprintf(out, "%s outlived its TTL by ", subject);
+        print_figure(out, overrun, seconds);
+    }
+}
+
+static void print_recovery(FILE *out, struct figure recovery, struct figure missing)
+{
+    if (missing.worst > 0) {
+        fputs("; some member did not serve again", out);
+        print_runs(out, missing);
+    }
+    if (recovery.count > 0) {
+        fprintf(out, "%s every member was serving ", missing.worst > 0 ? ", and in the others" : ";");
+        print_figure(out, recovery, seconds);
+        fputs(" after the repair", out);
+    }
+}
+
+/* The metrics come from the runs that got to the end of the measurement. */
+static void print_unmeasured(FILE *out, const struct campaign_tally *tally)
+{
+    const struct {
+        uint64_t count;
+        const char *text;
+    } kinds[] = {{tally->violated + tally->shown, "violated a guarantee"},
+                 {tally->known, "met a known bug"},
+                 {tally->unjudged + tally->wrong + tally->parted, "could not be judged"}};
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        if (kinds[i].count > 0) {
+            fprintf(out, "%" PRIu64 " of %" PRIu64 " run%s %s. ", kinds[i].count, tally->runs,
+                    tally->runs == 1 ? "" : "s", kinds[i].text);
+        }
+    }
+}
+
+char *campaign_mode_sentence(const struct campaign_tally *tally)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (!out) {
+        sim_out_of_memory();
+    }
+    struct figure writes = figure_of(tally, "write_gap");
+    print_unmeasured(out, tally);
+    if (writes.count > 0) {
+        print_gaps(out, writes, figure_of(tally, "read_gap"));
+        print_failures(out, figure_of(tally, "pinned_failed_share"),
+                       figure_of(tally, "balanced_failed_share"), figure_of(tally, "fault_time"));
+        print_losses(out, figure_of(tally, "writes_lost"), writes.count);
+        print_leases(out, tally);
+        print_recovery(out, figure_of(tally, "recovery_time"), figure_of(tally, "members_not_serving"));
+        fputs(".", out);
+    } else if (tally->needs) {
+        fprintf(out, "Not measured: %s.", tally->needs);
+    } else {
+        fputs("No run completed a measurement.", out);
+    }
+    if (fclose(out) != 0) {
+        sim_out_of_memory();
+    }
+    return text;
+}

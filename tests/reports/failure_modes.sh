@@ -1,0 +1,108 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# failure_modes.sh PROGRAM: the five failure modes on the console, in JSON and on pages.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+
+# reports EXPRESSION: it is true in Python of `modes`, the list in report.json, and of `m`, the same by id.
+reports() {
+    python3 -c "
+import json
+modes = json.load(open('report.json'))['failure_modes']
+m = {mode['id']: mode for mode in modes}
+assert $1, modes" || fail "expected $1"
+}
+
+# measures STATUS OPTIONS BODY: three seeds of a measurement whose fault is BODY.
+measures() {
+    echo "scenario 'case' { failure_mode = 'leader', $2 run = function(c)
+        local leader = c:await_leader(); c:measure_failure(function() $3 end) end }" >case.lua
+    ends "$1" run case.lua --seeds 3 --brief --json report.json --html page.html
+}
+
+pictures() { sed -n '/<svg class="activity"/,/^<\/svg>/p' "$1"; }
+
+cp -r "$root/scenarios/servers/claims" .
+titles="A follower fails|The leader fails|A majority fails|The network splits|The bootstrap is interrupted"
+
+test_case "five sections, in order, before the counts"
+ends 0 run claims/modes.lua claims/partition.lua --seeds 3 --claims --brief --json report.json --html page.html --db all.db
+is "console" "$titles" "$(grep -oE "^($titles)" said | paste -sd'|')"
+is "page" "$titles|What ran" "$(grep -oE "<h2[^>]*>($titles|What ran)" page.html | cut -d'>' -f2 | paste -sd'|')"
+[ "$(grep -n 'class="wall"' page.html | cut -d: -f1)" -gt "$(grep -n 'id="bootstrap"' page.html | cut -d: -f1)" ] ||
+    fail "the grid of scenarios precedes the answer"
+reports "[mode['name'] for mode in modes] == '$titles'.split('|')"
+reports "'partition.heal' in m['partition']['claims']"
+
+test_case "the figures follow from the faults"
+reports "m['follower']['worst']['write_gap_s'] == 0 and m['follower']['balanced_failed_share'] < 0.05 < m['follower']['pinned_failed_share']"
+reports "all(0.9 <= m[id]['write_gap_s'] <= m[id]['worst']['write_gap_s'] < 4.5 for id in ('leader', 'partition'))"
+reports "all(8 <= m[id]['write_gap_s'] < 11 for id in ('majority', 'bootstrap'))"
+reports "all(mode['worst']['writes_lost'] == 0 and mode['fault_s'] == 8 and mode['recovery_s'] < 2 for mode in modes)"
+reports "m['follower']['lease_overrun_s'] < 1 and m['majority']['lease_overrun_s'] > 8"
+
+test_case "the replay line gives the median run, whose history has the reported gap"
+python3 -c "import json; print(json.load(open('report.json'))['failure_modes'][1]['median_run']['replay'].split(' ', 1)[1])" >line
+eval "ends 0 $(cat line) --export run.csv"
+gap=$(python3 -c "
+import csv
+rows = list(csv.DictReader(open('run.csv')))
+puts = {row['value_1'] for row in rows if row['kind'] == 'invoke' and 'put' in row['what']}
+times = [float(row['time_s']) for row in rows if row['kind'] == 'return' and row['value_1'] in puts and row['value_2'] == '0']
+print(max(b - a for a, b in zip(times, times[1:])))")
+reports "abs(m['leader']['write_gap_s'] - $gap) < 1e-6"
+
+test_case "shards merge into the same pictures, without the scripts"
+for shard in 1 2; do ends 0 run claims/modes.lua --seeds 3 --shard $shard/2 --db $shard.db; done
+mv claims elsewhere
+ends 0 merge 1.db 2.db -o merged.db --html merged.html
+mv elsewhere claims
+pictures page.html >whole.svg
+pictures merged.html | cmp - whole.svg || fail "the merged pictures differ"
+has a-failed whole.svg
+
+test_case "two files are compared on equal axes"
+ends 0 run claims/modes.lua --seeds 3 --param election=3 --db slow.db --against all.db --html against.html
+ends 0 report all.db slow.db -o compared.html
+for page in against.html compared.html; do
+    python3 - $page <<'PYTHON' || fail "$page has unequal axes"
+import re, sys
+sections = re.findall(r'<section class="card mode".*?</section>', open(sys.argv[1]).read(), re.S)
+assert len(sections) == 5
+for section in sections:
+    pictures = re.findall(r'<svg class="activity".*?</svg>', section, re.S)
+    assert len(set(pictures[:2])) == 2
+    assert len({tuple(re.findall(r'a-tick" x="([\d.]+)"[^>]*>([^<]*)', picture)) for picture in pictures}) == 1
+    assert len({frozenset(re.findall(r'"end">(\d+ m?s)<', picture)) for picture in pictures}) == 1
+PYTHON
+done
+
+test_case "lost writes are counted"
+measures 0 'tolerance = "lossy", checks = { durability = false },' '
+    local backup = c:backup(leader); sleep(1*s)
+    for _, m in ipairs(c:members()) do m:crash() end
+    c:restore(backup)'
+reports "m['leader']['writes_lost'] >= 12"
+says "acknowledged writes were lost in 3 of 3 runs"
+
+test_case "a member that stays down is not called recovered"
+measures 0 '' 'leader:crash(); sleep(3*s)'
+reports "m['leader']['recovery_s'] is None and m['leader']['members_not_serving'] == 1"
+
+test_case "a failed measurement says so, and draws the failed run"
+measures 1 '' 'leader:crash(); expect(false)'
+reports "m['leader']['write_gap_s'] is None and m['leader']['sentence'].startswith('3 of 3 runs violated')"
+has 'The first run that failed' page.html
+
+test_case "a run with a known finding is drawn too"
+echo '[file: case.lua] expect: *' >known.txt
+ends 0 run case.lua --seeds 2 --known known.txt --html page.html
+has '2 of 2 runs met a known bug' page.html
+has 'class="a-write"' page.html
+
+test_case "mistakes are refused"
+runs 2 'failure_mode.*"follower"' '' 'failure_mode = "followers",'
+runs 2 'c:measure_failure(fn).*a function' 'c:measure_failure(5)'
+finish
