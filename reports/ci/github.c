@@ -8,6 +8,7 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/modes/modes.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -118,6 +119,21 @@ static void put_timeline(const struct campaign *campaign, const struct campaign_
     free(timeline);
 }
 
+static void put_modes(const struct campaign *campaign, FILE *out)
+{
+    for (const struct campaign_mode *mode = campaign_modes; mode < campaign_modes + CAMPAIGN_MODE_COUNT;
+         mode++) {
+        size_t slot = 0;
+        for (const struct campaign_tally *tally; (tally = campaign_mode_next(campaign, mode, &slot));) {
+            char *sentence = campaign_mode_sentence(tally);
+            fprintf(out, "**%s.** ", mode->title);
+            report_text_markdown(out, sentence);
+            fputs("\n\n", out);
+            free(sentence);
+        }
+    }
+}
+
 static void put_summary(const struct campaign *campaign, FILE *out)
 {
     size_t bad = 0;
@@ -127,8 +143,10 @@ static void put_summary(const struct campaign *campaign, FILE *out)
         bad += is_bad(tally);
         held += campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD && !tally->is_incomplete;
     }
-    fprintf(out, "### Faultline: %zu of %zu scenarios held%s\n\n%" PRIu64 " runs\n", held,
-            campaign->tally_count, campaign->gap_count > 0 ? " (incomplete)" : "", campaign->tallied);
+    fprintf(out, "### Faultline: %zu of %zu scenarios held%s\n\n", held, campaign->tally_count,
+            campaign->gap_count > 0 ? " (incomplete)" : "");
+    put_modes(campaign, out);
+    fprintf(out, "%" PRIu64 " runs\n", campaign->tallied);
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);
         fputs("\n- not judged: ", out);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_sources(sim
     SOURCES
+        activity.c
         checkers.c
         history.c
         judged.c

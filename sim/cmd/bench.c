@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/base/nearest.h"
 #include "sim/bench/history.h"
+#include "sim/bench/activity.h"
 #include "sim/bench/checkers.h"
 #include "sim/bench/raft.h"
 #include "sim/bench/recovery.h"
@@ -182,6 +183,16 @@ static bool run_world_judges(const struct printer *printer)
     return result.is_good;
 }
 
+static bool run_world_activity(const struct printer *printer)
+{
+    struct bench_world_options options = {
+        .members = 3, .rate = 100, .has_faults = true, .seed_ns = 60 * second_ns, .cpu_ns = 3 * second_ns};
+    struct bench_activity_result result = bench_activity(&options);
+    print_figure(printer, "world-activity", 100 * result.counting, "%", 3, true);
+    print_figure(printer, "world-activity.encode", 100 * result.encoding, "%", 3, true);
+    return result.is_correct;
+}
+
 static bool run_world_idle(const struct printer *printer)
 {
     struct bench_world_options options = {.members = 5, .seed_ns = 600 * second_ns, .cpu_ns = 2 * second_ns};
@@ -335,6 +346,7 @@ static const struct bench benches[] = {
     {"raft-wide-judged", "raft-wide with all checkers", run_raft_wide_judged},
     {"world", "3 members, 100 requests/s, faults, all checkers", run_world},
     {"world-judges", "overhead of each checker, in % of the simulation without checkers", run_world_judges},
+    {"world-activity", "overhead of the activity plot in world, in %", run_world_activity},
     {"world-idle", "5 idle members, all checkers", run_world_idle},
     {"swarm", "runs of 60 simulated s, 5 members, 100 requests/s, faults, all checkers", run_swarm},
     {"long", "3 members for an hour and for a day, 10 writes/s, all checkers", run_long},

@@ -63,6 +63,10 @@ pictures page.html >whole.svg
 pictures merged.html | cmp - whole.svg || fail "the merged pictures differ"
 has a-failed whole.svg
 
+test_case "a CI job's summary has the five sentences"
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md "$faultline" merge 1.db 2.db -o again.db
+is "summary" "$titles" "$(sed -n 's/^\*\*\(.*\)\.\*\* Writes .*/\1/p' summary.md | paste -sd'|')"
+
 test_case "two files are compared on equal axes"
 ends 0 run claims/modes.lua --seeds 3 --param election=3 --db slow.db --against all.db --html against.html
 ends 0 report all.db slow.db -o compared.html
@@ -101,6 +105,13 @@ echo '[file: case.lua] expect: *' >known.txt
 ends 0 run case.lua --seeds 2 --known known.txt --html page.html
 has '2 of 2 runs met a known bug' page.html
 has 'class="a-write"' page.html
+
+test_case "a results file of 0.5.0 has its claims in their mode, without figures"
+cp "$root/tests/reports/old/results-9f69681d.db" old.db
+ends 1 report old.db -o report.json -o page.html --against all.db
+reports "[(mode['name'], mode['claims'], mode['write_gap_s']) for mode in modes] == [('The leader fails', ['leader.elected'], None)]"
+has 'failure timeline' page.html
+ends 1 merge old.db -o upgraded.db
 
 test_case "mistakes are refused"
 runs 2 'failure_mode.*"follower"' '' 'failure_mode = "followers",'
