@@ -1284,6 +1284,9 @@ function param(name, default) end
 ---@return string?
 function declare_param(name, options) end
 
+---`param_used(name, value, cond)`: for a fuzzer that may skip a value of --param: a campaign is not judged unless cond is true in some run
+function param_used(name, value, cond) end
+
 ---`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels), method=, undo=, fuzzers=, inject=}; inject(m), if present, returns the function that undoes the fault
 ---@return table<string, table>
 function fault_kinds() end

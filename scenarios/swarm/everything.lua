@@ -65,6 +65,7 @@ scenario "swarm: everything at once, within what is promised" {
   tolerance = story.tolerance, checks = checks,
   cluster = world.cluster, network = world.network, disk = world.disk, clock = world.clock, cpu = world.cpu,
   run = function(c)
+    sequences.count_given(false)
     if story.run then return story.run(c, world) end
     local swarm = faults.begin(c, world, doomed(c))
     local prober = faults.prober(swarm)

@@ -132,6 +132,12 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
         [SCRIPT_INPUT_POINT] =
             {"",
              ": the injection point never fired in any run; correct its point or options, or run more seeds"},
+        [SCRIPT_INPUT_OWN_FAULT] = {"the fault ",
+                                    " had nothing to act on in any run; add a workload that it can hit, keep "
+                                    "the program's data in /data, or run more seeds"},
+        [SCRIPT_INPUT_VALUE] =
+            {"--param ",
+             " was skipped in every run; it may need more members or other options, or run more seeds"},
         [SCRIPT_INPUT_COMMAND] = {"the test command ", " never ran; run more seeds or longer ones"},
         [SCRIPT_INPUT_FAULT_KIND] = {"--faults ",
                                      ": no such fault took effect in any run; run more seeds or longer ones"},

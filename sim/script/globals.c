@@ -5,6 +5,7 @@
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
 #include "sim/script/fuzz.h"
+#include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
@@ -264,6 +265,11 @@ static int call_choose_evenly(lua_State *lua)
 static int call_reached(lua_State *lua)
 {
     return script_call_reached(lua);
+}
+
+static int call_param_used(lua_State *lua)
+{
+    return script_call_param_used(lua);
 }
 
 static int call_fault_kinds(lua_State *lua)

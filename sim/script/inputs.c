@@ -5,9 +5,11 @@
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/script/run.h"
+#include "sim/script/value.h"
 #include "sim/world/application.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/evidence/used.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/services.h"
 
 #include <stdio.h>
@@ -54,6 +56,43 @@ static bool draws_workloads(const struct script_run *run, const struct sim_targe
     return target->is_fuzzing && has_read_param(run->state, "workloads");
 }
 
+bool script_is_fuzzer(const struct script_run *run)
+{
+    for (const char *const *tag = run->scenario->tags; tag && *tag; tag++) {
+        if (strcmp(*tag, "swarm") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A scenario's faults, unless they come from a fuzzer or from --exhaust. */
+static void count_own_faults(const struct script_run *run, const struct sim_target *target)
+{
+    if (script_is_fuzzer(run) || target->is_fuzzing || target->faults || run->is_trial) {
+        return;
+    }
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        if (sim_fault_kind_is_due(run->world, kind)) {
+            char name[CHECK_LIMIT_TEXT_MAX];
+            (void)snprintf(name, sizeof name, "%s of \"%.150s\"", row->name, run->scenario->name);
+            script_input_count(run, SCRIPT_INPUT_OWN_FAULT, name, sim_has_fault_kind(run->world, kind));
+        }
+    }
+}
+
+int script_call_param_used(lua_State *lua)
+{
+    static const char call[] = "param_used(name, value, cond)";
+    const struct script_run *run = script_run_check(lua, call);
+    const char *name = script_check_text(lua, 1, call);
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "%.80s=%.160s", name, script_check_text(lua, 2, call));
+    script_input_count(run, SCRIPT_INPUT_VALUE, text, lua_toboolean(lua, 3));
+    return 0;
+}
+
 void script_inputs_conclude(const struct script_run *run)
 {
     const struct script_state *state = run->state;
@@ -72,6 +111,7 @@ void script_inputs_conclude(const struct script_run *run)
         }
     }
     script_fuzz_count_inputs(run, target->faults);
+    count_own_faults(run, target);
     script_points_count(run);
     sim_used_conclude(run->world, draws_workloads(run, target));
     check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);

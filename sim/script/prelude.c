@@ -14,6 +14,7 @@
 #include "sim/script/bindings/lock.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/reconfigure.h"
+#include "sim/world/fault_counts.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -161,6 +162,7 @@ static int check_nemesis(lua_State *lua)
         struct script_path every = script_path_in(&path, "every");
         script_path_error(lua, &every, "found 0, expected a positive interval between faults");
     }
+    sim_count_nemesis(script_run_check(lua, "c:nemesis")->world);
     if (lua_getfield(lua, 1, "kinds") == LUA_TNIL) {
         script_fault_push_defaults(lua, SIM_BY_NEMESIS);
     } else {

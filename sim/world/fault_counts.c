@@ -51,6 +51,15 @@ void sim_count_operation(struct sim_world *world, enum sim_ask ask)
     world->faults->injected[SIM_KIND_COMPACT] += ask == SIM_ASK_COMPACT;
 }
 
+void sim_count_request(struct sim_world *world, const struct wire_request *request)
+{
+    struct sim_fault_record *record = world->faults;
+    if (world->now_ns < record->stalled_until_ns && !world->is_healed) {
+        record->has_write_during_stall |=
+            request->kind == WIRE_OPERATION || (request->kind == WIRE_KV && request->op.kind != KV_RANGE);
+    }
+}
+
 void sim_count_pattern(struct sim_world *world, enum sim_fault_kind kind)
 {
     struct sim_fault_record *record = world->faults;
@@ -61,6 +70,23 @@ void sim_count_pattern(struct sim_world *world, enum sim_fault_kind kind)
         record->injected_ns[part] == world->now_ns) {
         record->injected[kind]++;
     }
+}
+
+void sim_count_miss(struct sim_world *world, enum sim_fault_kind kind)
+{
+    world->faults->was_missed[kind] |= !world->is_healed;
+}
+
+void sim_count_void_power_loss(struct sim_world *world, uint64_t count)
+{
+    struct sim_fault_record *record = world->faults;
+    uint64_t left = record->injected[SIM_KIND_POWER_OFF] - record->voided[SIM_KIND_POWER_OFF];
+    record->voided[SIM_KIND_POWER_OFF] += count < left ? count : left;
+}
+
+void sim_count_nemesis(struct sim_world *world)
+{
+    world->faults->has_nemesis = true;
 }
 
 static void note_idle_fault(struct sim_world *world, const char *what)
@@ -74,6 +100,7 @@ void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, boo
         sim_fault_begin(machine, kind);
         sim_cover(machine, SIM_FAULT_ROT);
     } else {
+        sim_count_miss(machine->world, kind);
         sim_disturb(machine, machine->world->now_ns);
         note_idle_fault(machine->world, "bit rot flipped nothing, because its files had no synced data");
     }
@@ -152,7 +179,11 @@ static bool has_sent_snapshot(const struct sim_world *world)
 
 bool sim_has_fault_kind(const struct sim_world *world, enum sim_fault_kind kind)
 {
-    bool was_injected = world->faults->injected[kind] > 0;
+    bool was_injected = world->faults->injected[kind] > world->faults->voided[kind];
+    if (kind == SIM_KIND_BLACKOUT) {
+        was_injected &=
+            world->faults->injected[SIM_KIND_POWER_OFF] > world->faults->voided[SIM_KIND_POWER_OFF];
+    }
     switch (sim_fault_row(kind)->evidence) {
     case SIM_EVIDENCE_NONE:
         break;
@@ -166,6 +197,22 @@ bool sim_has_fault_kind(const struct sim_world *world, enum sim_fault_kind kind)
         return was_injected && has_sent_snapshot(world);
     }
     return was_injected;
+}
+
+bool sim_fault_kind_is_due(const struct sim_world *world, enum sim_fault_kind kind)
+{
+    const struct sim_fault_record *record = world->faults;
+    const struct sim_fault_row *row = sim_fault_row(kind);
+    /* A loss rate acts on every packet, even if chance spares them all. */
+    if (!row->method || row->evidence == SIM_EVIDENCE_LOST_MESSAGE) {
+        return false;
+    }
+    /* Then the run has shown that writes do not wait for that disk. */
+    if (kind == SIM_KIND_DISK_STALL && record->has_write_during_stall && !sim_has_fault_kind(world, kind)) {
+        return false;
+    }
+    return (record->injected[kind] > 0 || record->was_missed[kind]) &&
+           !(record->has_nemesis && sim_has_fault(world));
 }
 
 void sim_fault_counts_conclude(struct sim_world *world)

@@ -19,8 +19,16 @@ bool sim_is_injected(uint32_t number);
 void sim_count_fault(struct sim_world *world, const char *kind);
 /* Counts a request that changes the membership, the leader or a member's files. */
 void sim_count_operation(struct sim_world *world, enum sim_ask ask);
+/* A client's request has reached a member. */
+void sim_count_request(struct sim_world *world, const struct wire_request *request);
 /* Counts a kind that consists of other faults, provided that one of those was injected in this instant. */
 void sim_count_pattern(struct sim_world *world, enum sim_fault_kind kind);
+/* The fault was asked for, but found nothing to be injected into, such as a connection to reset. */
+void sim_count_miss(struct sim_world *world, enum sim_fault_kind kind);
+/* So many power losses, or UINT64_MAX for all, spared the data that they were meant to test. */
+void sim_count_void_power_loss(struct sim_world *world, uint64_t count);
+/* From now on, faults are drawn at random, so that not each kind can be expected to take effect. */
+void sim_count_nemesis(struct sim_world *world);
 /* Bit rot affects only synced data, so it may find nothing to flip. */
 void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, bool has_effect);
 /* The machine's disk is about to stop returning errors. */
@@ -33,6 +41,8 @@ bool sim_has_fault_of(const struct sim_world *world, uint32_t number);
 bool sim_has_fault_named(const struct sim_world *world, const char *kind);
 /* The same for a row of the table of faults, each of which has its own counter. */
 bool sim_has_fault_kind(const struct sim_world *world, enum sim_fault_kind kind);
+/* Did the run try this kind, so that a campaign in which it never takes effect has left an input unused? */
+bool sim_fault_kind_is_due(const struct sim_world *world, enum sim_fault_kind kind);
 void sim_fault_counts_conclude(struct sim_world *world);
 
 #endif

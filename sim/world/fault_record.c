@@ -2,6 +2,7 @@
 #include "sim/world/fault_record.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/fault_patterns.h"
 #include "sim/world/inside.h"
 
@@ -174,6 +175,9 @@ void sim_fault_begin_for(struct sim_machine *machine, enum sim_fault_kind kind, 
     assert(sim_fault_row(kind)->undo == SIM_UNDO_TIME);
     uint64_t to_ns = duration_ns < UINT64_MAX - world->now_ns ? world->now_ns + duration_ns : UINT64_MAX;
     add(world, (struct sim_fault_entry){.kind = kind, .machine = machine->number, .to_ns = to_ns});
+    if (kind == SIM_KIND_DISK_STALL && to_ns > world->faults->stalled_until_ns) {
+        world->faults->stalled_until_ns = to_ns;
+    }
 }
 
 void sim_fault_undo(struct sim_world *world, enum sim_fault_undo undo, uint32_t machine)
@@ -215,6 +219,8 @@ void sim_fault_partition(struct sim_world *world, const uint32_t *groups, uint32
     sim_fault_undo(world, SIM_UNDO_HEAL, 0);
     if (sim_machine_set_count(&entry.peers) > 0) {
         add(world, entry);
+    } else {
+        sim_count_miss(world, SIM_KIND_PARTITION);
     }
 }
 

@@ -27,6 +27,11 @@ struct sim_fault_record {
     struct sim_fault_span *spans; /* The last result of sim_fault_spans. */
     /* Counters go on when the entries are full. */
     uint64_t injected[SIM_KIND_COUNT];
+    uint64_t voided[SIM_KIND_COUNT]; /* Of those, how many turned out to have nothing to act on. */
+    bool was_missed[SIM_KIND_COUNT]; /* One was asked for, and had nothing to be injected into. */
+    bool has_nemesis;
+    uint64_t stalled_until_ns;                 /* Of any disk, */
+    bool has_write_during_stall;               /* and whether a client has sent a write meanwhile. */
     uint64_t injected_ns[SIM_KIND_COUNT];      /* When it last was. */
     bool has_failed_operation[SIM_KIND_COUNT]; /* For SIM_EVIDENCE_FAILED_OPERATION. */
     struct sim_link_options usual_network;     /* At the start of the run. */

@@ -485,10 +485,11 @@ void sim_cut(struct sim_world *world, sim_machine_number a, sim_machine_number b
 
 void sim_isolate(struct sim_world *world, sim_machine_number member)
 {
-    sim_fault_begin(sim_machine_at(world, member), SIM_KIND_ISOLATE);
+    sim_count_miss(world, SIM_KIND_ISOLATE); /* Unless it has a link, below. */
     for (const struct sim_machine *other = NULL; (other = sim_machine_next(world, other));) {
         bool are_apps = sim_is_app_number(member) && sim_is_app_number(other->number);
         if (other->number != member && (sim_is_member(other) || are_apps)) {
+            sim_fault_begin(sim_machine_at(world, member), SIM_KIND_ISOLATE);
             cut_one(world, member, other->number);
             cut_one(world, other->number, member);
         }

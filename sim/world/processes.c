@@ -125,6 +125,7 @@ const char *sim_connections_reset(struct sim_world *world, sim_machine_number nu
         sim_fault_set(world, SIM_KIND_RESET, number, peer, true);
         sim_count_fault(world, "connection reset");
     } else {
+        sim_count_miss(world, SIM_KIND_RESET);
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "c:reset found no connection");
     }
     return NULL;

@@ -69,6 +69,7 @@ void sim_cover_asked(struct sim_machine *machine, const struct wire_request *req
     struct sim_world *world = machine->world;
     enum sim_ask ask;
     uint32_t about = 0;
+    sim_count_request(world, request);
     if (!sim_ask_of(request, &ask)) {
         return;
     }

@@ -1,3 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_test_script(faults_calls "script" faults/calls.sh $<TARGET_FILE:faultline>)
 faultline_test_script(faults_digests "server;unsanitized" faults/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(faults_idle "server;unsanitized" faults/idle.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

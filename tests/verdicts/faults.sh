@@ -11,7 +11,7 @@ has '"link change": 1' r.json
 "$faultline" report r.db -o stored.html
 for page in r.html stored.html; do has '1 crash, 2 pause, 1 link change' $page; done
 
-on_kv 0 'note: a disk was set to fail or be full, but no operation failed' 'm:disk { error = { write = 1 } } sleep(1) m:disk { error = { write = 0 } }'
+on_kv 3 'note: a disk was set to fail or be full, but no operation failed' 'm:disk { error = { write = 1 } } sleep(1) m:disk { error = { write = 0 } }'
 has '^faults injected: 1 disk fault$'
 on_kv 0 '1 held' 'm:disk { error = { write = 1 } } cli:put("k", "v") m:disk { error = { write = 0 } } expect(cli:put("k", "v"))'
 ! grep -q note: out || fail "the disk fault had an effect"

@@ -186,9 +186,14 @@ all.no_quorum = {
   end,
 }
 
+local given -- The user's sequences, each of which some seed must run.
+
 -- Declares the parameter `sequence`. Call it once all sequences are defined.
 ---@return string? given
-function sequences.declare() return declare_param("sequence", { values = names.keys(all, "none"), list = true }) end
+function sequences.declare()
+  given = declare_param("sequence", { values = names.keys(all, "none"), list = true })
+  return given
+end
 
 ---@param swarm swarm.state
 ---@param name string
@@ -225,7 +230,9 @@ function sequences.run(swarm, name)
   reached(sequence.state, false)
   c:await_healthy { within = 60*s + 60 * E }
   local on = stage.new(swarm, c:leader() or c[1]) -- A driver need not name a leader.
-  if not applies(swarm, name) or #on.followers + 1 < sequence.voters then return record("skipped_sequences", 1) end
+  local can_run = applies(swarm, name) and #on.followers + 1 >= sequence.voters
+  if given then param_used("sequence", name, can_run) end
+  if not can_run then return record("skipped_sequences", 1) end
   note("sequence " .. name)
   on:write(on.leader)
   reached(sequence.state, sequence.run(on) or false)

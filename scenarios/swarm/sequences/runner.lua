@@ -38,9 +38,17 @@ if not offers("etcd") then
   all = portable
 end
 
+local given -- The user's sequence, which some seed must run.
+
+-- Call it at the start of a run, and again once the sequence has run.
+---@param has_run boolean
+function sequences.count_given(has_run)
+  if given and given ~= "any" then param_used("sequence", parameters.sequences[given] or given, has_run) end
+end
+
 -- Declare the parameter that selects one sequence.
 function sequences.declare()
-  declare_param("drill", {
+  given = declare_param("drill", {
     alias = "sequence", values = parameters.keys(all, "any"), value_aliases = parameters.sequences,
   })
 end
@@ -88,6 +96,7 @@ function sequences.run_one(swarm, prober)
   for _, sequence in ipairs(shuffled(swarm)) do
     if sequence(swarm, leader, choose(followers), prober) ~= false then
       swarm.played[sequence] = true
+      sequences.count_given(true)
       break
     end
   end

@@ -1,10 +1,11 @@
 /* The network between members and clients, as a scenario changes it. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/bindings/cluster.h"
 #include "sim/script/arguments.h"
+#include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/file.h"
 #include "sim/script/needs.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/port_cut.h"
 
 /* Put the machines of the list (or the one machine) at `index` into a group. */
@@ -23,7 +24,8 @@ static void add_group(lua_State *lua, int index, uint32_t group, uint32_t *group
         sim_machine_number machine = script_check_machine(lua, -1, call);
         lua_pop(lua, 1);
         if (groups[machine] != 0 && groups[machine] != group) {
-            script_error(lua, "%s: found machine %s%u in two groups", call, sim_is_app_number(machine) ? "a" : "",
+            script_error(lua, "%s: found machine %s%u in two groups", call,
+                         sim_is_app_number(machine) ? "a" : "",
                          (unsigned)(sim_is_app_number(machine) ? sim_client_number(machine) : machine));
         }
         groups[machine] = group;
@@ -91,10 +93,21 @@ static int each_link(lua_State *lua, const char *call, struct sim_world *world, 
     return 0;
 }
 
+/* An empty list of machines leaves a fault nothing to act on. */
+static void count_if_empty(lua_State *lua, int last, struct sim_world *world, enum sim_fault_kind kind)
+{
+    for (int index = 2; index <= last; index++) {
+        if (count_at(lua, index) == 0) {
+            sim_count_miss(world, kind);
+        }
+    }
+}
+
 int script_cluster_isolate(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "isolate");
     script_check_list(lua, 2, "c:isolate(m)");
+    count_if_empty(lua, 2, run->world, SIM_KIND_ISOLATE);
     for (lua_Integer i = 1; i <= count_at(lua, 2); i++) {
         sim_isolate(run->world, machine_at(lua, 2, i, "c:isolate(m)"));
     }
@@ -107,18 +120,21 @@ int script_cluster_cut(lua_State *lua)
     static const struct script_key key = {"port", SCRIPT_U32, 0, 1, UINT16_MAX, NULL};
     uint32_t port = 0;
     if (!lua_isnoneornil(lua, 4) && (!lua_istable(lua, 4) || lua_rawlen(lua, 4) > 0)) {
-        script_argument_error(lua, 4, "c:cut(a, b, {port=})", "options; several machines go in a list, as in c:cut(a, {b, c})");
+        script_argument_error(lua, 4, "c:cut(a, b, {port=})",
+                              "options; several machines go in a list, as in c:cut(a, {b, c})");
     }
     script_read_table(lua, 4, &(struct script_path){.call = "c:cut"}, &key, 1, &port);
     if (port != 0) {
         script_need(lua, SIM_CAN_PROCESSES);
     }
+    count_if_empty(lua, 3, run->world, port != 0 ? SIM_KIND_PORT_CUT : SIM_KIND_CUT);
     return each_link(lua, "c:cut(a, b)", run->world, (uint16_t)port, sim_cut);
 }
 
 int script_cluster_hold(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "hold");
+    count_if_empty(lua, 3, run->world, SIM_KIND_DELAY);
     return each_link(lua, "c:hold(a, b)", run->world, 0, sim_hold_link);
 }
 

@@ -214,17 +214,6 @@ int script_call_at(lua_State *lua)
     return 0;
 }
 
-/* A fuzzer sets points at random, and counts on only some of them firing. */
-static bool is_fuzzer(const struct script_run *run)
-{
-    for (const char *const *tag = run->scenario->tags; tag && *tag; tag++) {
-        if (strcmp(*tag, "swarm") == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A scenario may watch for an event in order to assert or measure that it never happens, also in the callback. */
 static bool is_optional(const struct script_run *run, const struct script_trigger *trigger)
 {
@@ -242,7 +231,7 @@ static bool is_optional(const struct script_run *run, const struct script_trigge
 
 void script_points_count(const struct script_run *run)
 {
-    if (is_fuzzer(run)) {
+    if (script_is_fuzzer(run)) {
         return;
     }
     for (size_t verb = 0; verb < SIM_VERB_COUNT; verb++) {

@@ -197,6 +197,16 @@ static void see_rename(const struct server_node *node, const struct linux_file_e
     }
 }
 
+static void see_storage(struct server_syncs *syncs, const struct linux_file_event *event)
+{
+    if (!event->is_volatile) {
+        bool has_begun = syncs->pending_count > 0 || syncs->acknowledged_count > 0;
+        syncs->has_used_disk |= has_begun && !event->is_for_all; /* sync() covers even an unused disk. */
+    } else if (event->kind == LINUX_FILE_WRITTEN) {
+        syncs->has_stored_elsewhere |= syncs->pending_count > 0;
+    }
+}
+
 void server_syncs_see_file(void *context, const struct linux_file_event *event)
 {
     struct server_node *node = context;
@@ -208,6 +218,9 @@ void server_syncs_see_file(void *context, const struct linux_file_event *event)
     }
     if (is_server && node->server->driver->file) {
         node->server->driver->file(node, event);
+    }
+    if (is_server) {
+        see_storage(server_syncs_of(node->world), event);
     }
     if (event->kind == LINUX_FILE_SYNC_BEGUN) {
         *sync_of(node->dirty, event->tid) =

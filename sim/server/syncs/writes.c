@@ -7,6 +7,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/workloads/writes.h"
+#include "sim/world/fault_counts.h"
 
 #include <stdlib.h>
 
@@ -141,6 +142,10 @@ void server_syncs_conclude(struct sim_world *world)
     const struct server *server = world->target->context;
     const struct server_pending_write *write = &server_syncs_of(world)->early;
     const char *lead = write->caller[0] != '\0' ? ", in " : "";
+    const struct server_syncs *syncs = server_syncs_of(world);
+    if (syncs->acknowledged_count > 0 && syncs->has_stored_elsewhere && !syncs->has_used_disk) {
+        sim_count_void_power_loss(world, UINT64_MAX);
+    }
     if (write->client == 0) {
         return;
     }
