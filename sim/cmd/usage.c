@@ -18,7 +18,8 @@ struct task {
 };
 
 static const struct task tasks[] = {
-    {"List something else", "--bugs --bug-table --fault-table --checks --claims --points ", .command = "list"},
+    {"List something else", "--bugs --bug-table --fault-table --checks --claims --points ",
+     .command = "list"},
     {"Choose what runs",
      .options = "--seeds --seed --trials --until-sure --filter --tag --claim --scenario --param "},
     {"Change the run", .options = "--branch --without --until "},
