@@ -125,6 +125,7 @@ bool sim_guard_is_foreign(const char *path)
                    {"{\"displayTimeUnit\"", "{\"faultline\":"},
                    {"-- Violates \"", "\n-- Shrunk from "},
                    {"FAULTTR", ""},
+                   {"<svg ", " class=\"activity\" "},
                    {"TN:\nSF:", ""},
                    {"number,time_s,machine,", ""},
                    {"{:index 0, ", ""},
