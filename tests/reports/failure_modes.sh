@@ -64,8 +64,8 @@ pictures merged.html | cmp - whole.svg || fail "the merged pictures differ"
 has a-failed whole.svg
 
 test_case "a CI job's summary has the five sentences"
-GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md "$faultline" merge 1.db 2.db -o again.db
-is "summary" "$titles" "$(sed -n 's/^\*\*\(.*\)\.\*\* Writes .*/\1/p' summary.md | paste -sd'|')"
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.txt "$faultline" merge 1.db 2.db -o again.db
+is "summary" "$titles" "$(sed -n 's/^\*\*\(.*\)\.\*\* Writes .*/\1/p' summary.txt | paste -sd'|')"
 
 test_case "two files are compared on equal axes"
 ends 0 run claims/modes.lua --seeds 3 --param election=3 --db slow.db --against all.db --html against.html
