@@ -4,6 +4,7 @@ faultline_sources(reports
         anomaly.c
         diagram.c
         divergence.c
+        fault_marks.c
         html.c
         html_claims.c
         html_failure.c

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/anomaly.h"
+#include "reports/html/fault_marks.h"
 #include "reports/html/html.h"
 #include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"
@@ -19,13 +20,14 @@ enum { SEEDS = 12 };
 static void write_timeline(const struct campaign_failure *failure, FILE *out)
 {
     uint32_t digits = campaign_events_digits(failure->events, failure->event_count);
+    json_t *marks = report_fault_marks(failure->activity);
     fputs("<ol class=\"story\" aria-label=\"failure timeline\">\n", out);
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
         char when[32];
         campaign_text_time(event->time_ns, when);
         fprintf(out, "<li class=\"%s\"><span class=\"when\">%.*s s</span><span class=\"who\">",
-                report_svg_class(event->text), (int)(strlen(when) - 10 + digits), when);
+                report_fault_marks_class(marks, event), (int)(strlen(when) - 10 + digits), when);
         report_text_escape(out,
                            event->machine == 0 && strncmp(event->text, "now ", 4) == 0 ? "" : event->member);
         fputs("</span><span>", out);
@@ -33,6 +35,7 @@ static void write_timeline(const struct campaign_failure *failure, FILE *out)
         fputs("</span></li>\n", out);
     }
     fputs("</ol>\n", out);
+    json_decref(marks);
 }
 
 static bool has_checker(const struct campaign_failure *failure)

@@ -13,6 +13,7 @@
 #include "reports/activity/plot.h"
 #include "reports/explanation.h"
 #include "reports/flight.h"
+#include "reports/html/fault_marks.h"
 #include "reports/origin.h"
 #include "reports/html/anomaly.h"
 #include "reports/html/page_text.h"
@@ -352,6 +353,7 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "drawn", drawn(run->outcome));
     json_object_set_new(all, "story", story(run->failure));
     json_object_set_new(all, "impairments", impairments(page));
+    json_object_set_new(all, "fault_events", report_fault_marks(run->outcome->activity));
     json_object_set_new(all, "activity", report_activity_for_page(run->outcome->activity));
     json_object_set_new(all, "explanation", run->explanation ? report_explanation_object(run) : json_null());
     json_object_set_new(all, "parted", parted(run->parted));

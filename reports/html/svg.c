@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/svg.h"
 
+#include "reports/html/fault_marks.h"
 #include "reports/html/html_modes.h"
 #include "reports/text.h"
 #include "sim/campaign/modes/figures.h"
@@ -158,6 +159,7 @@ void report_svg_timeline(const struct campaign_failure *failure, FILE *out)
     assert(failure->event_count > 0);
     uint32_t lanes[LANES_MAX];
     size_t lane_count = lanes_of(failure, lanes);
+    json_t *marks = report_fault_marks(failure->activity);
     int height = LANE_TOP + (int)lane_count * LANE_HEIGHT + AXIS_HEIGHT;
     uint64_t first_ns = failure->events[0].time_ns;
     uint64_t span_ns = failure->time_ns > first_ns ? failure->time_ns - first_ns : 0;
@@ -179,7 +181,7 @@ void report_svg_timeline(const struct campaign_failure *failure, FILE *out)
             continue; /* How things stand is no event. */
         }
         double part = span_ns == 0 ? 0 : (double)(event->time_ns - first_ns) / (double)span_ns;
-        const char *kind = report_svg_class(event->text);
+        const char *kind = report_fault_marks_class(marks, event);
         char when[32];
         campaign_text_time(event->time_ns, when);
         fprintf(out, "<circle class=\"%s\" cx=\"%.1f\" cy=\"%d\" r=\"%s\"><title>%s ", kind,
@@ -190,6 +192,7 @@ void report_svg_timeline(const struct campaign_failure *failure, FILE *out)
         report_text_escape(out, event->text);
         fprintf(out, "</title></circle>");
     }
+    json_decref(marks);
     draw_axis(failure, first_ns, span_ns, height - 6, out);
     fprintf(out, "</svg>");
 }

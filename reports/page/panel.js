@@ -190,9 +190,7 @@ function classOf(slot) {
   if (kind === KIND.role && data.a[slot] === 2) {
     return "leader";
   }
-  const faults = [KIND.crash, KIND["power off"], KIND.stopped, KIND.pause, KIND.wipe, KIND.cut, KIND.fault, KIND.lose,
-    KIND.clock, KIND["disk lost"], KIND["refuse frame"]];
-  return faults.includes(kind) ? "fault" : "";
+  return isFault(slot) ? "fault" : "";
 }
 
 function addRow(list, slot) {

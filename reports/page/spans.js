@@ -53,6 +53,18 @@ const markOfKind = about.kinds.map((kind, number) => {
   }
 });
 
+/* The run's spans say which events are faults. Without them, as in the diagrams of earlier releases, its group must. */
+const faultEvents = about.fault_events && new Set(about.fault_events);
+
+function isFault(slot) {
+  const kind = data.kind[slot];
+  if (faultEvents) {
+    return faultEvents.has(data.number[slot]);
+  }
+  const isOther = [KIND.world, KIND.note, KIND.restart, KIND.resume, KIND.heal, KIND.release].includes(kind);
+  return about.kinds[kind].group === GROUPS.faults && !isOther;
+}
+
 const isSend = about.kinds.map((kind, number) => number === KIND.send || number === KIND["send stream"]);
 const isReceive = about.kinds.map((kind, number) =>
   number === KIND.receive || number === KIND["receive stream"]);

@@ -20,6 +20,8 @@ struct sim_fault_record *sim_fault_record_new(const struct sim_link_options *net
 void sim_fault_record_free(struct sim_fault_record *record)
 {
     free(record->entries);
+    free(record->events);
+    free(record->event_numbers);
     free(record->spans);
     free(record);
 }
@@ -317,6 +319,22 @@ void sim_fault_note_healing(struct sim_world *world)
         sim_fault_note_disk(world->machines[number]);
         sim_fault_note_speed(world->machines[number]);
     }
+}
+
+void sim_fault_note_event(struct sim_world *world, enum sim_event_kind kind, uint32_t machine)
+{
+    struct sim_fault_record *record = world->faults;
+    if (record->event_count == SIM_FAULT_EVENTS_MAX) {
+        return;
+    }
+    record->events =
+        sim_grow(record->events, &record->event_capacity, record->event_count + 1, sizeof *record->events);
+    record->events[record->event_count++] =
+        (struct sim_fault_event){.number = world->recorder.count + 1,
+                                 .time_ns = world->now_ns,
+                                 .machine = machine,
+                                 .is_damage = kind == SIM_EVENT_STOPPED || kind == SIM_EVENT_DISK_LOST ||
+                                              kind == SIM_EVENT_DISK_DONE};
 }
 
 bool sim_fault_has_failed_operation(const struct sim_world *world, enum sim_fault_kind kind)

@@ -4,12 +4,13 @@
 #ifndef SIM_WORLD_FAULT_RECORD_H
 #define SIM_WORLD_FAULT_RECORD_H
 
+#include "sim/trace/record.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/options.h"
 
 struct sim_machine;
 
-enum { SIM_FAULT_ENTRIES_MAX = 2048 };
+enum { SIM_FAULT_ENTRIES_MAX = 2048, SIM_FAULT_EVENTS_MAX = 8192 };
 
 /* One fault of one machine, link or partition. */
 struct sim_fault_entry {
@@ -20,10 +21,21 @@ struct sim_fault_entry {
     struct sim_machine_set machines, peers;
 };
 
+/* An event that may announce a fault. Some kinds announce repairs too, which only the spans tell apart. */
+struct sim_fault_event {
+    uint64_t number;
+    uint64_t time_ns;
+    uint32_t machine;
+    bool is_damage; /* It is what a fault has done, whenever that began. */
+};
+
 struct sim_fault_record {
     struct sim_fault_entry *entries; /* By start. */
     uint32_t count, capacity;
     uint64_t dropped_count;
+    struct sim_fault_event *events;
+    uint32_t event_count, event_capacity;
+    uint64_t *event_numbers;      /* The last result of sim_fault_events. */
     struct sim_fault_span *spans; /* The last result of sim_fault_spans. */
     /* Counters go on when the entries are full. */
     uint64_t injected[SIM_KIND_COUNT];
@@ -64,6 +76,17 @@ void sim_fault_note_speed(struct sim_machine *machine);
 void sim_fault_note_start(struct sim_machine *machine);
 /* The final healing has reset the settings of all links, disks and processors. */
 void sim_fault_note_healing(struct sim_world *world);
+
+/* The test is inline because every event passes it. */
+static inline bool sim_fault_follows(enum sim_event_kind kind)
+{
+    return kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF || kind == SIM_EVENT_STOPPED ||
+           kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_WIPE || kind == SIM_EVENT_CUT ||
+           kind == SIM_EVENT_HOLD || kind == SIM_EVENT_LINK || kind == SIM_EVENT_CLOCK ||
+           kind == SIM_EVENT_FAULT || kind == SIM_EVENT_DISK_LOST;
+}
+/* Call it before the event is recorded: for those kinds, and for a disk operation that has failed. */
+void sim_fault_note_event(struct sim_world *world, enum sim_event_kind kind, uint32_t machine);
 
 /* Has a disk operation failed during a fault of this kind? */
 bool sim_fault_has_failed_operation(const struct sim_world *world, enum sim_fault_kind kind);

@@ -203,6 +203,42 @@ const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint
     return spans;
 }
 
+/* The events of links have no machine. */
+static bool begins_entry(const struct sim_fault_record *record, uint32_t first,
+                         const struct sim_fault_event *event)
+{
+    for (uint32_t slot = first; slot < record->count && record->entries[slot].from_ns == event->time_ns;
+         slot++) {
+        const struct sim_fault_entry *entry = &record->entries[slot];
+        bool is_of_links = entry->machine == 0 || sim_fault_row(entry->kind)->objects == SIM_ON_CLUSTER;
+        if (event->machine == 0 ? is_of_links : entry->machine == event->machine) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const uint64_t *sim_fault_events(const struct sim_world *world, uint32_t *count)
+{
+    struct sim_fault_record *record = world->faults;
+    *count = 0;
+    if (record->dropped_count > 0 || record->event_count == SIM_FAULT_EVENTS_MAX) {
+        return NULL;
+    }
+    record->event_numbers = sim_resize(record->event_numbers, (record->event_count + 1) * sizeof(uint64_t));
+    uint32_t first = 0;
+    for (uint32_t slot = 0; slot < record->event_count; slot++) {
+        const struct sim_fault_event *event = &record->events[slot];
+        while (first < record->count && record->entries[first].from_ns < event->time_ns) {
+            first++;
+        }
+        if (event->is_damage || begins_entry(record, first, event)) {
+            record->event_numbers[(*count)++] = event->number;
+        }
+    }
+    return record->event_numbers;
+}
+
 uint64_t sim_fault_spans_dropped(const struct sim_world *world)
 {
     return world->faults->dropped_count;

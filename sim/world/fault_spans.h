@@ -33,6 +33,9 @@ uint32_t sim_machine_set_count(const struct sim_machine_set *set);
 /* The spans so far, by start. Faults of one kind that began and ended together are one span. The world owns the
  * result, which is valid until the next call or reset. Each call builds it, so call it once, after the run. */
 const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint32_t *count);
+/* The numbers of the events that begin a span or show its damage, in order, so that every page marks the same ones.
+ * Owned like the spans. Returns NULL if the run had too many to keep. */
+const uint64_t *sim_fault_events(const struct sim_world *world, uint32_t *count);
 /* How many faults came after the record was full, and so have no span. */
 uint64_t sim_fault_spans_dropped(const struct sim_world *world);
 

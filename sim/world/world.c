@@ -31,6 +31,9 @@ void sim_emit_text(struct sim_world *world, enum sim_event_kind kind, uint32_t m
     if (sim_activity_follows(kind)) {
         sim_activity_event(world, kind, machine, fields);
     }
+    if (sim_fault_follows(kind)) {
+        sim_fault_note_event(world, kind, machine);
+    }
     sim_record(&world->recorder, world->now_ns, kind, machine, fields, text);
 }
 
@@ -89,6 +92,9 @@ void sim_emit(struct sim_world *world, enum sim_event_kind kind, uint32_t machin
 {
     if (sim_activity_follows(kind)) {
         sim_activity_event(world, kind, machine, fields);
+    }
+    if (sim_fault_follows(kind)) {
+        sim_fault_note_event(world, kind, machine);
     }
     sim_record(&world->recorder, world->now_ns, kind, machine, fields, (struct base_bytes){0});
 }
@@ -616,6 +622,9 @@ static void tell_disk_done(struct sim_machine *machine, const struct sim_disk_do
 {
     char words[SIM_FAULT_WORDS];
     const uint64_t fields[] = {done->token & UINT32_MAX, done->status};
+    if (done->status == DISK_FULL || done->status == DISK_IO_ERROR) {
+        sim_fault_note_event(machine->world, SIM_EVENT_DISK_DONE, machine->number);
+    }
     if (!machine->world->recorder.sinks) {
         sim_emit(machine->world, SIM_EVENT_DISK_DONE, machine->number, fields);
         return;

@@ -85,6 +85,27 @@ end }
 END
 ends 0 run swarm/agrees.lua --seeds 1
 
+test_case "both pages mark the same events as faults, and no repair"
+cat >marked.lua <<'END'
+scenario "marked" { seeds = 1, run = function(c)
+  local m = c:await_leader()
+  m:slow(2) sleep(10*ms)
+  m:slow(1) sleep(10*ms)
+  m:stall { timer = 100*ms } sleep(10*ms)
+  c:hold(1, 2) sleep(10*ms)
+  c:link(2, 1, { latency = 50*ms }) sleep(10*ms)
+  expect(false)
+end }
+END
+ends 1 run marked.lua --db marked.db
+ends 1 report marked.db -o campaign.html
+ends 1 replay marked.lua --seed 1 --html run.html
+is "faults in the timeline" "hold link timer" \
+    "$(sed -n 's/^<li class="fault">.*<span>\([a-z]*\).*/\1/p' campaign.html | sort -u | paste -sd ' ')"
+is "marked events" 4 "$(sqlite3 marked.db "SELECT json_array_length(json, '\$.fault_events') FROM activity")"
+is "faults on the run page" "$(sqlite3 marked.db "SELECT json_extract(json, '\$.fault_events') FROM activity")" \
+    "$(grep -o '"fault_events":[^]]*]' run.html | cut -d: -f2)"
+
 test_case "shrinking keeps an expectation's set-up and its cause, and drops the rest"
 cat >behind.lua <<'END'
 scenario "the follower catches up" { run = function(c)

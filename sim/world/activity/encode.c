@@ -101,6 +101,14 @@ static void write_faults(const struct sim_world *world, FILE *out)
                 spans[i].to_ns < world->now_ns ? spans[i].to_ns : world->now_ns);
     }
     fputs("]", out);
+    const uint64_t *events = sim_fault_events(world, &count);
+    if (events) {
+        fputs(",\"fault_events\":[", out);
+        for (uint32_t i = 0; i < count; i++) {
+            fprintf(out, "%s%" PRIu64, i == 0 ? "" : ",", events[i]);
+        }
+        fputs("]", out);
+    }
 }
 
 static void write_marks(const char *name, const struct sim_lease_marks *marks, uint32_t count, FILE *out)
