@@ -16,6 +16,16 @@ static bool make_control(void *context, size_t number, struct campaign_schedule 
     return true;
 }
 
+bool campaign_control_is_required(const struct campaign_schedule *schedule)
+{
+    for (size_t slot = 0; slot < schedule->act_count; slot++) {
+        if (schedule->acts[slot].is_demand && schedule->acts[slot].waits) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool campaign_control_holds(struct campaign_trials *trials, const struct campaign_schedule *schedule)
 {
     bool has_cause = false;

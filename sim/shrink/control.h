@@ -11,6 +11,8 @@
 
 /* Sets `is_cause` on faults without which the expectation holds. Returns false if it finds none. */
 bool campaign_control_find(struct campaign_trials *trials, struct campaign_schedule *schedule);
+/* Test commands and callbacks on output must pass in any schedule, like checkers, so they can do without a control. */
+bool campaign_control_is_required(const struct campaign_schedule *schedule);
 /* Does the expectation hold without the causes? */
 bool campaign_control_holds(struct campaign_trials *trials, const struct campaign_schedule *schedule);
 

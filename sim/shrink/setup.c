@@ -36,7 +36,9 @@ static bool undoes(const char *text, const char *earlier, const struct sim_fault
 
 bool campaign_setup_is_needed(const struct campaign_act *before, size_t count, const struct campaign_act *act)
 {
-    if (act->is_demand || act->is_setup) {
+    /* The name of a test template's command says that the others may rely on it. */
+    bool is_first_command = strstr(act->text, ":command(") && strstr(act->text, "/first_");
+    if (act->is_demand || act->is_setup || is_first_command) {
         return true;
     }
     while (count-- > 0 && strcmp(before[count].text, act->text) != 0) { /* Else it has ended already. */

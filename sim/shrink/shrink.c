@@ -733,8 +733,10 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
         return;
     }
     search.trials.stop_ns = stop_ns - options->limit_ns / 5; /* The rest is for the waits. */
-    search.needs_control = search.trials.judge == CHECK_EXPECT;
-    shrink->lacks_control = search.needs_control && !campaign_control_find(&search.trials, best(&search));
+    if (search.trials.judge == CHECK_EXPECT) {
+        search.needs_control = campaign_control_find(&search.trials, best(&search));
+        shrink->lacks_control = !search.needs_control && campaign_control_is_required(best(&search));
+    }
     if (!shrink->lacks_control) {
         make_small(&search);
     }
