@@ -27,7 +27,7 @@ const char *report_run_lead(const struct report_run *run)
 
 char *report_run_sentence(const struct report_run *run)
 {
-    return report_text_clean(run->failure ? run->failure->sentence : "");
+    return run->failure ? report_text_sentence(run->failure) : report_text_clean("");
 }
 
 char *report_run_replay(const struct report_run *run)

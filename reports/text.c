@@ -4,6 +4,7 @@
 
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/exhaust/plan.h"
+#include "sim/campaign/failure_text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/check/utf8.h"
@@ -157,13 +158,23 @@ const char *report_text_kind(enum campaign_failure_kind kind)
     return "not deterministic";
 }
 
+char *report_text_sentence(const struct campaign_failure *failure)
+{
+    char *line = campaign_failure_line(failure);
+    char *clean = report_text_clean(line);
+    free(line);
+    return clean;
+}
+
 char *report_text_failure(const struct campaign_failure *failure)
 {
     bool has_judge = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
     const char *lead = has_judge ? check_info(failure->judge)->name : report_text_kind(failure->kind);
-    size_t size = strlen(lead) + strlen(failure->sentence) + 3;
+    char *line = report_text_sentence(failure);
+    size_t size = strlen(lead) + strlen(line) + 3;
     char *text = campaign_alloc(size);
-    (void)snprintf(text, size, "%s: %s", lead, failure->sentence);
+    (void)snprintf(text, size, "%s: %s", lead, line);
+    free(line);
     char *clean = report_text_clean(text);
     free(text);
     return clean;

@@ -20,6 +20,8 @@ char *report_text_replay(const struct campaign *campaign, const struct script_sc
                          uint64_t seed);
 /* "election: …", or why nothing was judged; clean, for free(). */
 char *report_text_failure(const struct campaign_failure *failure);
+/* The same without the checker or kind in front. */
+char *report_text_sentence(const struct campaign_failure *failure);
 /* All that is told of a failure, as on a terminal; clean, for free(). */
 char *report_text_story(const struct campaign *campaign, const struct campaign_tally *tally,
                         const struct campaign_failure *failure);

@@ -45,7 +45,7 @@ static bool has_checker(const struct campaign_failure *failure)
 
 void report_html_sentence(const struct campaign_failure *failure, FILE *out)
 {
-    char *what = report_text_clean(failure->sentence);
+    char *what = report_text_sentence(failure);
     fprintf(out, "<span class=\"sentence\"><b%s>%s:</b> ",
             failure->kind == CAMPAIGN_SHOWN ? " class=\"open\"" : "",
             has_checker(failure) ? check_info(failure->judge)->name : report_text_kind(failure->kind));

@@ -18,6 +18,7 @@ faultline_sources(sim
         exhaust/stored.c
         exhaust/task.c
         exhaust/trials.c
+        failure_text.c
         files.c
         finding_json.c
         findings.c

@@ -9,6 +9,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/exhaust/map.h"
+#include "sim/campaign/failure_text.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
@@ -61,39 +62,26 @@ void campaign_print_verdict(const struct campaign_printer *printer, enum campaig
     campaign_print_verdict_in(printer, verdict, 10);
 }
 
-static void print_unjudged(FILE *out, const struct campaign_failure *failure)
-{
-    struct check_violation found;
-    char when[32];
-    if (!failure->finding) {
-        fprintf(out, "not judged: %s\n", failure->sentence);
-        return;
-    }
-    campaign_text_time(failure->time_ns, when);
-    check_finding_render(failure->finding, &found);
-    fprintf(out, "not judged: %.*s\n" CHECK_UNCONFIRMED "%s: %s\nat %s of simulated time\n",
-            (int)script_unconfirmed_reason_size(failure->sentence, failure->finding), failure->sentence,
-            check_info(found.judge)->name, found.sentence, when);
-}
-
-/* The line that names what was broken, or why nothing was judged. */
-static void print_what(FILE *out, const struct campaign_failure *failure)
+/* The lines that name what was broken and its likely cause, or why nothing was judged. */
+static void print_what(FILE *out, const struct campaign_failure *failure, const struct campaign_failure_text *text)
 {
     switch (failure->kind) {
     case CAMPAIGN_VIOLATED:
     case CAMPAIGN_SHOWN:
-        fprintf(out, "%s: %s\n", check_info(failure->judge)->name, failure->sentence);
+        fprintf(out, "%s: ", check_info(failure->judge)->name);
         break;
     case CAMPAIGN_WRONG:
-        fprintf(out, "script error: %s\n", failure->sentence);
+        fputs("script error: ", out);
         break;
     case CAMPAIGN_UNJUDGED:
-        print_unjudged(out, failure);
+        fputs(failure->finding ? CHECK_UNCONFIRMED : "not judged: ", out);
         break;
     case CAMPAIGN_PARTED:
-        fprintf(out, "not deterministic: %s\n", failure->sentence);
+        fputs("not deterministic: ", out);
         break;
     }
+    fprintf(out, "%s\n", text->rule);
+    campaign_failure_text_print_cause(out, "", text);
 }
 
 static void print_debug_command(FILE *out, const struct campaign_plan_options *plan,
@@ -119,8 +107,10 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     const char *off = printer->has_colour ? "\033[0m" : "";
     fprintf(out, "%sscenario \"%s\", %s%s\n", on, tally->scenario->name,
             exhaust_run_name(tally->scenario, failure->seed).text, off);
-    print_what(out, failure);
-    if (failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN) {
+    struct campaign_failure_text text;
+    campaign_failure_text(failure, &text);
+    print_what(out, failure, &text);
+    if (failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN || text.doubt[0] != '\0') {
         char when[32];
         campaign_text_time(failure->time_ns, when);
         fprintf(out, "at %s of simulated time\n", when);
@@ -133,6 +123,9 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     }
     if (failure->stacks) {
         fprintf(out, "stacks at the end, in brief; replay --stacks prints them whole\n%s", failure->stacks);
+    }
+    if (text.doubt[0] != '\0') {
+        fprintf(out, "not judged: %s\n", text.doubt);
     }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
     if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant &&

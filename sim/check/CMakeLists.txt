@@ -26,6 +26,7 @@ faultline_sources(sim
         client/versions.c
         client/watches.c
         client/writes.c
+        finding/cause.c
         finding/finding.c
         finding/prose.c
         finding/sentence.c

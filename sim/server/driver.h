@@ -51,6 +51,7 @@ struct server_driver {
     bool syncs_writes; /* Guarantees that make the notes of syncs/syncs.h violations. */
     bool syncs_renames;
     struct sim_exit_messages exits;
+    const char *exits_place;           /* "FILE:LINE" in a user's driver; else NULL. */
     enum sim_final_state client_final; /* Of its client programs. */
     size_t member_size;                /* Of the zeroed state in server_node.driver_state. */
 

@@ -18,6 +18,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/state.h"
 
+#include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
 #include "sim/server/machine/processes.h"
@@ -176,6 +177,16 @@ static bool removed(struct server_exit *exit)
     return true;
 }
 
+/* A note beyond the first `earlier_count` names a declaration in `exits` that would have explained the exit. */
+static void suggest_declaration(const struct server_node *node, struct check_finding *record,
+                                uint32_t earlier_count)
+{
+    const char *place = node->server->driver->exits_place;
+    if (record->note_count > earlier_count && place && sim_is_member(node->machine)) {
+        check_finding_suggest(record, place, record->notes[record->note_count - 1]);
+    }
+}
+
 static bool finding(struct server_exit *exit)
 {
     const struct server_node *node = exit->node;
@@ -184,11 +195,13 @@ static bool finding(struct server_exit *exit)
                            (check_plan_of(node->world->check).running & CHECK_BIT(SURVIVAL));
     if (!is_for_survival) {
         struct check_finding *record = server_exit_finding(exit);
+        uint32_t earlier_notes = record->note_count;
         server_damage_add_note(exit, record);
         if (node->machine->is_leaving && exit->has_only_status && !exit->is_crash &&
             !server_declared_exits(node)->is_stop_status[exit->status]) {
             check_finding_note(record, "it was asked to stop, but exits.stop does not declare this status");
         }
+        suggest_declaration(node, record, earlier_notes);
         check_report(node->world->check, record);
     }
     return true;

@@ -40,13 +40,17 @@ local MEMBERS_MAX = 16
 ---Tables record no lines, so this looks for the field in the text.
 ---@param key any
 ---@return string
-local function at(key)
+local function place_of(key)
   local place = type(driver[key]) == "function" and native.place(driver[key])
-  if place then return ("%s: %s"):format(place, key) end
+  if place then return place end
   local code = shared.text:gsub("%f[%S]%-%- [^\n]*", "")
   local offset = code:find("%f[%w_]" .. tostring(key):gsub("%p", "%%%0") .. "%s*=") or 1
-  return ("%s:%d: %s"):format(shared.path, select(2, code:sub(1, offset):gsub("\n", "")) + 1, key)
+  return ("%s:%d"):format(shared.path, select(2, code:sub(1, offset):gsub("\n", "")) + 1)
 end
+
+---@param key string
+---@return string
+local function at(key) return ("%s: %s"):format(place_of(key), key) end
 
 ---@param key string
 ---@return string[]
@@ -310,6 +314,8 @@ declare_roles()
 declare()
 declare_hooks()
 declare_exits()
+native.set_places(place_of(driver.exits and "exits" or "name"), place_of("ready"),
+  place_of(driver.status and "status" or "leader"))
 local cluster = check.options(at("cluster"), driver.cluster, { "members", "election", "ordered_names" })
 local is_ordered = cluster.ordered_names or false
 check.that(type(is_ordered) == "boolean", at("cluster") .. ".ordered_names", is_ordered, "true or false")

@@ -4,6 +4,8 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/finding/cause.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdlib.h>
@@ -239,8 +241,16 @@ static void conclude(struct sim_world *world)
     }
     if (run && !run->was_ready && run->not_ready[0] != '\0' && check_first(world->check) &&
         check_first(world->check)->judge != CHECK_ASSERTION) {
+        check_suggest_cause(world->check, run->file->places.items[DRIVER_PLACE_READY], run->not_ready);
         sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: no member ever became ready: %s",
                        run->file->sources.items[0].path, run->not_ready);
+    }
+    const struct check_violation *violation = check_first(world->check);
+    bool is_waiting = violation && (violation->judge == CHECK_EXPECT || violation->judge == CHECK_PROGRESS);
+    if (run && run->was_ready && is_waiting && world->led_count == 0 && !sim_has_fault(world)) {
+        check_suggest_cause(world->check, run->file->places.items[DRIVER_PLACE_LEADER],
+                            "this function never said that a member leads. If the log shows a leader, the "
+                            "function misreads the server's reply");
     }
 }
 

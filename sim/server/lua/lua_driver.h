@@ -8,6 +8,8 @@
 #include "sim/target/hooks.h"
 
 /* A driver file and the host files that it names, in server.driver_state. */
+enum driver_place { DRIVER_PLACE_EXITS, DRIVER_PLACE_READY, DRIVER_PLACE_LEADER, DRIVER_PLACE_COUNT };
+
 struct driver_file {
     struct server_driver table;
     struct server *server;
@@ -20,6 +22,7 @@ struct driver_file {
     struct server_arguments search_path; /* Folders, for PATH. */
     struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT];
     struct server_arguments claims;
+    struct server_arguments places; /* "FILE:LINE", by enum driver_place. */
     struct sim_hooks hooks;
 };
 

@@ -163,6 +163,17 @@ static int set_final_states(lua_State *lua)
     return 0;
 }
 
+/* native.set_places(of exits, of ready, of status or leader) */
+static int set_places(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    for (int index = 1; index <= DRIVER_PLACE_COUNT; index++) {
+        server_arguments_add(&file->places, "%s", luaL_checkstring(lua, index));
+    }
+    file->table.exits_place = file->places.items[DRIVER_PLACE_EXITS];
+    return 0;
+}
+
 static int add_stop_status(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
@@ -238,6 +249,7 @@ static void free_file(struct server *server)
     server_arguments_release(&file->search_path);
     server_arguments_release(&file->rules);
     server_arguments_release(&file->claims);
+    server_arguments_release(&file->places);
     server_arguments_release(&file->roles);
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         server_arguments_release(&file->exit_messages[kind]);
@@ -260,6 +272,7 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
                                        {"add_exit_message", add_exit_message},
                                        {"set_final_states", set_final_states},
                                        {"add_stop_status", add_stop_status},
+                                       {"set_places", set_places},
                                        {"place_programs", place_programs},
                                        {"probe", probe},
                                        {"finish", finish},

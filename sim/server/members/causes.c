@@ -6,6 +6,7 @@
 #include "sim/server/members/members.h"
 
 #include "sim/base/environment.h"
+#include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
 #include "sim/linux/inspect.h"
 #include "sim/server/host/mounts.h"
@@ -254,6 +255,7 @@ void server_members_explain(struct sim_world *world, struct check_finding *findi
     for (int kind = 0; kind < CAUSE_COUNT; kind++) {
         if (describe(world, kind, text)) {
             check_finding_note(finding, "%s", text);
+            check_finding_suggest(finding, NULL, text);
             has_cause = true;
         }
     }

@@ -28,7 +28,7 @@ for message in 'lease renewal failed' 'panic: runtime error: index out of range 
     'cannot decode a request' 'bad record 7' 'giving up'; do
     exits 1 "$found" "$wipe send('die:$message')"
 done
-has 'note: another member lost .*, but exits.lost_data of the driver does not declare'
+has '^likely cause: .*driver.lua:[0-9]*: another member lost .*, but exits.lost_data of the driver does not declare'
 exits 0 '1 excused exit: another member lost' "$wipe send('die:peer is behind') m:restart()"
 exits 1 "$found" "send('die:peer is behind')"
 exits 1 "$found: signal 11" "$wipe send('say:peer is behind;null')"
@@ -39,7 +39,8 @@ exits 0 "$excused" "$error send('die:giving up') m:restart()"
 exits 0 "$excused" "$error send('die:write: Input/output error') m:restart()"
 exits 0 "$excused" "$error send('say:giving up;die:goodbye') m:restart()"
 exits 0 "$excused" "$error send('sleep:2;die:giving up') m:pause() sleep(30*s) m:resume() sleep(2*s) m:restart()"
-exits 1 "$found.*note: its disk returned an error" "$error send('die:lease renewal failed')"
+exits 1 "$found" "$error send('die:lease renewal failed')"
+has '\(note\|^likely cause: .*\): its disk returned an error'
 exits 1 "$found" "$error send('say:write: Input/output error;die:goodbye')"
 exits 1 "$found" "$error sleep(20*s) send('die:giving up')"
 exits 1 "$found" "m:disk { error = { write = 1 } } send('die:giving up')"

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/failure_text.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/check/finding/cause.h"
+#include "sim/check/finding/prose.h"
+#include "sim/script/unconfirmed.h"
+
+#include <string.h>
+
+static void append(char *line, size_t capacity, const char *before, const char *text)
+{
+    size_t used = strlen(line);
+    if (text[0] != '\0') {
+        (void)snprintf(line + used, capacity - used, "%s%s", used > 0 ? before : "", text);
+    }
+}
+
+static bool ends_with(const char *text, const char *end)
+{
+    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+/* Moves what follows the rule and its message to the details, except for a note that the cause repeats. */
+static void split(const struct check_finding *finding, struct check_violation *head,
+                  struct campaign_failure_text *out)
+{
+    struct check_finding part = *finding;
+    part.note_count = 0;
+    if (finding->rule && finding->detail) {
+        part.detail = NULL;
+        append(out->details, sizeof out->details, "", finding->detail + strspn(finding->detail, ":;, "));
+    }
+    check_finding_render(&part, head);
+    for (uint32_t slot = 0; slot < finding->note_count; slot++) {
+        if (!ends_with(out->cause, finding->notes[slot])) {
+            append(out->details, sizeof out->details, "; ", finding->notes[slot]);
+        }
+    }
+}
+
+static void fill(const char *sentence, const struct check_finding *finding, bool is_unjudged,
+                 struct campaign_failure_text *out)
+{
+    const char *cause = finding ? check_finding_cause(finding) : NULL;
+    out->rule[0] = out->cause[0] = out->details[0] = out->doubt[0] = '\0';
+    if (!finding || (!cause && !is_unjudged)) {
+        append(out->rule, sizeof out->rule, "", sentence);
+        return;
+    }
+    struct check_violation head;
+    check_finding_render(finding, &head);
+    if (cause) {
+        append(out->cause, sizeof out->cause, "", cause);
+        split(finding, &head, out);
+    }
+    if (is_unjudged) {
+        append(out->rule, sizeof out->rule, "", check_info(finding->checker)->name);
+        (void)snprintf(out->doubt, sizeof out->doubt, "%.*s",
+                       (int)script_unconfirmed_reason_size(sentence, finding), sentence);
+    }
+    append(out->rule, sizeof out->rule, ": ", head.sentence);
+}
+
+void campaign_failure_text(const struct campaign_failure *failure, struct campaign_failure_text *out)
+{
+    bool has_finding = failure->kind != CAMPAIGN_WRONG && failure->kind != CAMPAIGN_PARTED;
+    fill(failure->sentence, has_finding ? failure->finding : NULL, failure->kind == CAMPAIGN_UNJUDGED, out);
+}
+
+void campaign_outcome_text(const struct script_outcome *outcome, struct campaign_failure_text *out)
+{
+    fill(outcome->verdict == SCRIPT_VIOLATED ? outcome->violation.sentence : outcome->error, outcome->finding,
+         outcome->verdict == SCRIPT_UNJUDGED, out);
+}
+
+void campaign_failure_text_print_cause(FILE *out, const char *indent,
+                                       const struct campaign_failure_text *text)
+{
+    if (text->cause[0] != '\0') {
+        fprintf(out, "%slikely cause: %s\n", indent, text->cause);
+    }
+    if (text->details[0] != '\0') {
+        fprintf(out, "%sdetails: %s\n", indent, text->details);
+    }
+}
+
+char *campaign_failure_line(const struct campaign_failure *failure)
+{
+    struct campaign_failure_text text;
+    const size_t capacity = sizeof text + 80;
+    char *line = campaign_alloc(capacity);
+    campaign_failure_text(failure, &text);
+    (void)snprintf(line, capacity, "%s%s", text.doubt[0] != '\0' ? CHECK_UNCONFIRMED : "", text.rule);
+    append(line, capacity, "; likely cause: ", text.cause);
+    append(line, capacity, "; details: ", text.details);
+    append(line, capacity, "; unconfirmed because ", text.doubt);
+    return line;
+}

@@ -1,0 +1,28 @@
+/* The text of a failed run, in the order in which every output gives it: the rule that was broken, the likely cause
+ * with the user's file and line, the details, and last any reason to doubt the failure. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_FAILURE_TEXT_H
+#define SIM_CAMPAIGN_FAILURE_TEXT_H
+
+#include "sim/campaign/statistics/tally.h"
+
+#include <stdio.h>
+
+/* Each part is one line. All but the rule may be empty. */
+struct campaign_failure_text {
+    char rule
+        [SCRIPT_TEXT_MAX]; /* Without a cause, the whole sentence. That of an unconfirmed one names its checker. */
+    char cause[SCRIPT_TEXT_MAX];
+    char details[SCRIPT_TEXT_MAX];
+    char doubt[SCRIPT_TEXT_MAX]; /* Why a run with a finding is not judged. */
+};
+
+void campaign_failure_text(const struct campaign_failure *failure, struct campaign_failure_text *out);
+void campaign_outcome_text(const struct script_outcome *outcome, struct campaign_failure_text *out);
+/* The lines of the cause and the details, if there are any. */
+void campaign_failure_text_print_cause(FILE *out, const char *indent,
+                                       const struct campaign_failure_text *text);
+/* All parts on one line, for free(). */
+char *campaign_failure_line(const struct campaign_failure *failure);
+
+#endif
