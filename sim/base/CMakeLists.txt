@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         affinity.c
+        budget.c
         child_wait.c
         csv.c
         dist.c

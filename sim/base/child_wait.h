@@ -6,7 +6,7 @@
 #include <signal.h>
 #include <stdint.h>
 
-/* The supervisor limits that process's CPU time itself, so the wait needs no limit in real time. */
+/* Such a wait has a longer limit in real time, since sim/base/budget.h limits that process's CPU time. */
 extern volatile sig_atomic_t sim_is_waiting_for_child;
 
 /* Counts a process's CPU time until it is removed. Its time is lost if it has been reaped by then. */

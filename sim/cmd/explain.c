@@ -13,6 +13,7 @@
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
+#include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/explain_functions.h"
 #include "sim/cmd/file.h"
@@ -66,7 +67,7 @@ static bool set_time(void *target, const char *value)
 static bool set_seed_time(void *target, const char *value)
 {
     struct command *command = target;
-    return campaign_text_duration(value, &command->options.seed_ns) && command->options.seed_ns > 0;
+    return campaign_seed_time_read(value, &command->options.seed_ns);
 }
 
 static bool set_json(void *target, const char *value)

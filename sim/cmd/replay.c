@@ -6,6 +6,7 @@
 #include "reports/markdown.h"
 #include "reports/report.h"
 #include "reports/write_error.h"
+#include "sim/base/budget.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/checkers.h"
@@ -43,9 +44,9 @@ enum { EXPORTS_MAX = 8, ROWS = 40, TEXT_MAX = 2048 };
 
 struct replay {
     struct cmd_plan plan; /* First: shared setters take it. */
-    uint64_t from_ns; /* Of a Perfetto trace. */
+    uint64_t from_ns;     /* Of a Perfetto trace. */
     uint64_t until_ns;
-    uint64_t seed_ns; /* 0: the default. */
+    uint64_t seed_ns;  /* 0: the default. */
     const char *trace; /* Files to write; NULL: not asked for. */
     const char *perfetto;
     const char *html;
@@ -61,7 +62,7 @@ struct replay {
     struct script_faults faults; /* Of the original run, for --without. */
     struct check_violation violation;
     struct campaign_failure *looked_at; /* The next run takes its stacks, unless it is inspected. */
-    bool is_inspected; /* The next run may be. */
+    bool is_inspected;                  /* The next run may be. */
 };
 
 /* Every event on a line of its own, as it happens. */
@@ -111,7 +112,7 @@ static bool set_until(void *target, const char *value)
 static bool set_seed_time(void *target, const char *value)
 {
     struct replay *replay = target;
-    return campaign_text_duration(value, &replay->seed_ns) && replay->seed_ns > 0;
+    return campaign_seed_time_read(value, &replay->seed_ns);
 }
 
 static bool set_disks(void *target, const char *value)
@@ -183,8 +184,7 @@ static bool set_markdown(void *target, const char *value)
 
 static const struct campaign_argument known[] = {
     {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
-    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario,
-     "a scenario name"},
+    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario, "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_PLAN_PLANT,
@@ -195,8 +195,7 @@ static const struct campaign_argument known[] = {
     {"--without", "LIST", "skip these faults, numbered as by faultline explain", set_without,
      "one list, such as 2,5"},
     {"--until", "TIME", "stop at this simulated time", set_until, "a duration such as 12.5s"},
-    {"--seed-time", "DURATION", CMD_SEED_TIME_HELP, set_seed_time,
-     "a duration such as 90s"},
+    {"--seed-time", "DURATION", CMD_SEED_TIME_HELP, set_seed_time, "a duration such as 90s"},
     {"--disks", "FOLDER", "save the members' data directories here, for faultline wal", set_disks,
      "a folder"},
     {"--trace", "FILE", "write every event to a file, for faultline trace", set_trace, "a file name"},
@@ -228,8 +227,9 @@ static void print_event(void *context, const struct sim_event *event)
     campaign_service_names_label(loud->services, member);
     char *text = campaign_names_whole_text(&loud->names, loud->sink.recorder, event, TEXT_MAX);
     text = event->machine == 0 ? campaign_service_names_rewrite(loud->services, text) : text;
-    int indent = fprintf(loud->out, "  %5" PRIu64 ".%09" PRIu64 "s  %-7s  %-14s  ", event->time_ns / 1000000000,
-            event->time_ns % 1000000000, member, sim_event_info(event->kind)->text);
+    int indent =
+        fprintf(loud->out, "  %5" PRIu64 ".%09" PRIu64 "s  %-7s  %-14s  ", event->time_ns / 1000000000,
+                event->time_ns % 1000000000, member, sim_event_info(event->kind)->text);
     campaign_names_print(text, indent, loud->out);
     free(text);
 }
@@ -246,16 +246,17 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
                                          .until_ns = replay->until_ns,
                                          .disks = replay->disks};
     /* A run that is written down takes longer than the one that a campaign judged. */
-    uint64_t seed_ns = (replay->seed_ns > 0 ? replay->seed_ns : campaign_seed_ns(plan->target)) * (sink && !plan->server ? 4 : 1);
-    campaign_watch_init(&(struct campaign_watch){.run_ns = seed_ns,
-                                                 .interrupt = script_interrupt,
-                                                 .may_wait = true,
-                                                 .status = CMD_UNJUDGED});
+    uint64_t seed_ns = (replay->seed_ns > 0 ? replay->seed_ns : campaign_seed_ns(plan->target)) *
+                       (sink && !plan->server ? 4 : 1);
+    campaign_watch_init(&(struct campaign_watch){
+        .run_ns = seed_ns, .interrupt = script_interrupt, .may_wait = true, .status = CMD_UNJUDGED});
     options.variation = plan->branch || plan->without ? &replay->variation : NULL;
     options.steps = &campaign_worker_steps;
     *outcome = (struct script_outcome){0};
     if (!replay->is_inspected || !cmd_inspect_may_stop()) {
         campaign_watch_begin();
+    } else {
+        sim_budget_lift();
     }
     options.observer = replay->is_inspected ? cmd_inspect_observe(&replay->plan, &replay->worlds) : NULL;
     const struct script_observer stacks = campaign_stacks_observer(replay->looked_at);
@@ -304,7 +305,8 @@ static char *parameters(const struct campaign_plan_options *plan)
 /* false: the file cannot be written. */
 static bool write_trace(struct replay *replay, const struct campaign_unit *unit)
 {
-    if (sim_guard_is_foreign(replay->trace)) { /* Only a run shows which modules it requires by computed names. */
+    if (sim_guard_is_foreign(
+            replay->trace)) { /* Only a run shows which modules it requires by computed names. */
         struct script_outcome first;
         run(replay, unit, NULL, &first);
         script_outcome_release(&first);
@@ -400,8 +402,8 @@ static bool is_of_operations(const struct replay *replay, const char *path)
                           violation->judge != CHECK_STORE);
 }
 
-static bool write_export(struct replay *replay, const struct campaign_unit *unit, const struct report_run *about,
-                         const char *path)
+static bool write_export(struct replay *replay, const struct campaign_unit *unit,
+                         const struct report_run *about, const char *path)
 {
     FILE *file = sim_guard_open(path, "w");
     if (!file) {
@@ -414,7 +416,8 @@ static bool write_export(struct replay *replay, const struct campaign_unit *unit
     }
     if (is_of_operations(replay, path)) {
         if (check_operations_used(script_last_check(replay->worlds)) > 1) {
-            fprintf(stderr, "faultline replay: %s: warning: the run has several workloads, and this is one\n", path);
+            fprintf(stderr, "faultline replay: %s: warning: the run has several workloads, and this is one\n",
+                    path);
         }
         check_operations_export(script_last_check(replay->worlds), file);
         bool is_written = ferror(file) == 0;
@@ -557,7 +560,7 @@ static struct overview run_keeping_last_events(struct replay *replay, const stru
 
 static void print_held(struct replay *replay, const struct campaign_unit *unit,
                        const struct script_outcome *outcome, const struct campaign_tally *tally,
- const struct overview *overview)
+                       const struct overview *overview)
 {
     FILE *out = replay->printer.out;
     if (!replay->is_loud) {
@@ -581,7 +584,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
 /* The run as a bug report; what led to a failure is known by now. */
 static void print_markdown(struct replay *replay, const struct campaign_unit *unit,
                            const struct script_outcome *outcome, const struct campaign_failure *failure,
- const struct overview *overview)
+                           const struct overview *overview)
 {
     struct report_run about = {.plan = &replay->plan.options,
                                .scenario = unit->scenario,
@@ -590,8 +593,7 @@ static void print_markdown(struct replay *replay, const struct campaign_unit *un
                                .seed = replay->plan.options.seed_first};
     bool has_judge = report_run_has_judge(&about);
     uint32_t groups = has_judge ? campaign_relevant(failure->judge) : campaign_overview();
-    struct report_sequence *sequence =
-        report_sequence_new(groups, has_judge ? failure->time_ns : UINT64_MAX);
+    struct report_sequence *sequence = report_sequence_new(groups, has_judge ? failure->time_ns : UINT64_MAX);
     struct script_outcome again;
     run(replay, unit, report_sequence_sink(sequence), &again);
     script_outcome_release(&again);
@@ -715,10 +717,11 @@ static bool omit_faults(struct replay *replay, const struct campaign_plan *plan)
     replay->variation.violation = replay->violation.sentence;
     script_outcome_release(&outcome);
     if (!cmd_branch_omit(replay->plan.options.without, &replay->faults)) {
-        fprintf(stderr,
-                "faultline replay: --without: found \"%s\", expected \"none\" or numbers of the run's %" PRIu32
-                " faults, such as 1,2\n",
-                replay->plan.options.without, replay->faults.count);
+        fprintf(
+            stderr,
+            "faultline replay: --without: found \"%s\", expected \"none\" or numbers of the run's %" PRIu32
+            " faults, such as 1,2\n",
+            replay->plan.options.without, replay->faults.count);
         return false;
     }
     return true;

@@ -5,6 +5,7 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/coverage.h"
 
 enum { TRIALS_MAX = 1000000000 };
@@ -29,7 +30,7 @@ static bool set_time(void *target, const char *value)
 static bool set_seed_time(void *target, const char *value)
 {
     struct run *run = target;
-    return campaign_text_duration(value, &run->campaign.seed_ns) && run->campaign.seed_ns > 0;
+    return campaign_seed_time_read(value, &run->campaign.seed_ns);
 }
 
 static bool set_verify(void *target, const char *value)

@@ -1,9 +1,11 @@
 /* `faultline server`: tests a driver, generates one, or downloads a server. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/base/budget.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
@@ -16,10 +18,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+/* With its grace period, a check that hangs then ends within a minute of CPU time. */
+#define CHECK_NS UINT64_C(50000000000)
+
 struct request {
     struct cmd_plan plan; /* First, for the shared setters. */
     bool is_new;
     const char *wanted; /* By --get. */
+    uint64_t seed_ns;
 };
 
 static bool set_new(void *target, const char *value)
@@ -37,12 +43,19 @@ static bool set_get(void *target, const char *value)
     return is_first && value[0] != '\0';
 }
 
+static bool set_seed_time(void *target, const char *value)
+{
+    return campaign_seed_time_read(value, &((struct request *)target)->seed_ns);
+}
+
 static const struct campaign_argument known[] = {
     {"--get", "NAME[@VERSION]", "download the distribution's packages, or a release of etcd, into the cache",
      set_get, "one server, such as redis or etcd@3.7.1"},
     {"--new", NULL, "write a working driver and its example server (default: ./driver.lua)", set_new, NULL},
     {"--seeds", "N", "run each check on seeds 1 to N, or A..B (default: 1)", cmd_plan_set_seeds,
      "a positive number, or A..B with A <= B"},
+    {"--seed-time", "DURATION", "CPU budget of one run of a check (default: 50s)", set_seed_time,
+     "a duration such as 90s"},
     CMD_PLAN_IMAGE,
     {"--server-binary", "[NAME=]PATH", "replace the server's program, or the driver's program NAME",
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"},
@@ -117,12 +130,14 @@ static int act(struct request *request, const struct campaign_arguments *argumen
     if (!plan->has_seeds) {
         plan->seed_first = plan->seed_last = 1;
     }
-    return cmd_plan_use_core(&request->plan, "server") ? cmd_server_checks_run(plan) : CMD_WRONG;
+    sim_budget_set(request->seed_ns);
+    return cmd_plan_use_core(&request->plan, "server") ? cmd_server_checks_run(plan, request->seed_ns)
+                                                       : CMD_WRONG;
 }
 
 int cmd_server(int argc, char **argv)
 {
-    struct request request = {0};
+    struct request request = {.seed_ns = CHECK_NS};
     struct campaign_arguments arguments = {
         .command = "server",
         .usage = "DRIVER.lua|NAME [options], --new [FILE.lua|FOLDER], or --get NAME[@VERSION]",

@@ -1,14 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/server_checks.h"
 
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/failure_text.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/workers/watchdog.h"
+#include "sim/check/finding/prose.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/server/machine/arguments.h"
 #include "sim/server/server.h"
 
 #include <inttypes.h>
+#include <unistd.h>
+
+#define CLEAR_LINE "\r\033[K"
 
 enum { LOG_LINES = 12 };
 
@@ -21,6 +28,7 @@ struct suite {
     uint64_t line_count;
     uint32_t repeat_count;
     bool has_diverged;
+    bool is_terminal; /* Standard error. */
 };
 
 static void on_log(void *context, const char *machine, const char *line)
@@ -48,24 +56,54 @@ static void on_unsupported(void *context, const char *request)
 static void print_failure(const struct suite *suite, const struct script_scenario *check, uint64_t seed,
                           const struct script_outcome *outcome)
 {
-    printf("FAILS  %s\n       %s\n", check->name,
-           outcome->verdict == SCRIPT_VIOLATED ? outcome->violation.sentence : outcome->error);
+    struct campaign_failure_text text;
+    campaign_outcome_text(outcome, &text);
+    printf("FAILS  %s\n       %s%s\n", check->name, text.doubt[0] != '\0' ? CHECK_UNCONFIRMED : "",
+           text.rule);
+    campaign_failure_text_print_cause(stdout, "       ", &text);
     for (uint64_t i = suite->line_count > LOG_LINES ? suite->line_count - LOG_LINES : 0;
          i < suite->line_count; i++) {
         printf("         %s\n", suite->log[i % LOG_LINES]);
     }
-    printf("       hint: %s\n       replay: ", check->note);
+    if (text.cause[0] == '\0') {
+        printf("       hint: %s\n", check->note);
+    }
+    if (text.doubt[0] != '\0') {
+        printf("       not judged: %s\n", text.doubt);
+    }
+    fputs("       replay: ", stdout);
     campaign_print_replay(stdout, suite->plan, check, seed);
     puts(" -v");
+}
+
+static void run_once(struct suite *suite, const struct script_scenario *check, uint64_t seed,
+                     const char *marks, struct script_outcome *outcome)
+{
+    const struct script_run_options options = {.seed = seed, .marks = marks, .steps = &campaign_worker_steps};
+    campaign_watch_begin();
+    script_run(suite->file, check->number, &options, &suite->worlds, outcome);
+    campaign_watch_end();
+    if (suite->is_terminal) {
+        fputs(CLEAR_LINE, stderr);
+    }
+}
+
+/* On a terminal, the check's result replaces this line. */
+static void announce(const struct suite *suite, const struct script_scenario *check)
+{
+    (void)fflush(stdout);
+    fprintf(stderr, "run    %s%s", check->name, suite->is_terminal ? "" : "\n");
 }
 
 /* Runs the seed twice. Prints a line unless the check holds. */
 static enum script_verdict run_seed(struct suite *suite, const struct script_scenario *check, uint64_t seed)
 {
-    const struct script_run_options options = {.seed = seed};
     struct script_outcome outcomes[2] = {0};
     suite->line_count = 0;
-    script_run(suite->file, check->number, &options, &suite->worlds, &outcomes[0]);
+    if (suite->is_terminal || seed == suite->plan->seed_first) {
+        announce(suite, check);
+    }
+    run_once(suite, check, seed, NULL, &outcomes[0]);
     for (uint32_t i = 0; i < outcomes[0].limit_count && outcomes[0].verdict == SCRIPT_HELD; i++) {
         if (strcmp(outcomes[0].limits[i].text, SERVER_OFFLINE_OPERATION) == 0) {
             outcomes[0].verdict = SCRIPT_UNJUDGED;
@@ -80,7 +118,10 @@ static enum script_verdict run_seed(struct suite *suite, const struct script_sce
         print_failure(suite, check, seed, &outcomes[0]);
     }
     if (verdict == SCRIPT_HELD || verdict == SCRIPT_VIOLATED) {
-        script_run(suite->file, check->number, &options, &suite->worlds, &outcomes[1]);
+        if (suite->is_terminal) {
+            announce(suite, check);
+        }
+        run_once(suite, check, seed, outcomes[0].marks[0] != '\0' ? outcomes[0].marks : NULL, &outcomes[1]);
         suite->repeat_count++;
         suite->has_diverged = strcmp(outcomes[0].digest, outcomes[1].digest) != 0;
     }
@@ -101,7 +142,6 @@ static int run_checks(struct suite *suite)
         const struct script_scenario *check = script_get(suite->file, i);
         enum script_verdict verdict;
         uint64_t seed = suite->plan->seed_first;
-        (void)fflush(stdout);
         do {
             verdict = run_seed(suite, check, seed);
         } while (verdict == SCRIPT_HELD && seed++ < suite->plan->seed_last);
@@ -131,11 +171,11 @@ static void print_summary(const struct suite *suite)
     }
 }
 
-int cmd_server_checks_run(const struct campaign_plan_options *plan)
+int cmd_server_checks_run(const struct campaign_plan_options *plan, uint64_t seed_ns)
 {
     char error[SCRIPT_TEXT_MAX];
     char names[CAMPAIGN_CHECKERS_TEXT_MAX];
-    struct suite suite = {.plan = plan};
+    struct suite suite = {.plan = plan, .is_terminal = isatty(STDERR_FILENO)};
     const struct server_observer observer = {.context = &suite, .log = on_log, .unsupported = on_unsupported};
     suite.file = script_open_for(plan->target, cmd_find_scenarios("servers/checks.lua"), NULL, 0, error);
     if (!suite.file) {
@@ -145,6 +185,8 @@ int cmd_server_checks_run(const struct campaign_plan_options *plan)
     printf("%s; checkers: %s\n", plan->target->name,
            campaign_checkers_names(sim_target_checkers(plan->target).running, names));
     server_observe(plan->target, &observer);
+    campaign_watch_init(&(struct campaign_watch){
+        .run_ns = seed_ns, .interrupt = script_interrupt, .may_wait = true, .status = CMD_UNJUDGED});
     int status = run_checks(&suite);
     print_summary(&suite);
     script_worlds_free(suite.worlds);

@@ -6,7 +6,7 @@
 #include "sim/campaign/plan.h"
 
 /* Tests the plan's server on the plan's seeds, and prints one line per check. Returns an exit status. */
-int cmd_server_checks_run(const struct campaign_plan_options *plan);
+int cmd_server_checks_run(const struct campaign_plan_options *plan, uint64_t seed_ns);
 /* Runs a seed twice more, then prints where the runs diverge and what may cause it. Removes the
  * target's observer. */
 void cmd_server_explain_divergence(const struct script_file *file, uint32_t number, uint64_t seed);

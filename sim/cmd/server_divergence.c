@@ -4,6 +4,7 @@
 #include "sim/cmd/server_checks.h"
 
 #include "sim/base/memory.h"
+#include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/file.h"
 #include "sim/server/server.h"
 
@@ -76,7 +77,10 @@ void cmd_server_explain_divergence(const struct script_file *file, uint32_t numb
     for (int i = 0; i < 2; i++) {
         struct script_outcome outcome = {0};
         runs.is_second = i == 1;
-        script_run(file, number, &(struct script_run_options){.seed = seed}, &worlds, &outcome);
+        campaign_watch_begin();
+        script_run(file, number, &(struct script_run_options){.seed = seed, .steps = &campaign_worker_steps},
+                   &worlds, &outcome);
+        campaign_watch_end();
         script_outcome_release(&outcome);
     }
     script_worlds_free(worlds);

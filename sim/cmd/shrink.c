@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/base/file_guard.h"
 #include "sim/shrink/shrink.h"
 #include "reports/write_error.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
@@ -10,6 +10,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
@@ -45,6 +46,13 @@ static bool set_time(void *target, const char *value)
     return campaign_text_duration(value, &shrinking->limit_ns) && shrinking->limit_ns > 0;
 }
 
+static bool set_seed_time(void *target, const char *value)
+{
+    uint64_t seed_ns = 0;
+    (void)target;
+    return campaign_seed_time_read(value, &seed_ns);
+}
+
 static bool set_jobs(void *target, const char *value)
 {
     struct shrinking *shrinking = target;
@@ -66,13 +74,14 @@ static bool set_no_checkpoints(void *target, const char *value)
 static const struct campaign_argument known[] = {
     {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
     {"-o", "FILE", "write the reduced scenario here (default: standard output)", set_output, "a file name"},
-    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario,
-     "a scenario name"},
+    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario, "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_RECORDED,
     {"--time", "DURATION", "stop shrinking after this much real time (default: 60s)", set_time,
      "a duration such as 60s"},
+    {"--seed-time", "DURATION", "CPU budget of a server's processes in one run (default: 10min)",
+     set_seed_time, "a duration such as 90s"},
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
      "a number from 1 to 1024"},
     {"--no-checkpoints", NULL, "run every candidate of a server from the start", set_no_checkpoints, NULL},
@@ -91,7 +100,9 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
                 shrink->is_late ? ", stopped by --time" : "");
     }
     if (shrink->lacks_control) {
-        fputs("; all are kept, since the expectation also fails without the faults, and any may be its set-up", out);
+        fputs(
+            "; all are kept, since the expectation also fails without the faults, and any may be its set-up",
+            out);
     }
 }
 
@@ -207,9 +218,9 @@ static void print_smaller(const struct shrinking *shrinking, const struct campai
         plan.param_count = pins.count;
         fprintf(stderr, "The original scenario also fails with simpler parameters:\n  ");
         campaign_print_replay(stderr, &plan, options->scenario, options->seed);
-        fprintf(stderr, "\n%" PRIu64 " events → %" PRIu64 "; %" PRIu64 " runs in %.1f s%s\n", pins.events_before,
-                pins.events_after, pins.run_count, (double)(campaign_real_ns() - began_ns) / 1e9,
-                pins.is_late ? ", stopped by --time" : "");
+        fprintf(stderr, "\n%" PRIu64 " events → %" PRIu64 "; %" PRIu64 " runs in %.1f s%s\n",
+                pins.events_before, pins.events_after, pins.run_count,
+                (double)(campaign_real_ns() - began_ns) / 1e9, pins.is_late ? ", stopped by --time" : "");
     }
     print_lost("faultline shrink: warning: ", pins.lost_count, stderr);
     campaign_pins_release(&pins);

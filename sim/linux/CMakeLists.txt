@@ -115,6 +115,7 @@ set(sources
     process/memory.c
     process/memory_limit.c
     process/origin.c
+    process/pacing.c
     process/polling.c
     process/process.c
     process/scheduler.c

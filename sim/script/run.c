@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run.h"
 
+#include "sim/base/budget.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
@@ -922,6 +923,7 @@ const struct check *script_last_check(const struct script_worlds *worlds)
 void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
                 struct script_worlds **worlds, struct script_outcome *out)
 {
+    sim_budget_begin();
     if (sim_target_or_default(script_file_target(file))->plants != 0) {
         script_run_planted(run_marked, file, number, options, worlds, out);
     } else {

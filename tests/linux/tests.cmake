@@ -21,6 +21,7 @@ set_tests_properties(linux_calls linux_journal linux_polling linux_preemption li
 faultline_test_script(linux_call_table "linux" linux/call_table.sh)
 faultline_test_script(linux_mistakes "linux;unsanitized" linux/mistakes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(linux_marks "linux;unsanitized" linux/preemption.sh $<TARGET_FILE:faultline> $<TARGET_FILE:linux_guest>)
+faultline_test_script(linux_budget "linux;unsanitized" linux/budget.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(linux_endless "linux;unsanitized" linux/endless.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(linux_machine "linux;unsanitized" linux/machine.sh $<TARGET_FILE:faultline>)
 faultline_test_script(linux_memory "linux;unsanitized" linux/memory.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -5,7 +5,9 @@
 #define _XOPEN_SOURCE 700
 #include "sim/campaign/workers/watchdog.h"
 
+#include "sim/base/budget.h"
 #include "sim/base/child_wait.h"
+#include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/text.h"
 #include "sim/target/target.h"
@@ -22,6 +24,9 @@
 
 enum { EXIT_STEP = 86, EXIT_RUN = 87, EXIT_BLOCKED = 88, TICK_MIN_NS = 10000000, BLOCKED_NS = 1000000 };
 
+/* A program may wait for the host's disk, as when it first touches a large file. */
+enum { CHILD_BLOCKED_SECONDS = 120 };
+
 volatile uint64_t campaign_worker_steps;
 
 /* The signal handler's state. CPU times are on the scale of `spent_ns`. */
@@ -37,6 +42,7 @@ static struct {
     uint64_t steps;
     uint64_t step_began_ns;
     uint64_t run_began_ns;
+    uint64_t expired_ns;     /* The run's CPU time when it was found late; else 0. */
     uint64_t interrupted_ns; /* 0 until the run is interrupted. */
     uint64_t second_began_ns;
     uint64_t second_left_ns; /* Real time. */
@@ -46,6 +52,15 @@ static struct {
 uint64_t campaign_seed_ns(const struct sim_target *target)
 {
     return CAMPAIGN_SEED_NS * (target && sim_target_can(target, SIM_CAN_PROCESSES) ? 10 : 1);
+}
+
+bool campaign_seed_time_read(const char *text, uint64_t *seed_ns)
+{
+    if (!campaign_text_duration(text, seed_ns) || *seed_ns == 0) {
+        return false;
+    }
+    sim_budget_set(*seed_ns);
+    return true;
 }
 
 static uint64_t step_limit(const struct campaign_watch *limits)
@@ -95,11 +110,15 @@ static void overdue(uint64_t now_ns, const char *why, int status)
 /* Called once per real second. */
 static void detect_blocking(uint64_t now_ns)
 {
-    bool is_blocked = now_ns - watch.second_began_ns < BLOCKED_NS && !sim_is_waiting_for_child;
+    now_ns += watch.children_ns;
+    bool is_blocked = now_ns - watch.second_began_ns < BLOCKED_NS;
     watch.blocked_seconds = is_blocked ? watch.blocked_seconds + 1 : 0;
     watch.second_began_ns = now_ns;
     watch.second_left_ns = SECOND_NS;
-    if (watch.blocked_seconds == CAMPAIGN_STEP_SECONDS && !watch.limits.may_wait) {
+    bool is_overdue = sim_is_waiting_for_child
+                          ? watch.blocked_seconds >= CHILD_BLOCKED_SECONDS
+                          : watch.blocked_seconds >= CAMPAIGN_STEP_SECONDS && !watch.limits.may_wait;
+    if (is_overdue) {
         give_up(EXIT_BLOCKED);
     }
 }
@@ -133,7 +152,14 @@ static void on_tick(int signal)
         watch.step_began_ns = now_ns;
         watch.blocked_seconds = 0;
     }
-    if (watch.limits.run_ns > 0 && now_ns - watch.run_began_ns + children_spent() >= watch.limits.run_ns) {
+    uint64_t used_ns = now_ns - watch.run_began_ns + children_spent();
+    bool is_late = watch.limits.run_ns > 0 && used_ns >= watch.limits.run_ns;
+    if (is_late && watch.expired_ns == 0) {
+        watch.expired_ns = used_ns;
+        sim_budget_expire(watch.run_text);
+    }
+    /* A busy program's kernel can say more than we can, so it gets the time to end the run first. */
+    if (is_late && (watch.children_ns == 0 || used_ns >= watch.expired_ns + SECOND_NS / 2)) {
         overdue(now_ns, watch.run_text, EXIT_RUN);
     } else if (now_ns - watch.step_began_ns >= step_limit(&watch.limits)) {
         overdue(now_ns, watch.step_text, EXIT_STEP);
@@ -162,6 +188,8 @@ void campaign_watch_begin(void)
     watch.run_began_ns = now_ns;
     watch.children_known_ns = sim_children_cpu_ns();
     watch.children_ns = 0;
+    sim_budget_begin();
+    watch.expired_ns = 0;
     watch.interrupted_ns = 0;
     watch.second_began_ns = now_ns;
     watch.second_left_ns = SECOND_NS;

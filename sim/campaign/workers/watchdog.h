@@ -14,6 +14,9 @@ struct sim_target;
 /* The default limit of a run. That of a server is ten times CAMPAIGN_SEED_NS, as it covers its processes. */
 uint64_t campaign_seed_ns(const struct sim_target *target);
 
+/* Reads the value of --seed-time, and makes it the budget of programs too, from the first probe on. */
+bool campaign_seed_time_read(const char *text, uint64_t *seed_ns);
+
 struct campaign_watch {
     uint64_t step_ns; /* Longest step; 0: CAMPAIGN_STEP_NS. */
     uint64_t run_ns;  /* Longest run, with the servers' processes; 0: no limit. */

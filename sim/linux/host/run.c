@@ -13,6 +13,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "sim/base/budget.h"
 #include "sim/linux/host/resident.h"
 
 #include <assert.h>
@@ -21,7 +22,7 @@
 enum { SPIN_LENGTH_MAX = 4096 };
 
 /* The tests of endless loops shorten the wait with FAULTLINE_COMPUTE_MS, which has the effect of a slower host. */
-static uint32_t tick_count_max(void)
+uint32_t linux_compute_ticks_max(void)
 {
     static uint32_t count;
     if (count == 0) {
@@ -38,7 +39,7 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
 {
     linux_cpuid_prepare(tracee);
     tracee->pass_count = 0;
-    for (uint32_t ticks = 0; ticks < tick_count_max();) {
+    for (uint32_t ticks = 0; ticks < linux_compute_ticks_max();) {
         int event = linux_control_resume(tracee, PTRACE_SYSEMU);
         if (event == LINUX_EVENT_CALL || event == LINUX_EVENT_ENTRY) { /* No call may pass to the host. */
             return LINUX_STOP_CALL;
@@ -56,6 +57,9 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
         }
         if (event != LINUX_TICK_SIGNAL) {
             continue;
+        }
+        if (sim_budget_blames(tracee->arena)) {
+            return LINUX_STOP_ENDLESS;
         }
         if (tracee->resident_bytes_max != 0 && linux_resident_bytes(tracee) > tracee->resident_bytes_max) {
             return LINUX_STOP_MEMORY;

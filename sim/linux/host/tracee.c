@@ -9,6 +9,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "sim/base/budget.h"
 #include "sim/base/child_wait.h"
 #include "sim/base/memory.h"
 
@@ -42,6 +43,8 @@ int linux_control_wait_with(struct linux_tracee *tracee, int options)
         tracee->pid = 0;
     }
     tracee->event = tracee->pid == 0 ? LINUX_EVENT_LOST : tracee->status >> 8;
+    tracee->arena->tick_count += tracee->event == LINUX_TICK_SIGNAL;
+    sim_budget_charge(tracee->arena);
     return tracee->event;
 }
 

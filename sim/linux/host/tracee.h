@@ -27,6 +27,7 @@ struct linux_arena {
     const struct linux_record *record;   /* The current call, whose bytes stand for the memory */
     const struct linux_tracee *recorder; /* of this tracee, unless that is NULL. */
     uint64_t stop_count;
+    uint64_t tick_count; /* One for each 10 ms of CPU time that a tracee has used. */
     uint64_t ended_cpu_ns;
     struct linux_tracee *tracees;
     struct linux_tracee *blank; /* Not among them: it never runs, and new ones are forked from it. */
@@ -42,13 +43,13 @@ struct linux_context {
 };
 
 enum linux_stop {
-    LINUX_STOP_CALL,    /* At a system call; orig_rax is its number. */
-    LINUX_STOP_FAULT,   /* An instruction raised a signal. */
-    LINUX_STOP_SPIN,    /* In a loop that only another thread can end. */
-    LINUX_STOP_MARK,    /* In a marked loop, after many passes. */
-    LINUX_STOP_ENDLESS, /* No system call in LINUX_COMPUTE_SECONDS_MAX of host processor time. */
-    LINUX_STOP_MEMORY,  /* See linux_resident_guard. */
-    LINUX_STOP_LOST     /* The host process is gone. */
+    LINUX_STOP_CALL,  /* At a system call; orig_rax is its number. */
+    LINUX_STOP_FAULT, /* An instruction raised a signal. */
+    LINUX_STOP_SPIN,  /* In a loop that only another thread can end. */
+    LINUX_STOP_MARK,  /* In a marked loop, after many passes. */
+    LINUX_STOP_ENDLESS, /* No system call in LINUX_COMPUTE_SECONDS_MAX of host processor time, or the budget is spent. */
+    LINUX_STOP_MEMORY, /* See linux_resident_guard. */
+    LINUX_STOP_LOST    /* The host process is gone. */
 };
 
 enum { LINUX_COMPUTE_SECONDS_MAX = 5, LINUX_LOOP_COUNT_MAX = 4 /* The processor's debug registers. */ };
@@ -78,6 +79,8 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *
 struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee);
 void linux_tracee_free(struct linux_tracee *tracee);
 
+/* LINUX_COMPUTE_SECONDS_MAX in ticks. */
+uint32_t linux_compute_ticks_max(void);
 enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_context *context,
                                  siginfo_t *fault);
 /* Sets the loops for the following runs. Returns false if the host has no breakpoints for them. */

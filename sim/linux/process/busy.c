@@ -10,6 +10,7 @@
 #include "sim/linux/kernel.h"
 
 #include "core/base/hash.h"
+#include "sim/base/budget.h"
 
 /* How long a thread may loop if nothing else can happen on its machine, and otherwise. */
 #define ALONE_NS (4 * LINUX_SECOND)
@@ -170,11 +171,26 @@ void linux_busy_is_endless(struct linux_thread *thread)
     linux_abandon(kernel, "%s", thread->busy.report);
 }
 
+bool linux_busy_exceeds_budget(struct linux_thread *thread)
+{
+    if (!sim_budget_blames(&thread->kernel->arena) || linux_tracee_is_ahead(linux_tracee_of(thread))) {
+        return false;
+    }
+    char stack[512];
+    linux_backtrace(thread, stack, sizeof stack);
+    linux_abandon(thread->kernel, "thread \"%.15s\" (%d) of %.100s was busy in %s", thread->name, thread->tid,
+                  thread->process->program, stack);
+    return true;
+}
+
 const char *linux_kernel_busy_thread(const struct linux_kernel *kernel)
 {
     const struct linux_thread *thread = kernel->scheduler.threads;
     while (thread && !thread->busy.report) {
         thread = thread->next;
     }
-    return thread ? thread->busy.report : NULL;
+    if (thread) {
+        return thread->busy.report;
+    }
+    return kernel->scheduler.pacing.report[0] != '\0' ? kernel->scheduler.pacing.report : NULL;
 }

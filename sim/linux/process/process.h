@@ -82,6 +82,24 @@ struct linux_busy {
     char *report; /* Set once it has looped for long. */
 };
 
+/* A thread's latest calls; see pacing.c. */
+struct linux_streak {
+    uint64_t recent[8]; /* A ring of their hashes. */
+    uint64_t length;    /* How many in a row have repeated one of those. */
+    uint32_t slot;
+    uint64_t last_ns; /* When it made the last one, or ended the pause after it. */
+    uint64_t paused_ns;
+    uint64_t due_ns; /* The pause that follows its current call. */
+};
+
+/* A machine's current busy period; see pacing.c. */
+struct linux_pacing {
+    uint64_t start_ns;
+    uint64_t first_tick;
+    uint32_t late_call_count; /* Since it used half of the CPU time that makes it a spin. */
+    char report[768];         /* Set once a thread has been paused for long. */
+};
+
 /* See polling.c. */
 struct linux_polling {
     uint64_t streak;
@@ -112,6 +130,7 @@ struct linux_thread {
 
     struct linux_polling polling;
     struct linux_busy busy;
+    struct linux_streak streak;
     uint32_t repeat_count; /* How often in a row it has made this call before. */
     bool was_delayed;
     bool has_polled; /* It has taken three short sleeps in a row. */
@@ -270,6 +289,7 @@ struct linux_scheduler {
     uint64_t slice_calls;   /* Left to the current thread. */
     uint64_t busy_until_ns; /* True time. */
     uint64_t burst_start_ns;
+    struct linux_pacing pacing;
     uint64_t busy_calls; /* Since all threads last waited. */
     uint64_t call_cost_ns;
     uint64_t busy_cost_ns; /* Added to it during this slice. */
@@ -324,6 +344,18 @@ void linux_busy_reset(struct linux_thread *thread);
 void linux_busy_spins(struct linux_thread *thread);
 void linux_busy_passes(struct linux_thread *thread);
 void linux_busy_is_endless(struct linux_thread *thread);
+/* Abandons the run, and returns true, if its budget of CPU time is spent and this machine is the busiest. */
+bool linux_busy_exceeds_budget(struct linux_thread *thread);
+
+/* --- pacing.c --- */
+
+void linux_pacing_begin_burst(struct linux_kernel *kernel);
+/* May a call be followed by a pause? Then no thread may run ahead. */
+bool linux_pacing_is_on(const struct linux_kernel *kernel);
+/* The thread has reached a system call. This may abandon the run. */
+void linux_pacing_see_call(struct linux_thread *thread);
+/* Call it before the thread's own code continues. Returns true if it has descheduled the thread. */
+bool linux_pacing_maybe_pause(struct linux_thread *thread);
 
 /* "inner < outer < …" */
 void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity);

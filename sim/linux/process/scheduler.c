@@ -170,7 +170,7 @@ static bool execute(struct linux_thread *thread)
     }
     bool is_due = linux_memory_limit_prepare(thread);
     page->prediction_limit = (uint32_t)scheduler->slice_calls - 1;
-    if (is_due || linux_polling_may_sleep_soon(thread)) {
+    if (is_due || linux_polling_may_sleep_soon(thread) || linux_pacing_is_on(kernel)) {
         page->prediction_limit = 0;
     }
     if (kernel->arena.has_fast_path && !linux_tracee_is_ahead(linux_tracee_of(thread))) {
@@ -179,6 +179,9 @@ static bool execute(struct linux_thread *thread)
     thread->is_relieved = false;
     siginfo_t fault;
     enum linux_stop stop = linux_stretch_run(thread, &fault);
+    if (stop != LINUX_STOP_LOST && linux_busy_exceeds_budget(thread)) {
+        return false;
+    }
     if (linux_memory_limit_enforce(thread, is_due, stop == LINUX_STOP_MEMORY)) {
         return false;
     }
@@ -190,7 +193,8 @@ static bool execute(struct linux_thread *thread)
     switch (stop) {
     case LINUX_STOP_CALL:
         linux_busy_reset(thread);
-        return true;
+        linux_pacing_see_call(thread);
+        return !kernel->is_abandoned;
     case LINUX_STOP_FAULT:
         if (!linux_functions_take_fault(thread, &fault) && !linux_instructions_emulate(thread, &fault)) {
             linux_signal_fault(thread, &fault);
@@ -221,6 +225,9 @@ static bool step(struct linux_thread *thread)
     if (thread->is_in_call) {
         return linux_call_continue(thread);
     }
+    if (linux_pacing_maybe_pause(thread)) {
+        return false;
+    }
     if (scheduler->is_delay_due && !thread->was_delayed) {
         thread->was_delayed = true;
         linux_deschedule(thread, sim_random_below(&scheduler->random, scheduler->delay_max_ns));
@@ -244,6 +251,7 @@ bool linux_scheduler_run(struct linux_kernel *kernel)
     if (!may_run(kernel) || linux_now(kernel) < scheduler->busy_until_ns) {
         return false;
     }
+    linux_pacing_begin_burst(kernel);
     linux_clock_update(kernel);
     scheduler->burst_start_ns = kernel->clock_ns;
     bool is_stopped = false;

@@ -1,6 +1,7 @@
 /* Asks a program for its version or usage. It runs simulated, so that a program that ignores the
  * argument and starts serving touches neither the network nor the files of the host. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/budget.h"
 #include "sim/server/host/binaries.h"
 #include "sim/server/state.h"
 #include "sim/world/date.h"
@@ -65,6 +66,16 @@ static void exited(void *context, int pid, int status, int signal)
     ((struct probe *)context)->has_exited = true;
 }
 
+static void abandon(void *context, const char *reason)
+{
+    struct probe *probe = context;
+    probe->is_over = true;
+    const char *overrun = sim_budget_overrun();
+    fprintf(stderr,
+            "faultline: warning: a program that was asked for its version or usage did not end: %s%s%s\n",
+            overrun ? overrun : "", overrun ? "; " : "", reason);
+}
+
 static struct linux_kernel *boot(struct probe *probe, const struct server_binary *binary)
 {
     *probe =
@@ -77,7 +88,8 @@ static struct linux_kernel *boot(struct probe *probe, const struct server_binary
                                     .arm = arm,
                                     .transmit = discard,
                                     .output = output,
-                                    .exited = exited};
+                                    .exited = exited,
+                                    .abandon = abandon};
     const struct linux_options options = {.machine = 1, .address = server_address(1, 0), .host_name = "m1"};
     struct linux_kernel *kernel = linux_kernel_new(&host, &options);
     server_binaries_mount(binary->owner, kernel);
@@ -101,6 +113,7 @@ static struct probe run(const struct server_binary *binary, const struct linux_c
     struct probe probe;
     struct linux_error error;
     struct linux_kernel *kernel = boot(&probe, binary);
+    sim_budget_begin_probe();
     probe.is_over = linux_kernel_spawn(kernel, command, &error) == 0;
     for (int i = 0; i < RUNS_MAX && !probe.is_over && probe.due_ns != UINT64_MAX; i++) {
         probe.now_ns = probe.due_ns;
@@ -108,6 +121,7 @@ static struct probe run(const struct server_binary *binary, const struct linux_c
         (void)linux_kernel_run(kernel);
     }
     linux_kernel_free(kernel);
+    sim_budget_begin();
     base_put_u8(&probe.output, '\0');
     return probe;
 }

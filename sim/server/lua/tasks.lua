@@ -4,6 +4,8 @@ local native = (...).native
 local coroutine = coroutine
 local tasks = {}
 
+local INSTANT, INSTANT_SLEEPS_MAX = 1e-5, 200000
+
 ---@class driver.scope a member's incarnation or a client's session
 ---@field handles table<integer, driver.handle>
 ---@field [string] any
@@ -21,6 +23,7 @@ local tasks = {}
 ---@field owned driver.handle[] closed when the current call of the driver ends
 ---@field deadline? number
 ---@field is_connecting? boolean what the current call opens outlasts it
+---@field instant_sleeps? integer in a row
 ---@field has_sent? boolean a request may have reached a server
 
 ---@class driver.failure an expected error, unlike a mistake in the driver
@@ -109,6 +112,7 @@ end
 ---@param timeout? number
 function tasks.wait(handle, what, timeout)
   local task = tasks.current(what)
+  if what ~= "sleep" then task.instant_sleeps = 0 end
   local left = math.min(timeout or math.huge, (task.deadline or math.huge) - native.now())
   if left < 0 then tasks.raise("timeout", what .. ": timed out") end
   local timer = left < math.huge and tasks.handle(native.timer(left)) or {}
@@ -122,7 +126,11 @@ end
 
 ---@param seconds number
 function tasks.sleep(seconds)
-  tasks.current("sleep")
+  local task = tasks.current("sleep")
+  task.instant_sleeps = seconds < INSTANT and (task.instant_sleeps or 0) + 1 or 0
+  if task.instant_sleeps > INSTANT_SLEEPS_MAX then
+    error("sleep: an endless loop of sleeps that let almost no time pass; sleep for 1 ms or more", 0)
+  end
   local timer = tasks.handle(native.timer(seconds))
   tasks.wait(timer, "sleep")
   tasks.close { timer }

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/apps/apps.h"
 
+#include "sim/base/paced_mark.h"
+#include "sim/check/finding/cause.h"
 #include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 #include "sim/world/fault_counts.h"
@@ -82,7 +84,13 @@ void server_note_preemption(struct sim_world *world)
         while (bound_ms * SERVER_MS < mark->longest_delay_ns) {
             bound_ms *= 10;
         }
-        if (!mark->is_long) {
+        if (!mark->is_long && strcmp(mark->program, SIM_MARK_MACHINE) == 0) {
+            const struct sim_machine *machine = sim_machine_find(world, (uint32_t)mark->address);
+            check_limit(
+                world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                "a thread of %s kept computing between system calls, and was delayed by up to %" PRIu64 " ms",
+                machine ? machine->name : "no machine", bound_ms);
+        } else if (!mark->is_long) {
             check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                         "a busy loop was marked at %s:0x%" PRIx64
                         ", and preemption delayed a thread there by up to %" PRIu64 " ms",
@@ -159,6 +167,7 @@ void server_check_unsupported(struct sim_world *world)
         bool has_failed = check_first(world->check) || (sim_is_member(machine) && !node->status.is_ready);
         const char *busy = linux_kernel_busy_thread(node->kernel);
         if (busy && has_failed) {
+            check_suggest_cause(world->check, machine->name, busy);
             sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: %s; its preemption may have caused the failure",
                            machine->name, busy);
         }

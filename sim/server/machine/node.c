@@ -15,6 +15,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/state.h"
 
+#include "sim/base/budget.h"
 #include "sim/base/memory.h"
 #include "sim/linux/control.h"
 #include "sim/server/apps/apps.h"
@@ -148,7 +149,9 @@ static void drew(void *context, struct base_bytes bytes)
 static void abandon(void *context, const char *reason)
 {
     const struct server_node *node = context;
-    sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s: %s", node->machine->name, reason);
+    const char *overrun = sim_budget_overrun();
+    sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s%s%s: %s", overrun ? overrun : "", overrun ? "; " : "",
+                   node->machine->name, reason);
 }
 
 /* File numbers belong to the machine's own disk, so this event has none. */

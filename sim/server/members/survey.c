@@ -6,6 +6,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/members/members.h"
 
+#include "sim/base/budget.h"
 #include "sim/base/memory.h"
 #include "sim/linux/contacts.h"
 #include "sim/server/host/functions.h"
@@ -239,6 +240,7 @@ bool server_survey(struct server *server, server_recogniser recognise, void *con
     server_members_choose_date(server->project, &options->cluster);
 
     bool is_good = false;
+    sim_budget_begin();
     do { /* See sim/base/preemption.h. */
         own->preemption.must_repeat = false;
         survey->world = sim_world_new(options, 1);
