@@ -100,9 +100,7 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
                 shrink->is_late ? ", stopped by --time" : "");
     }
     if (shrink->lacks_control) {
-        fputs(
-            "; all are kept, since the expectation also fails without the faults, and any may be its set-up",
-            out);
+        fputs("; the expectation also fails without the faults, so any action may be its set-up", out);
     }
 }
 

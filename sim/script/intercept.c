@@ -323,8 +323,8 @@ static void wrap(lua_State *lua, struct script_intercept *intercept, const struc
 static void wrap_fault(void *context, const struct script_class *class, const char *name)
 {
     struct script_intercept *intercept = context;
-    intercept->methods = sim_grow(intercept->methods, &intercept->method_capacity, intercept->method_count + 1,
-                                  sizeof *intercept->methods);
+    intercept->methods = sim_grow(intercept->methods, &intercept->method_capacity,
+                                  intercept->method_count + 1, sizeof *intercept->methods);
     intercept->methods[intercept->method_count] = (struct method){.class = class, .name = name};
     wrap(intercept->lua, intercept, class, name, call_fault, intercept->method_count++);
 }

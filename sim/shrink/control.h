@@ -2,7 +2,7 @@
  *
  * A checker's rule holds whatever a scenario does, but an expectation also fails if its set-up is missing. So a
  * candidate needs a control: the same schedule without the faults that cause the failure, in which the expectation
- * must hold. If no such faults can be found, nothing tells set-up from noise, and the schedule stays as it is. */
+ * must hold. If no such faults can be found, nothing tells set-up from noise, and only acts without effect may go. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SHRINK_CONTROL_H
 #define SIM_SHRINK_CONTROL_H

@@ -3,10 +3,22 @@
 
 #include "sim/world/fault_table.h"
 
+/* Of the text before the method's colon. The object may be a call itself: `c:discovery():pause()`. */
+static size_t object_length(const char *text)
+{
+    size_t length = strlen(text);
+    int depth = 0;
+    for (const char *at = text; *at != '\0'; at++) {
+        depth += (strchr("([{", *at) != NULL) - (strchr(")]}", *at) != NULL);
+        length = *at == ':' && depth == 0 ? (size_t)(at - text) : length;
+    }
+    return length;
+}
+
 /* Does the text begin with this method of the same thing as `like`? */
 static bool is_method(const char *text, const char *like, const char *method)
 {
-    size_t length = strcspn(like, ":");
+    size_t length = object_length(like);
     const char *name = text + length + 1;
     return strncmp(text, like, length + 1) == 0 && like[length] == ':' &&
            strncmp(name, method, strlen(method)) == 0 && strchr("( ", name[strlen(method)]);
@@ -49,4 +61,11 @@ bool campaign_setup_is_needed(const struct campaign_act *before, size_t count, c
         }
     }
     return false;
+}
+
+bool campaign_setup_cancels(const struct campaign_act *act, const struct campaign_act *next)
+{
+    return act->is_fault && !act->point && !next->point && act->time_ns == next->time_ns &&
+           (undoes(next->text, act->text, sim_fault_row(SIM_KIND_PAUSE)) ||
+            undoes(next->text, act->text, sim_fault_row(SIM_KIND_DELAY)));
 }

@@ -11,5 +11,7 @@
  * the end of a fault that is among them? */
 bool campaign_setup_is_needed(const struct campaign_act *before, size_t count,
                               const struct campaign_act *act);
+/* Is `act` a pause or a hold that `next` ends in the same instant? Then the two set nothing up. */
+bool campaign_setup_cancels(const struct campaign_act *act, const struct campaign_act *next);
 
 #endif

@@ -602,6 +602,27 @@ static bool make_focused(void *context, size_t number, struct campaign_schedule 
     return true;
 }
 
+/* Without a control, only what has no effect may go. */
+static bool make_without_pair(void *context, size_t number, struct campaign_schedule *out, uint64_t *seed)
+{
+    const struct campaign_schedule *from = best(context);
+    (void)seed;
+    if (number + 1 >= from->act_count || !campaign_setup_cancels(&from->acts[number], &from->acts[number + 1])) {
+        return false;
+    }
+    campaign_schedule_copy(out, from);
+    campaign_schedule_cut(out, number, 2);
+    return true;
+}
+
+static void drop_void_pairs(struct search *search)
+{
+    for (bool has_dropped = true; has_dropped;) {
+        size_t count = best(search)->act_count;
+        has_dropped = try_row(search, count, make_without_pair) < count;
+    }
+}
+
 static void make_small(struct search *search)
 {
     if (search->trials.judge == CHECK_ISOLATION) {
@@ -737,7 +758,9 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
         search.needs_control = campaign_control_find(&search.trials, best(&search));
         shrink->lacks_control = !search.needs_control && campaign_control_is_required(best(&search));
     }
-    if (!shrink->lacks_control) {
+    if (shrink->lacks_control) {
+        drop_void_pairs(&search);
+    } else {
         make_small(&search);
     }
     search.trials.stop_ns = stop_ns;

@@ -55,7 +55,7 @@ struct campaign_shrink {
     struct base_arena texts;
     uint64_t lost_count; /* Trials without a verdict; not counted in `seeds_tried`. */
     struct check_finding *finding; /* The record of `violation`. */
-    bool lacks_control; /* An expectation fails without the faults too, so every action was kept. */
+    bool lacks_control; /* An expectation fails without the faults too, so its actions were kept. */
 };
 
 void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_shrink_options *options);

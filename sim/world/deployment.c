@@ -154,7 +154,8 @@ const char *sim_member_damage(struct sim_world *world, sim_machine_number member
     (void)snprintf(text, sizeof text, "%s files \"%.100s\"%s", verbs[damage], part,
                    has_effect ? "" : ", but they have no synced data");
     announce(machine, text);
-    sim_count_damage(machine, damage == SIM_DAMAGE_ROT ? SIM_KIND_BIT_FLIP : SIM_KIND_FILE_DAMAGE, has_effect);
+    sim_count_damage(machine, damage == SIM_DAMAGE_ROT ? SIM_KIND_BIT_FLIP : SIM_KIND_FILE_DAMAGE,
+                     has_effect);
     if (!has_effect) {
         return NULL;
     }

@@ -1,8 +1,8 @@
 /* A held link queues frames silently, like a router that has stopped forwarding, and sends them in
  * order when it is released. A cut loses the queued frames. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/inside.h"
 #include "sim/world/fault_record.h"
+#include "sim/world/inside.h"
 
 /* A frame with the random draws made when it was sent. */
 struct sim_held {

@@ -132,6 +132,6 @@ scenario "an isolated leader steps down at once" { run = function(c)
   expect(leader.role ~= "leader")
 end }
 END
-ends_saying 1 'all are kept' shrink refused.lua --seed 1 --jobs 1 -o small.lua
+ends_saying 1 'may be its set-up' shrink refused.lua --seed 1 --jobs 1 -o small.lua
 has ':isolate(' small.lua
 finish

@@ -221,7 +221,8 @@ static int count_pattern(lua_State *lua)
     const char *name = luaL_checkstring(lua, 1);
     enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), SIM_BY_COMPOSE);
     if (kind == SIM_KIND_COUNT) {
-        script_error(lua, "project.count_pattern: found \"%.40s\", expected a fault of the Compose fuzzer", name);
+        script_error(lua, "project.count_pattern: found \"%.40s\", expected a fault of the Compose fuzzer",
+                     name);
     }
     sim_count_pattern(world_of(lua), kind);
     return 0;
