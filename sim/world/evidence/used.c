@@ -1,5 +1,5 @@
 /* A workload is one kind of request. Its evidence is a reply that a checker can examine; that of a watch is a delivery,
- * which is due once the scenario has written something.
+ * which is due once the scenario has written something, unless it tests that a fault causes no event.
  *
  * A workload without evidence is excused if the scenario asserts the outcome, or if its faults explain the failures.
  * They do not if the same clients keep writing successfully between those failures. */
@@ -9,6 +9,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/state.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdio.h>
@@ -130,7 +131,7 @@ static uint64_t count_workloads(struct sim_world *world, bool is_excused)
         if (kind == SERVED_WATCH) {
             has_evidence = check_armed(world->check, CHECK_WATCH) > 0;
             is_due = (check_plan_of(world->check).running & CHECK_BIT(WATCH)) &&
-                     world->served->writes.has_succeeded;
+                     world->served->writes.has_succeeded && !sim_has_fault(world);
         }
         is_due = is_due && !is_excused && !is_asserted(world, workload);
         if (workload->was_sent && (has_evidence || is_due)) {
