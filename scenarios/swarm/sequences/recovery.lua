@@ -193,7 +193,10 @@ local function read_behind_apply(swarm, _, m)
   reader:get("drill/1", { serializable = true }) -- Establish the connection.
   m:slow(100000, "apply")
   setup.write(c, rest, random(5))
-  for i = 1, random(3) do tries[i] = reader:async(choose { "get", "members" }, "drill/1") end
+  for i = 1, random(3) do
+    local method = choose { "get", "members" }
+    tries[i] = reader:async(method, method == "get" and "drill/1" or nil)
+  end
   sleep(E / 20)
   setup.write(c, rest, random(5))
   m:slow(1, "apply")
