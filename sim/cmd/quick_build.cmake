@@ -7,11 +7,11 @@ set(hot "^core/|^sim/(base|disk|trace|target|world(/client|/memory)?|check(/live
 # What takes long on large inputs, or runs at each step.
 set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run.c")
 # What runs once per command or failure.
-string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|compose|debug|explain|image|shrink|world/plant)/"
+string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|compose|debug|explain|image|kubernetes|shrink|world/plant)/"
     "^sim/script/(catalogue|compose|experiment)/" "^sim/server/(apps|etcd/config|host|members|services)/")
 
 foreach(target faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
-        faultline_symbols)
+        faultline_kubernetes faultline_symbols)
     get_target_property(sources ${target} SOURCES)
     get_target_property(folder ${target} SOURCE_DIR)
     foreach(source ${sources})

@@ -62,9 +62,7 @@ static const char *name_of(struct compose_reader *reader, const char *path)
     return compose_format(reader, "%s%s", up, whole + strspn(whole, "/"));
 }
 
-/* `line` is where another file names it, or 0. */
-static const struct compose_node *parse_source(struct compose_reader *reader, uint32_t line,
-                                               struct compose_source source)
+uint32_t compose_add_source(struct compose_reader *reader, uint32_t line, struct compose_source source)
 {
     if (reader->source_count == COMPOSE_SOURCES_MAX) {
         compose_fail(reader, line, "found more than %d uses of files, which is the limit",
@@ -73,6 +71,13 @@ static const struct compose_node *parse_source(struct compose_reader *reader, ui
     uint32_t number = ++reader->source_count;
     source.name = name_of(reader, source.path);
     reader->sources[number] = source;
+    return number;
+}
+
+static const struct compose_node *parse_source(struct compose_reader *reader, uint32_t line,
+                                               struct compose_source source)
+{
+    uint32_t number = compose_add_source(reader, line, source);
     const char *text = compose_read_file(reader, source.path);
     if (!text && line == 0) {
         compose_fail(reader, number << COMPOSE_LINE_BITS, "%s", strerror(errno));
@@ -262,14 +267,20 @@ static void name_project(struct compose_reader *reader, const struct compose_nod
     reader->project = name;
 }
 
-const struct compose_node *compose_load(struct compose_reader *reader)
+void compose_find_folder(struct compose_reader *reader)
 {
     const char *paths = reader->options->path;
     reader->path = compose_format(reader, "%.*s", (int)compose_first_path_size(paths), paths);
-    const char *folder = folder_of(reader, reader->path);
-    if (!realpath(folder, reader->folder)) {
+    if (!realpath(folder_of(reader, reader->path), reader->folder)) {
         compose_fail(reader, 0, "%s", strerror(errno));
     }
+}
+
+const struct compose_node *compose_load(struct compose_reader *reader)
+{
+    const char *paths = reader->options->path;
+    compose_find_folder(reader);
+    const char *folder = folder_of(reader, reader->path);
     struct compose_source source = {.folder = reader->folder, .dotenv = compose_own(reader, json_object())};
     (void)compose_read_variables(reader, compose_format(reader, "%s.env", folder), source.dotenv);
     reader->dotenv = source.dotenv;

@@ -1,4 +1,4 @@
-/* What the files of this library share. An error jumps out of all of them, so the reader owns all memory.
+/* What the files of this library share, also with sim/kubernetes. An error jumps out of all of them, so the reader owns all memory.
  *
  * A `line` here is a whole place: above COMPOSE_LINE_BITS it has the number of its source. Without one, it belongs to
  * the file at the reader's `path`. */
@@ -115,6 +115,13 @@ json_t *compose_list_notes(struct compose_reader *reader);
 /* Sets the object's `line` and `file`. */
 void compose_set_place(struct compose_reader *reader, json_t *object, uint32_t place);
 
+/* --- project.c --- */
+
+/* Calls `read` with a new reader. Returns its result, or NULL with the refusals if there are any. */
+json_t *compose_run(const struct compose_options *options,
+                    json_t *(*read)(struct compose_reader *reader, const void *context), const void *context,
+                    char error[COMPOSE_ERROR_MAX]);
+
 /* --- reader.c --- */
 
 bool compose_is_below(const char *path, const char *folder);
@@ -124,6 +131,8 @@ char *compose_format(struct compose_reader *reader, const char *format, ...)
 /* Takes over a new value, and returns it. */
 json_t *compose_own(struct compose_reader *reader, json_t *value);
 json_t *compose_string(struct compose_reader *reader, uint32_t line, const char *text);
+/* A zero byte follows the bytes. Returns NULL, with errno, if the file cannot be opened. */
+char *compose_read_bytes(struct compose_reader *reader, const char *path, size_t *size);
 /* Without a byte order mark. Returns NULL, with errno, if the file cannot be opened. */
 char *compose_read_file(struct compose_reader *reader, const char *path);
 /* Makes a path of the host absolute and free of links. It need not exist, but must lie in an allowed folder. */
@@ -133,11 +142,19 @@ void compose_reader_release(struct compose_reader *reader);
 /* --- yaml.c --- */
 
 const struct compose_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source);
+/* Returns a list of the documents, as kubectl reads them: in UTF-8 or UTF-16, without variables, and with the last value of
+ * a repeated key. */
+const struct compose_node *compose_parse_documents(struct compose_reader *reader, const char *bytes,
+                                                   size_t size, uint32_t first_line);
 /* NULL if the entry is missing or null, or `map` is. */
 const struct compose_node *compose_get(const struct compose_node *map, const char *key);
 
 /* --- files.c, merge.c --- */
 
+/* Sets the reader's path and folder from the first file. */
+void compose_find_folder(struct compose_reader *reader);
+/* Returns its number. `line` is where another file names it, or 0. */
+uint32_t compose_add_source(struct compose_reader *reader, uint32_t line, struct compose_source source);
 /* Returns the top level of the whole project, and sets its name. */
 const struct compose_node *compose_load(struct compose_reader *reader);
 /* `base` may be NULL. `path` says where both are, as in "/services/db"; the top level is "". */
@@ -186,6 +203,8 @@ json_t *compose_pairs(struct compose_reader *reader, const struct compose_node *
 bool compose_is_among(const char *word, const char *list);
 /* Like compose_text, but an unquoted boolean or number is in its canonical form. */
 const char *compose_scalar(struct compose_reader *reader, const struct compose_node *node, const char *key);
+/* The canonical form of an unquoted number, or NULL for any other node. */
+const char *compose_number(struct compose_reader *reader, const struct compose_node *node);
 /* NULL if the map has no such entry. */
 const char *compose_text_at(struct compose_reader *reader, const struct compose_node *map, const char *key);
 /* A text, or a map of this section that has it under `key`. */
@@ -214,6 +233,10 @@ const struct compose_node *compose_section(struct compose_reader *reader, const 
 
 json_t *compose_new_list(const struct compose_service *service, const char *key);
 void compose_read_service(const struct compose_service *service);
+/* The step for the key x-faultline. */
+void compose_read_extension(const struct compose_service *service);
+/* Without empty parts and dots. Returns NULL unless it is absolute, and outside /proc, /sys and /dev. */
+const char *compose_clean_target(struct compose_reader *reader, const char *target);
 /* Fails unless the top-level section has the name. */
 const struct compose_item *compose_find_declared(struct compose_reader *reader,
                                                  const struct compose_node *top, const char *section,

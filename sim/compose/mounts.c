@@ -119,12 +119,12 @@ static void resolve_volume(const struct compose_service *service, struct mount *
     }
 }
 
-static const char *clean_target(struct compose_reader *reader, const struct mount *mount)
+const char *compose_clean_target(struct compose_reader *reader, const char *target)
 {
-    char *clean = compose_allocate(reader, strlen(mount->target) + 1);
+    char *clean = compose_allocate(reader, strlen(target) + 1);
     size_t used = 0;
-    bool is_good = mount->target[0] == '/';
-    for (const char *at = mount->target; is_good && *(at += strspn(at, "/")) != '\0';) {
+    bool is_good = target[0] == '/';
+    for (const char *at = target; is_good && *(at += strspn(at, "/")) != '\0';) {
         size_t size = strcspn(at, "/");
         is_good = size != 2 || strncmp(at, "..", 2) != 0;
         if (size != 1 || *at != '.') {
@@ -138,6 +138,15 @@ static const char *clean_target(struct compose_reader *reader, const struct moun
         compose_format(reader, "%.*s", (int)strcspn(clean + (used > 0), "/"), clean + (used > 0));
     if (!is_good || used == 0 ||
         (compose_is_among(first, "proc sys dev") && strcmp(clean, "/dev/shm") != 0)) {
+        return NULL;
+    }
+    return clean;
+}
+
+static const char *clean_target(struct compose_reader *reader, const struct mount *mount)
+{
+    const char *clean = compose_clean_target(reader, mount->target);
+    if (!clean) {
         compose_fail(reader, mount->line,
                      "found the target \"%.200s\", expected an absolute path outside /proc, /sys and /dev",
                      mount->target);

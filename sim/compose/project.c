@@ -121,8 +121,9 @@ static void depend_on_replicas(struct compose_reader *reader, const json_t *cont
     (void)json_object_set(container, "depends_on", list);
 }
 
-static json_t *read_project(struct compose_reader *reader)
+static json_t *read_project(struct compose_reader *reader, const void *context)
 {
+    (void)context;
     const struct compose_node *top = compose_load(reader);
     struct compose_service read[COMPOSE_SERVICES_MAX];
     json_t *services = compose_own(reader, json_array());
@@ -157,7 +158,7 @@ static json_t *read_project(struct compose_reader *reader)
         depend_on_replicas(reader, containers, json_array_get(containers, i));
     }
     (void)json_object_set(json_array_get(containers, 0), "notes", compose_list_notes(reader));
-    return json_object_size(reader->refusals) == 0 ? containers : NULL;
+    return containers;
 }
 
 static void report_refusals(const struct compose_reader *reader, char error[COMPOSE_ERROR_MAX])
@@ -176,15 +177,20 @@ static void report_refusals(const struct compose_reader *reader, char error[COMP
     }
 }
 
-static json_t *try_reading(struct compose_reader *reader)
+static json_t *try_reading(struct compose_reader *reader,
+                           json_t *(*read)(struct compose_reader *reader, const void *context),
+                           const void *context)
 {
     if (setjmp(reader->failure) != 0) {
         return NULL;
     }
-    return json_incref(read_project(reader));
+    json_t *result = read(reader, context);
+    return json_object_size(reader->refusals) == 0 ? json_incref(result) : NULL;
 }
 
-json_t *compose_read(const struct compose_options *options, char error[COMPOSE_ERROR_MAX])
+json_t *compose_run(const struct compose_options *options,
+                    json_t *(*read)(struct compose_reader *reader, const void *context), const void *context,
+                    char error[COMPOSE_ERROR_MAX])
 {
     struct compose_reader *reader = sim_allocate(sizeof *reader);
     reader->options = options;
@@ -196,7 +202,7 @@ json_t *compose_read(const struct compose_options *options, char error[COMPOSE_E
     reader->addresses = compose_own(reader, json_object());
     reader->memory_volumes = compose_own(reader, json_object());
     reader->explicit_variables = compose_own(reader, json_copy(options->variables));
-    json_t *services = try_reading(reader);
+    json_t *services = try_reading(reader, read, context);
     if (services) {
         compose_hide_inherited(reader, services);
     } else {
@@ -205,4 +211,9 @@ json_t *compose_read(const struct compose_options *options, char error[COMPOSE_E
     compose_reader_release(reader);
     free(reader);
     return services;
+}
+
+json_t *compose_read(const struct compose_options *options, char error[COMPOSE_ERROR_MAX])
+{
+    return compose_run(options, read_project, NULL, error);
 }

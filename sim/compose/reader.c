@@ -65,7 +65,7 @@ json_t *compose_string(struct compose_reader *reader, uint32_t line, const char 
     return compose_own(reader, string);
 }
 
-char *compose_read_file(struct compose_reader *reader, const char *path)
+char *compose_read_bytes(struct compose_reader *reader, const char *path, size_t *size)
 {
     struct stat facts;
     if (stat(path, &facts) != 0) {
@@ -82,17 +82,28 @@ char *compose_read_file(struct compose_reader *reader, const char *path)
     sim_guard_input(path);
     char *text = compose_allocate(reader, (size_t)facts.st_size + 1);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t size = fd < 0 ? -1 : read(fd, text, (size_t)facts.st_size);
+    ssize_t count = fd < 0 ? -1 : read(fd, text, (size_t)facts.st_size);
     int code = errno;
     if (fd >= 0) {
         (void)close(fd);
     }
     errno = code;
-    if (size >= 0 && strlen(text) != (size_t)size) {
+    *size = count < 0 ? 0 : (size_t)count;
+    return count < 0 ? NULL : text;
+}
+
+char *compose_read_file(struct compose_reader *reader, const char *path)
+{
+    size_t size = 0;
+    char *text = compose_read_bytes(reader, path, &size);
+    if (!text) {
+        return NULL;
+    }
+    if (strlen(text) != size) {
         reader->path = path;
         compose_fail(reader, 1, "found a zero byte, expected text in UTF-8");
     }
-    return size < 0 ? NULL : text + (strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0);
+    return text + (strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0);
 }
 
 bool compose_is_below(const char *path, const char *folder)

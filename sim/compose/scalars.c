@@ -49,14 +49,11 @@ static const char *as_real(struct compose_reader *reader, const char *text)
     return compose_format(reader, "%.*f", decimals > exponent ? decimals - exponent : 0, number);
 }
 
-const char *compose_scalar(struct compose_reader *reader, const struct compose_node *node, const char *key)
+const char *compose_number(struct compose_reader *reader, const struct compose_node *node)
 {
-    const char *text = compose_text(reader, node, key);
-    if (!node->is_plain || strchr(node->text, '$') || text[0] == '_') {
-        return text;
-    }
-    if (compose_is_among(text, "True TRUE False FALSE")) {
-        return text[0] == 'T' ? "true" : "false";
+    const char *text = node->text;
+    if (node->kind != COMPOSE_TEXT || !node->is_plain || text[0] == '_') {
+        return NULL;
     }
     char *bare = compose_allocate(reader, strlen(text) + 1);
     for (size_t i = 0, used = 0; text[i] != '\0'; i++) {
@@ -65,8 +62,18 @@ const char *compose_scalar(struct compose_reader *reader, const struct compose_n
         }
     }
     const char *number = as_integer(reader, bare);
-    if (!number) {
-        number = as_real(reader, bare);
+    return number ? number : as_real(reader, bare);
+}
+
+const char *compose_scalar(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    const char *text = compose_text(reader, node, key);
+    if (!node->is_plain || strchr(node->text, '$')) {
+        return text;
     }
+    if (compose_is_among(text, "True TRUE False FALSE")) {
+        return text[0] == 'T' ? "true" : "false";
+    }
+    const char *number = compose_number(reader, node);
     return number ? number : text;
 }

@@ -360,6 +360,12 @@ static void read_membership(const struct compose_service *service)
     }
 }
 
+void compose_read_extension(const struct compose_service *service)
+{
+    compose_try(read_membership, service);
+    compose_try(read_exits, service);
+}
+
 static void read_labels(const struct compose_service *service)
 {
     json_t *excluded = compose_own(service->reader, json_object());
@@ -410,8 +416,7 @@ void compose_read_service(const struct compose_service *service)
                                          read_restart,
                                          read_restart_policy,
                                          read_hooks,
-                                         read_membership,
-                                         read_exits,
+                                         compose_read_extension,
                                          read_names,
                                          read_labels,
                                          compose_read_replicas,

@@ -6,6 +6,8 @@
 
 #include <yaml.h>
 
+enum { REPEATS_MAX = 1000 };
+
 struct parsing {
     struct compose_reader *reader;
     yaml_parser_t parser;
@@ -14,7 +16,9 @@ struct parsing {
     const struct compose_node **anchored;
     uint32_t anchor_count;
     uint32_t node_count;
+    uint32_t repeat_count;
     uint32_t first_line;
+    bool is_manifest; /* See compose_parse_documents. */
 };
 
 static uint32_t line_of(const struct parsing *parsing)
@@ -54,6 +58,35 @@ static struct compose_item **merge(struct parsing *parsing, struct compose_item 
     return end;
 }
 
+static void check_size(const struct parsing *parsing, const struct compose_node *node, uint32_t line)
+{
+    if (node->size > COMPOSE_NODES_MAX || parsing->node_count > COMPOSE_NODES_MAX) {
+        compose_fail(parsing->reader, line,
+                     "found more than %d values with aliases expanded, which is the limit",
+                     COMPOSE_NODES_MAX);
+    }
+}
+
+/* Charts often repeat a label. Returns the new end of the list. */
+static struct compose_item **drop_earlier(struct parsing *parsing, struct compose_node *map,
+                                          const struct compose_item *later)
+{
+    struct compose_item **end = &map->items;
+    if (++parsing->repeat_count > REPEATS_MAX) {
+        compose_fail(parsing->reader, later->line, "found more than %d repeated keys, which is the limit",
+                     REPEATS_MAX);
+    }
+    compose_note(parsing->reader, later->line, "repeated keys, of which the last counts", later->key);
+    while (*end) {
+        if (strcmp((*end)->key, later->key) == 0) {
+            *end = (*end)->next;
+        } else {
+            end = &(*end)->next;
+        }
+    }
+    return end;
+}
+
 static void parse_items(struct parsing *parsing, struct compose_node *node, int depth)
 {
     struct compose_reader *reader = parsing->reader;
@@ -66,7 +99,9 @@ static void parse_items(struct parsing *parsing, struct compose_node *node, int 
         struct compose_item item = {.line = line_of(parsing)};
         if (node->kind == COMPOSE_MAP) {
             item.key = parse_node(parsing, depth + 1)->text;
-            if (!item.key || json_object_get(keys, item.key)) {
+            if (parsing->is_manifest && item.key && json_object_get(keys, item.key)) {
+                end = drop_earlier(parsing, node, &item);
+            } else if (!item.key || json_object_get(keys, item.key)) {
                 compose_fail(reader, item.line, "found %s%.100s",
                              item.key ? "a second key " : "a key that is not text", item.key ? item.key : "");
             }
@@ -75,11 +110,7 @@ static void parse_items(struct parsing *parsing, struct compose_node *node, int 
         }
         item.value = parse_node(parsing, depth + 1);
         node->size += item.value->size;
-        if (node->size > COMPOSE_NODES_MAX || parsing->node_count > COMPOSE_NODES_MAX) {
-            compose_fail(reader, item.line,
-                         "found more than %d values with aliases expanded, which is the limit",
-                         COMPOSE_NODES_MAX);
-        }
+        check_size(parsing, node, item.line);
         if (item.key && strcmp(item.key, "<<") == 0) {
             merged = item.value;
         } else if (item.value->is_reset) {
@@ -134,7 +165,7 @@ static const struct compose_node *parse_node(struct parsing *parsing, int depth)
     const char *tag = (const char *)(is_scalar ? event->data.scalar.tag
                                      : is_list ? event->data.sequence_start.tag
                                                : event->data.mapping_start.tag);
-    if (tag && tag[0] == '!' && !compose_is_among(tag, "! !reset !override")) {
+    if (tag && tag[0] == '!' && !compose_is_among(tag, parsing->is_manifest ? "!" : "! !reset !override")) {
         compose_fail(reader, line_of(parsing), "the tag %.40s is not supported", tag);
     }
     if (depth > COMPOSE_DEPTH_MAX) {
@@ -146,6 +177,7 @@ static const struct compose_node *parse_node(struct parsing *parsing, int depth)
     *node = (struct compose_node){.kind = is_list ? COMPOSE_LIST : COMPOSE_MAP,
                                   .line = line_of(parsing),
                                   .size = 1,
+                                  .is_literal = parsing->is_manifest,
                                   .is_reset = tag && strcmp(tag, "!reset") == 0,
                                   .overrides = tag && strcmp(tag, "!override") == 0};
     parsing->node_count++;
@@ -174,30 +206,50 @@ static const struct compose_node *parse_document(struct parsing *parsing)
     return top;
 }
 
+static const struct compose_node *list_documents(struct parsing *parsing)
+{
+    struct compose_reader *reader = parsing->reader;
+    struct compose_node *list =
+        compose_new_node(reader, (struct compose_node){.kind = COMPOSE_LIST, .line = parsing->first_line});
+    struct compose_item **end = &list->items;
+    advance(parsing);
+    for (advance(parsing); parsing->event.type == YAML_DOCUMENT_START_EVENT; advance(parsing)) {
+        advance(parsing);
+        const struct compose_node *document = parse_node(parsing, 0);
+        end = compose_append(reader, end, (struct compose_item){.line = document->line, .value = document});
+        list->size += document->size;
+        check_size(parsing, list, document->line);
+        advance(parsing);
+    }
+    return list;
+}
+
 /* Returns NULL after an error. */
 static const struct compose_node *try_parsing(struct parsing *parsing)
 {
     if (setjmp(parsing->reader->failure) != 0) {
         return NULL;
     }
-    return parse_document(parsing);
+    return parsing->is_manifest ? list_documents(parsing) : parse_document(parsing);
 }
 
-const struct compose_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source)
+static const struct compose_node *parse(struct compose_reader *reader, const char *bytes, size_t size,
+                                        uint32_t first_line, bool is_manifest)
 {
     size_t anchor_count_max = 1;
-    for (const char *at = text; (at = strchr(at, '&')); at++) {
-        anchor_count_max++;
+    for (size_t i = 0; i < size; i++) {
+        anchor_count_max += bytes[i] == '&';
     }
     struct parsing *parsing = compose_allocate(reader, sizeof *parsing);
     parsing->reader = reader;
-    parsing->first_line = source << COMPOSE_LINE_BITS | 1;
+    parsing->first_line = first_line;
+    parsing->is_manifest = is_manifest;
     parsing->anchors = compose_own(reader, json_object());
     parsing->anchored = compose_allocate(reader, anchor_count_max * sizeof(struct compose_node *));
     if (!yaml_parser_initialize(&parsing->parser)) {
         sim_out_of_memory();
     }
-    yaml_parser_set_input_string(&parsing->parser, (const unsigned char *)text, strlen(text));
+    yaml_parser_set_input_string(&parsing->parser, (const unsigned char *)bytes, size);
     jmp_buf outer;
     memcpy(outer, reader->failure, sizeof outer);
     const struct compose_node *top = try_parsing(parsing);
@@ -208,6 +260,17 @@ const struct compose_node *compose_parse(struct compose_reader *reader, const ch
         longjmp(reader->failure, 1);
     }
     return top;
+}
+
+const struct compose_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source)
+{
+    return parse(reader, text, strlen(text), source << COMPOSE_LINE_BITS | 1, false);
+}
+
+const struct compose_node *compose_parse_documents(struct compose_reader *reader, const char *bytes,
+                                                   size_t size, uint32_t first_line)
+{
+    return parse(reader, bytes, size, first_line, true);
 }
 
 const struct compose_node *compose_get(const struct compose_node *map, const char *key)

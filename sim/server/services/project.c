@@ -7,6 +7,7 @@
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
 #include "sim/compose/compose.h"
+#include "sim/kubernetes/kubernetes.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/mounts.h"
@@ -247,9 +248,13 @@ static void read_files(struct server_project *project, const struct server_optio
     size_t size = compose_first_path_size(options->compose);
     project->paths = options->compose;
     project->path = memcpy(sim_allocate(size + 1), options->compose, size);
-    project->settings = compose_read(&(struct compose_options){options->compose, options->variables,
-                                                               options->allowed_binds, options->refusals},
-                                     error);
+    const struct compose_options files = {options->compose, options->variables, options->allowed_binds,
+                                          options->refusals};
+    if (kubernetes_is_manifest(options->compose)) {
+        project->settings = kubernetes_read(&files, options->name, error);
+        return;
+    }
+    project->settings = compose_read(&files, error);
     if (project->settings && options->compose[size] == '\0') {
         note_override(project);
     }
