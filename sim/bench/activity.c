@@ -4,7 +4,7 @@
 #include "sim/bench/activity.h"
 
 #include "sim/campaign/workers/pool.h"
-#include "sim/world/activity/state.h"
+#include "sim/world/activity/requests.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -3,6 +3,8 @@
  * Most combinations never occur, so the counts are a sparse table. The buckets of time start narrow. They double in
  * width whenever the run outgrows them or the table reaches its limit, which merges neighbours and loses no request. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/activity/requests.h"
+
 #include "sim/base/memory.h"
 #include "sim/world/activity/state.h"
 #include "sim/world/evidence/served.h"
