@@ -34,6 +34,7 @@ faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage)
 faultline_label(sim/explain explain server_functions)
 faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wrong)")
 faultline_label(sim/image "server_(containers|image_archives|images)")
+faultline_label(sim/kubernetes "kubernetes_reader.*")
 faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machine|marks|memory|storage|supervisor|tcp)"
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
 faultline_label(sim/script faults_calls "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)

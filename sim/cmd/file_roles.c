@@ -53,6 +53,7 @@ static const struct {
     {"--known", ROLE_INPUT, NULL},
     {"--server-config", ROLE_INPUT, NULL},
     {"--compose", ROLE_INPUT, NULL},
+    {"--deployment", ROLE_INPUT, NULL},
     {"--images", ROLE_INPUT, NULL},
     {"--server-binary", ROLE_NAMED_INPUT, NULL},
     {"--program", ROLE_NAMED_INPUT, NULL},

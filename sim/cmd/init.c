@@ -64,7 +64,9 @@ static const struct campaign_argument known[] = {
      "or a driver's "
      "path in the "
      "project, without spaces"},
-    {"--compose", "FILE", "write only a CI configuration, which fuzzes this Compose file", set_compose,
+    {"--deployment", "FILE", "write only a CI configuration, which fuzzes this Compose file or manifest",
+     set_compose, "the path of a .yaml or .yml file in the project, without spaces"},
+    {"--compose", "FILE", "the same as --deployment", set_compose,
      "the path of a .yaml or .yml file in the project, without spaces"},
 };
 

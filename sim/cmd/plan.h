@@ -56,8 +56,10 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
     {"--mount", "/PATH=FOLDER|NAME", "show applications a folder, or a download of server --get; repeatable", \
      cmd_plan_set_mount, "/PATH=FOLDER, at most 16 times"}, \
     CMD_PLAN_APP_IMAGE, \
-    {"--compose", "FILE", "the Compose file, if no PATH is one; repeatable", cmd_plan_set_compose, "a file"}, \
-    {"--images", "PATH", "the images of a Compose file: an archive, a layout or a folder of them; repeatable", \
+    {"--deployment", "FILE", "a Compose file or Kubernetes manifest, if no PATH is one; repeatable", \
+     cmd_plan_set_compose, "a file"}, \
+    {"--compose", "FILE", "the same as --deployment; replay lines use this name", cmd_plan_set_compose, "a file"}, \
+    {"--images", "PATH", "the deployment's images: an archive, a layout or a folder of them; repeatable", \
      cmd_plan_set_images, "a file or folder, at most 16 times"}, \
     {"--env", "NAME[=VALUE]", "set or unset a variable of the Compose file; replay lines set it", \
      cmd_plan_set_env, "NAME or NAME=VALUE in UTF-8, at most 128 times"}, \

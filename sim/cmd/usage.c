@@ -25,7 +25,7 @@ static const struct task tasks[] = {
     {"Change the run", .options = "--branch --without --until "},
     {"Target a server", "--server --image --server-binary --server-args --server-config ", .is_target = true},
     {"Target applications", "--program --mount --app-image ", .is_target = true},
-    {"Target a Compose file", "--compose --images --env --allow-bind ", .is_target = true},
+    {"Target a Compose file or a manifest", "--deployment --compose --images --env --allow-bind ", .is_target = true},
     {"Target an external core", "--core --core-options ", .is_target = true},
     {"Choose faults and checks", .options = "--faults --exhaust --plant --checks --known --verify "},
     {"Set budgets and workers",

@@ -25,10 +25,13 @@ static void read_process(const struct kubernetes_container *container)
     const char *signal = kubernetes_text(compose_get(node, "lifecycle"), "stopSignal", NULL);
     double memory =
         kubernetes_quantity_of(compose_get(compose_get(compose_get(node, "resources"), "limits"), "memory"));
-    if (strpbrk(image, "{$ \n")) {
-        compose_refuse(reader, kubernetes_line(node, "image"),
-                       "image: found \"%.100s\", expected the name of an image; render the template first",
-                       image);
+    if (image[strspn(image, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/:@")] !=
+            '\0' ||
+        image[0] == '-') {
+        compose_refuse(
+            reader, kubernetes_line(node, "image"),
+            "image: found \"%.100s\", expected the name of an image; if this is a template, render it",
+            image);
     }
     kubernetes_set_text(reader, container->out, "image", image);
     read_words(container, "command", "entrypoint");

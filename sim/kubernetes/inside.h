@@ -6,7 +6,7 @@
 #ifndef SIM_KUBERNETES_INSIDE_H
 #define SIM_KUBERNETES_INSIDE_H
 
-#include "sim/compose/inside.h"
+#include "sim/compose/reader.h"
 #include "sim/kubernetes/kubernetes.h"
 
 /* An object of a kind that is read. */

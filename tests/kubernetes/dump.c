@@ -1,4 +1,5 @@
-/* dump FILE [SERVER]: prints what Faultline reads from a manifest, as JSON. */
+/* dump FILE [SERVER]: prints what Faultline reads from a manifest, as JSON. The status is 1 after a refusal,
+ * and 2 if the file would be taken for a Compose file. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/kubernetes/kubernetes.h"
 
@@ -6,10 +7,11 @@
 
 int main(int argc, char **argv)
 {
-    if (argc < 2 || !kubernetes_is_manifest(argv[1])) {
+    if (argc < 2) {
         fprintf(stderr, "usage: dump MANIFEST [SERVER]\n");
         return 2;
     }
+    bool is_manifest = kubernetes_is_manifest(argv[1]);
     char error[COMPOSE_ERROR_MAX];
     struct compose_options options = {.path = argv[1], .refusals = json_array()};
     json_t *containers = kubernetes_read(&options, argv[2], error);
@@ -24,5 +26,5 @@ int main(int argc, char **argv)
     int status = containers ? 0 : 1;
     json_decref(containers);
     json_decref(options.refusals);
-    return status;
+    return is_manifest ? status : 2;
 }

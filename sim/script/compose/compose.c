@@ -32,7 +32,7 @@ enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's ru
 bool script_is_compose_file(const char *path)
 {
     const char *dot = strrchr(path, '.');
-    return dot && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0);
+    return dot && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0 || strcmp(dot, ".json") == 0);
 }
 
 /* --- methods --- */

@@ -8,7 +8,7 @@
 /* The build embeds services.lua, with a terminating zero. */
 extern const unsigned char script_compose_services_text[];
 
-/* Does the name end with .yaml or .yml? */
+/* Does the name end with .yaml, .yml or .json? A manifest counts too. */
 bool script_is_compose_file(const char *path);
 
 int script_app_command(lua_State *lua);

@@ -65,6 +65,44 @@ bool service_fail(const struct server_project *project, const struct server_serv
     return false;
 }
 
+/* The container itself for slot 0, and then its pod's init containers; NULL after the last. */
+static const json_t *container_at(const json_t *settings, size_t slot)
+{
+    const json_t *others = json_object_get(json_object_get(settings, "pod"), "init_containers");
+    return slot == 0 ? settings : json_array_get(others, slot - 1);
+}
+
+/* No tool lists the images of a manifest, so the message does. */
+static bool refuse_missing_in_pod(const struct server_project *project, const struct server_service *service,
+                                  const json_t *missing, char error[SERVER_ERROR_MAX])
+{
+    char names[600] = "";
+    json_t *listed = json_object();
+    for (uint32_t i = 0; i < project->count; i++) {
+        const json_t *container;
+        for (size_t slot = 0; (container = container_at(project->services[i].settings, slot)); slot++) {
+            const char *name = service_text(container, "image");
+            size_t used = strlen(names);
+            if (json_object_get(listed, name) || strstr(names, "…")) {
+                continue;
+            }
+            (void)json_object_set(listed, name, json_true());
+            bool fits = used + 1 + strlen(name) + sizeof " …" <= sizeof names;
+            (void)snprintf(names + used, sizeof names - used, " %s", fits ? name : "…");
+        }
+    }
+    json_decref(listed);
+    json_t *place = json_pack("{s:O*, s:O}", "file", json_object_get(missing, "file"), "line",
+                              json_object_get(json_object_get(missing, "lines"), "image"));
+    (void)service_fail(project, service, place, error,
+                       "found no image %.200s in --images. Pull or build each image, and save them with\n"
+                       "  docker save%s -o images.tar\n"
+                       "Then pass --images images.tar",
+                       service_text(missing, "image"), names);
+    json_decref(place);
+    return false;
+}
+
 static bool refuse_missing(const struct server_project *project, const struct server_service *service,
                            char error[SERVER_ERROR_MAX])
 {
@@ -87,6 +125,9 @@ static bool refuse_missing(const struct server_project *project, const struct se
             "  docker tag %.200s %.*s\n"
             "  docker save %.*s … -o images.tar",
             name, name, size, name, size, name);
+    }
+    if (json_object_get(service->settings, "pod")) {
+        return refuse_missing_in_pod(project, service, service->settings, error);
     }
     return service_fail(project, service, service->settings, error,
                         "found no image %.200s in --images. Build or pull the images, and save them with\n"
@@ -127,6 +168,13 @@ static bool open_image(struct server_project *project, uint32_t slot, const json
     char cause[IMAGE_ERROR_MAX];
     if (!entry) {
         return refuse_missing(project, service, error);
+    }
+    const json_t *other;
+    for (size_t i = 1; (other = container_at(service->settings, i)); i++) {
+        const char *its = service_text(other, "image");
+        if (strcmp(its, name) != 0 && !image_catalog_find(catalog, its)) {
+            return refuse_missing_in_pod(project, service, other, error);
+        }
     }
     uint32_t first = 0;
     while (find_image(project, first, catalog) != entry) {

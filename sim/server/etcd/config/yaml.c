@@ -154,7 +154,7 @@ static bool read_manifest(struct reading *reading, const yaml_node_t *top, const
     if (strcmp(text_of(kind), "Pod") != 0) {
         return etcd_file_fail(reading->file, line_of(kind),
                               "found a Kubernetes %.60s, but only etcd's static pod is supported "
-                              "(/etc/kubernetes/manifests/etcd.yaml)",
+                              "(/etc/kubernetes/manifests/etcd.yaml); pass a StatefulSet with --deployment",
                               text_of(kind));
     }
     const yaml_node_t *containers = find(reading, find(reading, top, "spec"), "containers");
@@ -165,7 +165,7 @@ static bool read_manifest(struct reading *reading, const yaml_node_t *top, const
         }
     }
     return etcd_file_fail(reading->file, line_of(containers ? containers : kind),
-                          "found no container whose command starts with etcd; a script needs --compose");
+                          "found no container whose command starts with etcd; a script needs --deployment");
 }
 
 /* --- documents --- */
