@@ -66,7 +66,7 @@ static const struct campaign_argument known[] = {
      "project, without spaces"},
     {"--deployment", "FILE", "write only a CI configuration, which fuzzes this Compose file or manifest",
      set_compose, "the path of a .yaml or .yml file in the project, without spaces"},
-    {"--compose", "FILE", "the same as --deployment", set_compose,
+    {"--compose", "FILE", "another name of --deployment", set_compose,
      "the path of a .yaml or .yml file in the project, without spaces"},
 };
 
