@@ -75,12 +75,21 @@ static bool is_left_to_merge(const struct campaign *campaign, const char *input)
     return run_count != declared_count || !campaign_input_is_mistake(input);
 }
 
+/* A run draws only some of the test commands, so a few runs say little. Their report still names the command. */
+static bool is_too_early(const struct campaign_tally *tally, const char *input)
+{
+    enum { COMMAND_RUNS_MIN = 20 };
+    const char *name = NULL;
+    return script_input_of(input, &name) == SCRIPT_INPUT_COMMAND && tally->runs < COMMAND_RUNS_MIN;
+}
+
 /* The first unused input that concerns this tally, or NULL. */
 static const char *unused_by(const struct campaign *campaign, const struct campaign_tally *tally,
                              const char *of_command)
 {
     for (size_t i = 0; i < tally->count_count && !of_command; i++) {
-        if (is_unused(campaign->tallies, campaign->tally_count, &tally->counts[i].limit)) {
+        if (is_unused(campaign->tallies, campaign->tally_count, &tally->counts[i].limit) &&
+            !is_too_early(tally, tally->counts[i].limit.text)) {
             return tally->counts[i].limit.text;
         }
     }

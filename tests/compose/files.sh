@@ -102,6 +102,20 @@ test_case ''
 chmod +x project/tests/main/*
 with 1 'the command main/serial_driver_fail in app exited with status 4 after: broken' "$template"
 
+test_case 'a test command that never runs'
+rm project/tests/main/*
+printf '#!/bin/sh\nsleep 1\n' >project/tests/main/parallel_driver_work
+cp project/tests/main/parallel_driver_work project/tests/main/finally_check
+cp project/tests/main/parallel_driver_work project/tests/main/stray
+chmod +x project/tests/main/*
+with 0 'unused input: main/stray in app is executable' "$template"
+echo 'scenario "own" { run = function(c) c:compose(); sleep(1) end }' >own.lua
+set -- fuzz own.lua --compose project/compose.yaml --images images --faults none --jobs 1
+gives 0 'unused input: the test command main/.* never ran' "$@" --seeds 2
+gives 3 'the test command main/.* never ran' "$@" --seeds 20
+set --
+test_case ''
+
 # A driver that never ends is killed for an eventually_ command, and otherwise leaves the run without a verdict.
 rm project/tests/main/*
 printf '#!/bin/sh\nexec sleep infinity\n' >project/tests/main/singleton_driver_hang

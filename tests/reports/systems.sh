@@ -14,7 +14,8 @@ scenario "failover" { claims = { "leader.election-time", "<b>own|claim" }, seeds
 end }
 scenario "backup" { claims = { "backup.always" }, needs = { "processes" }, seeds = 1, run = function() end }
 scenario "start" { seeds = 1, cluster = { members = 1 }, run = function(c)
-  expect(c:client():put("k", "v") and delay ~= 7)
+  c:client():put("k", "v")
+  expect(delay ~= 7)
 end }
 LUA
 

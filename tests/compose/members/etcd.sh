@@ -86,7 +86,8 @@ has 'class="a-failed"' page.html
 
 echo "case: separate clusters"
 cluster 2 "$volume" --initial-cluster=@=http://@:2380
-outage none 1 'split brain.*founded another cluster'
+outage none 1 '^bootstrap: split brain'
+has '^likely cause: .*founded another cluster'
 
 echo "case: a member that cannot start, or cannot be reached"
 cluster 1 "$volume" --name=other
