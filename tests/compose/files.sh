@@ -109,10 +109,12 @@ cp project/tests/main/parallel_driver_work project/tests/main/finally_check
 cp project/tests/main/parallel_driver_work project/tests/main/stray
 chmod +x project/tests/main/*
 with 0 'unused input: main/stray in app is executable' "$template"
-echo 'scenario "own" { run = function(c) c:compose(); sleep(1) end }' >own.lua
-set -- fuzz own.lua --compose project/compose.yaml --images images --faults none --jobs 1
-gives 0 'unused input: the test command main/.* never ran' "$@" --seeds 2
-gives 3 'the test command main/.* never ran' "$@" --seeds 20
+# A finally_ command runs only if every other one has ended by itself.
+printf '#!/bin/sh\nexec sleep infinity\n' >project/tests/main/parallel_driver_work
+cp project/tests/main/finally_check project/tests/main/eventually_check
+set -- fuzz project/compose.yaml --images images --jobs 1 --param duration=10s
+gives 0 'unused input: the test command main/finally_check never ran' "$@" --seeds 2
+gives 3 'the test command main/finally_check never ran' "$@" --seeds 20
 set --
 test_case ''
 
