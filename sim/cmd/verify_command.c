@@ -6,6 +6,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/plan.h"
+#include "sim/compose/compose.h"
 #include "sim/server/server.h"
 
 #include <stdlib.h>
@@ -29,6 +30,19 @@ static bool is_safe(const char *name)
         }
     }
     return option && option->kind == CAMPAIGN_OPTION_TEXT;
+}
+
+/* The files of a deployment have colons between them. */
+static void print_absolute_paths(FILE *out, const char *paths, const char *folder)
+{
+    do {
+        size_t size = compose_first_path_size(paths);
+        if (paths[0] != '/') {
+            fprintf(out, "%s/", folder);
+        }
+        fprintf(out, "%.*s%s", (int)size, paths, paths[size] == ':' ? ":" : "");
+        paths += size;
+    } while (*paths++ == ':');
 }
 
 /* The sweep runs inside the bundle, where a relative name would select the bundle's own file. */
@@ -55,12 +69,13 @@ static void add_user_value(struct report_command *command, const struct campaign
     is_program |= strcmp(option->name, "--program") == 0 && strchr(value, '/');
     is_program |= strcmp(option->name, "--image") == 0 || strcmp(option->name, "--app-image") == 0;
     is_program |= strcmp(option->name, "--server-config") == 0;
-    if (strcmp(option->name, "--compose") == 0 || strcmp(option->name, "--images") == 0 ||
-        strcmp(option->name, "--allow-bind") == 0) {
+    if (strcmp(option->name, "--images") == 0 || strcmp(option->name, "--allow-bind") == 0) {
         name_size = 0;
         is_program = true;
     }
-    if (is_program && strncmp(value, "exec:", 5) == 0) {
+    if (strcmp(option->name, "--compose") == 0) {
+        print_absolute_paths(out, value, folder);
+    } else if (is_program && strncmp(value, "exec:", 5) == 0) {
         fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
         campaign_print_quoted(out, folder);
         fputc(' ', out);

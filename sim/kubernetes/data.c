@@ -7,6 +7,8 @@
 
 #include "sim/base/environment.h"
 
+enum { BASE64_COLUMNS = 76 }; /* The program base64 starts a new line there. */
+
 static const char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 /* As Go does it: with padding, and with line breaks anywhere. Returns NULL for any other text. */
@@ -63,7 +65,12 @@ static void hide(const struct kubernetes_pod *pod, const struct kubernetes_objec
         for (size_t start = 0; start < size; start += strlen(bytes + start) + 1) {
             sim_environment_add(name, bytes + start);
         }
-        sim_environment_add(name, encode(reader, bytes, size));
+        const char *encoded = encode(reader, bytes, size);
+        size_t digit_count = strlen(encoded);
+        sim_environment_add(name, encoded);
+        for (size_t start = BASE64_COLUMNS; start < digit_count; start += BASE64_COLUMNS) {
+            sim_environment_add(name, compose_format(reader, "%.*s", BASE64_COLUMNS, encoded + start));
+        }
     }
 }
 

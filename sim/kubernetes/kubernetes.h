@@ -77,7 +77,7 @@
 /* Is the first of these files, which are as in compose_options, a manifest rather than a Compose file? */
 bool kubernetes_is_manifest(const char *paths);
 
-/* Like compose_read. Only `path` and `refusals` of the options count. `server` may be NULL; it is the name of the server
+/* Like compose_read. The options must have no variables or folders. `server` may be NULL; it is the name of the server
  * under test, which helps to tell its container from sidecars. From then on, sim/base/environment.h hides the values of
  * the Secrets. */
 json_t *kubernetes_read(const struct compose_options *options, const char *server,

@@ -3,6 +3,7 @@
 #include "sim/kubernetes/inside.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { LABEL_BYTES_MAX = 63, INIT_CONTAINERS_MAX = 16 };
@@ -283,6 +284,13 @@ static json_t *read_manifest(struct compose_reader *reader, const void *server)
 json_t *kubernetes_read(const struct compose_options *options, const char *server,
                         char error[COMPOSE_ERROR_MAX])
 {
+    if (json_object_size(options->variables) > 0 ||
+        (options->allowed_folders && options->allowed_folders[0])) {
+        (void)snprintf(error, COMPOSE_ERROR_MAX,
+                       "--env and --allow-bind apply only to Compose files; a manifest has its own variables "
+                       "and files");
+        return NULL;
+    }
     struct compose_options own = {.path = options->path, .refusals = options->refusals};
     return compose_run(&own, read_manifest, server, error);
 }

@@ -24,6 +24,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's run function. */
 
@@ -32,7 +33,8 @@ enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's ru
 bool script_is_compose_file(const char *path)
 {
     const char *dot = strrchr(path, '.');
-    return dot && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0 || strcmp(dot, ".json") == 0);
+    return dot &&
+           (strcasecmp(dot, ".yaml") == 0 || strcasecmp(dot, ".yml") == 0 || strcasecmp(dot, ".json") == 0);
 }
 
 /* --- methods --- */
