@@ -2,7 +2,8 @@
 -- workloads and the faults of their server.
 --
 -- A run measures the cluster under jitter, injects random faults, and ends with an outage of all machines under load.
--- Most mistakes in a deployment show only in that outage, so no seed goes without it.
+-- Most mistakes in a deployment show only in that outage, so no seed goes without it. For a manifest, pods.lua
+-- replaces the run.
 local check_effective = require "effective"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
@@ -181,7 +182,7 @@ return function(product)
   declare_param("ending", { values = { "none", "blackout", "redeploy" } })
   local latency, date = param("latency", choose { 1*ms, 5*ms }), param("date", "auto")
   local network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 }
-  return {
+  local scenario = {
     tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 5), limit = 2*hour,
     cluster = { date = date ~= "auto" and date or nil },
     network = network, disk = { sync = { 0.5*ms, param("sync_time", 10*ms) } },
@@ -210,4 +211,7 @@ return function(product)
       swarm.has_recovered = true
     end,
   }
+  if not deployment().has_pods then return scenario end
+  local shared = { allowed = allowed, as_task = as_task, await_service = await_service, insert = insert, outage = outage }
+  return require "pods" (product, shared, scenario)
 end

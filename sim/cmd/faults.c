@@ -52,6 +52,8 @@ static void print_calls(FILE *out)
         (void)fputs(" | ", out);
         if (undo) {
             (void)fprintf(out, "`%s` ", undo);
+        } else if (row->undo == SIM_UNDO_KUBERNETES) {
+            (void)fputs("The new pod ", out);
         } else if (row->undo != SIM_UNDO_NONE) {
             (void)fputs(row->undo == SIM_UNDO_TIME ? "Time " : "The usual value ", out);
         }

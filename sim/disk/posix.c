@@ -159,6 +159,20 @@ void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name)
     sim_disk_name_put(disk, name, file - 1);
 }
 
+bool sim_disk_move(struct sim_disk *disk, const char *from, const char *to)
+{
+    for (uint32_t i = 0; i < disk->name_count; i++) {
+        const char *name = disk->names[i].text;
+        bool is_moved = is_below(name, from) || strcmp(name, from) == 0;
+        if (is_moved && strlen(name) - strlen(from) + strlen(to) > SIM_DISK_NAME_LENGTH_MAX) {
+            return false;
+        }
+    }
+    sim_disk_name_rename(disk, from, to);
+    sim_disk_names_commit(disk, disk->name_change_next);
+    return true;
+}
+
 void sim_disk_erase(struct sim_disk *disk, const char *name)
 {
     for (uint32_t i = disk->name_count; i-- > 0;) {

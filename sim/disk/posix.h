@@ -61,6 +61,8 @@ void sim_disk_clear(struct sim_disk *disk, disk_file file, uint64_t from, uint64
 void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes bytes);
 /* Gives an open file a name, durably, replacing any other file of that name. */
 void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name);
+/* Renames a name and all below it, durably. Returns false, and changes nothing, if a name would become too long. */
+bool sim_disk_move(struct sim_disk *disk, const char *from, const char *to);
 /* Removes a name and all below it, durably. */
 void sim_disk_erase(struct sim_disk *disk, const char *name);
 /* Durably removes each name that the function chooses. That is no damage. */

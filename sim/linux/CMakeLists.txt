@@ -27,6 +27,7 @@ set(sources
     files/aio.c
     files/attributes.c
     files/container.c
+    files/kept_volumes.c
     files/directory.c
     files/handle.c
     files/image.c

@@ -51,11 +51,15 @@ struct linux_container_mount {
     const char *path;
     const char *host_path; /* The initial content; NULL for what the image has at `path`. */
     struct linux_share *share;
+    /* Of a LINUX_MOUNT_DISK that linux_kernel_remove_container keeps: "VOLUME" or "VOLUME/PART", where VOLUME starts
+     * with a dot. If an earlier mount shows the same files, `link` is their path there. */
+    const char *kept;
+    const char *link;
     bool is_read_only;
     bool starts_empty;
     bool is_anonymous;    /* A LINUX_MOUNT_DISK that is discarded with its container. */
     bool has_other_users; /* Of a LINUX_MOUNT_HOST, who would miss a change. */
-    bool has_owner;       /* These apply to the top of a LINUX_MOUNT_HOST or LINUX_MOUNT_MEMORY. */
+    bool has_owner;       /* These apply to the top of a mount without content from the image. */
     bool has_mode;
     uint32_t user;
     uint32_t group;
@@ -87,13 +91,19 @@ struct linux_container {
 struct linux_share *linux_share_new(uint64_t seed, uint32_t number);
 void linux_share_free(struct linux_share *share);
 
-/* Call once, before the first spawn, on a kernel with a disk. */
+/* Call before the first spawn, or after linux_kernel_remove_container, on a kernel with a disk. */
 bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_container *container,
                                 struct linux_error *error);
 /* Call before each start: fills new volumes, empties those in memory, and makes the next process number 1. */
 bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error);
 /* Discards the container's own files and its anonymous volumes. No process may run. */
 void linux_kernel_recreate_container(struct linux_kernel *kernel);
+/* Discards the container, except for its kept and shared volumes. No process may run. */
+bool linux_kernel_remove_container(struct linux_kernel *kernel, struct linux_error *error);
+/* Call between two containers. */
+void linux_kernel_discard_volume(struct linux_kernel *kernel, const char *kept);
+/* Ends all connections silently. No process may run. */
+void linux_kernel_set_address(struct linux_kernel *kernel, uint32_t address);
 /* As execvp does, in the container's directory. `folders` is the value of PATH. */
 bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, const char *folders,
                                char out[LINUX_PATH_BYTES]);

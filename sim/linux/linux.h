@@ -102,7 +102,8 @@ enum { LINUX_FURTHER_ADDRESSES_MAX = 24 }; /* A reply has 512 bytes. */
 /* A question to the name server has a name or an address, or neither if no machine can be meant. The answer
  * has both if it is LINUX_NAME_FOUND. */
 struct linux_lookup {
-    char name[64];
+    char name[256];
+    bool wants_srv;
     uint32_t address;
     uint32_t further_addresses[LINUX_FURTHER_ADDRESSES_MAX]; /* Of a name that machines share. */
     uint32_t further_count;

@@ -109,6 +109,9 @@ UNREACHABLE(bool linux_kernel_use_container(struct linux_kernel *kernel,
                                             const struct linux_container *container,
                                             struct linux_error *error))
 UNREACHABLE(void linux_kernel_recreate_container(struct linux_kernel *kernel))
+UNREACHABLE(bool linux_kernel_remove_container(struct linux_kernel *kernel, struct linux_error *error))
+UNREACHABLE(void linux_kernel_discard_volume(struct linux_kernel *kernel, const char *kept))
+UNREACHABLE(void linux_kernel_set_address(struct linux_kernel *kernel, uint32_t address))
 UNREACHABLE(void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user,
                                         uint32_t group))
 UNREACHABLE(bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error))

@@ -2,6 +2,7 @@
 #include "sim/script/needs.h"
 
 #include "sim/script/compose/compose.h"
+#include "sim/script/compose/pods.h"
 #include "sim/world/deployment.h"
 
 #include <string.h>
@@ -92,11 +93,11 @@ void script_offer_rename(lua_State *lua, int index)
 
 static bool needs_members(const char *class, const char *method)
 {
-    static const char *const others[] = {"app",    "compose",  "service", "kill_commands", "exec",
-                                         "http",   "end_boot", "members", "partition",     "isolate",
-                                         "cut",    "hold",     "release", "link",          "reset",
-                                         "dns",    "heal",     "network", "nemesis",       "cost",
-                                         "explore"};
+    static const char *const others[] = {"app",     "compose",  "service", "kill_commands", "exec",
+                                         "http",    "end_boot", "members", "partition",     "isolate",
+                                         "cut",     "hold",     "release", "link",          "reset",
+                                         "dns",     "heal",     "network", "nemesis",       "cost",
+                                         "explore", "evict",    "rollout"};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (strcmp(others[i], method) == 0) {
             return false;
@@ -160,7 +161,7 @@ void script_need_world(lua_State *lua, const struct sim_options *options, const 
     if (options->cluster.learners > 0) {
         script_need(lua, SIM_CAN_LEARNERS);
     }
-    if (options->cluster.start_none) {
+    if (options->cluster.start_none && !script_has_pods(script_target(lua))) {
         script_need(lua, SIM_CAN_BOOTSTRAP);
     }
 }

@@ -46,6 +46,16 @@ static bool completes_outage(const struct sim_world *world, const struct sim_fau
     return victim->disk && hit_count > other_count;
 }
 
+static bool are_all_deleted(const struct sim_world *world)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (!is_open(world, SIM_KIND_DELETE, number, 0)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool completes_lag(const struct sim_world *world, const struct sim_fault_entry *newest)
 {
     uint32_t peer_count = 0;
@@ -108,6 +118,7 @@ void sim_fault_patterns_count(struct sim_world *world, const struct sim_fault_en
     injected[SIM_KIND_CRASH_ALL] += kind == SIM_KIND_CRASH && is_member && completes_outage(world, newest);
     injected[SIM_KIND_BLACKOUT] += kind == SIM_KIND_POWER_OFF && completes_outage(world, newest);
     injected[SIM_KIND_REDEPLOY] += kind == SIM_KIND_RECREATE && is_member && completes_outage(world, newest);
+    injected[SIM_KIND_REDEPLOY] += kind == SIM_KIND_DELETE && is_member && are_all_deleted(world);
     injected[SIM_KIND_LAG] += kind == SIM_KIND_LATE && completes_lag(world, newest);
     injected[SIM_KIND_ISOLATE] += kind == SIM_KIND_PARTITION && isolates_one(newest);
     injected[SIM_KIND_SNAPSHOT] += kind == SIM_KIND_ISOLATE && is_member;

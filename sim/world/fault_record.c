@@ -31,7 +31,7 @@ void sim_fault_record_free(struct sim_fault_record *record)
 static bool takes_down(enum sim_fault_kind kind)
 {
     enum sim_fault_undo undo = sim_fault_row(kind)->undo;
-    return undo == SIM_UNDO_RESTART || undo == SIM_UNDO_RESUME;
+    return undo == SIM_UNDO_RESTART || undo == SIM_UNDO_RESUME || undo == SIM_UNDO_KUBERNETES;
 }
 
 static bool loses_quorum_without(const struct sim_machine *victim)
@@ -113,7 +113,7 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
     if (entry.mode == SIM_MODE_MAJORITY) {
         share_majority(record, world->now_ns);
     }
-    record->injected[entry.kind]++;
+    record->injected[entry.kind] += !sim_fault_row(entry.kind)->is_reaction;
     record->injected_ns[entry.kind] = world->now_ns;
     if (record->count == SIM_FAULT_ENTRIES_MAX) {
         record->dropped_count++;
@@ -143,7 +143,8 @@ static struct sim_fault_entry *find_open(const struct sim_world *world, enum sim
                                          uint32_t machine, uint32_t peer)
 {
     const struct sim_fault_record *record = world->faults;
-    for (uint32_t slot = record->injected[kind] > 0 ? record->count : 0; slot-- > 0;) {
+    bool may_exist = record->injected[kind] > 0 || sim_fault_row(kind)->is_reaction;
+    for (uint32_t slot = may_exist ? record->count : 0; slot-- > 0;) {
         struct sim_fault_entry *entry = &record->entries[slot];
         if (entry->kind == kind && entry->machine == machine && entry->peer == peer &&
             entry->to_ns > world->now_ns) {
@@ -291,7 +292,9 @@ void sim_fault_note_start(struct sim_machine *machine)
         memmove(late, late + 1, (size_t)(record->entries + record->count - late) * sizeof *late);
     }
     sim_fault_undo(world, SIM_UNDO_RESTART, machine->number);
-    uint32_t initial_count = sim_is_member(machine) ? world->options.cluster.members : 0;
+    sim_fault_undo(world, SIM_UNDO_KUBERNETES, machine->number);
+    uint32_t initial_count =
+        sim_is_member(machine) && !record->has_own_order ? world->options.cluster.members : 0;
     for (uint32_t number = 1; number <= initial_count && number <= world->member_count; number++) {
         if (!world->machines[number]->has_started) {
             sim_fault_begin(world->machines[number], SIM_KIND_NOT_STARTED);

@@ -60,13 +60,18 @@ static void unite(struct sim_machine_set *set, const struct sim_machine_set *mor
 
 /* --- merging --- */
 
-/* A move and a new container kill the process, and say more than that crash does. */
+/* A move and a new container kill the process, and say more than that crash does. Likewise a lost node. */
 static bool is_part_of_previous(const struct sim_fault_record *record, uint32_t slot)
 {
     const struct sim_fault_entry *entry = &record->entries[slot];
     const struct sim_fault_entry *previous = slot > 0 ? entry - 1 : entry;
-    return entry->kind == SIM_KIND_CRASH && previous->machine == entry->machine &&
-           previous->from_ns == entry->from_ns &&
+    if (previous->machine != entry->machine || previous->from_ns != entry->from_ns) {
+        return false;
+    }
+    if (entry->kind == SIM_KIND_POWER_OFF) {
+        return previous->kind == SIM_KIND_NODE_LOSS;
+    }
+    return entry->kind == SIM_KIND_CRASH &&
            (previous->kind == SIM_KIND_MOVE || previous->kind == SIM_KIND_RECREATE);
 }
 

@@ -39,8 +39,9 @@ enum sim_fault_undo {
     SIM_UNDO_RESUME,
     SIM_UNDO_HEAL,
     SIM_UNDO_RELEASE,
-    SIM_UNDO_SETTING, /* The same call, with the usual value. */
-    SIM_UNDO_TIME     /* The call gives its duration. */
+    SIM_UNDO_KUBERNETES, /* Its model ends the fault, usually by starting a container. */
+    SIM_UNDO_SETTING,    /* The same call, with the usual value. */
+    SIM_UNDO_TIME        /* The call gives its duration. */
 };
 
 /* What must have happened, besides the injection, for a fault to count as having taken effect. */
@@ -70,9 +71,10 @@ enum sim_fault_user {
     SIM_BY_DEPLOYMENTS = 8,
     SIM_BY_COMPOSE = 16,
     SIM_BY_APPLICATIONS = 32, /* --faults with a scenario that starts applications. */
-    SIM_BY_NEMESIS = 64,
-    SIM_BY_EXHAUST = 128,
-    SIM_BY_SERVERS = SIM_BY_ETCD | SIM_BY_DRIVERS | SIM_BY_DEPLOYMENTS,
+    SIM_BY_PODS = 64,
+    SIM_BY_NEMESIS = 128,
+    SIM_BY_EXHAUST = 256,
+    SIM_BY_SERVERS = SIM_BY_ETCD | SIM_BY_DRIVERS | SIM_BY_DEPLOYMENTS | SIM_BY_PODS,
     SIM_BY_FUZZERS = SIM_BY_CORES | SIM_BY_SERVERS | SIM_BY_COMPOSE | SIM_BY_APPLICATIONS
 };
 
@@ -89,6 +91,7 @@ struct sim_fault_row {
     uint32_t objects;      /* Of enum sim_fault_object. */
     enum sim_fault_undo undo;
 
+    bool is_reaction; /* The deployment does it to itself. It has spans, but counts as no fault. */
     bool is_pattern;
     enum sim_fault_kind part; /* Of a pattern: the kind that it consists of. */
     enum sim_fault_evidence evidence;

@@ -19,6 +19,8 @@ struct sim_machine;
 
 struct check_finding;
 
+struct sim_pod_host;
+
 enum { SIM_COMMAND_KILLED = -1 };
 
 struct sim_service_command {
@@ -66,6 +68,8 @@ struct sim_service_host {
     uint64_t (*election_ns)(const struct sim_target *target);
     /* Adds notes on what in the Compose file can explain the finding. */
     void (*explain)(struct sim_world *world, struct check_finding *finding);
+    /* NULL unless the services are the pods of a Kubernetes manifest. */
+    const struct sim_pod_host *(*pods)(const struct sim_target *target);
 };
 
 /* Kills a service of either role if it runs, and replaces its container. It stays down. Returns a refusal or NULL. */

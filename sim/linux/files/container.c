@@ -195,7 +195,11 @@ static int add_point(struct linux_kernel *kernel, const struct linux_container_m
     struct stat source;
     bool is_file = mount->host_path && stat(mount->host_path, &source) == 0 && !S_ISDIR(source.st_mode);
     assert(!is_file || mount->kind == LINUX_MOUNT_HOST);
+    is_file |= linux_kept_is_file(kernel, mount);
     int error = is_file ? make_parents(kernel, mount->path) : make_folder(kernel, mount->path, 0755);
+    if (error == 0 && is_file && mount->kept) { /* Its folder must list it. */
+        error = linux_files_install(kernel, mount->path, S_IFREG | 0644, (struct base_bytes){0});
+    }
     error = error < 0 ? error
                       : linux_resolve(kernel, NULL, "/", mount->path, LINUX_FOLLOW | LINUX_MAY_BE_NEW, &node);
     if (error < 0 || (is_file && S_ISDIR(node.mode))) {
@@ -221,7 +225,7 @@ static int add_point(struct linux_kernel *kernel, const struct linux_container_m
         point->shared = (struct linux_volume){.kernel = kernel, .prefix = point->path};
         linux_share_attach(mount->share, &point->shared);
     }
-    return 0;
+    return mount->kept ? linux_kept_mount(kernel, point) : 0;
 }
 
 /* --- filling volumes --- */
@@ -308,6 +312,10 @@ static int fill(struct linux_kernel *kernel, const struct linux_mount_point *poi
 {
     struct linux_files *files = kernel->files;
     struct linux_share *share = point->mount.share;
+    if (point->mount.kept) {
+        add_inner_points(kernel, point);
+        return 0;
+    }
     if (point->mount.kind == LINUX_MOUNT_HOST ||
         (point->mount.kind == LINUX_MOUNT_DISK && sim_disk_find(files->data.disk, point->path + 1) != 0)) {
         return 0;
@@ -325,11 +333,23 @@ static int fill(struct linux_kernel *kernel, const struct linux_mount_point *poi
         error = point->source ? copy_tree(kernel, point, point->path, point->source)
                               : make_folder(kernel, point->path, 0755);
     }
-    if (share) {
+    if (share && !share->is_filled) {
+        linux_mount_describe(&point->mount, &share->top);
         share->is_filled = true;
     }
     add_inner_points(kernel, point);
     return error;
+}
+
+static int add_mount(struct linux_kernel *kernel, const struct linux_container_mount *mount)
+{
+    struct linux_container_files *container = kernel->files->container;
+    if (mount->link) {
+        int error = make_parents(kernel, mount->path);
+        return error < 0 ? error : linux_kept_link(kernel, mount);
+    }
+    int error = add_point(kernel, mount);
+    return error < 0 ? error : fill(kernel, &container->points[container->point_count - 1]);
 }
 
 bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_container *container,
@@ -343,6 +363,7 @@ bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_
     files->container->settings = *container;
     files->container->settings.mounts = NULL;
     files->container->points = sim_allocate((container->mount_count + 1) * sizeof *files->container->points);
+    files->container->links = sim_allocate((container->mount_count + 1) * sizeof *files->container->links);
     linux_overlay_init(files->container);
     files->container->layer = (struct linux_volume){.kernel = kernel, .prefix = ""};
     linux_share_attach(linux_share_new_layer(kernel), &files->container->layer);
@@ -351,8 +372,13 @@ bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_
     (void)snprintf(kernel->host_name, sizeof kernel->host_name, "%s", container->host_name);
     replace_root(kernel, container);
     for (uint32_t i = 0; i < container->mount_count; i++) {
-        int result = add_point(kernel, &container->mounts[i]);
-        result = result < 0 ? result : fill(kernel, &files->container->points[i]);
+        int result = container->mounts[i].kept ? linux_kept_prepare(kernel, &container->mounts[i]) : 0;
+        if (result < 0) {
+            return linux_fail(error, "cannot create %s: %s", container->mounts[i].path, strerror(-result));
+        }
+    }
+    for (uint32_t i = 0; i < container->mount_count; i++) {
+        int result = add_mount(kernel, &container->mounts[i]);
         if (result < 0) {
             return linux_fail(error, "cannot mount %s: %s", container->mounts[i].path, strerror(-result));
         }
@@ -415,6 +441,20 @@ void linux_kernel_recreate_container(struct linux_kernel *kernel)
     sim_disk_erase_chosen(files->data.disk, is_on_anonymous_volume, files);
 }
 
+void linux_kernel_set_address(struct linux_kernel *kernel, uint32_t address)
+{
+    assert(!kernel->processes);
+    bool was_off = kernel->is_off;
+    kernel->is_off = true; /* Nothing more leaves from the old address. */
+    linux_network_abort(kernel);
+    linux_name_server_run(kernel, LINUX_NEVER);
+    kernel->is_off = was_off;
+    kernel->options.address = address;
+    if (linux_container_of(kernel)) {
+        kernel->files->container->settings.addresses.items[0].address = address;
+    }
+}
+
 /* --- programs --- */
 
 static bool is_program(struct linux_kernel *kernel, const char *path)
@@ -456,6 +496,10 @@ void linux_container_free(struct linux_files *files)
         free(container->points[i].path);
         free(container->points[i].source);
     }
+    for (uint32_t i = 0; i < container->link_count; i++) {
+        free(container->links[i]);
+    }
+    free(container->links);
     linux_share_detach(&container->layer);
     linux_share_free(container->layer.share);
     linux_overlay_free(container);

@@ -27,6 +27,8 @@ struct linux_container_files {
     struct linux_volume layer;
     struct linux_mount_point *points;
     uint32_t point_count;
+    char **links; /* The names on the machine's disk that linux_kept_link has made. */
+    uint32_t link_count;
     bool has_started;
     uint32_t reported_denial_count;
     struct base_map changes; /* Of host files, by path: see overlay.c. */
@@ -57,6 +59,14 @@ bool linux_volume_is_layer(const struct linux_volume *volume);
 /* Returns -EROFS on a read-only mount. */
 int linux_container_check_writable(const struct linux_node *node);
 void linux_container_free(struct linux_files *files);
+
+/* --- kept_volumes.c; these return 0 or a negative errno value --- */
+
+/* Creates what is missing of the volume. Call it for all mounts before the first is made. */
+int linux_kept_prepare(struct linux_kernel *kernel, const struct linux_container_mount *mount);
+bool linux_kept_is_file(const struct linux_kernel *kernel, const struct linux_container_mount *mount);
+int linux_kept_mount(struct linux_kernel *kernel, const struct linux_mount_point *point);
+int linux_kept_link(struct linux_kernel *kernel, const struct linux_container_mount *mount);
 
 /* --- overlay.c --- */
 

@@ -11,6 +11,7 @@
 enum {
     TTL_SECONDS = 5,
     PENDING_COUNT_MAX = 4096,
+    EXTENDED_BYTES = 1232, /* What resolvers that use EDNS(0) accept. */
     IS_RESPONSE = 0x80,
     IS_AUTHORITATIVE = 4,
     WANTS_RECURSION = 1,
@@ -26,7 +27,8 @@ struct linux_name_reply {
     uint64_t due_ns;
     struct linux_packet packet;
     size_t size;
-    uint8_t bytes[NS_PACKETSZ];
+    size_t size_max;
+    uint8_t bytes[EXTENDED_BYTES];
 };
 
 struct question {
@@ -80,8 +82,9 @@ static void put(struct linux_name_reply *reply, const void *bytes, size_t size)
 /* Its name refers to that of the question. */
 static void put_record(struct linux_name_reply *reply, int type, const void *data, size_t size)
 {
-    const uint8_t head[] = {NS_CMPRSFLGS, NS_HFIXEDSZ, 0, (uint8_t)type, 0, ns_c_in, 0, 0, 0, TTL_SECONDS, 0,
-                            (uint8_t)size};
+    const uint8_t head[] = {
+        NS_CMPRSFLGS,         NS_HFIXEDSZ,  0, (uint8_t)type, 0, ns_c_in, 0, 0, 0, TTL_SECONDS,
+        (uint8_t)(size >> 8), (uint8_t)size};
     put(reply, head, sizeof head);
     put(reply, data, size);
     reply->bytes[7]++;
@@ -92,33 +95,45 @@ static void put_address(struct linux_name_reply *reply, int type, uint32_t addre
 {
     struct in6_addr raw = linux_ip_raw((struct linux_ip){LINUX_IPV6_PREFIX, address});
     size_t size = type == ns_t_aaaa ? sizeof raw : sizeof(in_addr_t);
-    if (reply->size + NS_INT16SZ + NS_RRFIXEDSZ + size <= sizeof reply->bytes) {
+    if (reply->size + NS_INT16SZ + NS_RRFIXEDSZ + size <= NS_PACKETSZ) {
         put_record(reply, type, raw.s6_addr + sizeof raw - size, size);
     }
 }
 
-/* RFC 2782: priority, weight, port and an uncompressed name. The host publishes only sets that fit a reply. */
-static void put_service(struct linux_name_reply *reply, const char *host, uint16_t port)
+/* Writes the labels of a name, without compression. Returns their size. */
+static size_t write_labels(const char *host, uint8_t out[NS_MAXCDNAME + 2])
 {
-    enum { FIXED_BYTES = 6 };
-    uint8_t data[UINT8_MAX] = {0, 0, 0, 0, (uint8_t)(port >> 8), (uint8_t)port};
-    size_t size = FIXED_BYTES;
-    assert(FIXED_BYTES + strlen(host) + 2 <= sizeof data);
+    size_t size = 0;
+    assert(strlen(host) <= NS_MAXCDNAME);
     while (*host != '\0') {
         size_t length = strcspn(host, ".");
-        data[size] = (uint8_t)length;
-        memcpy(data + size + 1, host, length);
+        out[size] = (uint8_t)length;
+        memcpy(out + size + 1, host, length);
         size += 1 + length;
         host += length + (host[length] == '.');
     }
-    put_record(reply, ns_t_srv, data, size + 1);
+    out[size] = 0;
+    return size + 1;
+}
+
+/* RFC 2782: priority, weight, port and an uncompressed name. Returns false if it does not fit. */
+static bool put_service(struct linux_name_reply *reply, const char *host, uint16_t port)
+{
+    enum { FIXED_BYTES = 6 };
+    uint8_t data[FIXED_BYTES + NS_MAXCDNAME + 2] = {0, 0, 0, 0, (uint8_t)(port >> 8), (uint8_t)port};
+    size_t size = FIXED_BYTES + write_labels(host, data + FIXED_BYTES);
+    if (reply->size + NS_INT16SZ + NS_RRFIXEDSZ + size > reply->size_max) {
+        return false;
+    }
+    put_record(reply, ns_t_srv, data, size);
+    return true;
 }
 
 /* Adds the answer, if the name has one of that type, and returns what the host said. */
 static struct linux_lookup look_up(struct linux_kernel *kernel, struct question *question,
                                    struct linux_name_reply *reply)
 {
-    struct linux_lookup lookup = {.outcome = LINUX_NAME_UNKNOWN};
+    struct linux_lookup lookup = {.outcome = LINUX_NAME_UNKNOWN, .wants_srv = question->type == ns_t_srv};
     struct in_addr reversed;
     bool is_reverse = cut_suffix(question->name, ".in-addr.arpa");
     bool is_ipv6 = !is_reverse && cut_suffix(question->name, ipv6_suffix);
@@ -139,12 +154,15 @@ static struct linux_lookup look_up(struct linux_kernel *kernel, struct question 
         return lookup;
     }
     if (is_reverse) {
-        uint8_t label[sizeof lookup.name + 1] = {(uint8_t)strlen(lookup.name)};
-        memcpy(label + 1, lookup.name, label[0]);
-        put_record(reply, type, label, label[0] + 2u);
+        uint8_t labels[NS_MAXCDNAME + 2];
+        put_record(reply, type, labels, write_labels(lookup.name, labels));
     } else if (type == ns_t_srv) {
         for (uint32_t i = 0; i < lookup.srv_count; i++) {
-            put_service(reply, lookup.srv_hosts[i], lookup.srv_ports[i]);
+            if (!put_service(reply, lookup.srv_hosts[i], lookup.srv_ports[i])) {
+                linux_abandon(kernel, "the SRV records of %s need DNS over TCP, which is not supported",
+                              question->name);
+                break;
+            }
         }
     } else {
         put_address(reply, type, lookup.address);
@@ -172,6 +190,7 @@ static bool compose(struct linux_kernel *kernel, struct base_bytes query, struct
         return true;
     }
     reply->bytes[5] = 1;
+    reply->size_max = query.size > question.end ? EXTENDED_BYTES : NS_PACKETSZ; /* An OPT record follows. */
     put(reply, query.data + NS_HFIXEDSZ, question.end - NS_HFIXEDSZ);
     struct linux_lookup lookup = look_up(kernel, &question, reply);
     reply->bytes[3] |= lookup.outcome == LINUX_NAME_UNKNOWN ? ns_r_nxdomain

@@ -5,6 +5,7 @@
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/processes.h"
 #include "sim/script/compose/compose.h"
+#include "sim/script/compose/pods.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/world/processes.h"
@@ -149,6 +150,16 @@ AS_MEMBER(wipe, true)
 AS_MEMBER(recreate, true)
 #undef AS_MEMBER
 
+#define OF_POD(name)                                                                                         \
+    static int script_app_##name(lua_State *lua)                                                             \
+    {                                                                                                        \
+        return script_pod_fault(lua, #name, script_app_self(lua, #name));                                    \
+    }
+OF_POD(delete)
+OF_POD(node_loss)
+OF_POD(volume_loss)
+#undef OF_POD
+
 static int script_app_restart(lua_State *lua)
 {
     sim_machine_number app =
@@ -159,6 +170,9 @@ static int script_app_restart(lua_State *lua)
         script_check_done(lua, "a:restart{…}", sim_app_configure(world, app, options));
     }
     bool has_image = lua_istable(lua, 2) && lua_getfield(lua, 2, "image") != LUA_TNIL;
+    if (!has_image && script_pod_restart(lua, app)) {
+        return 0;
+    }
     script_check_done(lua, "a:restart()",
                       has_image ? script_restart_image(lua, -1, app) : sim_member_restart(world, app));
     return 0;

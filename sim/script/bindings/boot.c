@@ -3,6 +3,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/server_boot.h"
+#include "sim/script/compose/pods.h"
 #include "sim/script/needs.h"
 #include "sim/world/bootstrap.h"
 
@@ -221,6 +222,9 @@ int script_cluster_bootstrap(lua_State *lua)
 int script_cluster_start(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "start");
-    start_member(lua, run, script_check_member(lua, 2, "c:start(m)"), "c:start(m)");
+    sim_machine_number member = script_check_member(lua, 2, "c:start(m)");
+    if (!script_pod_restart(lua, member)) {
+        start_member(lua, run, member, "c:start(m)");
+    }
     return 0;
 }

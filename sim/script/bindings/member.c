@@ -4,19 +4,20 @@
 #include "core/host.h"
 #include "sim/script/api.h"
 #include "sim/script/arguments.h"
+#include "sim/script/bindings/application.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/processes.h"
+#include "sim/script/compose/pods.h"
 #include "sim/script/file.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
 #include "sim/world/application.h"
 #include "sim/world/deployment.h"
+#include "sim/world/processes.h"
 #include "sim/world/services.h"
 #include "sim/world/stage.h"
-#include "sim/script/bindings/processes.h"
-#include "sim/world/processes.h"
-#include "sim/script/bindings/application.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -190,8 +191,9 @@ static void push_store_hash(lua_State *lua, struct sim_world *world, uint64_t ha
     bool is_unknown = hash == 0 && sim_target_can(sim_world_options(world)->target, SIM_CAN_PROCESSES);
     push_hex(lua, hash, !is_unknown);
     if (is_unknown) {
-        check_limit(sim_world_check(world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
-                    "m.store_hash was nil, because the store had not been read; c:await_converged waits for that");
+        check_limit(
+            sim_world_check(world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+            "m.store_hash was nil, because the store had not been read; c:await_converged waits for that");
     }
 }
 
@@ -213,34 +215,89 @@ static void get_member(lua_State *lua, const void *object, size_t field)
     struct sim_member_view view;
     sim_member_view(run->world, (sim_machine_number)member->head.number, field == FIELD_store_hash, &view);
     switch ((enum member_field)field) {
-    case FIELD_id: push_count(lua, view.number); break;
-    case FIELD_name: (void)lua_pushstring(lua, view.name); break;
-    case FIELD_member_id: push_hex(lua, view.member_id, false); break;
-    case FIELD_cluster_id: push_hex(lua, view.cluster_id, false); break;
-    case FIELD_role: (void)lua_pushstring(lua, view.role); break;
-    case FIELD_term: push_count(lua, view.term); break;
-    case FIELD_vote: script_push_member(lua, (sim_machine_number)view.vote); break;
-    case FIELD_commit: push_count(lua, view.commit); break;
-    case FIELD_applied: push_count(lua, view.applied); break;
-    case FIELD_last_index: push_count(lua, view.last_index); break;
-    case FIELD_last_term: push_count(lua, view.last_term); break;
-    case FIELD_leader: script_push_member(lua, view.leader); break;
-    case FIELD_alive: lua_pushboolean(lua, view.alive); break;
-    case FIELD_paused: lua_pushboolean(lua, view.paused); break;
-    case FIELD_exit: (void)lua_pushstring(lua, view.exit && view.exit[0] ? view.exit : NULL); break;
-    case FIELD_now: script_push_ns(lua, view.local_ns); break;
-    case FIELD_wall: lua_pushnumber(lua, (double)view.wall_ns / 1e9); break;
-    case FIELD_revision: lua_pushinteger(lua, view.revision); break;
-    case FIELD_store_hash: push_store_hash(lua, run->world, view.store_hash); break;
-    case FIELD_database: push_count(lua, view.database_bytes); break;
-    case FIELD_disk_used: push_count(lua, view.disk_used_bytes); break;
-    case FIELD_memory: push_count(lua, view.memory_bytes); break;
-    case FIELD_requests_served: push_count(lua, view.requests_served); break;
-    case FIELD_connections: push_count(lua, view.connections); break;
-    case FIELD_descriptors: push_resource(lua, run->world, view.number, SIM_RESOURCE_DESCRIPTORS); break;
-    case FIELD_threads: push_resource(lua, run->world, view.number, SIM_RESOURCE_THREADS); break;
-    case FIELD_goroutines: push_resource(lua, run->world, view.number, SIM_RESOURCE_GOROUTINES); break;
-    case FIELD_COUNT: break;
+    case FIELD_id:
+        push_count(lua, view.number);
+        break;
+    case FIELD_name:
+        (void)lua_pushstring(lua, view.name);
+        break;
+    case FIELD_member_id:
+        push_hex(lua, view.member_id, false);
+        break;
+    case FIELD_cluster_id:
+        push_hex(lua, view.cluster_id, false);
+        break;
+    case FIELD_role:
+        (void)lua_pushstring(lua, view.role);
+        break;
+    case FIELD_term:
+        push_count(lua, view.term);
+        break;
+    case FIELD_vote:
+        script_push_member(lua, (sim_machine_number)view.vote);
+        break;
+    case FIELD_commit:
+        push_count(lua, view.commit);
+        break;
+    case FIELD_applied:
+        push_count(lua, view.applied);
+        break;
+    case FIELD_last_index:
+        push_count(lua, view.last_index);
+        break;
+    case FIELD_last_term:
+        push_count(lua, view.last_term);
+        break;
+    case FIELD_leader:
+        script_push_member(lua, view.leader);
+        break;
+    case FIELD_alive:
+        lua_pushboolean(lua, view.alive);
+        break;
+    case FIELD_paused:
+        lua_pushboolean(lua, view.paused);
+        break;
+    case FIELD_exit:
+        (void)lua_pushstring(lua, view.exit && view.exit[0] ? view.exit : NULL);
+        break;
+    case FIELD_now:
+        script_push_ns(lua, view.local_ns);
+        break;
+    case FIELD_wall:
+        lua_pushnumber(lua, (double)view.wall_ns / 1e9);
+        break;
+    case FIELD_revision:
+        lua_pushinteger(lua, view.revision);
+        break;
+    case FIELD_store_hash:
+        push_store_hash(lua, run->world, view.store_hash);
+        break;
+    case FIELD_database:
+        push_count(lua, view.database_bytes);
+        break;
+    case FIELD_disk_used:
+        push_count(lua, view.disk_used_bytes);
+        break;
+    case FIELD_memory:
+        push_count(lua, view.memory_bytes);
+        break;
+    case FIELD_requests_served:
+        push_count(lua, view.requests_served);
+        break;
+    case FIELD_connections:
+        push_count(lua, view.connections);
+        break;
+    case FIELD_descriptors:
+        push_resource(lua, run->world, view.number, SIM_RESOURCE_DESCRIPTORS);
+        break;
+    case FIELD_threads:
+        push_resource(lua, run->world, view.number, SIM_RESOURCE_THREADS);
+        break;
+    case FIELD_goroutines:
+        push_resource(lua, run->world, view.number, SIM_RESOURCE_GOROUTINES);
+        break;
+    case FIELD_COUNT:
+        break;
     }
 }
 
@@ -274,13 +331,13 @@ static int call_term_at(lua_State *lua)
 }
 
 /* Methods without arguments that the world does as they are. */
-#define SIMPLE(name)                                                              \
-    static int call_##name(lua_State *lua)                                        \
-    {                                                                             \
-        struct sim_world *world = NULL;                                           \
-        sim_machine_number member = self(lua, #name, &world);                     \
-        script_check_done(lua, "m:" #name "()", sim_member_##name(world, member)); \
-        return 0;                                                                 \
+#define SIMPLE(name)                                                                                         \
+    static int call_##name(lua_State *lua)                                                                   \
+    {                                                                                                        \
+        struct sim_world *world = NULL;                                                                      \
+        sim_machine_number member = self(lua, #name, &world);                                                \
+        script_check_done(lua, "m:" #name "()", sim_member_##name(world, member));                           \
+        return 0;                                                                                            \
     }
 SIMPLE(crash)
 SIMPLE(power_off)
@@ -290,6 +347,17 @@ SIMPLE(resume)
 SIMPLE(wipe)
 SIMPLE(recreate)
 #undef SIMPLE
+
+#define OF_POD(name)                                                                                         \
+    static int call_##name(lua_State *lua)                                                                   \
+    {                                                                                                        \
+        struct sim_world *world = NULL;                                                                      \
+        return script_pod_fault(lua, #name, self(lua, #name, &world));                                       \
+    }
+OF_POD(delete)
+OF_POD(node_loss)
+OF_POD(volume_loss)
+#undef OF_POD
 
 static int call_restart(lua_State *lua)
 {
@@ -307,7 +375,9 @@ static int call_restart(lua_State *lua)
         script_check_done(lua, "m:restart{image=}", script_restart_image(lua, -1, member));
         return 0;
     }
-    script_check_done(lua, "m:restart()", sim_member_restart(world, member));
+    if (!script_pod_restart(lua, member)) {
+        script_check_done(lua, "m:restart()", sim_member_restart(world, member));
+    }
     return 0;
 }
 

@@ -13,6 +13,7 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/member.h"
+#include "sim/script/compose/pods.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/inputs.h"
 #include "sim/script/json.h"
@@ -249,7 +250,7 @@ static int refuse(lua_State *lua)
     script_error(lua, "%s", luaL_checkstring(lua, 1));
 }
 
-/* Pushes the function that services.lua returns. */
+/* Pushes the function that services.lua returns, or that of pods.lua. */
 static void load_services(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"is_running", is_running},
@@ -266,12 +267,17 @@ static void load_services(lua_State *lua)
                                       {"give_up", give_up},
                                       {"refuse", refuse},
                                       {NULL, NULL}};
+    lua_newtable(lua);
+    luaL_setfuncs(lua, native, 0);
+    if (script_has_pods(script_target(lua))) {
+        script_pods_load(lua);
+        return;
+    }
     const char *text = (const char *)script_compose_services_text;
     if (luaL_loadbufferx(lua, text, strlen(text), "=compose/services", "t") != LUA_OK) {
         (void)lua_error(lua);
     }
-    lua_newtable(lua);
-    luaL_setfuncs(lua, native, 0);
+    lua_insert(lua, -2);
     lua_call(lua, 1, 1);
 }
 
@@ -351,6 +357,7 @@ int script_cluster_compose(lua_State *lua)
     load_services(lua);
     lua_pushvalue(lua, CLUSTER);
     (void)lua_getfield(lua, DESCRIPTION, "services");
-    lua_callk(lua, 2, 2, 0, return_services);
+    (void)lua_getfield(lua, DESCRIPTION, "file");
+    lua_callk(lua, 3, 2, 0, return_services);
     return return_services(lua, LUA_OK, 0);
 }

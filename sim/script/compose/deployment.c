@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/compose/compose.h"
 
+#include "sim/script/compose/pods.h"
 #include "sim/script/needs.h"
 #include "sim/script/value.h"
 #include "sim/world/application.h"
@@ -33,26 +34,33 @@ static bool is_among(const char *name, const char *const *names)
     return *names != NULL;
 }
 
+static const char *file_kind(lua_State *lua)
+{
+    return script_has_pods(script_target(lua)) ? "manifest" : "Compose file";
+}
+
 void script_deployment_check_options(lua_State *lua, const struct sim_cluster_options *options)
 {
     static const char *const of_machines[] = {
         "thread_delay", "tcp_split", "socket_buffer", "ordered_names", "date", "memory", NULL};
     const struct sim_cluster_options *deployed = script_target(lua)->deployment;
+    bool has_pods = script_has_pods(script_target(lua));
     if (options->members != deployed->members) {
-        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %" PRIu32 " members, but the Compose file has %" PRIu32,
-                    options->members, deployed->members);
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %" PRIu32 " members, but the %s has %" PRIu32,
+                    options->members, file_kind(lua), deployed->members);
     }
-    if (options->start_none) {
+    if (options->start_none && !has_pods) {
         script_doom(lua, SCRIPT_INAPPLICABLE,
                     "needs a bootstrap of its own, but the Compose file starts the members");
     }
     for (size_t i = 0; i < sizeof cluster_options / sizeof cluster_options[0]; i++) {
         const struct option *option = &cluster_options[i];
-        if (!is_among(option->name, of_machines) &&
+        bool is_start = option->offset == offsetof(struct sim_cluster_options, start_none);
+        if (!is_among(option->name, of_machines) && !is_start &&
             memcmp((const char *)options + option->offset, (const char *)deployed + option->offset,
                    option->size) != 0) {
-            script_doom(lua, SCRIPT_INAPPLICABLE, "needs another cluster.%s than the Compose file's",
-                        option->name);
+            script_doom(lua, SCRIPT_INAPPLICABLE, "needs another cluster.%s than the %s's", option->name,
+                        file_kind(lua));
         }
     }
 }
@@ -66,8 +74,8 @@ void script_deployment_check_method(lua_State *lua, const char *class, const cha
     static const char *const of_member[] = {"move", "certificate", NULL};
     if ((strcmp(class, "cluster") == 0 && is_among(method, of_cluster)) ||
         (strcmp(class, "member") == 0 && is_among(method, of_member))) {
-        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %c:%s, but the Compose file decides how the members run",
-                    class[0], method);
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %c:%s, but the %s decides how the members run", class[0],
+                    method, file_kind(lua));
     }
 }
 
@@ -121,5 +129,7 @@ int script_deployment_push(lua_State *lua)
     lua_setfield(lua, -2, "heartbeat");
     lua_pushboolean(lua, target->deployment->pre_vote);
     lua_setfield(lua, -2, "pre_vote");
+    lua_pushboolean(lua, script_has_pods(target));
+    lua_setfield(lua, -2, "has_pods");
     return 1;
 }

@@ -8,6 +8,7 @@
 #include "sim/server/machine/processes.h"
 #include "sim/server/others.h"
 #include "sim/server/sdk/sdk.h"
+#include "sim/server/services/pods.h"
 #include "sim/server/services/services.h"
 
 #include <assert.h>
@@ -197,6 +198,10 @@ void server_app_output(struct server_node *node, int pid, struct base_bytes line
 
 void server_app_exited(struct server_node *node)
 {
+    if (server_pod_continue(node)) {
+        watch_as_client(node);
+        return;
+    }
     node->machine->as_app.status = node->exit_signal != 0 ? 128 + node->exit_signal : node->exit_status;
     server_exits_decide(node);
     sim_machine_end(node->machine, SIM_DOOM_NONE, false);

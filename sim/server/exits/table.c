@@ -22,6 +22,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
 #include "sim/server/machine/processes.h"
+#include "sim/server/services/pods.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
 #include "sim/world/steps/steps.h"
@@ -285,7 +286,11 @@ static struct server_exit describe(struct server_node *node)
         assert(exit.end != MEMBER_END_STOPPED);
     }
     exit.has_message = exit.words.brief[0] != '\0';
-    int stop_signal = node->container ? server_service_stop_signal(server_service_of(machine)) : SIGTERM;
+    const struct service_pod *pod = server_pod_of(machine);
+    int stop_signal = SIGTERM;
+    if (node->container) {
+        stop_signal = server_service_stop_signal(pod ? pod->container : server_service_of(machine));
+    }
     bool has_obeyed = is_member && machine->is_leaving &&
                       obeys(node, UINT64_C(1) << SIGTERM | UINT64_C(1) << stop_signal) &&
                       (exit.is_clean || !node->crash.is_final);
@@ -411,7 +416,7 @@ void server_exits_decide(struct server_node *node)
 void server_exits_accept_step(struct server_node *node)
 {
     assert(node->has_exited);
-    assert(node->next.binary);
+    assert(node->next.binary || server_pod_is_initialising(node));
     assert(node->exit_status == 0);
     assert(node->exit_signal == 0);
     node->has_exited = false;

@@ -152,7 +152,7 @@ static void close_scope(struct driver_scope *scope)
 static void start_member(struct server_node *node)
 {
     struct driver_member *member = node->driver_state;
-    if (node->machine->address + node->machine->readdress_count != 0) {
+    if (node->machine->address + node->machine->readdress_count != 0 && !node->container) {
         sim_world_halt(node->world, SIM_HALT_INAPPLICABLE, "needs m:move, which drivers do not offer");
     }
     driver_clusters_start(run_of(node), node);

@@ -14,6 +14,7 @@
 #include "sim/server/etcd/config/config.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
+#include "sim/server/services/pods.h"
 #include "sim/server/syncs/syncs.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/plant/plant.h"
@@ -228,6 +229,10 @@ void server_kill(struct sim_machine *machine)
 void server_exited(struct server_node *node)
 {
     struct sim_machine *machine = node->machine;
+    if (server_pod_continue(node)) {
+        server_member_look_for_data(node, SERVER_LOSS_WHILE_DOWN);
+        return;
+    }
     if (node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
         server_exits_accept_step(node);
         spawn_server(node);

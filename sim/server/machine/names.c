@@ -3,11 +3,12 @@
  *
  * A service may be called "m1" or "a1", and several may share an alias. A service's name hides the simulation's own,
  * except that machines other than services still reach a member that exists. services/networks.c decides which
- * services know each other. */
+ * services know each other. A pod knows only the names of services/pod_names.c. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/names.h"
 
 #include "sim/server/services/networks.h"
+#include "sim/server/services/pods.h"
 #include "sim/server/services/services.h"
 #include "sim/server/state.h"
 #include "sim/world/bootstrap.h"
@@ -17,7 +18,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-enum { NAME_BYTES = 64 };
+enum { NAME_BYTES = sizeof((struct linux_lookup *)NULL)->name };
 
 struct record {
     char name[NAME_BYTES];
@@ -175,18 +176,34 @@ static struct record find_services(const struct server_node *asker, struct linux
     return found;
 }
 
-void server_resolve(void *context, struct linux_lookup *lookup)
+static struct record find_record(const struct server_node *asker, struct linux_lookup *lookup)
 {
-    const struct sim_world *world = ((const struct server_node *)context)->world;
+    const struct sim_machine *owner = NULL;
     struct search search = {.lookup = lookup};
-    visit_records(context, match, &search);
+    if (server_pods_look_up(asker, lookup, &owner)) {
+        search.found = (struct record){.address = lookup->address,
+                                       .member = owner && sim_is_member(owner) ? owner : NULL};
+        memcpy(search.found.name, lookup->name, sizeof search.found.name);
+        return search.found;
+    }
+    if (server_pod_of(asker->machine)) {
+        return search.found;
+    }
+    visit_records(asker, match, &search);
     if (!search.found.member || server_service_of(search.found.member)) {
-        struct record service = find_services(context, lookup);
+        struct record service = find_services(asker, lookup);
         if (service.address != 0) {
             search.found = service;
         }
     }
-    const struct record *record = &search.found;
+    return search.found;
+}
+
+void server_resolve(void *context, struct linux_lookup *lookup)
+{
+    const struct sim_world *world = ((const struct server_node *)context)->world;
+    const struct record found = find_record(context, lookup);
+    const struct record *record = &found;
     const struct sim_name_fault *fault = fault_of(world, record);
     bool exists = record->address != 0 && !(record->member && record->member->is_unresolvable);
     const struct sim_srv_set *set = sim_srv_find(world, lookup->name);
@@ -207,5 +224,5 @@ void server_resolve(void *context, struct linux_lookup *lookup)
     if (fault->machine != 0 || fault->address != 0) {
         lookup->further_count = 0;
     }
-    (void)snprintf(lookup->name, sizeof lookup->name, "%s", record->name);
+    memcpy(lookup->name, record->name, sizeof lookup->name);
 }

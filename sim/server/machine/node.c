@@ -26,6 +26,7 @@
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
 #include "sim/server/services/networks.h"
+#include "sim/server/services/pods.h"
 #include "sim/server/services/services.h"
 #include "sim/server/syncs/syncs.h"
 #include "sim/server/tls/certificates.h"
@@ -283,6 +284,7 @@ void server_node_free(struct server_node *node)
 {
     server_tools_end(node, false);
     server_http_end(node, false);
+    server_pod_end_actions(node);
     server_command_release(&node->next);
     server_processes_free(node);
     free_kernel(node);
@@ -309,6 +311,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         node->deferred |= 1u << change;
         return;
     }
+    server_pod_changed(node, change);
     switch (change) {
     case SIM_CHANGE_PAUSE:
         *(machine->is_paused ? &node->evidence.paused_ns : &node->evidence.resumed_ns) = node->world->now_ns;

@@ -17,8 +17,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Lost data and a shared folder come first, and then a cause for each trigger. */
-enum { CAUSE_LOSS, CAUSE_SHARED, CAUSE_HAZARD, CAUSE_COUNT = CAUSE_HAZARD + SERVER_TRIGGER_COUNT };
+/* A hook that removes members, lost data and a shared folder come first, and then a cause for each trigger. */
+enum {
+    CAUSE_REMOVAL,
+    CAUSE_LOSS,
+    CAUSE_SHARED,
+    CAUSE_HAZARD,
+    CAUSE_COUNT = CAUSE_HAZARD + SERVER_TRIGGER_COUNT
+};
 
 enum { STORE_PATH_MAX = sizeof(struct server_store) + 1 };
 
@@ -32,9 +38,23 @@ static void count_name(void *context, const char *name)
     *(uint32_t *)context += name[0] != '.';
 }
 
+static bool was_removed_by_hook(const struct server_node *node)
+{
+    const struct service_pod *pod = server_pod_of(node->machine);
+    bool is_removed = server_is_removed(node) || node->machine->end == MEMBER_END_REMOVED;
+    return pod && pod->has_run_pre_stop && (pod->was_removed || is_removed);
+}
+
 void server_member_look_for_data(struct server_node *node, enum server_loss loss)
 {
     struct server_container *container = node->container;
+    struct service_pod *pod = server_pod_of(node->machine);
+    if (pod) {
+        pod->was_removed |= was_removed_by_hook(node);
+    }
+    if (server_pod_is_initialising(node) || (pod && pod->was_removed && loss == SERVER_LOSS_BY_SCRIPT)) {
+        return; /* The folder is not mounted yet, or the member must join without its data. */
+    }
     for (int i = 0; i < SERVER_STORES_MAX && node->served_hash != 0 && container->loss == SERVER_LOSS_NONE;
          i++) {
         const struct server_store *store = &container->settings.stores[i];
@@ -73,6 +93,42 @@ static bool has_key(const struct server_service *service, const char *key)
     return key && json_object_get(json_object_get(service->settings, "lines"), key);
 }
 
+static struct server_hazard describe_removal(const struct server_node *node)
+{
+    if (!was_removed_by_hook(node)) {
+        return (struct server_hazard){0};
+    }
+    const json_t *hooks = json_object_get(server_service_of(node->machine)->settings, "hooks");
+    return (struct server_hazard){
+        .text =
+            "preStop removed it from the cluster, and a hook can be interrupted or run on several pods at "
+            "once; delete the hook, since a pod that keeps its claim need not leave",
+        .object = json_object_get(hooks, "pre_stop")};
+}
+
+static bool is_volatile(const struct service_mount *mount)
+{
+    return !mount || mount->settings.kind == LINUX_MOUNT_MEMORY || mount->settings.is_anonymous ||
+           mount->ends_with_pod;
+}
+
+static struct server_hazard describe_volatile_pod(const struct server_node *node,
+                                                  const struct server_store *store)
+{
+    const struct service_mount *mount = mount_of(node, store);
+    struct server_hazard cause = {.key = "volumeMounts",
+                                  .object = server_service_of(node->machine)->settings};
+    const char *fate = "is in none of its volumeMounts, so every restart empties it; mount a claim there";
+    if (mount) {
+        cause.object = json_object_get(mount->source, "volume");
+        cause.key = "emptyDir";
+        fate =
+            "is on an emptyDir, which ends with its pod; replace that with a claim in volumeClaimTemplates";
+    }
+    (void)snprintf(cause.text, sizeof cause.text, "its data folder %.90s %s", store->folder, fate);
+    return cause;
+}
+
 static struct server_hazard describe_loss(const struct server_node *node)
 {
     const struct server_service *service = server_service_of(node->machine);
@@ -82,6 +138,9 @@ static struct server_hazard describe_loss(const struct server_node *node)
     const char *fate = NULL;
     if (container->loss == SERVER_LOSS_NONE) {
         return cause;
+    }
+    if (service->pod && container->loss == SERVER_LOSS_WHILE_DOWN && is_volatile(mount)) {
+        return describe_volatile_pod(node, &container->lost);
     }
     if (container->loss != SERVER_LOSS_WHILE_DOWN) {
         cause.key = has_key(service, "entrypoint") ? "entrypoint" : "command";
@@ -140,6 +199,9 @@ static bool is_split_off(const struct server_node *node)
 
 static struct server_hazard cause_of(const struct server_node *node, int kind)
 {
+    if (kind == CAUSE_REMOVAL) {
+        return describe_removal(node);
+    }
     if (kind == CAUSE_LOSS) {
         return describe_loss(node);
     }
@@ -159,6 +221,13 @@ static void append_name(char *list, size_t capacity, const char *lead, const str
                    server_service_name(server_service_of(machine), 0));
 }
 
+static const char *place_of(const struct server_node *node, const struct server_hazard *cause,
+                            char buffer[SERVICE_PLACE_MAX])
+{
+    return cause->object ? service_short_place_of(node, cause->object, cause->key, buffer)
+                         : service_short_place(node, cause->key, buffer);
+}
+
 /* Describes the first member that has this kind of cause, and lists the others. Returns false if none has. */
 static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIMIT_TEXT_MAX])
 {
@@ -173,7 +242,7 @@ static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIM
         } else if (cause.text[0] != '\0') {
             sim_environment_hide_in(cause.text, sizeof cause.text, SIM_HIDE_LONG);
             (void)snprintf(out, CHECK_LIMIT_TEXT_MAX, "%.50s: %.40s (%.3s): %s",
-                           service_short_place(machine->target_state, cause.key, place),
+                           place_of(machine->target_state, &cause, place),
                            server_service_name(server_service_of(machine), 0), machine->name, cause.text);
         }
     }
@@ -187,13 +256,19 @@ static void note_volatile_stores(const struct server_node *node)
     const struct server_store *stores = node->container->settings.stores;
     for (int i = 0; i < SERVER_STORES_MAX; i++) {
         const struct service_mount *mount = mount_of(node, &stores[i]);
-        bool is_kept = mount && mount->settings.kind != LINUX_MOUNT_MEMORY && !mount->settings.is_anonymous;
-        if (stores[i].folder[0] == '\0' || is_kept) {
+        if (stores[i].folder[0] == '\0' || !is_volatile(mount)) {
             continue;
         }
         char place[SERVICE_PLACE_MAX];
         struct server_store shown = stores[i];
         sim_environment_hide_in(shown.folder, sizeof shown.folder, SIM_HIDE_LONG);
+        if (server_pod_of(node->machine)) {
+            struct server_hazard cause = describe_volatile_pod(node, &shown);
+            check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s: %s: %s",
+                        place_of(node, &cause, place),
+                        service_text(server_service_of(node->machine)->settings, "service"), cause.text);
+            continue;
+        }
         check_limit(
             node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
             "%s: %s (%s): `down` and `up` lose its data in %s, unless that links to a named volume or bind",
@@ -265,8 +340,9 @@ void server_members_explain(struct sim_world *world, struct check_finding *findi
     if (!has_cause && finding->machine >= 1 && finding->machine <= world->member_count) {
         const struct sim_machine *machine = world->machines[finding->machine];
         char place[SERVICE_PLACE_MAX];
-        check_finding_note(finding, "%s: %s is the service %s",
+        check_finding_note(finding, "%s: %s is the %s %s",
                            service_short_place(machine->target_state, NULL, place), machine->name,
+                           server_pod_of(machine) ? "pod" : "service",
                            server_service_name(server_service_of(machine), 0));
     }
 }
@@ -285,8 +361,8 @@ void server_members_note(struct sim_world *world)
     for (uint32_t number = 1; number <= world->member_count; number++) {
         append_name(text, sizeof text, "", world->machines[number]);
     }
-    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "the members, from m1 on, are the services %s%s",
-                text,
+    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "the members, from m1 on, are the %s %s%s",
+                server_pod_host(world->target) ? "pods" : "services", text,
                 server->options.binary_count > 0 ? "; they run their images' binaries, not --server-binary"
                                                  : "");
     for (uint32_t number = 1; number <= world->member_count; number++) {

@@ -51,8 +51,9 @@ static void on_grace_end(void *context)
 {
     struct server_node *node = context;
     node->container->grace_timer = 0;
-    check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                "a member did not stop within its stop_grace_period, and was killed as Docker does");
+    check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "a member did not stop within its %s",
+                server_pod_of(node->machine) ? "terminationGracePeriodSeconds, and was killed"
+                                             : "stop_grace_period, and was killed as Docker does");
     (void)sim_member_crash(node->world, node->machine->number);
 }
 
@@ -210,7 +211,8 @@ void server_executed(void *context, const struct linux_execution *execution)
 {
     struct server_node *node = context;
     const struct server_service *service = server_service_of(node->machine);
-    if (!service || execution->spawned_pid != 1) { /* Health checks and tools start no member. */
+    /* Health checks, tools and init containers start no member. */
+    if (!service || execution->spawned_pid != 1 || server_pod_is_initialising(node)) {
         return;
     }
     if (node->server->survey) {

@@ -26,8 +26,9 @@ enum server_trigger {
 };
 
 struct server_hazard {
-    char text[200];  /* Empty if there is none. */
+    char text[216];  /* Empty if there is none. */
     const char *key; /* Of the service, for the line. Static; NULL stands for the service itself. */
+    const struct json_t *object; /* NULL, or the object of a manifest that has the key instead. */
 };
 
 /* A folder that the server must find again after a restart. */

@@ -17,5 +17,6 @@ add_custom_target(faultline_stop_faults DEPENDS ${program}_bytes.c)
 add_dependencies(faultline_server faultline_stop_faults)
 
 target_sources(faultline_server PRIVATE
-    ${program}_bytes.c commands.c container.c networks.c project.c recovery.c settings.c templates.c volumes.c)
+    ${program}_bytes.c commands.c container.c networks.c pod_names.c pods.c probes.c project.c recovery.c settings.c
+    templates.c volumes.c)
 target_link_libraries(faultline_server PRIVATE faultline_compose faultline_kubernetes)

@@ -6,7 +6,7 @@
  * Each service has a machine of its own. `create` assigns it: a member's machine if the service runs the driver's
  * server, and otherwise a new one. The first start builds the container from the image and the mounts. Later
  * starts reuse its files, as `docker restart` does, unless `recreate` has discarded them. The command always runs
- * as PID 1.
+ * as PID 1. A pod gets a new container at every start; see pods.c.
  *
  * Nothing here restarts a service. server_service_accepts only tells the table of exits whether the restart policy
  * covers an exit, which it never does for a crash. sim/script/compose/services.lua carries the policy out. */
@@ -59,6 +59,7 @@ void server_services_end_run(struct sim_world *world)
         }
     }
     service_free_commands(services);
+    service_free_names(services);
     json_decref(services->reached);
     free(services);
 }
@@ -135,6 +136,13 @@ bool server_service_accepts(struct server_exit *exit)
     if (!service || exit->child || node->exit_signal != 0) {
         return false;
     }
+    if (service->pod) { /* sim/script/compose/pods.lua demands that the pod recovers. */
+        if (exit->is_crash || node->world->is_healed) {
+            return false;
+        }
+        server_excuse_exit(node, "the kubelet restarts its container", exit->text);
+        return true;
+    }
     /* on-failure ignores status 0, nothing restarts a member in the final checks, and no restart brings its data back. */
     if (node->container &&
         (node->world->is_healed || exit->is_clean ||
@@ -155,9 +163,11 @@ bool server_service_accepts(struct server_exit *exit)
 
 /* --- the container --- */
 
+/* In a pod, the container that runs now. */
 static const struct server_service *service_on(const struct server_node *node)
 {
-    return node->machine->as_app.options->service;
+    const struct service_pod *pod = server_pod_of(node->machine);
+    return pod && pod->container ? pod->container : node->machine->as_app.options->service;
 }
 
 static void describe_file(void *context, const char *path, struct sim_disk_attributes *attributes)
@@ -240,27 +250,56 @@ static bool is_mounted(const struct server_service *service, const char *path)
 }
 
 /* As in Docker, the file names only the container itself, and the name server knows the others. */
-static void write_names(const struct server_node *node, const struct server_service *service)
+static void list_hosts(const struct server_node *node, const struct server_service *service,
+                       struct base_buffer *text)
 {
     const json_t *extra = json_object_get(service->settings, "hosts");
-    struct base_buffer text = {.allocator = &server_memory};
     char line[128];
     uint32_t ip = node->address;
-    add_line(&text, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback");
+    add_line(text, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback");
     for (size_t i = 0; i < json_array_size(extra); i++) {
-        add_line(&text, json_string_value(json_array_get(extra, i)));
+        add_line(text, json_string_value(json_array_get(extra, i)));
     }
     (void)snprintf(line, sizeof line, "%u.%u.%u.%u %s", ip >> 24, ip >> 16 & 255, ip >> 8 & 255, ip & 255,
                    service->host_name);
-    add_line(&text, line);
-    (void)snprintf(line, sizeof line, "%s\n", service->host_name);
-    if (!is_mounted(service, "/etc/hosts")) {
-        (void)linux_kernel_install_file(node->kernel, "/etc/hosts", 0644, base_buffer_view(&text));
+    add_line(text, line);
+}
+
+static void write_names(const struct server_node *node, const struct server_service *service)
+{
+    static const char *const paths[] = {"/etc/hosts", "/etc/hostname", "/etc/resolv.conf"};
+    struct base_buffer texts[] = {{.allocator = &server_memory},
+                                  {.allocator = &server_memory},
+                                  {.allocator = &server_memory}};
+    if (server_pod_of(node->machine)) {
+        service_pod_write_names(node, &texts[0], &texts[2]);
+    } else {
+        list_hosts(node, service, &texts[0]);
     }
-    if (!is_mounted(service, "/etc/hostname")) {
-        (void)linux_kernel_install_file(node->kernel, "/etc/hostname", 0644, base_bytes_of(line));
+    add_line(&texts[1], service->host_name);
+    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+        if (texts[i].size > 0 && !is_mounted(service, paths[i])) {
+            (void)linux_kernel_install_file(node->kernel, paths[i], 0644, base_buffer_view(&texts[i]));
+        }
+        base_buffer_release(&texts[i]);
     }
-    base_buffer_release(&text);
+}
+
+/* Returns the bytes of an element of `contents`, for free(). */
+static char *read_content(const struct server_node *node, const json_t *file, size_t *size)
+{
+    const char *hex = service_text(file, "hex");
+    if (!hex) {
+        char *text = service_pod_expand(node, service_text(file, "text"));
+        *size = strlen(text);
+        return text;
+    }
+    *size = strlen(hex) / 2;
+    char *bytes = sim_allocate(*size + 1);
+    for (size_t i = 0; i < *size; i++) {
+        bytes[i] = (char)strtoul((char[]){hex[2 * i], hex[2 * i + 1], '\0'}, NULL, 16);
+    }
+    return bytes;
 }
 
 /* The configs and secrets that come from no file. */
@@ -271,8 +310,11 @@ static void write_contents(const struct server_node *node, const struct server_s
         const json_t *file = json_array_get(contents, i);
         const char *path = service_text(file, "target");
         uint32_t mode = json_object_get(file, "mode") ? service_number(file, "mode") & 07777 : 0444;
-        int error =
-            linux_kernel_install_file(node->kernel, path, mode, base_bytes_of(service_text(file, "text")));
+        size_t size = 0;
+        char *bytes = read_content(node, file, &size);
+        int error = linux_kernel_install_file(node->kernel, path, mode,
+                                              (struct base_bytes){(const uint8_t *)bytes, size});
+        free(bytes);
         if (error != 0) {
             sim_world_halt(node->world, SIM_HALT_USAGE, "%s: cannot create %.200s: %s", service->name, path,
                            strerror(error));
@@ -310,7 +352,8 @@ static bool make_container(struct server_node *node, const struct server_service
     }
     struct linux_container container = {.root = service->image->image->root,
                                         .host_name = service->host_name,
-                                        .addresses = service_addresses(node->machine, service),
+                                        .addresses = service_addresses(node->machine,
+                                                                       server_service_of(node->machine)),
                                         .directory = service->directory,
                                         .user = service->user,
                                         .mounts = mounts,
@@ -333,10 +376,17 @@ static bool make_container(struct server_node *node, const struct server_service
     return is_made;
 }
 
+static void add_expanded(const struct server_node *node, struct server_arguments *list, const char *text)
+{
+    char *expanded = service_pod_expand(node, text);
+    server_arguments_add(list, "%s", expanded);
+    free(expanded);
+}
+
 const char *server_service_prepare(struct server_node *node, const char *const *arguments,
                                    struct server_binary *binary, struct server_command *out)
 {
-    const struct server_service *service = server_service_of(node->machine);
+    const struct server_service *service = service_on(node);
     const char *folders = "";
     char path[LINUX_PATH_BYTES];
     if (!node->machine->is_alive) {
@@ -356,28 +406,41 @@ const char *server_service_prepare(struct server_node *node, const char *const *
     memcpy(binary->path, path, strlen(path) + 1);
     *out = (struct server_command){.binary = binary, .has_sdk_environment = true};
     for (; *arguments; arguments++) {
-        server_arguments_add(&out->arguments, "%s", *arguments);
+        add_expanded(node, &out->arguments, *arguments);
     }
     for (uint32_t i = 0; i < service->environment.count; i++) {
-        server_arguments_add(&out->environment, "%s", service->environment.items[i]);
+        add_expanded(node, &out->environment, service->environment.items[i]);
     }
     return NULL;
 }
 
+static bool prepare_container(struct server_node *node, struct linux_error *error)
+{
+    bool is_pod = server_pod_of(node->machine) != NULL;
+    if (is_pod && !service_pod_prepare(node, error)) {
+        return false;
+    }
+    if ((is_pod || node->machine->life == 1) && !make_container(node, service_on(node), error)) {
+        return false;
+    }
+    return linux_kernel_start_container(node->kernel, error);
+}
+
 void server_service_start(struct server_node *node)
 {
-    const struct server_service *service = server_service_of(node->machine);
     struct server_binary binary;
     struct server_command command;
     struct linux_error error;
-    if ((node->machine->life == 1 && !make_container(node, service, &error)) ||
-        !linux_kernel_start_container(node->kernel, &error)) {
+    bool is_prepared = prepare_container(node, &error);
+    const struct server_service *service = service_on(node);
+    if (!is_prepared) {
         sim_world_halt(node->world, SIM_HALT_USAGE, "%s: %s", service->name, error.text);
         return;
     }
     write_names(node, service);
     write_contents(node, service);
-    check_tally(node->world->check, SIM_SERVICES_STARTED, node->machine->life == 1);
+    check_tally(node->world->check, SIM_SERVICES_STARTED,
+                node->machine->life == 1 && !server_pod_is_initialising(node));
     const char *refusal = server_service_prepare(node, service->options.arguments, &binary, &command);
     if (refusal) {
         sim_world_halt(node->world, SIM_HALT_USAGE, "%s", refusal);
@@ -473,7 +536,9 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     if (member != 0) {
         server_member_bind(machine); /* It keeps the name by which the checkers know it. */
     } else {
-        (void)snprintf(machine->name, sizeof machine->name, "%s", name);
+        size_t excess = strlen(name) < sizeof machine->name ? 0 : strlen(name) + 1 - sizeof machine->name;
+        (void)snprintf(machine->name, sizeof machine->name, "%s",
+                       name + excess); /* Pods differ at the end. */
     }
     (void)snprintf(note, sizeof note, SIM_SERVICE_NOTE "%s", name);
     sim_app_note(world, machine->number, base_bytes_of(note));
@@ -490,6 +555,9 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
 static void recreate(struct sim_machine *machine)
 {
     struct server_node *node = server_node_of(machine);
+    if (server_pod_of(machine)) {
+        return; /* Its next start does that anyway. */
+    }
     linux_kernel_recreate_container(node->kernel);
     node->has_sdk = false; /* Its library was among the container's files. */
     server_sdk_install(node);
@@ -515,7 +583,8 @@ const struct sim_service_host server_service_host = {.describe = describe,
                                                      .election_ns = server_members_election_ns,
                                                      .explain = server_members_explain,
                                                      .life = service_life,
-                                                     .has_lasting_fault = service_has_lasting_fault};
+                                                     .has_lasting_fault = service_has_lasting_fault,
+                                                     .pods = server_pod_host};
 
 static void complete_nothing(struct server_node *node, struct server_command *command)
 {

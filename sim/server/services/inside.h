@@ -6,6 +6,7 @@
 #include "sim/compose/compose.h"
 #include "sim/image/catalog.h"
 #include "sim/linux/container.h"
+#include "sim/server/services/pods.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
 
@@ -19,6 +20,10 @@ extern const size_t server_stop_faults_size;
 struct service_mount {
     struct linux_container_mount settings; /* Without its share, which belongs to a run. */
     uint32_t share_slot;
+    const json_t *source; /* As the reader gives it. */
+    /* Of a pod. */
+    bool ends_with_pod;
+    const char *volume; /* The kept name of the whole volume. */
 };
 
 struct service_network {
@@ -50,6 +55,10 @@ struct server_service {
     int stop_signal;
     struct service_mount *mounts; /* Outer ones first. */
     uint32_t mount_count;
+    struct server_arguments mount_texts; /* Owns the kept names and links. */
+    const json_t *pod;                   /* NULL for a Compose service, and for an init container. */
+    struct server_service *inits;
+    uint32_t init_count;
 };
 
 struct server_project {
@@ -57,8 +66,11 @@ struct server_project {
     const char *paths; /* With its override files, as in compose_options. */
     json_t *settings;
     struct server_service services[SIM_APPS_MAX];
-    struct image_details images[SIM_APPS_MAX]; /* Services with the same image use the first. */
+    struct image_details images[SIM_APPS_MAX];
+    uint32_t image_count;
     uint32_t count;
+    struct server_service *inits; /* The init containers of all pods. */
+    uint32_t init_count;
     uint32_t share_count;
     char *description;
 };
@@ -70,7 +82,24 @@ struct server_services {
     uint32_t failure_counts[SIM_APPS_MAX]; /* By service. */
     struct service_command *commands;      /* Those that run. */
     json_t *reached;                       /* The tallies that this run has counted. */
+
+    /* With a manifest. */
+    struct service_pod pods[SIM_APPS_MAX]; /* By service. */
+    struct service_action *actions;        /* The probes and hooks that run. */
+    struct service_answer *answers;        /* The name server's cache, */
+    uint64_t cache_ns;                     /* and how long it keeps one. */
+    struct service_srv_list *srv_list;
+    bool is_supervised;
 };
+
+/* The services, and then the init containers; NULL after the last. */
+static inline struct server_service *service_container_at(struct server_project *project, uint32_t slot)
+{
+    if (slot < project->count) {
+        return &project->services[slot];
+    }
+    return slot - project->count < project->init_count ? &project->inits[slot - project->count] : NULL;
+}
 
 static inline const char *service_text(const json_t *object, const char *key)
 {
@@ -98,6 +127,10 @@ void service_place(const struct server_project *project, const struct server_ser
 const char *service_short_place(const struct server_node *node, const char *key,
                                 char buffer[SERVICE_PLACE_MAX]);
 
+/* Likewise for an object of a manifest, and one of its fields or NULL. */
+const char *service_short_place_of(const struct server_node *node, const json_t *object, const char *field,
+                                   char buffer[SERVICE_PLACE_MAX]);
+
 /* networks.c */
 bool service_plan_networks(struct server_project *project, char error[SERVER_ERROR_MAX]);
 struct linux_addresses service_addresses(const struct sim_machine *machine,
@@ -113,6 +146,10 @@ bool service_resolve(const struct server_project *project, struct server_service
 void service_resolve_exits(const struct server_project *project, struct server_service *service,
                            bool has_own_health);
 struct sim_service_life service_life(struct sim_world *world, sim_machine_number number);
+/* Whether it is down because of the scenario, whatever status it has exited with. */
+bool service_was_ended(const struct sim_machine *machine);
+/* Whether it is paused or slow, or its disk has a fault. */
+bool service_is_impaired(const struct sim_machine *machine);
 bool service_has_lasting_fault(struct sim_world *world);
 
 /* volumes.c */

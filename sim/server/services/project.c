@@ -51,6 +51,16 @@ const char *service_short_place(const struct server_node *node, const char *key,
     return slash ? slash + 1 : buffer;
 }
 
+const char *service_short_place_of(const struct server_node *node, const json_t *object, const char *field,
+                                   char buffer[SERVICE_PLACE_MAX])
+{
+    const json_t *line = json_object_get(json_object_get(object, "lines"), field);
+    format_place(node->server->project, service_text(object, "file"),
+                 line ? line : json_object_get(object, "line"), buffer);
+    const char *slash = strrchr(buffer, '/');
+    return slash ? slash + 1 : buffer;
+}
+
 bool service_fail(const struct server_project *project, const struct server_service *service,
                   const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
 {
@@ -126,7 +136,7 @@ static bool refuse_missing(const struct server_project *project, const struct se
             "  docker save %.*s … -o images.tar",
             name, name, size, name, size, name);
     }
-    if (json_object_get(service->settings, "pod")) {
+    if (project->services[0].pod) {
         return refuse_missing_in_pod(project, service, service->settings, error);
     }
     return service_fail(project, service, service->settings, error,
@@ -136,13 +146,20 @@ static bool refuse_missing(const struct server_project *project, const struct se
                         name, files);
 }
 
-static const char *image_of(const struct server_project *project, uint32_t slot)
+static struct server_service *existing_container(struct server_project *project, uint32_t slot)
 {
-    return service_text(project->services[slot].settings, "image");
+    struct server_service *container = service_container_at(project, slot);
+    assert(container);
+    return container;
+}
+
+static const char *image_of(struct server_project *project, uint32_t slot)
+{
+    return service_text(existing_container(project, slot)->settings, "image");
 }
 
 /* An image without a name can stand for only one digest. */
-static const json_t *find_image(const struct server_project *project, uint32_t slot, const json_t *catalog)
+static const json_t *find_image(struct server_project *project, uint32_t slot, const json_t *catalog)
 {
     const char *name = image_of(project, slot);
     const json_t *entry = image_catalog_find(catalog, name);
@@ -150,7 +167,7 @@ static const json_t *find_image(const struct server_project *project, uint32_t s
         return entry;
     }
     bool is_only_digest = true;
-    for (uint32_t i = 0; i < project->count; i++) {
+    for (uint32_t i = 0; service_container_at(project, i); i++) {
         const char *digest = strchr(image_of(project, i), '@');
         is_only_digest &= !digest || strcmp(digest, strchr(name, '@')) == 0 ||
                           image_catalog_find(catalog, image_of(project, i));
@@ -161,7 +178,7 @@ static const json_t *find_image(const struct server_project *project, uint32_t s
 static bool open_image(struct server_project *project, uint32_t slot, const json_t *catalog,
                        char error[SERVER_ERROR_MAX])
 {
-    struct server_service *service = &project->services[slot];
+    struct server_service *service = existing_container(project, slot);
     const char *name = service_text(service->settings, "image");
     const json_t *entry = find_image(project, slot, catalog);
     char cache[SERVER_PATH_MAX];
@@ -169,27 +186,27 @@ static bool open_image(struct server_project *project, uint32_t slot, const json
     if (!entry) {
         return refuse_missing(project, service, error);
     }
-    const json_t *other;
-    for (size_t i = 1; (other = container_at(service->settings, i)); i++) {
-        const char *its = service_text(other, "image");
-        if (strcmp(its, name) != 0 && !image_catalog_find(catalog, its)) {
-            return refuse_missing_in_pod(project, service, other, error);
-        }
-    }
     uint32_t first = 0;
     while (find_image(project, first, catalog) != entry) {
         first++;
     }
-    service->image = &project->images[first];
     if (image_catalog_lacks_digest(catalog, name)) {
         (void)json_array_append_new(
             json_object_get(json_array_get(project->settings, 0), "notes"),
             json_sprintf("the digest of %s's image was not checked, because --images lacks it",
                          service->name));
     }
-    return first < slot ||
-           image_details_open(&project->images[slot], entry, server_cache_images(cache) ? cache : NULL,
-                              cause) ||
+    if (first < slot) {
+        service->image = existing_container(project, first)->image;
+        return true;
+    }
+    if (project->image_count == SIM_APPS_MAX) {
+        return service_fail(project, service, service->settings, error,
+                            "found more than %d images, which is the limit", SIM_APPS_MAX);
+    }
+    struct image_details *image = &project->images[project->image_count++];
+    service->image = image;
+    return image_details_open(image, entry, server_cache_images(cache) ? cache : NULL, cause) ||
            service_fail(project, service, service->settings, error, "%.100s: %s", name, cause);
 }
 
@@ -200,7 +217,7 @@ static bool open_images(struct server_project *project, const char *const *paths
     char cause[IMAGE_ERROR_MAX];
     bool is_good = true;
     bool has_digest = false;
-    for (uint32_t slot = 0; slot < project->count; slot++) {
+    for (uint32_t slot = 0; service_container_at(project, slot); slot++) {
         has_digest |= strchr(image_of(project, slot), '@') != NULL;
     }
     for (; is_good && paths && *paths; paths++) {
@@ -209,7 +226,7 @@ static bool open_images(struct server_project *project, const char *const *paths
             (void)snprintf(error, SERVER_ERROR_MAX, "--images: %.200s: %s", *paths, cause);
         }
     }
-    for (uint32_t slot = 0; is_good && slot < project->count; slot++) {
+    for (uint32_t slot = 0; is_good && service_container_at(project, slot); slot++) {
         is_good = open_image(project, slot, catalog, error);
     }
     json_decref(catalog);
@@ -242,7 +259,13 @@ void server_project_describe(struct server *server)
     base_sha256_init(&sha);
     for (uint32_t i = 0; i < project->count; i++) {
         const struct server_service *service = &project->services[i];
-        (void)json_object_del(json_array_get(list, i), "mounts");
+        if (!service->pod) {
+            (void)json_object_del(json_array_get(list, i), "mounts");
+        }
+        for (uint32_t slot = 0; slot < service->init_count; slot++) {
+            base_sha256_put(&sha, base_bytes_of(service->inits[slot].image->image->digest));
+            hash_value(&sha, service->inits[slot].image->settings);
+        }
         if (!json_is_true(json_object_get(service->settings, "is_project_named"))) {
             (void)json_object_del(json_array_get(list, i), "project");
         }
@@ -308,6 +331,24 @@ static void read_files(struct server_project *project, const struct server_optio
     }
 }
 
+static void find_init_containers(struct server_project *project)
+{
+    size_t count = 0;
+    for (uint32_t i = 0; i < project->count; i++) {
+        count += json_array_size(json_object_get(project->services[i].pod, "init_containers"));
+    }
+    project->inits = sim_allocate((count + 1) * sizeof *project->inits);
+    for (struct server_service *pod = project->services; pod < project->services + project->count; pod++) {
+        const json_t *list = json_object_get(pod->pod, "init_containers");
+        pod->inits = project->inits + project->init_count;
+        pod->init_count = (uint32_t)json_array_size(list);
+        project->init_count += pod->init_count;
+        for (uint32_t i = 0; i < pod->init_count; i++) {
+            pod->inits[i] = (struct server_service){.settings = json_array_get(list, i), .name = pod->name};
+        }
+    }
+}
+
 bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
     const struct server_options *options = &server->options;
@@ -320,13 +361,15 @@ bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
     for (uint32_t i = 0; i < project->count; i++) {
         project->services[i].settings = json_array_get(project->settings, i);
         project->services[i].name = service_text(project->services[i].settings, "name");
+        project->services[i].pod = json_object_get(project->services[i].settings, "pod");
     }
+    find_init_containers(project);
     if (!project->settings || !open_images(project, options->images, error) ||
         !service_plan_volumes(project, error) || !service_plan_networks(project, error)) {
         return false;
     }
-    for (uint32_t i = 0; i < project->count; i++) {
-        if (!service_resolve(project, &project->services[i], error)) {
+    for (uint32_t i = 0; service_container_at(project, i); i++) {
+        if (!service_resolve(project, service_container_at(project, i), error)) {
             return false;
         }
     }
@@ -342,17 +385,22 @@ void server_project_close(struct server *server)
     if (!project) {
         return;
     }
-    for (uint32_t i = 0; i < project->count; i++) {
-        server_arguments_release(&project->services[i].arguments);
-        server_arguments_release(&project->services[i].environment);
-        server_arguments_release(&project->services[i].health);
+    struct server_service *service = NULL;
+    for (uint32_t i = 0; (service = service_container_at(project, i)); i++) {
+        server_arguments_release(&service->arguments);
+        server_arguments_release(&service->environment);
+        server_arguments_release(&service->health);
         for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
-            server_arguments_release(&project->services[i].exit_messages[kind]);
+            server_arguments_release(&service->exit_messages[kind]);
         }
-        server_arguments_release(&project->services[i].network_names);
-        free(project->services[i].mounts);
+        server_arguments_release(&service->network_names);
+        server_arguments_release(&service->mount_texts);
+        free(service->mounts);
+    }
+    for (uint32_t i = 0; i < project->image_count; i++) {
         image_details_release(&project->images[i]);
     }
+    free(project->inits);
     json_decref(project->settings);
     free(project->description);
     free(project->path);

@@ -59,9 +59,20 @@ void service_resolve_exits(const struct server_project *project, struct server_s
     }
 }
 
-/* Whatever status it has exited with. */
-static bool was_ended(const struct sim_machine *machine)
+static bool is_left_to_kubelet(const struct sim_machine *machine)
 {
+    const struct service_pod *pod = server_pod_of(machine);
+    return pod && pod->is_released && machine->is_powered;
+}
+
+bool service_was_ended(const struct sim_machine *machine)
+{
+    if (is_left_to_kubelet(machine)) {
+        return false;
+    }
+    if (server_pod_of(machine) && machine->has_started && !machine->is_powered) {
+        return true; /* The container may have ended before. */
+    }
     return !machine->is_alive &&
            (machine->killed_by != SIM_DOOM_NONE || machine->end == MEMBER_END_STOPPED || machine->is_leaving);
 }
@@ -76,7 +87,7 @@ struct sim_service_life service_life(struct sim_world *world, sim_machine_number
         life.uptime_ns =
             (machine->is_alive ? world->now_ns : node->evidence.ended_ns) - node->evidence.started_ns;
         life.interrupted_ns = node->history.interrupted_ns;
-        life.was_ended = was_ended(machine);
+        life.was_ended = service_was_ended(machine);
         life.has_server = node->container && node->container->has_executed;
         life.is_ready = node->status.is_ready;
     }
@@ -89,6 +100,12 @@ static bool has_disk_fault(const struct sim_machine *machine)
     return disk->read_error_ppm > 0 || disk->write_error_ppm > 0 || disk->sync_error_ppm > 0 ||
            disk->full_bytes > 0 ||
            sim_disk_stalled_until(machine->disk, SIM_DISK_DATA) > machine->world->now_ns;
+}
+
+bool service_is_impaired(const struct sim_machine *machine)
+{
+    return machine->is_paused || (machine->is_alive && machine->slow_thousandths > SIM_USUAL_PACE) ||
+           has_disk_fault(machine);
 }
 
 static bool has_lossy_link(struct sim_world *world, const struct sim_machine *from)
@@ -110,9 +127,8 @@ bool service_has_lasting_fault(struct sim_world *world)
         if (!machine->has_started || !(sim_is_member(machine) || machine->role == SIM_ROLE_APPLICATION)) {
             continue;
         }
-        if (was_ended(machine) || machine->is_leaving || machine->is_paused ||
-            (machine->is_alive && machine->slow_thousandths > SIM_USUAL_PACE) || has_disk_fault(machine) ||
-            has_lossy_link(world, machine)) {
+        if (service_was_ended(machine) || (machine->is_leaving && !is_left_to_kubelet(machine)) ||
+            service_is_impaired(machine) || has_lossy_link(world, machine)) {
             return true;
         }
     }

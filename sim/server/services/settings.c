@@ -130,6 +130,9 @@ static const char *resolve_user(struct server_service *service, char home[NAME_B
         (group && group[1] != '\0' && !find_group(service, group + 1, &service->user.group))) {
         return text;
     }
+    if (json_object_get(service->settings, "group")) {
+        service->user.group = service_number(service->settings, "group");
+    }
     add_group(&service->user, service->user.group);
     if (!group) {
         add_memberships(service, name);
@@ -266,13 +269,21 @@ bool service_resolve(const struct server_project *project, struct server_service
     resolve_arguments(service);
     resolve_environment(service, home);
     bool has_own_test = json_object_get(json_object_get(place, "health"), "test") != NULL;
-    resolve_health(service);
+    bool is_in_pod = json_object_get(place, "container") != NULL;
+    if (!is_in_pod) { /* Kubernetes ignores an image's HEALTHCHECK. */
+        resolve_health(service);
+    }
     service->options = (struct sim_app_options){.arguments = (const char *const *)service->arguments.items,
                                                 .environment = none,
                                                 .optional_calls = none,
                                                 .service = service};
     service_resolve_exits(project, service, has_own_test && service->health.count > 0);
-    if (strlen(service->name) >= sizeof((struct sim_machine *)NULL)->name) {
+    if (json_is_true(json_object_get(place, "must_not_be_root")) && service->user.id == 0) {
+        return service_fail(
+            project, service, place, error,
+            "runAsNonRoot: its user is root, so the kubelet would not start it; set runAsUser");
+    }
+    if (!is_in_pod && strlen(service->name) >= sizeof((struct sim_machine *)NULL)->name) {
         return service_fail(project, service, place, error,
                             "found a name of more than %zu bytes, which is the limit",
                             sizeof((struct sim_machine *)NULL)->name - 1);

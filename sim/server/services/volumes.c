@@ -1,6 +1,8 @@
 /* Decides where each mount lives. A volume or writable folder that is mounted once is on its machine's disk, and one
  * that is mounted more often is shared. What nobody can write, and a single file, is read from the host.
  *
+ * A pod's volume is on its machine's disk, unless it is a claim that several pods mount.
+ *
  * A folder that one service binds may lie within another's bind. That service then gets a mount for the inner folder as
  * well, which makes it shared:
  *
@@ -118,11 +120,89 @@ static void check_mount(const struct server_project *project, const struct servi
     assert(settings->kind != LINUX_MOUNT_SHARED || mount->share_slot < project->share_count);
 }
 
+/* --- volumes of pods --- */
+
+static bool has_source(const struct server_service *container, const char *source)
+{
+    const json_t *list = json_object_get(container->settings, "mounts");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *its = service_text(json_array_get(list, i), "source");
+        if (its && strcmp(its, source) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct usage usage_by_pods(const struct server_project *project, const json_t *mount)
+{
+    struct usage usage = {0};
+    const char *source = service_text(mount, "source");
+    for (const struct server_service *pod = project->services;
+         source && pod < project->services + project->count; pod++) {
+        bool is_used = has_source(pod, source);
+        for (uint32_t i = 0; i < pod->init_count; i++) {
+            is_used |= has_source(&pod->inits[i], source);
+        }
+        usage.count += is_used;
+    }
+    return usage;
+}
+
+static const char *keep_text(struct server_service *service, const char *first, const char *second)
+{
+    server_arguments_add(&service->mount_texts, "%s%s%s", first, second[0] != '\0' ? "/" : "", second);
+    return service->mount_texts.items[service->mount_texts.count - 1];
+}
+
+/* `numbers` has one for each source. Names on a disk are short, so the number stands for it. */
+static void name_volume(struct server_service *service, struct service_mount *mount, json_t *numbers)
+{
+    const char *source = service_text(mount->source, "source");
+    const char *sub_path = service_text(mount->source, "sub_path");
+    char name[16];
+    if (!json_object_get(numbers, source)) {
+        (void)json_object_set_new(numbers, source, json_integer((json_int_t)json_object_size(numbers)));
+    }
+    (void)snprintf(name, sizeof name, ".v%u", service_number(numbers, source));
+    mount->volume = keep_text(service, name, "");
+    mount->settings.kept = keep_text(service, name, sub_path ? sub_path : "");
+    mount->ends_with_pod = strcmp(service_text(mount->source, "lifetime"), "pod") == 0;
+}
+
+/* Of the mounts that show the same files, the one that shows most has them. A writable one is preferred. */
+static void link_overlaps(struct server_service *service)
+{
+    struct service_mount *end = service->mounts + service->mount_count;
+    for (struct service_mount *mount = service->mounts; mount < end; mount++) {
+        const struct linux_container_mount *best = NULL;
+        for (const struct service_mount *other = service->mounts; mount->settings.kept && other < end;
+             other++) {
+            const struct linux_container_mount *its = &other->settings;
+            if (!its->kept || !server_path_below(mount->settings.kept, its->kept)) {
+                continue;
+            }
+            if (!best || strlen(its->kept) < strlen(best->kept) ||
+                (strlen(its->kept) == strlen(best->kept) && best->is_read_only && !its->is_read_only)) {
+                best = its;
+            }
+        }
+        if (best && best != &mount->settings) {
+            const char *rest = mount->settings.kept + strlen(best->kept);
+            mount->settings.link = keep_text(service, best->path, rest + (rest[0] == '/'));
+        }
+    }
+}
+
+/* --- one mount --- */
+
 static bool plan_mount(struct server_project *project, struct server_service *service, const json_t *mount,
                        json_t *shares, char error[SERVER_ERROR_MAX])
 {
     struct service_mount *out = &service->mounts[service->mount_count++];
-    struct usage usage = usage_of(project, service, mount);
+    struct usage usage =
+        project->services[0].pod ? usage_by_pods(project, mount) : usage_of(project, service, mount);
+    out->source = mount;
     out->settings =
         (struct linux_container_mount){.kind = is_type(mount, "tmpfs") ? LINUX_MOUNT_MEMORY
                                                : usage.count > 1       ? LINUX_MOUNT_SHARED
@@ -140,6 +220,9 @@ static bool plan_mount(struct server_project *project, struct server_service *se
     out->settings.has_mode = json_object_get(mount, "mode") != NULL;
     out->settings.mode = service_number(mount, "mode");
     out->settings.is_anonymous = out->settings.kind == LINUX_MOUNT_DISK && !source;
+    if (out->settings.kind == LINUX_MOUNT_SHARED && service_text(mount, "sub_path")) {
+        source = keep_text(service, source, service_text(mount, "sub_path")); /* A volume of its own. */
+    }
     if (out->settings.kind == LINUX_MOUNT_SHARED && !json_object_get(shares, source)) {
         (void)json_object_set_new(shares, source, json_integer(project->share_count++));
     }
@@ -268,21 +351,28 @@ static int compare_mounts(const void *a, const void *b)
 bool service_plan_volumes(struct server_project *project, char error[SERVER_ERROR_MAX])
 {
     json_t *shares = json_object();
+    json_t *numbers = json_object();
     bool is_good = true;
-    for (uint32_t i = 0; i < project->count; i++) {
+    bool has_pods = project->services[0].pod != NULL;
+    for (uint32_t i = 0; !has_pods && i < project->count; i++) {
         add_image_volumes(&project->services[i], json_object_get(project->services[i].settings, "mounts"));
     }
     add_inner_binds(project);
-    for (struct server_service *service = project->services;
-         is_good && service < project->services + project->count; service++) {
+    struct server_service *service = NULL;
+    for (uint32_t slot = 0; is_good && (service = service_container_at(project, slot)); slot++) {
         const json_t *list = json_object_get(service->settings, "mounts");
         service->mounts = sim_allocate((json_array_size(list) + 1) * sizeof *service->mounts);
         for (size_t i = 0; is_good && i < json_array_size(list); i++) {
             is_good = plan_mount(project, service, json_array_get(list, i), shares, error);
+            if (has_pods && service->mounts[i].settings.kind == LINUX_MOUNT_DISK) {
+                name_volume(service, &service->mounts[i], numbers);
+            }
         }
         assert(!is_good || service->mount_count == json_array_size(list));
         qsort(service->mounts, service->mount_count, sizeof *service->mounts, compare_mounts);
+        link_overlaps(service);
     }
+    json_decref(numbers);
     json_decref(shares);
     assert(!is_good || project->share_count <= LINUX_SHARE_COUNT_MAX);
     return is_good;

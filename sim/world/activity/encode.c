@@ -97,6 +97,7 @@ static void write_faults(const struct sim_world *world, FILE *out)
     for (uint32_t i = 0; i < count; i++) {
         fprintf(out, "%s{\"kind\":\"%s\",\"label\":", i == 0 ? "" : ",", sim_fault_kind_name(spans[i].kind));
         write_text(spans[i].label, out);
+        fputs(sim_fault_row(spans[i].kind)->is_reaction ? ",\"is_reaction\":true" : "", out);
         fprintf(out, ",\"from_ns\":%" PRIu64 ",\"to_ns\":%" PRIu64 "}", spans[i].from_ns,
                 spans[i].to_ns < world->now_ns ? spans[i].to_ns : world->now_ns);
     }

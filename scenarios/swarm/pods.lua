@@ -1,0 +1,228 @@
+-- The fuzz campaign for members that are the pods of a Kubernetes manifest. deployment.lua supplies what it has in
+-- common with that for Compose files. A run has five phases, and every pod must be ready after each:
+--
+-- 1. The bootstrap, with a fault in every third seed.
+-- 2. In half of the seeds, a rollout or an eviction, without any other fault.
+-- 3. In every third seed, a loss of the quorum that outlasts the thresholds of the manifest's probes.
+-- 4. Random faults under load.
+-- 5. An outage of all members.
+local check_effective = require "effective"
+local fault_loop = require "fault_loop"
+local faults = require "faults"
+local names = require "names"
+local subset = require "subset"
+
+local kinds = faults.kinds
+local LONGEST_OUTAGE, LONGEST_BOOTSTRAP_FAULT = 900*s, 15*s
+local HOOK_TIME = 60*ms -- About what a hook needs to reach the cluster.
+local SETTLING_TIME = 6*s -- etcd refuses a hook's change of membership until its peers have been connected for 5 s.
+
+---@class swarm.deployment what deployment.lua lends
+---@field allowed fun(project: faultline.project, list: string[]): string[]
+---@field as_task fun(fault: fun(m: faultline.member?): function?): function
+---@field await_service fun(c: faultline.cluster)
+---@field insert fun(c: faultline.cluster, prefix: string, duration: number): integer
+---@field outage fun(project: faultline.project, method: string): fun(): function
+
+---@param m faultline.member
+local function restart(m)
+  if not m.alive then m:restart() end
+end
+
+---@param m faultline.member
+local function take_down(m)
+  if offers("power_loss") then m:power_off() else m:crash() end
+end
+
+---A hook that is interrupted leaves its work half done, so most deletions meet a second fault.
+---@param c faultline.cluster
+---@param m faultline.member
+---@return function? undo
+local function delete(c, m)
+  local second, delay = choose { "none", "isolate", "isolate", "node_loss" }, random() * HOOK_TIME
+  m:delete()
+  if second == "none" or (second == "isolate" and #c == 1) then return nil end
+  sleep(delay)
+  if second == "isolate" then
+    c:isolate(m)
+    return function() c:heal() end
+  elseif m.alive and offers("power_loss") then
+    m:node_loss()
+    return function() restart(m) end
+  end
+end
+
+---@param c faultline.cluster
+local function delete_all(c)
+  for _, m in ipairs(shuffle(c:members())) do m:delete() end
+end
+
+---@param shared swarm.deployment
+local function add_kinds(shared)
+  function kinds.delete(swarm, m, length)
+    shared.as_task(function() return m and delete(swarm.c, m) end)(swarm, m, length)
+  end
+  function kinds.volume_loss(swarm)
+    -- Always the same member, so that a majority keeps its data.
+    swarm.loser = swarm.loser or choose(swarm.c:members())
+    swarm.loser:volume_loss()
+  end
+  function kinds.rollout(swarm) swarm.c:rollout() end
+  function kinds.evict(swarm) swarm.c:evict(shuffle(swarm.c:members())) end
+  function kinds.redeploy(swarm) delete_all(swarm.c) end
+  kinds.recreate = nil -- Every restart does that.
+  faults.add_plain("pods")
+  names.declare_faults(kinds)
+end
+
+---@param c faultline.cluster
+---@param kind string
+local function bootstrap(c, kind)
+  local members, length = shuffle(c:members()), random() * LONGEST_BOOTSTRAP_FAULT
+  local late_count = kind == "late" and random(math.max(#c - 1, 1)) or 0
+  for i = late_count + 1, #c do c:start(members[i]) end
+  local victim = members[#c]
+  if kind ~= "none" then sleep(random() * 2 * E) end
+  if kind == "isolate" then
+    c:isolate(victim)
+  elseif kind == "delete" then
+    victim:delete()
+  elseif kind == "crash" and victim.alive then
+    victim:crash()
+  elseif kind == "power_off" and victim.alive then
+    take_down(victim)
+  end
+  if kind ~= "none" then sleep(length) end
+  if kind == "isolate" then c:heal() end
+  for _, m in ipairs(members) do restart(m) end
+end
+
+---@param project faultline.project
+---@param kind "majority"|"partition"
+local function lose_quorum(project, kind)
+  local c, members = project.c, shuffle(project.c:members())
+  local length = math.max(project.threshold_time("liveness"), project.threshold_time("readiness")) + 3 * E
+  if length > LONGEST_OUTAGE then
+    project.note(("no outage lasted more than %d s, which is too short for the probes' thresholds"):format(LONGEST_OUTAGE))
+  end
+  if kind == "partition" then c:isolate(members[1]) end
+  for i = 1, kind == "majority" and #c - #c // 2 or 0 do
+    if members[i].alive then take_down(members[i]) end
+  end
+  sleep(math.min(length, LONGEST_OUTAGE))
+  if kind == "partition" then c:heal() end
+  for _, m in ipairs(members) do restart(m) end
+end
+
+---A parameter overrides the draw. Labels and --faults none rule kinds out.
+---@param name string
+---@param choices string[]
+---@param is_allowed fun(choice: string): boolean
+---@return string
+local function draw(name, choices, is_allowed)
+  local choice = choose_evenly(name, choices)
+  return param(name, is_allowed(choice) and choice or "none")
+end
+
+local PHASES = {
+  bootstrap = { "none", "late", "crash", "power_off", "isolate", "delete" },
+  operation = { "none", "rollout", "evict" },
+  outage = { "none", "majority", "partition" },
+  ending = { "none", "blackout", "redeploy" },
+}
+local KIND_OF = { late = "crash", majority = "crash", partition = "isolate" }
+
+---@param project faultline.project
+---@param product swarm.product
+---@param shared swarm.deployment
+---@return table plan
+local function draw_plan(project, product, shared)
+  local requested = names.requested_faults(kinds) or {}
+  local chosen, is_drawn = {}, false
+  if project.faults ~= "none" then
+    local usual = { "blackout", offers("power_loss") and "node_loss" or "crash", table.unpack(product.faults) }
+    chosen, is_drawn = subset("faults", usual, 7, kinds)
+  end
+  if is_drawn then table.move({ "delete", "delete" }, 1, 2, #chosen + 1, chosen) end
+  table.move(requested, 1, #requested, #chosen + 1, chosen)
+  local function is_allowed(choice)
+    local kind = KIND_OF[choice] or choice
+    local needs_peer = choice == "late" or choice == "majority" or kind == "isolate"
+    return is_drawn and #shared.allowed(project, { kind }) == 1 and not (needs_peer and #project.c == 1)
+  end
+  local has_fault = choose_evenly("bootstrap fault", { true, false, false })
+  return {
+    kinds = shared.allowed(project, chosen), requested = shared.allowed(project, requested),
+    bootstrap = draw("bootstrap", { table.unpack(PHASES.bootstrap, 2) }, function(choice)
+      return has_fault and is_allowed(choice)
+    end),
+    operation = draw("operation", { "none", table.unpack(PHASES.operation) }, is_allowed),
+    outage = draw("outage", { "none", "none", "none", table.unpack(PHASES.outage) }, is_allowed),
+    ending = draw("ending", { "blackout", "redeploy" }, is_allowed),
+  }
+end
+
+---@param product swarm.product
+---@param shared swarm.deployment
+---@param scenario table that for a Compose file
+---@return table scenario
+return function(product, shared, scenario)
+  add_kinds(shared)
+  for name, values in pairs(PHASES) do
+    if name ~= "ending" then declare_param(name, { values = values }) end
+  end
+  scenario.cluster.start, scenario.seeds_per_boot, scenario.limit = "none", nil, 4*hour
+  function scenario.run(c)
+    local _, project = c:compose()
+    local plan = draw_plan(project, product, shared)
+    local function await_recovery()
+      project.await_recovery(now(), 0)
+      shared.await_service(c)
+    end
+    check_effective(#c, {})
+    bootstrap(c, plan.bootstrap)
+    await_recovery()
+    shared.insert(c, "faultline/first/", 300*ms)
+
+    for _, pod in ipairs(project.services) do
+      if pod.hooks.pre_stop then sleep(math.max(pod.started_at + SETTLING_TIME - now(), 0)) end
+    end
+    if plan.operation ~= "none" then
+      kinds[plan.operation] { c = c }
+      await_recovery()
+    end
+    if plan.outage ~= "none" then
+      lose_quorum(project, plan.outage)
+      await_recovery()
+    end
+
+    local swarm = faults.begin(c, {
+      cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = scenario.network, fault_scale = E,
+      kinds = plan.kinds, has_pinned_faults = true, points = product.points,
+      ambushes = #plan.kinds > 0 and param("triggered", random(2) == 1),
+    }, {})
+    swarm.project = project
+    product.start_workloads(swarm)
+    for _, kind in ipairs(plan.requested) do
+      faults.inflict(swarm, choose(c:members()), false, kind, E)
+      sleep(2 * E)
+    end
+    fault_loop(swarm, E)
+    sleep(2 * HOOK_TIME) -- A deletion may still get its second fault.
+    faults.heal(swarm)
+    for _, m in ipairs(c:members()) do restart(m) end
+    await_recovery()
+
+    if plan.ending ~= "none" then shared.insert(c, "faultline/last/", 300*ms) end
+    if plan.ending == "redeploy" then
+      delete_all(c)
+    elseif plan.ending == "blackout" then
+      local undo = shared.outage(project, "power_off")()
+      sleep(random() * s)
+      undo()
+    end
+    await_recovery()
+    swarm.has_recovered = true
+  end
+  return scenario
+end
