@@ -4,9 +4,10 @@ local common = require "common"
 scenario "the leader is on the majority side" {
   needs = { "replication" }, seeds = common.SEEDS,
   run = function(c)
-    common.begin(c)
-    local rest = c:majority()
-    c:isolate(c:minority())
+    local leader = common.begin(c)
+    local rest, cut = c:majority(), c:minority()
+    if #cut == 0 then rest, cut = { leader }, c:followers() end -- Two members can only split evenly.
+    c:isolate(cut)
     common.expect_service(c, rest)
   end,
 }
