@@ -58,7 +58,7 @@ static bool read_states(struct report_activity *activity, json_t *rows)
             return false;
         }
         activity->states[activity->state_count++] =
-            (struct report_span){seconds_of(from), seconds_of(to), (uint32_t)member, label};
+            (struct report_span){seconds_of(from), seconds_of(to), (uint32_t)member, label, false};
     }
     return true;
 }
@@ -76,7 +76,8 @@ static bool read_faults(struct report_activity *activity, json_t *rows)
             return false;
         }
         activity->faults[activity->fault_count++] =
-            (struct report_span){seconds_of(from), seconds_of(to > from ? to : from), 0, label};
+            (struct report_span){seconds_of(from), seconds_of(to > from ? to : from), 0, label,
+                                 json_is_true(json_object_get(json_array_get(rows, i), "is_reaction"))};
     }
     return true;
 }

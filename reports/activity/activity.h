@@ -24,6 +24,7 @@ struct report_span {
     double to_s;
     uint32_t member; /* 0 for a fault. */
     const char *label;
+    bool is_reaction; /* Among the faults: what the deployment has done to itself, such as a back-off. */
 };
 
 struct report_lease {

@@ -27,9 +27,20 @@ const struct report_legend_entry report_legend[] = {
     {NULL, NULL, NULL},
 };
 
+static const struct report_span *first_fault(const struct report_activity *activity)
+{
+    for (size_t i = 0; i < activity->fault_count; i++) {
+        if (!activity->faults[i].is_reaction) {
+            return &activity->faults[i];
+        }
+    }
+    return NULL;
+}
+
 static double origin_of(const struct report_activity *activity, bool is_relative)
 {
-    return is_relative && activity->fault_count > 0 ? activity->faults[0].from_s : 0;
+    const struct report_span *first = first_fault(activity);
+    return is_relative && first ? first->from_s : 0;
 }
 
 /* A relative picture leaves out the boot, which ends with the first write. */
@@ -110,6 +121,9 @@ static void add_shades(struct report_layout *layout, const struct report_activit
     for (size_t i = 0; i < activity->fault_count; i++) {
         const struct report_span *fault = &activity->faults[i];
         struct report_shape *last = layout->count > 0 ? &layout->shapes[layout->count - 1] : NULL;
+        if (fault->is_reaction) {
+            continue;
+        }
         if (last && fault->from_s <= last->to_s) {
             last->to_s = fmax(last->to_s, fault->to_s);
         } else {
@@ -142,13 +156,16 @@ static void add_faults(struct report_layout *layout, const struct report_activit
     uint32_t used = 0;
     for (size_t i = 0; i < activity->fault_count; i++) {
         const struct report_span *fault = &activity->faults[i];
+        if (fault->is_reaction && fault->to_s < layout->from_s) {
+            continue; /* It belongs to the boot, which the picture leaves out. */
+        }
         uint32_t row = choose_row(bar_ends, label_ends, rows, fault->from_s);
         double y = layout->height + row * ROW;
         if (labels[row] != 0) {
             layout->shapes[labels[row]].to_s = fault->from_s;
         }
         report_layout_add(layout,
-                          (struct report_shape){REPORT_BOX, "a-fault", fault->from_s, fault->to_s, y + 1,
+                          (struct report_shape){REPORT_BOX, fault->is_reaction ? "a-reaction" : "a-fault", fault->from_s, fault->to_s, y + 1,
                                                 BAR + 1, NULL},
                           "%s, from %.3f s to %.3f s of the run", fault->label, fault->from_s, fault->to_s);
         labels[row] = layout->count;
@@ -225,7 +242,7 @@ void report_layout_init(struct report_layout *layout, const struct report_activi
     *layout = (struct report_layout){.from_s = origin_s + axes->from_s,
                                      .to_s = origin_s + axes->to_s,
                                      .origin_s = origin_s,
-                                     .is_relative = axes->is_relative && activity->fault_count > 0};
+                                     .is_relative = axes->is_relative && first_fault(activity)};
     add_shades(layout, activity);
     size_t shade_count = layout->count;
     add_faults(layout, activity, is_compact ? COMPACT_FAULT_ROWS : FAULT_ROWS);

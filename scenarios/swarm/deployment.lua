@@ -182,8 +182,10 @@ return function(product)
   declare_param("ending", { values = { "none", "blackout", "redeploy" } })
   local latency, date = param("latency", choose { 1*ms, 5*ms }), param("date", "auto")
   local network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 }
+  local has_pods = deployment().has_pods
   local scenario = {
-    tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 5), limit = 2*hour,
+    tags = { "swarm" }, seeds = 100, seeds_per_boot = not has_pods and param("seeds_per_boot", 5) or nil,
+    limit = 2*hour,
     cluster = { date = date ~= "auto" and date or nil },
     network = network, disk = { sync = { 0.5*ms, param("sync_time", 10*ms) } },
     run = function(c)
@@ -211,7 +213,7 @@ return function(product)
       swarm.has_recovered = true
     end,
   }
-  if not deployment().has_pods then return scenario end
+  if not has_pods then return scenario end
   local shared = { allowed = allowed, as_task = as_task, await_service = await_service, insert = insert, outage = outage }
   return require "pods" (product, shared, scenario)
 end

@@ -171,7 +171,7 @@ return function(product, shared, scenario)
   for name, values in pairs(PHASES) do
     if name ~= "ending" then declare_param(name, { values = values }) end
   end
-  scenario.cluster.start, scenario.seeds_per_boot, scenario.limit = "none", nil, 4*hour
+  scenario.cluster.start, scenario.limit = "none", 4*hour
   function scenario.run(c)
     local _, project = c:compose()
     local plan = draw_plan(project, product, shared)

@@ -67,7 +67,8 @@ local function split(fault, size)
   fault.c:heal()
 end
 
----@type {name: string, exclusion: string?, is_default: boolean?, inject: fun(fault: faultline.service_fault)?}[]
+---@type {name: string, exclusion: string?, is_default: boolean?, needs_pods: boolean?, is_only_named: boolean?,
+---  inject: fun(fault: faultline.service_fault)?}[]
 local kinds = {
   { name = "isolate", is_default = true, inject = function(fault) split(fault, 1) end },
   { name = "partition", is_default = true, inject = function(fault)
@@ -114,6 +115,23 @@ local kinds = {
   end },
   { name = "recreate", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop", true) end },
   { name = "blackout", inject = black_out },
+  { name = "delete", needs_pods = true, is_default = true, inject = function(fault)
+    fault.victim.app:delete()
+    fault.wait(fault.length)
+  end },
+  { name = "evict", needs_pods = true, inject = function(fault)
+    fault.c:evict { fault.victim.app, table.unpack(fault.others) }
+    fault.wait(fault.length)
+  end },
+  { name = "rollout", needs_pods = true, inject = function(fault)
+    fault.c:rollout()
+    fault.wait(fault.length)
+  end },
+  { name = "node_loss", needs_pods = true, is_default = true },
+  { name = "volume_loss", needs_pods = true, is_only_named = true, inject = function(fault)
+    fault.victim.app:volume_loss()
+    fault.wait(fault.length)
+  end },
 }
 
 local known, is_defined = fault_kinds(), { all = true, none = true }
@@ -158,11 +176,15 @@ function module.plan(project)
     for _, service in ipairs(project.services) do count = count + (is_eligible(service, kind.exclusion) and 1 or 0) end
     local is_network = kind.exclusion == "network"
     local can_occur = count >= (is_network and 2 or 1)
+    if kind.needs_pods and not project.has_pods then
+      if is_named then project.refuse("--faults: " .. kind.name .. " needs a Kubernetes manifest") end
+      can_occur = false
+    end
     if is_named and not can_occur then
       project.refuse("--faults: " .. kind.name .. " cannot occur, because too many services are excluded from it")
     end
     local is_default = kind.is_default or (deployment() and kind.exclusion == "kill")
-    if can_occur and (is_named or is_default or list == "all") then
+    if can_occur and (is_named or is_default or (list == "all" and not kind.is_only_named)) then
       for _ = 1, is_named and REQUESTED_WEIGHT or 1 do table.insert(lanes[is_network and 1 or 2], kind) end
     elseif can_occur then
       off[#off + 1] = kind.name

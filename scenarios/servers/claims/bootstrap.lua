@@ -13,12 +13,14 @@ scenario "a cluster serves once a quorum has started" {
   note = common.on_etcd(guarantees.notes["bootstrap.all"]),
   needs = common.needs(),
   seeds = common.SEEDS,
-  cluster = common.cluster { start = (common.is_etcd or offers("bootstrap")) and "none" or nil },
+  cluster = common.cluster { start = (common.is_etcd or offers("bootstrap") or common.has_pods) and "none" or nil },
   run = function(c)
     local m, quorum = c:members(), #c // 2 + 1
     if offers("bootstrap") then
       m = shuffle(m)
       c:bootstrap { only = { m[1] } }
+    elseif common.has_pods then
+      c:start(m[1])
     else -- No program has run yet. m1 stays, since such a driver may found the cluster only in its first start.
       for i = 2, #c do m[i]:crash() end
     end

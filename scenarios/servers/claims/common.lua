@@ -33,6 +33,10 @@ local asked = { election = param("election", USUAL.election), heartbeat = param(
 local deployed = deployment()
 local actual = deployed or asked
 
+---Whether the members are the pods of a manifest, which `start = "none"` holds back.
+---@type boolean
+common.has_pods = deployed ~= nil and deployed.has_pods
+
 ---What the members run with; the shortest election timeout, if they differ.
 ---@type number, number, boolean
 common.election, common.heartbeat, common.pre_vote = actual.election, actual.heartbeat, actual.pre_vote

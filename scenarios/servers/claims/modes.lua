@@ -4,6 +4,15 @@ local common, guarantees = require "common", require "guarantees"
 ---Faults last 8 s, or eight election timeouts if those are longer.
 local function outlast_election() sleep(8 * math.max(E, common.longest_election)) end
 
+---A liveness probe that needs a quorum kills after its threshold, and back-off follows its second kill.
+---@param c faultline.cluster
+local function outlast_probes(c)
+  local began, threshold = now(), common.has_pods and select(2, c:compose()).threshold_time("liveness") or 0
+  outlast_election()
+  local rest = began + math.min(threshold * (threshold <= 60*s and 2.3 or 1), 900*s) - now()
+  if rest > 0 then sleep(rest) end
+end
+
 ---@param mode string
 ---@param name string
 ---@param options { fault: fun(c: faultline.cluster), note: string? }
@@ -45,7 +54,7 @@ measure("majority", "most members fail, and restart later", {
   fault = function(c)
     local failed = { table.unpack(c:followers(), 1, #c - #c // 2) }
     for _, m in ipairs(failed) do common.interrupt(m) end
-    outlast_election()
+    outlast_probes(c)
     common.restart(failed)
   end,
 })
@@ -54,7 +63,7 @@ measure("partition", "the leader is cut off for a while", {
   note = guarantees.causes.partition,
   fault = function(c)
     c:isolate(c:await_leader())
-    outlast_election()
+    outlast_probes(c)
     c:heal()
   end,
 })
@@ -65,11 +74,11 @@ scenario "one member starts long before the others" {
   failure_mode = "bootstrap",
   needs = common.needs(),
   seeds = common.is_etcd and 5 or common.SEEDS,
-  tolerance = deployment() and "lossy" or nil,
-  cluster = common.cluster { start = can_bootstrap and "none" or nil },
+  tolerance = deployment() and not common.has_pods and "lossy" or nil,
+  cluster = common.cluster { start = (can_bootstrap or common.has_pods) and "none" or nil },
   run = function(c)
-    -- A deployment has booted by now, so it starts again on empty volumes.
-    if deployment() then common.wipe(c:members()) end
+    -- A Compose file has booted by now, so it starts again on empty volumes.
+    if deployment() and not common.has_pods then common.wipe(c:members()) end
     c:measure_failure(function()
       if can_bootstrap then
         c:bootstrap { only = { c[1] } }

@@ -42,7 +42,7 @@ end
 -- --- pods that are not ready ---
 
 ---Each of these returns a cause, if the run has shown it.
----@type (fun(pod: faultline.pod, pods: faultline.pod[], since: number): string?)[]
+---@type table<string, fun(pod: faultline.pod, since: number): string?>
 local causes = {}
 
 function causes.lost_volumes(pod)
@@ -65,7 +65,7 @@ function causes.order(pod)
     if not other.exists and other.pod.ordinal > pod.pod.ordinal then successor = successor or other end
   end
   if not (successor and pod.exists) or (pod.is_member and native.view(pod.number).has_quorum) then return nil end
-  if #pod.pod.init_containers > 0 and pod.is_pending and pod.backed_off_at then return nil end
+  if #pod.pod.init_containers > 0 and pod.is_pending and pod.probation then return nil end
   return at_line(settings, "podManagementPolicy",
     "podManagementPolicy is OrderedReady%s, so %s is not created until %s is ready, which it is not without its " ..
     "peers; set podManagementPolicy: Parallel", settings.lines.podManagementPolicy and "" or " by default",
@@ -74,10 +74,8 @@ end
 
 function causes.unpublished(pod)
   local withheld = native.view(pod.number).withheld
-  if not pod.exists or (pod.is_member and native.life(pod.app).is_ready and native.view(pod.number).has_quorum
-    and pod.records.readiness and not pod.records.readiness.passed_at) then
-    return nil -- It has found its peers.
-  end
+  local has_leader = pod.is_member and pod.app.alive and offers("leader") and pod.app.leader
+  if not pod.exists or has_leader then return nil end -- It has found its peers.
   for slot, service in ipairs(pod.pod.services) do
     if withheld >> slot - 1 & 1 == 1 and not service.publishes_unready then
       return at_line(service, "publishNotReadyAddresses",
@@ -102,11 +100,14 @@ function causes.post_start(pod)
     pod.name, pod.hook_failures.post_start)
 end
 
-function causes.probe(pod, _, since)
+function causes.probe(pod, since)
   for _, name in ipairs { "startup", "liveness", "readiness" } do
     local probe, record = pod.probes[name], pod.records[name]
     local is_failing = record and record.outcome and (record.passed_at or -1) < since
-    if is_failing and (record.killed_at or -1) >= since and not pod.has_served then
+    local is_alone = pod.is_member and not native.view(pod.number).has_quorum and pod.app.alive
+    if is_failing and pod.is_member and (is_alone or record.lacked_quorum or causes.unpublished(pod)) then
+      return nil -- It may be right to fail.
+    elseif is_failing and (record.killed_at or -1) >= since and not pod.has_served then
       return at_line(probe, "failureThreshold", "%s kills %s before it serves, after %s; raise failureThreshold%s",
         FIELDS[name], pod.name, record.outcome, name == "liveness" and ", or add a startupProbe" or "")
     elseif is_failing and (pod.has_served or not pod.is_member) and not record.passed_at then
@@ -123,7 +124,10 @@ function causes.pre_stop(pod)
     "delete the hook, or let a start cope with one that was interrupted", pod.name, pod.hook_failures.pre_stop)
 end
 
-local ORDER = { "lost_volumes", "order", "init_container", "unpublished", "no_service", "post_start", "probe", "pre_stop" }
+-- The first is the likely cause. A pod that is not ready for a reason of its own also holds up its successors.
+local ORDER = {
+  "lost_volumes", "post_start", "probe", "order", "unpublished", "init_container", "no_service", "pre_stop",
+}
 
 ---@param late faultline.pod[] those that are not in their final state
 ---@param why string of the first
@@ -133,13 +137,13 @@ function findings.report_late(late, why, since, is_bootstrap)
   local texts, first = {}, late[1]
   for _, name in ipairs(ORDER) do
     local text
-    for _, pod in ipairs(late) do text = text or causes[name](pod, late, since) end
+    for _, pod in ipairs(late) do text = text or causes[name](pod, since) end
     texts[#texts + 1] = text
   end
-  local exit = not first.app.alive and first.is_member and first.app.exit or first.last_exit
+  local exit = first.last_exit
   native.report(first.number, is_bootstrap and "the bootstrap never ends" or "a pod does not recover",
     format("%s %s after %d s%s", first.name, why, (now() - since) // 1,
-      exit and first.probation and format(" (%.100s)", exit) or ""), texts)
+      exit and first.probation and format(" (%s)", exit) or ""), texts)
 end
 
 -- --- probes that kill ---

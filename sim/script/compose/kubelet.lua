@@ -40,11 +40,14 @@ local kubelet = { TICK = TICK, LONGEST_BACKOFF = LONGEST_BACKOFF, is_supervising
 ---@field incarnation integer The last that the kubelet has seen.
 ---@field due? number When the next step of its start is.
 ---@field backoffs table<integer, number> The next one of each container.
----@field backed_off_at? number When the last back-off ends.
+---@field server_at? number When the last container executed the server.
+---@field has_served? boolean In any container.
+---@field last_exit? string
 ---@field is_unscheduled? boolean The scenario has not started it yet.
 ---@field is_running? boolean As last seen.
 ---@field is_stopping? boolean
 ---@field silent_since? number
+---@field has_lost_node? boolean
 ---@field loses_volumes? boolean
 ---@field has_lost_volumes? boolean
 
@@ -205,7 +208,7 @@ end
 ---@param pod faultline.pod
 ---@param incarnation integer
 local function see_start(pod, incarnation)
-  pod.incarnation, pod.started_at, pod.due = incarnation, now(), nil
+  pod.incarnation, pod.started_at, pod.due, pod.server_at = incarnation, now(), nil, nil
   pod.exists, pod.has_address, pod.revision = true, true, pod.revision or pod.set.revision
   pod.is_running, pod.is_stopping, pod.is_unscheduled, pod.silent_since = true, false, false, nil
   for _, record in pairs(pod.records) do record.failures = 0 end
@@ -216,19 +219,22 @@ end
 ---@param pod faultline.pod
 function kubelet.start(pod)
   native.start(pod.number)
+  if pod.is_slow then pod.app:slow(1) end
+  pod.is_slow = false
   see_start(pod, native.view(pod.number).incarnation)
 end
 
 ---@param pod faultline.pod
 ---@param view table
 local function back_off(pod, view)
-  local uptime, container = native.life(pod.app).uptime, view.init_container
+  local life = native.life(pod.app)
+  local uptime, container = life.uptime, view.init_container
+  pod.server_at = life.has_server and (pod.server_at or now()) or nil
   local wait = uptime < STABLE_UPTIME and pod.backoffs[container] or 0
   pod.backoffs[container] = min(max(2 * wait, FIRST_BACKOFF), LONGEST_BACKOFF)
   pod.probation = min(max(FIRST_BACKOFF, 2 * uptime), 60)
   pod.due = now() + wait + kubelet.draw(pod, 0.2, 1.2) -- The kubelet lists its containers once a second.
   if wait > 0 then
-    pod.backed_off_at = pod.due
     native.end_span(pod.number, "probe_kill")
     native.begin_span(pod.number, "back_off", format("back-off of %d s", wait))
   end

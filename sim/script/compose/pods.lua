@@ -9,7 +9,7 @@ local format, max, min = string.format, math.max, math.min
 
 local TICK = kubelet.TICK
 local CACHE_TIMES = { 0, 5, 30 } -- "StatefulSets", Stable Network ID
-local RECOVERY_LIMIT = 120 -- Besides the manifest's own delays.
+local RECOVERY_LIMIT, ELECTIONS = 120, 30 -- Besides the manifest's own delays.
 local SHORTEST_OUTAGE = 0.5 -- A driver may notice this much later than a probe that a member serves.
 
 -- Each call of c:compose loads this file again, so these belong to one project.
@@ -55,7 +55,9 @@ local function count_serving()
   for _, pod in ipairs(pods) do
     if pod.is_member then
       members = members + 1
-      if pod.app.alive and native.life(pod.app).is_ready then serving, pod.has_served = serving + 1, true end
+      local life = pod.app.alive and native.life(pod.app) or {}
+      if life.is_ready then serving, pod.has_served = serving + 1, true end
+      if life.has_server and not pod.server_at then pod.server_at = now() end
     end
   end
   return serving, members
@@ -159,7 +161,6 @@ local function supervise()
     sleep(TICK)
     if not kubelet.is_supervising then return end
     sync()
-    mark_unscheduled()
   end
 end
 
@@ -213,8 +214,8 @@ end
 function handlers.restart(number)
   local pod = by_number[number]
   if pod.app.alive or not kubelet.is_supervising then return false end
-  local is_held = native.view(number).is_held or pod.is_unscheduled
-  if not is_held then return true end
+  local was_unscheduled = pod.is_unscheduled
+  if not (native.view(number).is_held or was_unscheduled) then return true end
   pod.is_unscheduled = false
   native.release(number)
   if pod.has_lost_node or pod.is_terminating then
@@ -222,25 +223,39 @@ function handlers.restart(number)
     kubelet.remove(pod)
   elseif pod.exists then
     kubelet.start(pod)
+    if was_unscheduled then spawn(mark_unscheduled) end -- After those that the scenario starts in the same instant.
   end
   return true
 end
 
 -- --- recovery ---
 
----How long a correct pod may need to become ready, without back-off.
+---How long a correct pod may need from the start of its container until it is ready.
+---@param pod faultline.pod
 ---@return number
-local function patience()
-  local longest = 0
-  for _, pod in ipairs(pods) do
-    local sum = pod.pod.grace_period + pod.set.settings.min_ready
-    for name, probe in pairs(pod.probes) do
-      local count = name == "readiness" and probe.success_threshold or name == "startup" and probe.failure_threshold or 1
-      sum = sum + probe.initial_delay + count * probe.period
-    end
-    longest = max(longest, sum)
+local function patience(pod)
+  local sum = cache_time + pod.set.settings.min_ready + (pod.is_terminating and pod.pod.grace_period or 0)
+  for name, probe in pairs(pod.probes) do
+    local count = name == "startup" and probe.failure_threshold or probe.success_threshold
+    sum = sum + probe.initial_delay + count * probe.period
   end
-  return RECOVERY_LIMIT + cache_time + longest
+  -- etcd is held to the bound of the checker `progress`. Little is known of other programs.
+  local runs_etcd = pod.is_member and offers("revisions") and pod.server_at
+  return sum + (runs_etcd and ELECTIONS * deployment().E + (pod.probation or 0) or RECOVERY_LIMIT)
+end
+
+---A pod that keeps restarting gets one more start after its time is over, however long its back-off is.
+---@param pod faultline.pod
+---@param since number
+---@return boolean
+local function has_had_its_time(pod, since)
+  local limit = patience(pod)
+  if not pod.exists or not pod.started_at then return not pod.exists end
+  if not pod.app.alive or pod.is_stopping then
+    return pod.started_at >= since + limit or now() >= since + 2 * limit + kubelet.LONGEST_BACKOFF
+  end
+  return now() >= max(since, pod.started_at, pod.server_at or 0) + limit
+    or now() >= since + 3 * limit + kubelet.LONGEST_BACKOFF
 end
 
 ---@param since number
@@ -255,27 +270,24 @@ local function find_late(since)
   return late, why
 end
 
----The time limit starts again whenever a new pod has become ready, since pods may start in turn. It includes the
----longest back-off if there was any.
+---The time starts again whenever a new pod has become ready, since pods may start in turn.
 ---@param since number
 ---@param gives_up? fun(): boolean
 local function await_final_states(since, gives_up)
-  local limit, progress_at, ready_generations = patience(), now(), {}
+  local progress_at, ready_generations = now(), {}
   while is_supervising() and not (gives_up and gives_up()) do
     findings.report_kept()
     local late, why = find_late(since)
     if #late + #evictions + #rollouts == 0 then return end
-    local extra = 0
     for slot, pod in ipairs(pods) do
       if pod.ready_since and ready_generations[slot] ~= pod.generation then
         ready_generations[slot], progress_at = pod.generation, now()
       end
-      if (pod.backed_off_at or -1) >= since then extra = kubelet.LONGEST_BACKOFF end
     end
-    if now() >= progress_at + limit + extra then
-      if #late == 0 then return end -- An operation waits for a pod that the scenario holds down.
-      findings.report_late(late, why, since, not has_bootstrapped)
-    end
+    local is_over = now() >= progress_at + patience(late[1] or pods[1])
+    for _, pod in ipairs(late) do is_over = is_over and has_had_its_time(pod, progress_at) end
+    if is_over and #late == 0 then return end -- An operation waits for a pod that the scenario holds down.
+    if is_over then findings.report_late(late, why, since, not has_bootstrapped) end
     sleep(2 * TICK)
   end
 end

@@ -14,6 +14,7 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/kubernetes/kubernetes.h"
+#include "sim/linux/control.h"
 #include "sim/server/members/members.h"
 #include "sim/server/services/inside.h"
 #include "sim/server/services/networks.h"
@@ -259,12 +260,24 @@ static void release(struct sim_world *world, sim_machine_number number)
     sim_fault_undo(world, SIM_UNDO_RESTART, number);
 }
 
+/* Faultline's own clients follow a pod, as one does that watches the endpoints. Programs must notice for themselves. */
+static void disconnect_clients(const struct server_node *pod)
+{
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(pod->world, machine));) {
+        const struct server_node *node = machine->target_state;
+        if (node && machine->role == SIM_ROLE_CLIENT && !node->is_in_kernel) {
+            (void)linux_kernel_reset_connections(node->kernel, pod->address);
+        }
+    }
+}
+
 static void remove_pod(struct sim_world *world, sim_machine_number number)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     struct server_node *node = server_node_of(machine);
     struct service_pod *pod = server_pod_of(machine);
     release(world, number);
+    disconnect_clients(node);
     pod->generation++;
     pod->completed_count = 0;
     pod->is_new = true;

@@ -1,0 +1,103 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# cases.sh PROGRAM: mistakes in manifests of etcd are found and explained, and a sound manifest holds.
+# Each case runs one seed, with only the phase that it needs. FAULTLINE_DEEP adds the unchanged fuzzer, and variants.
+set -eu
+# shellcheck source=tests/compose/common.sh
+. "$(dirname "$0")/../compose/common.sh"
+flock "$DEBS" sh "$root/scenarios/compose/etcd/image.sh" images/etcd.tar
+
+# manifest CASE [EDIT]: writes CASE.yaml. Debian's etcd may lack /readyz and /livez, so it gets paths that mean the same.
+manifest() {
+    file=$1.yaml
+    sed 's/etcd:test/etcd:debian/; s|/readyz|/health|; s|/livez|/metrics|' "$here/cases/$file" | sed "${2:-}" >"$file"
+}
+
+# one_seed STATUS PATTERN SEED [NAME=VALUE…]
+one_seed() {
+    wanted=$1 text=$2 seed=$3
+    shift 3
+    settings=$*
+    for setting in bootstrap=none operation=none outage=none ending=none duration=0; do
+        case " $settings" in *" ${setting%=*}="*) ;; *) settings="$settings $setting" ;; esac
+    done
+    set --
+    for setting in $settings; do set -- "$@" --param "$setting"; done
+    gives "$wanted" "$text" replay "$root/scenarios/swarm/servers.lua" --deployment "$file" --server etcd --images images \
+        --seed "$seed" "$@"
+}
+
+# cause FIELD TEXT: the likely cause has the first line of the manifest that matches FIELD, and that text.
+cause() { has "^likely cause: $file:$(grep -n -m 1 -e "$1" "$file" | cut -d : -f 1): .*$2"; }
+
+test_case "a sound manifest holds"
+manifest sound
+one_seed 0 held 1 bootstrap=late operation=rollout ending=redeploy
+
+test_case "OrderedReady blocks the bootstrap"
+manifest ordered-ready 's/^  replicas: 3/  podManagementPolicy: OrderedReady\n&/'
+one_seed 1 'the bootstrap never ends' 1
+cause podManagementPolicy: 'set podManagementPolicy: Parallel'
+
+test_case "a Service hides the pods that are not ready"
+manifest unpublished
+one_seed 1 'the bootstrap never ends' 1
+cause '^spec:' 'set publishNotReadyAddresses: true'
+
+test_case "the liveness probe needs a quorum"
+manifest liveness-quorum
+one_seed 1 'a probe killed a member that lacked only a quorum' 1 outage=majority
+cause livenessProbe: 'livenessProbe fails without a quorum'
+
+test_case "the data is on an emptyDir"
+manifest empty-dir
+one_seed 1 violated 1 ending=redeploy
+cause 'emptyDir: {}' 'volumeClaimTemplates'
+
+test_case "preStop removes the member"
+manifest prestop-remove
+cat >cut.lua <<'LUA'
+scenario "cut off during the hook" { limit = 1*hour, run = function(c)
+  sleep(6*s)
+  local m = c:followers()[1]
+  at("send MsgAppResp", { member = m, nth = 1 }, function() c:isolate(m) end)
+  m:delete()
+  sleep(10*s)
+  c:heal()
+end }
+LUA
+gives 1 'a pod does not recover' replay cut.lua --deployment "$file" --server etcd --images images --seed 1
+cause ' exec:$' 'preStop removed it from the cluster'
+
+test_case "a budget lets a majority be evicted"
+budget='---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: store}\nspec:\n  selector: {matchLabels: {app: store}}'
+manifest sound "\$a $budget\n  minAvailable: 1"
+one_seed 1 'an eviction took the quorum' 1 operation=evict
+cause minAvailable 'set minAvailable: 2'
+
+if [ -n "${FAULTLINE_DEEP:-}" ]; then
+    test_case "a budget that keeps the quorum holds"
+    manifest sound "\$a $budget\n  minAvailable: 2"
+    one_seed 0 held 1 operation=evict
+
+    test_case "a crash alone does not empty an emptyDir"
+    manifest empty-dir
+    one_seed 0 held 1 faults=crash duration=12
+
+    test_case "a command as the probe, with other names and thresholds"
+    manifest sound 's/store/db/g; s/livenessProbe: .*/livenessProbe: {exec: {command: [etcdctl, endpoint, health]}, failureThreshold: 7}/'
+    one_seed 1 'lacked only a quorum' 1 outage=partition
+    cause livenessProbe: 'livenessProbe fails without a quorum'
+
+    for name in ordered-ready unpublished liveness-quorum empty-dir prestop-remove; do
+        test_case "the fuzzer finds $name"
+        manifest $name
+        gives 1 "^likely cause: $file:" fuzz "$file" --server etcd --images images --seeds 12
+    done
+
+    test_case "the fuzzer and the claims hold on a sound manifest"
+    manifest sound
+    gives 0 ' held ' fuzz "$file" --server etcd --images images
+    gives 0 ' 0 did not' run "$root/scenarios/servers/claims" --deployment "$file" --server etcd --images images --seeds 1
+fi
+finish
