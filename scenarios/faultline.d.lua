@@ -636,6 +636,12 @@ function cluster:app(options) end
 ---`c:compose(file)`: start the services of a Compose file and await their set-up; return the applications by name, and the project for a scheduler
 function cluster:compose(file) end
 
+---`c:evict({a, b})`: begin to evict these pods, as fast as their disruption budget allows; without one, in turn
+function cluster:evict(options) end
+
+---`c:rollout()`: begin a rolling restart of each StatefulSet
+function cluster:rollout() end
+
 ---`c:service(name)`: create one service of the Compose file, without order, health checks or restarts; a:restart() starts it; return the application
 function cluster:service(name) end
 
@@ -754,6 +760,15 @@ function member:await(pattern, options) end
 
 ---`m:recreate()`: of a Compose service: kill it, and discard its own files and anonymous volumes; m:restart() starts the new container
 function member:recreate() end
+
+---`m:delete()`: of a pod: delete it gracefully; its StatefulSet makes a new one, with a new address
+function member:delete() end
+
+---`m:node_loss()`: of a pod: cut its node's power for good; m:restart() lets its StatefulSet make a new one
+function member:node_loss() end
+
+---`m:volume_loss()`: of a pod: delete it, and its own claims
+function member:volume_loss() end
 
 ---`m:wipe()`: delete a stopped member's data directory
 function member:wipe() end
@@ -1131,6 +1146,15 @@ function application:pause() end
 ---`a:resume()`: resume its processes
 function application:resume() end
 
+---`a:delete()`: of a pod: delete it gracefully; its StatefulSet makes a new one, with a new address
+function application:delete() end
+
+---`a:node_loss()`: of a pod: cut its node's power for good; a:restart() lets its StatefulSet make a new one
+function application:node_loss() end
+
+---`a:volume_loss()`: of a pod: delete it, and its own claims
+function application:volume_loss() end
+
 ---`a:recreate()`: of a Compose service: kill it, and discard its own files and anonymous volumes; a:restart() starts the new container
 function application:recreate() end
 
@@ -1273,7 +1297,7 @@ function choose_evenly(name, list) end
 ---@return any[]
 function shuffle(list) end
 
----`deployment()`: if services of a Compose file are the members, return {members=, election=, heartbeat=, pre_vote=} as they run; otherwise nil
+---`deployment()`: if services of a Compose file or pods are the members, return {members=, election=, heartbeat=, pre_vote=, has_pods=} as they run; otherwise nil
 function deployment() end
 
 ---`param(name, default)`: return the value of --param name=value, or the default

@@ -165,8 +165,8 @@ static void add_faults(struct report_layout *layout, const struct report_activit
             layout->shapes[labels[row]].to_s = fault->from_s;
         }
         report_layout_add(layout,
-                          (struct report_shape){REPORT_BOX, fault->is_reaction ? "a-reaction" : "a-fault", fault->from_s, fault->to_s, y + 1,
-                                                BAR + 1, NULL},
+                          (struct report_shape){REPORT_BOX, fault->is_reaction ? "a-reaction" : "a-fault",
+                                                fault->from_s, fault->to_s, y + 1, BAR + 1, NULL},
                           "%s, from %.3f s to %.3f s of the run", fault->label, fault->from_s, fault->to_s);
         labels[row] = layout->count;
         report_layout_add(layout,

@@ -214,6 +214,8 @@ return function(product)
     end,
   }
   if not has_pods then return scenario end
-  local shared = { allowed = allowed, as_task = as_task, await_service = await_service, insert = insert, outage = outage }
+  local shared = {
+    allowed = allowed, as_task = as_task, await_service = await_service, insert = insert, outage = outage,
+  }
   return require "pods" (product, shared, scenario)
 end

@@ -103,7 +103,7 @@ local function lose_quorum(project, kind)
   local c, members = project.c, shuffle(project.c:members())
   local length = math.max(project.threshold_time("liveness"), project.threshold_time("readiness")) + 3 * E
   if length > LONGEST_OUTAGE then
-    project.note(("no outage lasted more than %d s, which is too short for the probes' thresholds"):format(LONGEST_OUTAGE))
+    project.note(("outages of at most %d s were too short for the probes' thresholds"):format(LONGEST_OUTAGE))
   end
   if kind == "partition" then c:isolate(members[1]) end
   for i = 1, kind == "majority" and #c - #c // 2 or 0 do
@@ -197,8 +197,8 @@ return function(product, shared, scenario)
     end
 
     local swarm = faults.begin(c, {
-      cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = scenario.network, fault_scale = E,
-      kinds = plan.kinds, has_pinned_faults = true, points = product.points,
+      cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = scenario.network,
+      fault_scale = E, kinds = plan.kinds, has_pinned_faults = true, points = product.points,
       ambushes = #plan.kinds > 0 and param("triggered", random(2) == 1),
     }, {})
     swarm.project = project

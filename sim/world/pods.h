@@ -6,6 +6,7 @@
 #ifndef SIM_WORLD_PODS_H
 #define SIM_WORLD_PODS_H
 
+#include "sim/world/fault_table.h"
 #include "sim/world/services.h"
 
 struct sim_pod_view {
@@ -47,5 +48,14 @@ struct sim_pod_host {
     /* Starts a probe or a hook of the main container, which must run. Returns false if its program is missing. */
     bool (*act)(struct sim_world *world, const struct sim_pod_action *action);
 };
+
+bool sim_is_pod(const struct sim_world *world, sim_machine_number number);
+/* Records a fault that the model carries out, or a reaction of the kubelet. The next start ends it, at the latest. */
+void sim_pod_begin_span(struct sim_world *world, sim_machine_number pod, enum sim_fault_kind kind,
+                        const char *text);
+/* How many faults the run has had, other than rollouts, evictions and requests to the cluster. */
+uint64_t sim_count_unplanned_faults(const struct sim_world *world);
+/* Depends only on the seed and its arguments. The scenario's own stream would shift when `shrink` removes a draw. */
+uint32_t sim_pod_draw_ppm(const struct sim_world *world, sim_machine_number pod, uint64_t number);
 
 #endif

@@ -51,7 +51,7 @@ cause livenessProbe: 'livenessProbe fails without a quorum'
 
 test_case "the data is on an emptyDir"
 manifest empty-dir
-one_seed 1 violated 1 ending=redeploy
+one_seed 1 '^likely cause' 1 ending=redeploy
 cause 'emptyDir: {}' 'volumeClaimTemplates'
 
 test_case "preStop removes the member"
@@ -67,7 +67,8 @@ scenario "cut off during the hook" { limit = 1*hour, run = function(c)
 end }
 LUA
 gives 1 'a pod does not recover' replay cut.lua --deployment "$file" --server etcd --images images --seed 1
-cause ' exec:$' 'preStop removed it from the cluster'
+cause preStop: 'delete the hook'
+has 'preStop removed it from the cluster'
 
 test_case "a budget lets a majority be evicted"
 budget='---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: store}\nspec:\n  selector: {matchLabels: {app: store}}'

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Draws events for one StatefulSet, and prints each with what the model makes of it. controllers.py replays them against
--- the real controllers. It copies sim/script/compose/controller.lua beside this file, and writes manifests.lua.
+-- Draws events for one StatefulSet, and prints each with what the model makes of it. controllers.py replays them
+-- against the real controllers. It copies sim/script/compose/controller.lua beside this file, and writes manifests.lua.
 local controller = require "controller"
 local manifests = require "manifests"
 
@@ -42,8 +42,8 @@ end
 function events.rollout(_, set) set.revision = set.revision + 1 end
 
 local DRAWN = {
-  "place", "ready", "ready", "ready", "ready", "ready", "ready", "ready", "ready", "unready", "delete", "evict", "finish",
-  "finish", "finish", "finish", "finish", "rollout",
+  "place", "ready", "ready", "ready", "ready", "ready", "ready", "ready", "ready", "unready", "delete", "evict",
+  "finish", "finish", "finish", "finish", "finish", "rollout",
 }
 
 ---@param set faultline.stateful_set

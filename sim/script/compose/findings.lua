@@ -48,7 +48,7 @@ local causes = {}
 function causes.lost_volumes(pod)
   if not pod.has_lost_volumes then return nil end
   return at_line(pod.set.settings, "volumeClaimTemplates",
-    "%s has lost its claims, and nothing adds it again; that needs an operator, or an entry script that does so", pod.name)
+    "%s has lost its claims, and nothing adds it again; that needs an operator, or an entry script", pod.name)
 end
 
 function causes.init_container(pod)
@@ -90,8 +90,8 @@ function causes.no_service(pod)
     if service.is_governing then return nil end
   end
   if #pod.set.ordinals == 1 or not pod.is_member or native.life(pod.app).is_ready then return nil end
-  return at_line(pod.set.settings, "serviceName", "serviceName names no Service that selects %s, so its peers cannot " ..
-    "look it up; add a Service of that name with clusterIP: None, or correct its selector", pod.name)
+  return at_line(pod.set.settings, "serviceName", "serviceName names no Service that selects %s, so its peers " ..
+    "cannot look it up; add a Service of that name with clusterIP: None, or correct its selector", pod.name)
 end
 
 function causes.post_start(pod)
@@ -175,8 +175,8 @@ end
 ---@param kill {pod: faultline.pod, name: string, time: number}
 local function report_kill(kill)
   local probe = kill.pod.probes[kill.name]
-  local cause = at_line(probe, target_field(probe), "%s fails without a quorum, which no restart brings back, and each " ..
-    "kill adds back-off; probe only the member itself%s", FIELDS[kill.name],
+  local cause = at_line(probe, target_field(probe), "%s fails without a quorum, which no restart brings back, and " ..
+    "each kill adds back-off; probe only the member itself%s", FIELDS[kill.name],
     offers("revisions") and ", as /livez on the port of --listen-metrics-urls does" or ", as tcpSocket does")
   native.report(kill.pod.number, "a probe killed a member that lacked only a quorum",
     format("%s at %.1f s", kill.pod.name, kill.time), { cause })
@@ -205,8 +205,8 @@ local function report_lost_quorum()
       "serves again; add one that needs a quorum")
   end
   native.report(pod.number, (lost_quorum.kind == "evict" and "an eviction" or "a rollout") .. " took the quorum",
-    format("%d of %d members served at %.1f s, without any other fault", lost_quorum.serving, members, lost_quorum.time),
-    { cause })
+    format("%d of %d members served at %.1f s, without any other fault", lost_quorum.serving, members,
+      lost_quorum.time), { cause })
 end
 
 ---Ends the run if it has shown one of the last two findings.

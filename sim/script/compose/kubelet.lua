@@ -5,9 +5,9 @@
 --                                        ▲                                                   │
 --                                        └───────── back-off ◀── exit, or preStop and kill ◀─┘
 --
--- kubelet.sync takes the steps that need no waiting, and tasks take the others. A task belongs to one incarnation of the
--- machine, and ends with it. A paused machine stands for a frozen node, so its kubelet waits too. A container that the
--- scenario has ended stays down until `restart`.
+-- kubelet.sync takes the steps that need no waiting, and tasks take the others. A task belongs to one incarnation of
+-- the machine, and ends with it. A paused machine stands for a frozen node, so its kubelet waits too. A container that
+-- the scenario has ended stays down until `restart`.
 local native, controller, findings = ...
 local ipairs, now, sleep, spawn = ipairs, now, sleep, native.spawn
 local floor, format, max, min = math.floor, string.format, math.max, math.min
@@ -178,7 +178,8 @@ local function run_probe(pod, name, started_at, is_current)
     elseif has_failed and not (pod.is_terminating or pod.is_stopping) then
       record.killed_at = now()
       findings.see_kill(pod, name)
-      native.begin_span(pod.number, "probe_kill", format("its %s kills it after %s", findings.FIELDS[name], record.outcome))
+      native.begin_span(pod.number, "probe_kill",
+        format("its %s kills it after %s", findings.FIELDS[name], record.outcome))
       return begin_to_stop(pod, probe.grace_period)
     end
   end

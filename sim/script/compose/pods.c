@@ -9,7 +9,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/compose/pods.h"
 
-#include "core/base/hash.h"
 #include "sim/base/environment.h"
 #include "sim/check/finding/cause.h"
 #include "sim/script/bindings/cluster.h"
@@ -18,7 +17,6 @@
 #include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
-#include "sim/world/inside.h"
 #include "sim/world/pods.h"
 
 #include <assert.h>
@@ -71,15 +69,10 @@ static void push_handler(lua_State *lua, const char *name)
     lua_remove(lua, -2);
 }
 
-static bool is_pod(lua_State *lua, sim_machine_number machine)
-{
-    return script_target(lua)->apps->services->is_service(sim_machine_at(world_of(lua), machine));
-}
-
 static void push_pod(lua_State *lua, const char *name, sim_machine_number machine)
 {
-    if (!is_pod(lua, machine)) {
-        script_error(lua, "%s: found %s, expected a pod", name, sim_machine_at(world_of(lua), machine)->name);
+    if (!sim_is_pod(world_of(lua), machine)) {
+        script_error(lua, "%s: found a machine that is not in the manifest, expected a pod", name);
     }
     lua_pushinteger(lua, machine);
 }
@@ -129,7 +122,7 @@ bool script_pod_restart(lua_State *lua, sim_machine_number machine)
 {
     bool is_supervised = lua_rawgetp(lua, LUA_REGISTRYINDEX, &handlers_key) != LUA_TNIL;
     lua_pop(lua, 1);
-    if (!is_supervised || !is_pod(lua, machine)) {
+    if (!is_supervised || !sim_is_pod(world_of(lua), machine)) {
         return false;
     }
     push_handler(lua, "restart");
@@ -148,7 +141,7 @@ static int supervise(lua_State *lua)
     host_of(lua)->supervise(world_of(lua), duration_at(lua, 2));
     lua_pushvalue(lua, 1);
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &handlers_key);
-    lua_pushboolean(lua, world_of(lua)->options.cluster.start_none);
+    lua_pushboolean(lua, sim_world_options(world_of(lua))->cluster.start_none);
     return 1;
 }
 
@@ -158,14 +151,11 @@ static int get_number(lua_State *lua)
     return 1;
 }
 
-/* native.draw(a, b) returns a fraction that depends only on the seed and these numbers. The scenario's own stream
- * would shift when `shrink` removes a draw. */
+/* native.draw(pod, number) returns a fraction. */
 static int draw(lua_State *lua)
 {
-    uint64_t hash = base_hash_u64(world_of(lua)->seed, (uint64_t)luaL_checkinteger(lua, 1));
-    struct sim_random random;
-    sim_random_init(&random, base_hash_u64(hash, (uint64_t)luaL_checkinteger(lua, 2)), 0, 0, SIM_FOR_WORLD);
-    lua_pushnumber(lua, (double)sim_random_below(&random, 1000000) / 1e6);
+    uint32_t ppm = sim_pod_draw_ppm(world_of(lua), pod_at(lua), (uint64_t)luaL_checkinteger(lua, 2));
+    lua_pushnumber(lua, (double)ppm / 1e6);
     return 1;
 }
 
@@ -265,19 +255,9 @@ static enum sim_fault_kind kind_at(lua_State *lua, int index)
     return kind;
 }
 
-/* native.begin_span(pod, kind, text). The machine's next start ends it, at the latest. */
 static int begin_span(lua_State *lua)
 {
-    struct sim_world *world = world_of(lua);
-    struct sim_machine *machine = sim_machine_at(world, pod_at(lua));
-    enum sim_fault_kind kind = kind_at(lua, 2);
-    sim_fault_begin(machine, kind);
-    sim_emit_text(world, sim_fault_row(kind)->is_reaction ? SIM_EVENT_NOTE : SIM_EVENT_FAULT, machine->number,
-                  NULL, base_bytes_of(luaL_checkstring(lua, 3)));
-    sim_disturb(machine, world->now_ns);
-    if (!sim_fault_row(kind)->is_reaction) {
-        sim_count_fault(world, sim_fault_kind_name(kind));
-    }
+    sim_pod_begin_span(world_of(lua), pod_at(lua), kind_at(lua, 2), luaL_checkstring(lua, 3));
     return 0;
 }
 
@@ -293,16 +273,9 @@ static int count_miss(lua_State *lua)
     return 0;
 }
 
-/* How many faults the run has had, other than the planned operations and the requests of workloads. */
 static int count_faults(lua_State *lua)
 {
-    uint64_t count = 0;
-    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
-        if (sim_fault_row(kind)->method && kind != SIM_KIND_ROLLOUT && kind != SIM_KIND_EVICT) {
-            count += world_of(lua)->faults->injected[kind];
-        }
-    }
-    lua_pushinteger(lua, (lua_Integer)count);
+    lua_pushinteger(lua, (lua_Integer)sim_count_unplanned_faults(world_of(lua)));
     return 1;
 }
 

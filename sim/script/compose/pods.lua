@@ -109,7 +109,8 @@ local function evict_next()
     terminate(table.remove(evictions, 1), "evict", "pod evicted")
     if #evictions > 0 then evict_next() end
   elseif are_all_healthy() then
-    native.note(format("the disruption budgets of %s allow no eviction, so a drain would never end", pod.set.settings.name))
+    native.note(format("the disruption budgets of %s allow no eviction, so a drain would never end",
+      pod.set.settings.name))
     native.count_miss("evict")
     table.remove(evictions, 1)
   end
