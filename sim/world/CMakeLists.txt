@@ -51,7 +51,8 @@ faultline_sources(sim
         plant/plant.c
         plant/replies.c
         point.c
-        pods.c port_cut.c
+        pods.c
+        port_cut.c
         probes/client_paths.c
         probes/fault_free.c
         probes/log_retention.c
