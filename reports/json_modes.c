@@ -19,6 +19,7 @@ static const struct {
                {"recovery_s", "recovery_time"},
                {"pinned_failed_share", "pinned_failed_share"},
                {"balanced_failed_share", "balanced_failed_share"},
+               {"writes_not_resumed", "writes_not_resumed"},
                {"writes_lost", "writes_lost"},
                {"renewed_leases_lost", "renewed_leases_lost"},
                {"lease_overrun_s", "lease_overrun_time"},

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SCENARIO_COLUMNS = 48, METRIC_COLUMNS = 22, VALUE_COLUMNS = 11, LINE_COLUMNS = 100 };
+enum { SCENARIO_COLUMNS = 48, METRIC_COLUMNS = 22, VALUE_COLUMNS = 13, LINE_COLUMNS = 100 };
 
 static bool starts_character(char byte)
 {

@@ -4,6 +4,7 @@
 #include "sim/campaign/confirm.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/listing.h"
+#include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/exhaust/task.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
@@ -452,7 +453,8 @@ int campaign_exit_status(const struct campaign *campaign)
             is_wrong = is_wrong || campaign_input_is_mistake(tally->unused_input);
         }
         inapplicable += tally->inapplicable;
-        is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally);
+        is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally) ||
+                      exhaust_is_all_cut_short(tally);
     }
     is_violated = is_violated || campaign_changes_status(campaign->changes) == 1;
     is_unjudged = is_unjudged || campaign_changes_status(campaign->changes) == 3;

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/counts.h"
 #include "sim/campaign/demand.h"
+#include "sim/campaign/exhaust/map.h"
 
 enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
 {
@@ -20,6 +21,9 @@ enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
     }
     if (tally->scenario->exhaust && tally->is_incomplete && tally->runs > 0) {
         return CAMPAIGN_VERDICT_NOT_JUDGED; /* Its result would be read as one about every step. */
+    }
+    if (exhaust_is_all_cut_short(tally)) {
+        return CAMPAIGN_VERDICT_NOT_JUDGED;
     }
     if (tally->known > 0 && tally->held + tally->shown == 0) {
         return CAMPAIGN_VERDICT_KNOWN;

@@ -3,9 +3,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/finding/finding.h"
 #include "sim/script/api.h"
+#include "sim/script/condition.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/fuzz.h"
+#include "sim/script/object.h"
 #include "sim/script/run.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
@@ -60,6 +62,16 @@ static _Noreturn void fail_expectation(lua_State *lua, const char *condition, co
     script_doom(lua, SCRIPT_VIOLATED, "%s", unplaced.sentence);
 }
 
+void script_check_condition(lua_State *lua, int index, const char *call)
+{
+    if (lua_isfunction(lua, index)) {
+        script_error(lua, "%s: found a function, expected a condition; call it, or pass it to eventually or always", call);
+    }
+    if (script_object_at(lua, index, &script_handle_class)) {
+        script_error(lua, "%s: found a request in flight, expected a condition; call :await() on it", call);
+    }
+}
+
 int script_call_expect(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, "expect(cond, text)");
@@ -68,10 +80,7 @@ int script_call_expect(lua_State *lua)
     if (lua_isnone(lua, 1)) {
         script_argument_error(lua, 1, "expect(cond, text)", "a condition");
     }
-    if (lua_isfunction(lua, 1)) { /* It would always hold. */
-        script_error(lua, "expect(cond, text): found a function, expected a condition; call it, or pass it to "
-                          "eventually or always");
-    }
+    script_check_condition(lua, 1, "expect(cond, text)");
     if (lua_type(lua, 1) == LUA_TSTRING && lua_isboolean(lua, 2)) { /* It would always hold. */
         script_error(lua, "expect(cond, text): the condition must come before the message");
     }
@@ -147,12 +156,13 @@ static int asked(lua_State *lua, int status, lua_KContext context)
     bool is_true = lua_toboolean(lua, -1) != 0;
     uint64_t now_ns = sim_world_now(run->world);
     (void)status;
+    script_check_condition(lua, -1, poll->is_always ? "always: the result of fn" : "eventually: the result of fn");
     lua_settop(lua, 3);
     if (poll->is_always && !is_true) {
         fail_poll(lua, poll);
     }
-    sim_served_observed(run->world);
     if (is_true && !poll->is_always) {
+        sim_served_observed(run->world); /* Not for `always`, which may be a monitor that began long before. */
         return 0;
     }
     if (now_ns >= poll->deadline_ns) {

@@ -1,6 +1,7 @@
 /* The globals of a scenario, but for those that judge and those that draw. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
+#include "sim/script/condition.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
@@ -117,6 +118,7 @@ static int call_sometimes(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, "sometimes(name, cond)");
     const char *name = script_check_text(lua, 1, "sometimes(name, cond)");
+    script_check_condition(lua, 2, "sometimes(name, cond)");
     bool is_true = lua_toboolean(lua, 2) != 0;
     for (uint32_t i = 0; i < run->sometimes_count; i++) {
         if (strcmp(run->sometimes[i].name, name) == 0) {

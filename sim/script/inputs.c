@@ -66,10 +66,26 @@ bool script_is_fuzzer(const struct script_run *run)
     return false;
 }
 
-/* A scenario's faults, unless they come from a fuzzer or from --exhaust. */
+/* Are all faults the scenario's own, rather than a fuzzer's or those of --exhaust? */
+static bool has_own_faults(const struct script_run *run, const struct sim_target *target)
+{
+    return !script_is_fuzzer(run) && !target->is_fuzzing && !target->faults && !run->is_trial;
+}
+
+int script_call_count_injector(lua_State *lua)
+{
+    const struct script_run *run = script_run_check(lua, lua_tostring(lua, 1));
+    if (has_own_faults(run, script_target(lua))) {
+        char name[CHECK_LIMIT_TEXT_MAX];
+        (void)snprintf(name, sizeof name, "%.40s of \"%.150s\"", lua_tostring(lua, 1), run->scenario->name);
+        script_input_count(run, SCRIPT_INPUT_INJECTOR, name, lua_toboolean(lua, 2));
+    }
+    return 0;
+}
+
 static void count_own_faults(const struct script_run *run, const struct sim_target *target)
 {
-    if (script_is_fuzzer(run) || target->is_fuzzing || target->faults || run->is_trial) {
+    if (!has_own_faults(run, target)) {
         return;
     }
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {

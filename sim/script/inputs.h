@@ -25,6 +25,7 @@ enum script_input {
     SCRIPT_INPUT_WRITES,     /* A scenario's writes, beside an unobserved client. */
     SCRIPT_INPUT_POINT,      /* One call of `at`. */
     SCRIPT_INPUT_OWN_FAULT,  /* A kind of fault that a scenario injects. */
+    SCRIPT_INPUT_INJECTOR,   /* Its c:nemesis or c:measure_failure, which must inject a fault. */
     SCRIPT_INPUT_VALUE,      /* A value of a --param that a fuzzer may have to skip. */
     SCRIPT_INPUT_COMMAND,    /* A test command of a service. */
     SCRIPT_INPUT_COUNT
@@ -44,6 +45,8 @@ void script_input_wanted(struct lua_State *lua, const char *count, const char *n
 /* A fuzzer makes its choices at random, and counts on only some of them having an effect. */
 bool script_is_fuzzer(const struct script_run *run);
 int script_call_param_used(struct lua_State *lua);
+/* native.count_injector(call, has_injected) */
+int script_call_count_injector(struct lua_State *lua);
 /* Counts the injection points of a run; in bindings/point.c. */
 void script_points_count(const struct script_run *run);
 /* Gives every input its count, at the end of a run. */

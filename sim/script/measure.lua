@@ -25,7 +25,7 @@ local BASELINE, TIMEOUT, TTL, PATIENCE = 2, 3, 5, 30 -- In election timeouts, or
 ---@field keys string[] of the acknowledged writes
 ---@field in_flight integer
 ---@field is_stopped boolean
----@field lease? { due: number, gone: number?, seen_by: table<integer, true> } the one that is not renewed
+---@field lease? { ttl: integer, due: number, gone: number?, seen_by: table<integer, true> } the one that is not renewed
 ---@field renewed? faultline.lease
 
 ---@param probe faultline.probe
@@ -80,7 +80,7 @@ local function start_client(probe, member, phase)
   repeat_until_stopped(probe, phase * probe.interval, probe.interval, function(count)
     local key = ("measure/%s/%d/%d"):format(member and member.name or "all", writer.id, count)
     track(probe, { sent = now(), is_write = true, member = member }, function()
-      if not writer:put(key, "v") then return false end
+      if not writer:put(key, key) then return false end
       probe.keys[#probe.keys + 1] = key
       return true
     end)
@@ -94,14 +94,14 @@ end
 local function start_leases(probe)
   local client, ttl = connect(probe), math.ceil(TTL * probe.unit)
   local renewed = client:grant(ttl)
-  if renewed and client:put(RENEWED, "v", { lease = renewed }) then
+  if renewed and client:put(RENEWED, RENEWED, { lease = renewed }) then
     probe.renewed = renewed
     repeat_until_stopped(probe, probe.unit, probe.unit, function() renewed:keepalive() end)
   end
   local sent = now()
   local expiring = client:grant(ttl)
   if expiring and client:put(EXPIRING, "v", { lease = expiring }) then
-    probe.lease = { due = sent + ttl, seen_by = {} }
+    probe.lease = { ttl = ttl, due = sent + ttl, seen_by = {} }
   end
 end
 
@@ -130,8 +130,9 @@ end
 
 ---The longest time without a success. It counts as 0 unless some client sent twice within it, since requests are
 ---only samples.
----@type fun(probe: faultline.probe, is_write: boolean, from: number, to: number): number
-local function longest_gap(probe, is_write, from, to)
+---@type fun(probe: faultline.probe, name: string, from: number, to: number)
+local function record_gap(probe, name, from, to)
+  local is_write = name == "write"
   local times = { to }
   for _, request in ipairs(probe.requests) do
     if request.ok and request.is_write == is_write and request.ended < to then times[#times + 1] = request.ended end
@@ -142,7 +143,10 @@ local function longest_gap(probe, is_write, from, to)
     if time > from then longest = maximum(longest, time - last) end
     last = time
   end
-  return longest > 2 * probe.interval * (is_write and 1 or 2) and longest or 0
+  local resolution = 2 * probe.interval * (is_write and 1 or 2)
+  record(name .. "_gap", longest > resolution and longest or 0)
+  local silence = to - (times[#times - 1] or from)
+  record(name .. "s_not_resumed", silence > TIMEOUT * probe.unit and 1 or 0)
 end
 
 ---@type fun(probe: faultline.probe, name: string, is_pinned: boolean, from: number, to: number)
@@ -156,7 +160,7 @@ local function record_failures(probe, name, is_pinned, from, to)
   if sent > 0 then record(name, failed / sent) end
 end
 
----Another system's reads may be stale, so a key counts as missing only if it stays so.
+---Another system's reads may be stale, so a write counts as missing only if it stays so. Each value is its key.
 ---@param probe faultline.probe
 ---@param client faultline.client
 ---@param keys string[]
@@ -172,7 +176,7 @@ local function count_missing(probe, client, keys)
         value = client:get(key)
       end
       if value == false then return nil end
-      if value == nil then rest[#rest + 1] = key end
+      if value ~= key then rest[#rest + 1] = key end
     end
     if #rest == 0 or now() >= deadline then return #rest end
     keys = rest
@@ -187,10 +191,10 @@ local function record_losses(probe, endpoints)
     local missing = count_missing(probe, client, { RENEWED })
     if missing then record("renewed_leases_lost", missing) end
   end
-  local records = offers("revisions") and client:range("measure/", "measure0", { keys_only = true })
+  local records = offers("revisions") and client:range("measure/", "measure0")
   if records then -- One request finds most of them.
     local is_present = {}
-    for _, found in ipairs(records) do is_present[found.key] = true end
+    for _, found in ipairs(records) do is_present[found.key] = found.value == found.key end
     keys = {}
     for _, key in ipairs(probe.keys) do
       if not is_present[key] then keys[#keys + 1] = key end
@@ -225,16 +229,31 @@ local function record_recovery(probe, members, repaired, needs_write)
   if #serving > 0 then record_losses(probe, serving) end
 end
 
+---Learners and removed members are not meant to serve. Only etcd's member list shows that a dead member was removed.
+---@type fun(probe: faultline.probe, members: faultline.member[]): faultline.member[]
+local function voters(probe, members)
+  local running, found = {}, {}
+  for _, m in ipairs(members) do running[#running + 1] = m.alive and m or nil end
+  local list = offers("revisions") and #running > 0 and #running < #members and connect(probe, running):members()
+  for _, m in ipairs(members) do
+    local is_listed = not list
+    for _, listed in ipairs(list or {}) do is_listed = is_listed or listed.id == m.member_id end
+    if is_listed and m.role ~= "learner" then found[#found + 1] = m end
+  end
+  return found
+end
+
 ---@param c faultline.cluster
 ---@param fault fun() injects a fault, waits, and repairs it
 return function(c, fault)
   if type(fault) ~= "function" then native.wrong("c:measure_failure(fn)", fault, "a function") end
-  local members, deployed = c:members(), deployment()
+  local deployed = deployment()
   local unit = maximum(deployed and deployed.E or E, 1)
   local is_etcd = offers("revisions") -- Other servers cost far more CPU time per request.
   ---@type faultline.probe
   local probe = { c = c, unit = unit, interval = unit / (is_etcd and 4 or 2), requests = {}, keys = {}, in_flight = 0,
                   is_stopped = false }
+  local members = voters(probe, c:members())
   local is_running = false -- Not so before a bootstrap.
   for _, m in ipairs(members) do is_running = is_running or (m.alive and now() > 0) end
   if is_running and offers("leases") then start_leases(probe) end
@@ -246,16 +265,23 @@ return function(c, fault)
 
   local failed = now()
   fault()
+  local ends = native.faults_end(failed)
+  native.count_injector("c:measure_failure", ends ~= nil)
+  if ends and ends > now() then sleep(ends - now()) end -- A stall or a frozen clock ends by itself.
   local repaired = now()
+  members = voters(probe, members)
   await_recovery(probe, members, repaired, needs_write)
   probe.is_stopped = true
-  record("write_gap", longest_gap(probe, true, failed, now()))
-  record("read_gap", longest_gap(probe, false, failed, now()))
+  record_gap(probe, "write", failed, now())
+  record_gap(probe, "read", failed, now())
+  record("faults_missing", ends and 0 or 1)
   record("fault_time", repaired - failed)
   record_recovery(probe, members, repaired, needs_write)
   while probe.in_flight > 0 do sleep(probe.interval) end
-  record_failures(probe, "pinned_failed_share", true, failed, repaired)
-  record_failures(probe, "balanced_failed_share", false, failed, repaired)
+  local affected_until = maximum(repaired, failed + unit) -- An instant would have no requests.
+  record_failures(probe, "pinned_failed_share", true, failed, affected_until)
+  record_failures(probe, "balanced_failed_share", false, failed, affected_until)
+  if probe.lease then record("lease_ttl_time", probe.lease.ttl) end
   if probe.lease then record("leases_not_expired", probe.lease.gone and 0 or 1) end
   if probe.lease and probe.lease.gone then record("lease_overrun_time", probe.lease.gone - probe.lease.due) end
   if probe.renewed then probe.renewed:revoke() end

@@ -11,9 +11,11 @@
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
 #include "sim/script/fuzz.h"
+#include "sim/script/inputs.h"
 #include "sim/script/bindings/lock.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/reconfigure.h"
+#include "sim/world/fault_spans.h"
 #include "sim/world/fault_counts.h"
 
 #include <stdio.h>
@@ -240,6 +242,28 @@ static int load_measure(lua_State *lua)
     return 1;
 }
 
+/* native.faults_end(since): nil if no fault has lasted beyond that time. Otherwise the time at which the last one that
+ * ends by itself does so, or now. */
+static int faults_end(lua_State *lua)
+{
+    const struct script_run *run = script_run_check(lua, "c:measure_failure");
+    uint64_t since_ns = (uint64_t)(lua_tonumber(lua, 1) * 1e9);
+    uint64_t end_ns = sim_world_now(run->world);
+    bool has_fault = sim_fault_spans_dropped(run->world) > 0;
+    uint32_t count = 0;
+    const struct sim_fault_span *spans = sim_fault_spans(run->world, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        has_fault = has_fault || spans[i].to_ns >= since_ns - (since_ns > 0); /* Seconds may round up. */
+        if (spans[i].to_ns != UINT64_MAX && spans[i].to_ns > end_ns) {
+            end_ns = spans[i].to_ns;
+        }
+    }
+    if (has_fault) {
+        script_push_ns(lua, end_ns);
+    }
+    return has_fault;
+}
+
 static void add_methods(lua_State *lua, int table, const struct script_class *class, const char *const *names)
 {
     for (size_t i = 0; names[i]; i++) {
@@ -275,6 +299,8 @@ void script_prelude_open(lua_State *lua)
                                       {"lock", script_lock_wait},
                                       {"release", script_lock_release},
                                       {"wrong", wrong},
+                                      {"faults_end", faults_end},
+                                      {"count_injector", script_call_count_injector},
                                       {"load_measure", load_measure},
                                       {NULL, NULL}};
     static const char *const client_names[] = {

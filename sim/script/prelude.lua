@@ -455,12 +455,14 @@ function cluster.nemesis(c, options)
   local stop = now() + options.during
   local function pool() return native.machines(options.on or c) end
   pool() -- Reports a wrong `on` at the caller's line.
+  native.count_injector("c:nemesis", false)
   spawn(function()
     while true do
       sleep(native.draw(options.every or uniform(1, 10)))
       if now() >= stop then return end
       local length = native.draw(options.heal_after or uniform(0.1, 5))
       local heal = faults[choose(kinds)](c, length, pool)
+      native.count_injector("c:nemesis", true)
       if heal then
         spawn(function()
           sleep(length)

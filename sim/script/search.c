@@ -7,6 +7,7 @@
 
 #include "core/base/hash.h"
 #include "sim/check/states.h"
+#include "sim/script/condition.h"
 #include "sim/script/run.h"
 #include "sim/script/value.h"
 
@@ -72,6 +73,7 @@ int script_call_reached(lua_State *lua)
         script_error(lua, "%s: found a name of %zu bytes, expected 1 to %d", call, strlen(name),
                      CHECK_STATE_NAME_MAX);
     }
+    script_check_condition(lua, 2, call);
     check_state(sim_world_check(run->world), name, lua_isnone(lua, 2) || lua_toboolean(lua, 2));
     return 0;
 }

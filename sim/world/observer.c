@@ -130,11 +130,11 @@ static void on_configuration(void *context, const struct raft_conf_state *config
     }
     struct sim_world *world = machine->world;
     world->recorder.configuration = configuration;
+    machine->as_member.is_learner = raft_id_set_has(&configuration->learners, machine->as_member.member_id);
     if (sim_world_can(world, SIM_CAN_CONFIGURATION) || configuration->voters.count > 0) {
         sim_emit(world, SIM_EVENT_CONFIGURATION, machine->number,
                  (uint64_t[]){configuration->voters.count, configuration->learners.count});
     }
-    machine->as_member.is_learner = raft_id_set_has(&configuration->learners, machine->as_member.member_id);
     if (machine->as_member.station == SIM_FOLLOWER || machine->as_member.station == SIM_LEARNER) {
         machine->as_member.station = machine->as_member.is_learner ? SIM_LEARNER : SIM_FOLLOWER;
     }

@@ -50,6 +50,9 @@ for model in kv cas-register etcd; do
     gives 0 'warning: no operation succeeded' check h.edn --model $model
 done
 
+{ call write 1 ok 1 && call read nil info 2; } >h.edn
+gives 0 'warning: no read or swap has a known result' check h.edn --model kv
+
 # The reader decompresses 65,536 bytes at a time.
 for size in 65535 65536 65537 262144; do
     { call write 1 ok 1 && yes ''; } | head -c $size >h.edn

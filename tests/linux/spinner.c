@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 static atomic_bool is_loaded;
@@ -28,6 +29,17 @@ static void spin_until_loaded(void)
     }
 }
 
+static void spin_on_clock(void)
+{
+    struct timespec began = {0};
+    (void)clock_gettime(CLOCK_MONOTONIC, &began);
+    for (struct timespec now = began; now.tv_sec < began.tv_sec + 3;) {
+        for (volatile long i = 0; i < 500; i++) {
+        }
+        (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    }
+}
+
 int main(int argc, char **argv)
 {
     const char *mode = argc > 1 ? argv[1] : "";
@@ -44,7 +56,9 @@ int main(int argc, char **argv)
     if (strcmp(mode, "wait") == 0) {
         (void)pthread_create(&loader, NULL, load, NULL);
     }
-    if (strcmp(mode, "idle") != 0) {
+    if (strcmp(mode, "clock") == 0) {
+        spin_on_clock();
+    } else if (strcmp(mode, "idle") != 0) {
         spin_until_loaded();
     }
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};

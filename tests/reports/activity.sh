@@ -42,6 +42,13 @@ plots 0 case.lua
 is "boxes" 1 "$(grep -c '<rect class="a-early"' run.svg)"
 has '>ended 4\.[0-9] s early<' run.svg
 
+test_case "a long life keeps renewals throughout, and a wiped cluster extends no lease"
+scenario 'c:await_leader(); local lease = c:client():grant(3); lease:auto(true); sleep(60*s); lease:auto(false)
+    for _, m in ipairs(c:members()) do m:crash(); m:wipe() end
+    c:bootstrap { token = "new" }; c:await_leader()'
+plots 0 case.lua
+shows "[max(b - a for a, b in zip(l['renewed_ns'], l['renewed_ns'][1:])) < 6 * 10**9 and not l['extended_ns'] for l in d['leases']] == [True]"
+
 test_case "a run without requests has a plot"
 scenario 'expect(false)'
 ends 1 replay case.lua --seed 1 --export run.svg

@@ -95,6 +95,23 @@ test_case "a member that stays down is not called recovered"
 measures 0 '' 'leader:crash(); sleep(3*s)'
 reports "m['leader']['recovery_s'] is None and m['leader']['members_not_serving'] == 1"
 
+test_case "an outage that never ends is not given a length"
+measures 0 '' 'for _, m in ipairs(c:followers()) do m:crash() end'
+reports "m['leader']['writes_not_resumed'] == 1 and 'had not resumed' in m['leader']['sentence']"
+
+test_case "learners and removed members need not serve"
+measures 0 'cluster = { members = 5, learners = 1 },' 'local m = c:followers()[1]; m:crash(); c:remove_member(m)'
+reports "m['leader']['worst']['members_not_serving'] == 0"
+has '>learner<' page.html
+
+test_case "a stall is repaired when it ends"
+measures 0 '' 'for _, m in ipairs(c:members()) do m:disk { stall = 10*s } end'
+reports "m['leader']['fault_s'] == 10 and m['leader']['recovery_s'] < 4 and m['leader']['pinned_failed_share'] > 0.3"
+
+test_case "a measurement without a fault is not judged"
+measures 3 '' 'sleep(2*s)'
+reports "m['leader']['sentence'].startswith('3 of 3 runs had no fault')"
+
 test_case "a failed measurement says so, and draws the failed run"
 measures 1 '' 'leader:crash(); expect(false)'
 reports "m['leader']['write_gap_s'] is None and m['leader']['sentence'].startswith('3 of 3 runs violated')"

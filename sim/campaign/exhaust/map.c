@@ -6,6 +6,22 @@
 
 #include <stdlib.h>
 
+bool exhaust_is_all_cut_short(const struct campaign_tally *tally)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; tally->trials && i < tally->scenario->exhaust->trial_count; i++) {
+        count += tally->trials[i].status == EXHAUST_CUT_SHORT;
+    }
+    if (count == 0) { /* The usual case needs no map. */
+        return false;
+    }
+    struct exhaust_map map;
+    exhaust_map_init(&map, tally);
+    bool is_all = map.levels[0].by_status[EXHAUST_CUT_SHORT] == map.levels[0].total;
+    exhaust_map_release(&map);
+    return is_all;
+}
+
 void exhaust_note_result(struct campaign_tally *tally, uint64_t run, struct exhaust_result result)
 {
     if (!exhaust_trial_of(tally->scenario, run)) {

@@ -66,6 +66,9 @@ struct exhaust_map {
 void exhaust_note_result(struct campaign_tally *tally, uint64_t run, struct exhaust_result result);
 enum exhaust_status exhaust_status_if_held(const struct script_outcome *outcome);
 
+/* Did the script fail in every trial, so that no step was seen to survive or to fail? */
+bool exhaust_is_all_cut_short(const struct campaign_tally *tally);
+
 /* The tally is borrowed, and its scenario has a plan. */
 void exhaust_map_init(struct exhaust_map *map, const struct campaign_tally *tally);
 void exhaust_map_release(struct exhaust_map *map);

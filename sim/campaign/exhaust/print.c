@@ -119,12 +119,32 @@ static void print_lines(FILE *out, const char *indent, char *take_text)
     free(take_text);
 }
 
+/* "all" asks only for the faults that apply. */
+static void print_idle_faults(FILE *out, const char *indent, const char *asked,
+                              const struct exhaust_plan *plan)
+{
+    struct exhaust_request request;
+    if (!asked || !exhaust_request_parse(&request, asked) || request.is_all) {
+        return;
+    }
+    for (uint32_t i = 0; i < plan->trial_count; i++) {
+        request.faults &= plan->trials[i].level > 0 ? ~(UINT32_C(1) << plan->trials[i].kind) : UINT32_MAX;
+    }
+    for (enum sim_step_fault kind = 0; kind < SIM_STEP_FAULT_COUNT; kind++) {
+        if (request.faults >> kind & 1) {
+            fprintf(out, "%s%s was not tried: it applies to none of this scenario's steps\n", indent,
+                    sim_step_fault_name(kind));
+        }
+    }
+}
+
 void exhaust_print(FILE *out, const char *indent, const struct campaign_plan_options *options,
                    const struct campaign_tally *tally, size_t window_count_max)
 {
     struct exhaust_map map;
     exhaust_map_init(&map, tally);
     print_lines(out, indent, exhaust_summary_text(&map));
+    print_idle_faults(out, indent, options->exhaust, map.plan);
     for (size_t i = 0; i < map.window_count && i < window_count_max; i++) {
         print_lines(out, indent, exhaust_window_text(&map, &map.windows[i]));
         fprintf(out, "%s  ", indent);

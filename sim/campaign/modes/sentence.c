@@ -67,9 +67,13 @@ static void print_runs(FILE *out, struct figure figure)
     fprintf(out, " in %zu of %zu run%s", figure.positive_count, figure.count, figure.count == 1 ? "" : "s");
 }
 
-static void print_gap(FILE *out, const char *subject, struct figure gap)
+/* `unresumed` counts the runs whose measurement gave up, so that their gap is only a lower bound. */
+static void print_gap(FILE *out, const char *subject, struct figure gap, struct figure unresumed)
 {
-    if (gap.worst == 0) {
+    if (unresumed.worst > 0) {
+        fprintf(out, "%s stopped, and had not resumed after %s", subject, seconds(gap.worst).text);
+        print_runs(out, unresumed);
+    } else if (gap.worst == 0) {
         fprintf(out, "%s never stopped", subject);
     } else if (gap.median == 0) {
         fprintf(out, "%s stopped", subject);
@@ -81,31 +85,42 @@ static void print_gap(FILE *out, const char *subject, struct figure gap)
     }
 }
 
-static void print_gaps(FILE *out, struct figure writes, struct figure reads)
+static void print_gaps(FILE *out, const struct campaign_tally *tally)
 {
+    struct figure writes = figure_of(tally, "write_gap");
+    struct figure reads = figure_of(tally, "read_gap");
+    struct figure unwritten = figure_of(tally, "writes_not_resumed");
+    struct figure unread = figure_of(tally, "reads_not_resumed");
     if (reads.count > 0 && writes.worst == 0 && reads.worst == 0) {
         fputs("Writes and reads never stopped", out);
         return;
     }
-    print_gap(out, "Writes", writes);
-    if (reads.median > 0 && writes.median > 0) {
+    print_gap(out, "Writes", writes, unwritten);
+    if (reads.median > 0 && writes.median > 0 && unwritten.worst == 0 && unread.worst == 0) {
         fputs(" and reads for ", out);
         print_figure(out, reads, seconds);
     } else if (reads.count > 0) {
-        print_gap(out, " and reads", reads);
+        print_gap(out, " and reads", reads, unread);
     }
 }
 
-static void print_failures(FILE *out, struct figure pinned, struct figure balanced, struct figure duration)
+static void print_failures(FILE *out, const struct campaign_tally *tally)
 {
+    struct figure pinned = figure_of(tally, "pinned_failed_share");
+    struct figure balanced = figure_of(tally, "balanced_failed_share");
+    double duration = figure_of(tally, "fault_time").median;
     if (pinned.count == 0 || balanced.count == 0) {
         return;
     }
+    if (duration < 1) {
+        fputs("; just after the fault, ", out);
+    } else {
+        fprintf(out, "; in the fault's %.3g s, ", duration);
+    }
     if (pinned.worst == 0 && balanced.worst == 0) {
-        fprintf(out, "; no request failed in the fault's %.3g s", duration.median);
+        fputs("no request failed", out);
         return;
     }
-    fprintf(out, "; in the fault's %.3g s, ", duration.median);
     print_figure(out, pinned, percent);
     fputs(" of requests failed for clients of one member each, and ", out);
     print_figure(out, balanced, percent);
@@ -116,12 +131,13 @@ static void print_losses(FILE *out, struct figure lost, size_t runs)
 {
     if (lost.worst > 0) {
         fputs("; acknowledged writes were lost", out);
-        print_runs(out, lost);
+        print_runs(out, (struct figure){.count = runs, .positive_count = lost.positive_count});
         fprintf(out, " (worst %.0f write%s)", lost.worst, lost.worst == 1 ? "" : "s");
-    } else if (lost.count < runs) {
-        fprintf(out, "; the writes could not be read back in %zu of %zu run%s", runs - lost.count, runs,
-                runs == 1 ? "" : "s");
-    } else {
+    }
+    if (lost.count < runs) {
+        fputs("; the writes could not be read back", out);
+        print_runs(out, (struct figure){.count = runs, .positive_count = runs - lost.count});
+    } else if (lost.worst == 0) {
         fputs("; no acknowledged write was lost", out);
     }
 }
@@ -144,7 +160,7 @@ static void print_leases(FILE *out, const struct campaign_tally *tally)
         fprintf(out, "%s was not seen to expire", subject);
         print_runs(out, lasting);
     } else if (overrun.count > 0) {
-        fprintf(out, "%s outlived its TTL by ", subject);
+        fprintf(out, "%s outlived its TTL of %.0f s by ", subject, figure_of(tally, "lease_ttl_time").median);
         print_figure(out, overrun, seconds);
     }
 }
@@ -170,7 +186,8 @@ static void print_unmeasured(FILE *out, const struct campaign_tally *tally)
         const char *text;
     } kinds[] = {{tally->violated + tally->shown, "violated a guarantee"},
                  {tally->known, "met a known bug"},
-                 {tally->unjudged + tally->wrong + tally->parted, "could not be judged"}};
+                 {tally->unjudged + tally->wrong + tally->parted, "could not be judged"},
+                 {figure_of(tally, "faults_missing").positive_count, "had no fault"}};
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (kinds[i].count > 0) {
             fprintf(out, "%" PRIu64 " of %" PRIu64 " run%s %s. ", kinds[i].count, tally->runs,
@@ -190,9 +207,8 @@ char *campaign_mode_sentence(const struct campaign_tally *tally)
     struct figure writes = figure_of(tally, "write_gap");
     print_unmeasured(out, tally);
     if (writes.count > 0) {
-        print_gaps(out, writes, figure_of(tally, "read_gap"));
-        print_failures(out, figure_of(tally, "pinned_failed_share"),
-                       figure_of(tally, "balanced_failed_share"), figure_of(tally, "fault_time"));
+        print_gaps(out, tally);
+        print_failures(out, tally);
         print_losses(out, figure_of(tally, "writes_lost"), writes.count);
         print_leases(out, tally);
         print_recovery(out, figure_of(tally, "recovery_time"), figure_of(tally, "members_not_serving"));

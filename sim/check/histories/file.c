@@ -208,6 +208,20 @@ static bool write_page(const struct check_request *request, const struct verdict
     return is_written;
 }
 
+/* Writes alone fit any order. An error field makes a read's outcome unknown, whatever value it shows. */
+static void warn_without_reads(const struct check_request *request, const struct check_recording *recording)
+{
+    for (uint32_t i = 0; i < recording->count; i++) {
+        const struct check_operation *operation = &recording->operations[i];
+        if (operation->action != CHECK_WRITE && operation->returned != CHECK_NEVER) {
+            return;
+        }
+    }
+    if (recording->count > 0) {
+        check_complain(request->paths[0], 0, "warning: no read or swap has a known result, so the history proves little");
+    }
+}
+
 static int judge(const struct check_request *request, struct check_import *import)
 {
     struct check_recording recording;
@@ -224,6 +238,8 @@ static int judge(const struct check_request *request, struct check_import *impor
         }
         if (!has_success(&recording, &revised)) {
             check_complain(request->paths[0], 0, "warning: no operation succeeded, so the history proves nothing");
+        } else {
+            warn_without_reads(request, &recording);
         }
         if (verdict.show.count > 0) {
             check_show_read(&verdict.show, import);

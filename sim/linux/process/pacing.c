@@ -5,8 +5,8 @@
  * it therefore only leads to a mark, with which the run starts again:
  *
  * - A busy period of a machine lasts until all of its threads have waited for 1 ms. Once it has taken 5 CPU-seconds,
- *   and a fiftieth of that in simulated time, the machine is marked from the period's start on. That time is the same
- *   on any host.
+ *   and a fiftieth of that in simulated time (a third, if it only reads the clock), the machine is marked from the
+ *   period's start on. That time is the same on any host.
  * - On a marked machine, a thread that keeps repeating its recent calls is paused after each one. The pauses grow by
  *   an eighth, up to 5 s in all, which is what the period has really taken.
  * - If a period then takes three times as long, a long mark lifts that bound, and lets any call count as a repetition.
@@ -18,6 +18,8 @@
 #include "core/base/hash.h"
 #include "sim/base/paced_mark.h"
 
+#include <sys/syscall.h>
+
 #define IDLE_NS LINUX_MS
 #define TICK_NS (10 * LINUX_MS)
 #define FIRST_PAUSE_NS (100 * LINUX_US)
@@ -26,7 +28,14 @@
 /* From here on, the pauses may be what makes a run fail. */
 #define SUSPECT_NS (250 * LINUX_MS)
 
-enum { SLOWDOWN_MIN = 50, LATE_CALLS_MIN = 8, STREAK_MIN = 16, GROWTH = 8, LONG_MARK_FACTOR = 3 };
+enum {
+    SLOWDOWN_MIN = 50,
+    CLOCK_SLOWDOWN_MIN = 3,
+    LATE_CALLS_MIN = 8,
+    STREAK_MIN = 16,
+    GROWTH = 8,
+    LONG_MARK_FACTOR = 3
+};
 
 /* The machine's mark of this length, if it applies by now; or NULL. */
 static struct sim_mark *find_mark(const struct linux_kernel *kernel, bool is_long)
@@ -54,6 +63,7 @@ void linux_pacing_begin_burst(struct linux_kernel *kernel)
         pacing->start_ns = linux_now(kernel);
         pacing->first_tick = kernel->arena.tick_count;
         pacing->late_call_count = 0;
+        pacing->late_clock_count = 0;
     }
 }
 
@@ -77,9 +87,13 @@ static void maybe_mark(struct linux_thread *thread)
     }
     /* With fewer calls it is a computation, or one of the loops of busy.c. */
     bool has_calls = ++pacing->late_call_count >= LATE_CALLS_MIN;
+    /* Each read of the clock takes a little time, so a loop that only waits for it is slowed far less. */
+    pacing->late_clock_count += thread->context.registers.orig_rax == SYS_clock_gettime;
+    uint64_t slowdown =
+        pacing->late_clock_count == pacing->late_call_count ? CLOCK_SLOWDOWN_MIN : SLOWDOWN_MIN;
     bool is_long = linux_pacing_is_on(kernel);
     if (!has_calls || ticks < (uint64_t)linux_compute_ticks_max() * (is_long ? LONG_MARK_FACTOR : 1) ||
-        (linux_now(kernel) - pacing->start_ns) * SLOWDOWN_MIN > ticks * TICK_NS ||
+        (linux_now(kernel) - pacing->start_ns) * slowdown > ticks * TICK_NS ||
         linux_tracee_is_ahead(linux_tracee_of(thread))) {
         return;
     }

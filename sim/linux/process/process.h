@@ -96,8 +96,9 @@ struct linux_streak {
 struct linux_pacing {
     uint64_t start_ns;
     uint64_t first_tick;
-    uint32_t late_call_count; /* Since it used half of the CPU time that makes it a spin. */
-    char report[768];         /* Set once a thread has been paused for long. */
+    uint32_t late_call_count;  /* Since it used half of the CPU time that makes it a spin. */
+    uint32_t late_clock_count; /* Those of them that read the clock. */
+    char report[768];          /* Set once a thread has been paused for long. */
 };
 
 /* See polling.c. */

@@ -4,6 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/world/evidence/used.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -102,6 +103,7 @@ int script_cluster_load(lua_State *lua)
     read_load(lua, &reading);
     script_client_reserve(lua, run->world, reading.options.clients);
     struct load_object *object = script_object_new(lua, &script_load_class, sizeof *object);
+    sim_used_generating(run->world);
     object->load = sim_load_start(run->world, &reading.options);
     return 1;
 }

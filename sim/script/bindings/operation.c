@@ -5,6 +5,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
+#include "sim/world/evidence/used.h"
 
 #include <stdio.h>
 
@@ -126,6 +127,7 @@ static int check_workload(lua_State *lua)
         {"consistency", SCRIPT_TEXT, 0, 0, 0, NULL}, {"burst", SCRIPT_U32, 0, 1, 100000000, NULL},
         {"period", SCRIPT_NS, 0, 1, 0, NULL},
     };
+    sim_used_generating(script_run_check(lua, "c:workload")->world);
     check_options(lua, "c:workload", keys, sizeof keys / sizeof keys[0]);
     struct sim_world *world = script_state_of(lua)->run->world;
     uint64_t members = lua_getfield(lua, 1, "endpoints") != LUA_TNIL

@@ -32,6 +32,8 @@ struct script_condition {
     struct script_condition *next;
     int function; /* References in the registry. */
     int action;
+    struct script_place place;
+    bool has_fired;
     bool was_true[SIM_MEMBERS_MAX + 1];
     struct sim_member_view seen[SIM_MEMBERS_MAX + 1];
 };
@@ -229,6 +231,21 @@ static bool is_optional(const struct script_run *run, const struct script_trigge
            run->sometimes_count > 0;
 }
 
+static void count_point(const struct script_run *run, struct script_place place, bool has_fired, bool may_be_idle)
+{
+    /* Shards may find the file under different folders. */
+    const char *slash = strrchr(place.source->path, '/');
+    char name[256];
+    (void)snprintf(name, sizeof name, "%.200s:%u", slash ? slash + 1 : place.source->path, (unsigned)place.line);
+    if (has_fired || !may_be_idle) {
+        script_input_count(run, SCRIPT_INPUT_POINT, name, has_fired);
+    } else {
+        char count[sizeof SCRIPT_IDLE_POINT + sizeof name];
+        (void)snprintf(count, sizeof count, SCRIPT_IDLE_POINT "%s", name);
+        check_tally(sim_world_check(run->world), count, 0);
+    }
+}
+
 void script_points_count(const struct script_run *run)
 {
     if (script_is_fuzzer(run)) {
@@ -236,20 +253,12 @@ void script_points_count(const struct script_run *run)
     }
     for (size_t verb = 0; verb < SIM_VERB_COUNT; verb++) {
         for (const struct script_trigger *trigger = run->triggers[verb]; trigger; trigger = trigger->next) {
-            /* Shards may find the file under different folders. */
-            const char *path = trigger->place.source->path;
-            const char *slash = strrchr(path, '/');
-            char name[256];
-            (void)snprintf(name, sizeof name, "%.200s:%u", slash ? slash + 1 : path,
-                           (unsigned)trigger->place.line);
-            if (trigger->has_fired || !is_optional(run, trigger)) {
-                script_input_count(run, SCRIPT_INPUT_POINT, name, trigger->has_fired);
-            } else {
-                char count[sizeof SCRIPT_IDLE_POINT + sizeof name];
-                (void)snprintf(count, sizeof count, SCRIPT_IDLE_POINT "%s", name);
-                check_tally(sim_world_check(run->world), count, 0);
-            }
+            count_point(run, trigger->place, trigger->has_fired, is_optional(run, trigger));
         }
+    }
+    /* A condition may describe a state that must never occur, so the report only lists one that stayed false. */
+    for (const struct script_condition *condition = run->conditions; condition; condition = condition->next) {
+        count_point(run, condition->place, condition->has_fired, true);
     }
 }
 
@@ -260,7 +269,8 @@ int script_call_when(lua_State *lua)
     script_check_function(lua, 1, call);
     script_check_function(lua, 2, call);
     struct script_condition *condition = base_arena_alloc(run->arena, sizeof *condition);
-    *condition = (struct script_condition){.function = refer_to(lua, 1), .action = refer_to(lua, 2)};
+    *condition = (struct script_condition){.function = refer_to(lua, 1), .action = refer_to(lua, 2), .place = run->start};
+    (void)script_where(lua, &condition->place, NULL);
     struct script_condition **end = &run->conditions;
     while (*end) {
         end = &(*end)->next;
@@ -292,6 +302,7 @@ void script_conditions_look(struct script_run *run)
             struct occasion occasion = {.condition = condition, .member = member};
             run_callback(run, call_when_changed, &occasion);
             condition->was_true[member] = occasion.is_true;
+            condition->has_fired |= occasion.is_true;
         }
     }
 }

@@ -49,7 +49,7 @@ static inline enum sim_request_outcome sim_request_outcome_of(bool is_ok, bool i
 /* Can an event of this kind change a member's state? The test is inline because every event passes it. */
 static inline bool sim_activity_follows(enum sim_event_kind kind)
 {
-    return kind <= SIM_EVENT_ROLE;
+    return kind <= SIM_EVENT_ROLE || kind == SIM_EVENT_CONFIGURATION;
 }
 void sim_activity_event(struct sim_world *world, enum sim_event_kind kind, uint32_t machine,
                         const uint64_t *fields);

@@ -60,11 +60,9 @@ static void write_text(const char *text, FILE *out)
 
 static void write_span(struct sim_member_span span, bool *is_first, FILE *out)
 {
-    static const char *const names[] = {[SIM_PHASE_RUNNING] = "running",
-                                        [SIM_PHASE_FOLLOWER] = "follower",
-                                        [SIM_PHASE_LEADERLESS] = "no leader",
-                                        [SIM_PHASE_LEADER] = "leader",
-                                        [SIM_PHASE_PAUSED] = "paused"};
+    static const char *const names[] = {[SIM_PHASE_RUNNING] = "running", [SIM_PHASE_FOLLOWER] = "follower",
+                                        [SIM_PHASE_LEARNER] = "learner", [SIM_PHASE_LEADERLESS] = "no leader",
+                                        [SIM_PHASE_LEADER] = "leader",   [SIM_PHASE_PAUSED] = "paused"};
     if (span.phase != SIM_PHASE_DOWN) {
         fprintf(out, "%s[%" PRIu32 ",\"%s\",%" PRIu64 ",%" PRIu64 "]", *is_first ? "" : ",", span.member,
                 names[span.phase], span.from_ns, span.to_ns);

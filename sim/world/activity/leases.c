@@ -51,8 +51,16 @@ static struct sim_lease_life *take_slot(struct sim_lease_lives *lives, int64_t i
 
 static void mark(struct sim_lease_marks *marks, uint64_t time_ns)
 {
-    marks->count += marks->count < SIM_LEASE_MARKS;
-    marks->times_ns[marks->count - 1] = time_ns;
+    if (marks->count == SIM_LEASE_MARKS) {
+        /* Dropping the one with the closest neighbours keeps them spread over the lease's life. */
+        uint64_t *times = marks->times_ns;
+        uint32_t dropped = 1;
+        for (uint32_t i = 2; i + 1 < marks->count; i++) {
+            dropped = times[i + 1] - times[i - 1] < times[dropped + 1] - times[dropped - 1] ? i : dropped;
+        }
+        memmove(&times[dropped], &times[dropped + 1], (--marks->count - dropped) * sizeof *times);
+    }
+    marks->times_ns[marks->count++] = time_ns;
 }
 
 static uint64_t ttl_ns_of(const struct wire_response *response)
@@ -76,14 +84,15 @@ static bool must_have_expired(const struct sim_lease_lives *lives, const struct 
 }
 
 /* Only etcd and its model are known to restart every TTL. On other systems the bar just lasts as long as it does. */
-void sim_lease_lives_extend(struct sim_world *world)
+void sim_lease_lives_extend(struct sim_world *world, uint64_t wiped_ns)
 {
     if (!sim_world_can(world, SIM_CAN_REVISIONS)) {
         return;
     }
     for (uint32_t slot = 0; slot < SIM_ACTIVITY_LEASES; slot++) {
         struct sim_lease_life *life = world->activity->leases.slots[slot];
-        if (life && life->gone_ns == 0 && !must_have_expired(&world->activity->leases, life)) {
+        if (life && life->gone_ns == 0 && life->granted_ns >= wiped_ns &&
+            !must_have_expired(&world->activity->leases, life)) {
             mark(&life->extensions, world->now_ns);
             life->extended_due_ns = world->now_ns + life->ttl_ns;
         }

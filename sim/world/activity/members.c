@@ -42,6 +42,11 @@ static void enter(struct sim_world *world, uint32_t member, enum sim_member_phas
     }
 }
 
+static enum sim_member_phase following(const struct sim_world *world, uint32_t member)
+{
+    return world->machines[member]->as_member.is_learner ? SIM_PHASE_LEARNER : SIM_PHASE_FOLLOWER;
+}
+
 static void take_role(struct sim_world *world, uint32_t member, uint64_t role, uint64_t leader)
 {
     struct sim_member_spans *spans = &world->activity->members;
@@ -49,14 +54,14 @@ static void take_role(struct sim_world *world, uint32_t member, uint64_t role, u
     if (role == RAFT_LEADER) {
         phase = SIM_PHASE_LEADER;
     } else if (role == RAFT_FOLLOWER && leader != RAFT_NONE) {
-        phase = SIM_PHASE_FOLLOWER;
+        phase = following(world, member);
     }
     if (spans->open[member].phase == SIM_PHASE_PAUSED) { /* A poll's reply can arrive late. */
         spans->open[member].resumes_as = phase;
         return;
     }
     if (phase == SIM_PHASE_LEADER && spans->open[member].phase != SIM_PHASE_LEADER) {
-        sim_lease_lives_extend(world);
+        sim_lease_lives_extend(world, spans->open[member].wiped_ns);
     }
     enter(world, member, phase);
 }
@@ -79,6 +84,11 @@ void sim_activity_event(struct sim_world *world, enum sim_event_kind kind, uint3
         enter(world, machine, SIM_PHASE_PAUSED);
     } else if (kind == SIM_EVENT_RESUME && phase == SIM_PHASE_PAUSED) {
         enter(world, machine, spans->open[machine].resumes_as);
+    } else if (kind == SIM_EVENT_WIPE) {
+        spans->open[machine].wiped_ns = world->now_ns;
+    } else if (kind == SIM_EVENT_CONFIGURATION &&
+               (phase == SIM_PHASE_FOLLOWER || phase == SIM_PHASE_LEARNER)) {
+        enter(world, machine, following(world, machine));
     } else if (kind == SIM_EVENT_ROLE && phase != SIM_PHASE_DOWN) {
         take_role(world, machine, fields[0], fields[2]);
     }

@@ -14,6 +14,7 @@ enum sim_member_phase {
     SIM_PHASE_DOWN,    /* Has no span. */
     SIM_PHASE_RUNNING, /* Its role is not known yet. */
     SIM_PHASE_FOLLOWER,
+    SIM_PHASE_LEARNER,
     SIM_PHASE_LEADERLESS, /* A candidate, or a follower that knows no leader. */
     SIM_PHASE_LEADER,
     SIM_PHASE_PAUSED
@@ -35,6 +36,7 @@ struct sim_member_spans {
         uint64_t from_ns;
         enum sim_member_phase phase;
         enum sim_member_phase resumes_as;
+        uint64_t wiped_ns;
     } open[SIM_MEMBERS_MAX + 1];
 };
 
@@ -43,7 +45,7 @@ struct sim_member_spans {
 enum { SIM_LEASE_WAYS = 4, SIM_LEASE_SETS = 32, SIM_LEASE_MARKS = 24, SIM_LEASE_REQUESTS = 64 };
 enum { SIM_ACTIVITY_LEASES = SIM_LEASE_WAYS * SIM_LEASE_SETS };
 
-/* Beyond the limit, a new time replaces the last one. */
+/* At the limit, the times are thinned out. */
 struct sim_lease_marks {
     uint64_t times_ns[SIM_LEASE_MARKS];
     uint32_t count;
@@ -77,7 +79,8 @@ struct sim_lease_lives {
     uint32_t in_flight_count;
 };
 
-void sim_lease_lives_extend(struct sim_world *world);
+/* A member has become the leader. It knows no lease from before it was wiped. */
+void sim_lease_lives_extend(struct sim_world *world, uint64_t wiped_ns);
 
 struct sim_activity {
     struct sim_request_table requests;

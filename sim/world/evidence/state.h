@@ -76,6 +76,8 @@ struct sim_served {
     uint64_t asserted_lost; /* The members that were lost at the last assertion; see outage.c. */
     bool lacks_quorum;      /* At the end. */
     struct served_workload workloads[SERVED_WORKLOAD_COUNT];
+    bool has_generator;  /* c:load or c:workload was called, */
+    bool has_sent_since; /* and some request was sent afterwards. */
 };
 
 /* served.c */

@@ -1,5 +1,6 @@
 /* A workload is one kind of request. Its evidence is a reply that a checker can examine; that of a watch is a delivery,
- * which is due once the scenario has written something, unless it tests that a fault causes no event.
+ * which is due once the scenario has written something, unless it tests that a fault or an injection point causes
+ * no event.
  *
  * A workload without evidence is excused if the scenario asserts the outcome, or if its faults explain the failures.
  * They do not if the same clients keep writing successfully between those failures. */
@@ -65,8 +66,14 @@ static struct served_workload *workload_of(const struct sim_world *world, uint32
     return NULL;
 }
 
+void sim_used_generating(struct sim_world *world)
+{
+    world->served->has_generator = true;
+}
+
 void sim_used_sent(struct sim_world *world, uint32_t client, const struct wire_request *request)
 {
+    world->served->has_sent_since |= world->served->has_generator && !sim_client_is_probe(world, client);
     struct served_workload *workload = workload_of(world, client, request);
     if (workload && !workload->was_sent) {
         workload->was_sent = true;
@@ -131,7 +138,8 @@ static uint64_t count_workloads(struct sim_world *world, bool is_excused)
         if (kind == SERVED_WATCH) {
             has_evidence = check_armed(world->check, CHECK_WATCH) > 0;
             is_due = (check_plan_of(world->check).running & CHECK_BIT(WATCH)) &&
-                     world->served->writes.has_succeeded && !sim_has_fault(world);
+                     world->served->writes.has_succeeded && !sim_has_fault(world) &&
+                     !world->recorder.triggering.point;
         }
         is_due = is_due && !is_excused && !is_asserted(world, workload);
         if (workload->was_sent && (has_evidence || is_due)) {
@@ -194,6 +202,9 @@ void sim_used_conclude(struct sim_world *world, bool must_test_all)
     /* Without a final write, the fact that the cluster served is waived or missing. */
     bool is_excused = !world->is_settled || !world->has_probed_write || sim_steps_have_fault(world);
     uint64_t due = count_workloads(world, is_excused);
+    if (world->served->has_generator && (world->served->has_sent_since || !is_excused)) {
+        add_count(world, SIM_USED_WORKLOAD, "generated request", world->served->has_sent_since);
+    }
     if (!world->target->hooks || !world->is_settled) {
         return;
     }

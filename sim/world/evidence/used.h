@@ -22,6 +22,8 @@ struct wire_response;
 /* A guarantee that the run made no attempt to test. */
 #define SIM_IDLE_GUARANTEE "idle guarantee: "
 
+/* The scenario has started a generator of requests, which must send some. */
+void sim_used_generating(struct sim_world *world);
 /* For the scenario's built-in clients. */
 void sim_used_sent(struct sim_world *world, uint32_t client, const struct wire_request *request);
 void sim_used_returned(struct sim_world *world, uint32_t client, const struct wire_request *request,

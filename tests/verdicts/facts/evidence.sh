@@ -22,10 +22,38 @@ verdict() {
 lacks() { is "missing fact" "['$1']" "$(report '[k for k, v in s["not_shown"].items() if v["missing"]]')"; }
 driver() { printf 'local d = require "kv_driver"\n%s\nreturn d\n' "$1" >d.lua; }
 
+test_case 'a nemesis that never strikes'
+verdict 3 'cli:put("k", "v"); c:nemesis { kinds = { "crash" }, every = 10*s, during = 5*s }'
+lacks inputs
+verdict 0 'cli:put("k", "v"); c:nemesis { kinds = { "crash" }, every = 4*s, during = 5*s }'
+
+test_case 'a load that sends nothing'
+verdict 3 'cli:put("k", "v"); c:load { rate = 10 }:stop()'
+lacks inputs
+verdict 0 'local load = c:load { rate = 10 }; sleep(1); load:stop()'
+
+test_case 'a condition that stays false is listed'
+verdict 0 'cli:put("k", "v"); when(function(m) return m.term > 99 end, function(m) m:crash() end)'
+says 'never fired: case.lua:1'
+
+test_case 'values that would always hold'
+verdict 2 'expect(cli:async("put", "k", "v"))'
+verdict 2 'eventually(function() return function() end end)'
+verdict 2 'sometimes("x", function() return false end)'
+verdict 2 'reached("x", function() return false end)'
+
+test_case 'an exploration without a result'
+options='cluster = { members = 1 },'
+verdict 3 'c:explore(); expect(c:client { timeout = 50*ms }:put("k", "v"))' --exhaust crash
+verdict 0 'c:explore(); cli:put("k", "v")' --exhaust crash,reset
+says 'reset was not tried'
+options=''
+
 test_case 'a cluster that is dead at the end'
 verdict 3 'expect(cli:put("k", "v")); sleep(1); for i = 1, 3 do c[i]:crash(); c[i]:disk { rot = 200 } end'
 lacks served
 wipe='for i = 1, 2 do c[i]:crash(); c[i]:wipe() end'
+verdict 3 "spawn(function() always(function() return #c == 3 end, { during = 5 }) end); sleep(1); $wipe"
 verdict 3 "$wipe"
 lacks served
 verdict 3 "$wipe" --server etcd --server-binary "$etcd"
@@ -130,6 +158,7 @@ explore='c:explore(c:leader()); local leader = c:leader()'
 verdict 3 "$explore; local term = leader.term; c:load { rate = 2 }; sleep(1); c:explore(false); sleep(5)
     expect(leader.term == term)" --exhaust crash
 is 'steps that are not judged' True "$(report 's["steps"]["not_judged"] > 0')"
-verdict 0 "$explore; expect(c:client { endpoints = leader }:put('k', 'v')); c:explore(false)" --exhaust crash
+verdict 3 "$explore; expect(c:client { endpoints = leader }:put('k', 'v')); c:explore(false)" --exhaust crash
+is 'steps that are not judged' 0 "$(report 's["steps"]["not_judged"]')"
 is 'steps that cut the script short' True "$(report 's["steps"]["cut_short"] > 0')"
 finish

@@ -252,6 +252,15 @@ static const char *find_cause(char *output)
             break;
         }
     }
+    json_t *entry = json_loads(cause, 0, NULL);
+    const char *said =
+        json_string_value(json_object_get(entry, json_object_get(entry, "error") ? "error" : "msg"));
+    if (said) { /* It is shorter than its line. */
+        (void)memmove(output, said, strlen(said) + 1);
+        json_decref(entry);
+        return output;
+    }
+    json_decref(entry);
     char *trace = strstr(cause, ",\"stacktrace\"");
     if (trace) {
         *trace = '\0';

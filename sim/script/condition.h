@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_CONDITION_H
+#define SIM_SCRIPT_CONDITION_H
+
+struct lua_State;
+
+/* Refuses a function or a request in flight, which Lua would take for true whatever their result. */
+void script_check_condition(struct lua_State *lua, int index, const char *call);
+
+#endif
