@@ -264,6 +264,8 @@ static json_t *read_manifest(struct compose_reader *reader, const void *server)
     json_t *containers = compose_own(reader, json_array());
     const struct kubernetes_object *last = NULL;
     kubernetes_load(&manifest);
+    json_t *ignored = reader->notes; /* A console shows few notes, so those on the pods go before these. */
+    reader->notes = compose_own(reader, json_object());
     for (const struct kubernetes_object *object = manifest.objects; object; object = object->next) {
         if (strcmp(object->kind, "StatefulSet") == 0) {
             add_pods(&manifest, object, containers);
@@ -272,6 +274,7 @@ static json_t *read_manifest(struct compose_reader *reader, const void *server)
     }
     assert(last);
     kubernetes_find_budgets(&manifest, containers);
+    (void)json_object_update_recursive(reader->notes, ignored);
     if (json_array_size(containers) > 0) {
         (void)json_object_set(json_array_get(containers, 0), "notes", compose_list_notes(reader));
     } else if (json_object_size(reader->refusals) == 0) {
