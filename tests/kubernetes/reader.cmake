@@ -9,3 +9,4 @@ add_test(NAME kubernetes_reader COMMAND python3 ${CMAKE_CURRENT_LIST_DIR}/reader
 set_tests_properties(kubernetes_reader kubernetes_reader_fuzz PROPERTIES LABELS server TIMEOUT ${hang_timeout})
 faultline_test_script(kubernetes_reader_public "server" kubernetes/reader_public.sh $<TARGET_FILE:faultline>)
 faultline_test_script(kubernetes_reader_commands "server" kubernetes/reader_commands.sh $<TARGET_FILE:faultline>)
+faultline_test_script(kubernetes_drivers "server;unsanitized" kubernetes/drivers.sh $<TARGET_FILE:faultline>)

@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/finding/cause.h"
+#include "sim/server/services/pods.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/steps/steps.h"
 
@@ -205,6 +206,7 @@ static struct server_session *open_session(const struct server_session *settings
     uint32_t member = server_machine_at(settings->node->world, settings->address);
     struct driver_scope *scope = open_scope(settings->node, "session", member);
     scope->session = *settings;
+    scope->member = member;
     return &scope->session;
 }
 
@@ -242,8 +244,11 @@ static void conclude(struct sim_world *world)
     if (run && !run->was_ready && run->not_ready[0] != '\0' && check_first(world->check) &&
         check_first(world->check)->judge != CHECK_ASSERTION) {
         check_suggest_cause(world->check, run->file->places.items[DRIVER_PLACE_READY], run->not_ready);
-        sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: no member ever became ready: %s",
-                       run->file->sources.items[0].path, run->not_ready);
+        /* The manifest starts a pod, not the driver, so its bootstrap is under test. */
+        if (!server_pod_of(sim_machine_at(world, 1))) {
+            sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: no member ever became ready: %s",
+                           run->file->sources.items[0].path, run->not_ready);
+        }
     }
     const struct check_violation *violation = check_first(world->check);
     bool is_waiting = violation && (violation->judge == CHECK_EXPECT || violation->judge == CHECK_PROGRESS);

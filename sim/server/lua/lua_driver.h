@@ -29,6 +29,7 @@ struct driver_file {
 /* A member's incarnation or a client's session. It owns sockets, timers and programs. */
 struct driver_scope {
     struct server_session session; /* Zero for a member. */
+    uint32_t member;               /* Of a session. A new pod no longer has the session's address. */
     struct driver_scope *next;
     struct driver_run *run;
     struct server_node *node;

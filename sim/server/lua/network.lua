@@ -15,7 +15,8 @@ function network.member_id(what, value)
   local id = type(value) == "table" and value.id or value
   if type(id) == "string" then
     local host = id:gsub("^%a+://", ""):match("^%s*([^:/%s]*)")
-    id = network.service_ids[host] or tonumber(host:match("^m?(%d+)$") or host:match("^10%.0%.0%.(%d+)$") or "")
+    id = network.service_ids[host] or network.service_ids[host:match "^%a[^.]*"] -- As in POD.SERVICE.
+      or tonumber(host:match("^m?(%d+)$") or host:match("^10%.0%.0%.(%d+)$") or "")
   end
   check.that(shared.members[id], what, value, 'a member, or its id, name or address, such as 1, "m1" or "10.0.0.1"')
   return shared.members[id].id

@@ -82,7 +82,7 @@ int driver_reply(lua_State *lua)
     }
     response->id = (uint64_t)lua_tointeger(lua, field(lua, "id"));
     response->cluster_id = (uint64_t)lua_tointeger(lua, field(lua, "cluster"));
-    response->member_id = server_machine_at(run->world, session->address);
+    response->member_id = run->current->member;
     response->lease = lua_tointeger(lua, field(lua, "lease"));
     response->ttl_s = response->granted_s = lua_tointeger(lua, field(lua, "ttl"));
     const struct server_node *member = server_node_of(run->world->machines[response->member_id]);

@@ -425,6 +425,10 @@ local function update_members()
   for _, m in ipairs(members) do
     m.incarnation, m.election, m.heartbeat, m.snapshot_entries, m.client_tls, m.peer_tls = native.options(m.id)
     describe_membership(m)
+    if m.settings then -- A new pod has a new address.
+      m.address = select(2, native.service(m.id))
+      network.service_ids[m.address] = m.id
+    end
   end
 end
 
