@@ -1,4 +1,4 @@
-/* The records of the cluster's name server, after docs/specification.md of kubernetes/dns, section 2.4.
+/* The records of the cluster's name server, after section 2.4 of the specification in kubernetes/dns.
  *
  *     SERVICE.NAMESPACE.svc.cluster.local          A and SRV, for each endpoint
  *     HOST.SERVICE.…                               A; HOST is the pod's name under its StatefulSet's Service, and
