@@ -17,11 +17,11 @@ local released = {
   upkeep = "run", world = "draw",
 }
 scenario "released names" { run = function()
-  for module, field in pairs(released) do expect(require(module)[field], module) end
+  for module, field in pairs(released) do expect(require(module)[field] ~= nil, module) end
 end }
 LUA
 cat >"$work/parent.lua" <<'LUA'
-scenario "released names from the parent folder" { run = function() expect(require("swarm.staging").fell) end }
+scenario "released names from the parent folder" { run = function() expect(require("swarm.staging").fell ~= nil) end }
 LUA
 gives 0 '2 held' run "$work" --filter released --seeds 1 --jobs 1
 
