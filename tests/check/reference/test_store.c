@@ -524,14 +524,15 @@ static struct comparison run_recorded(bool is_damaged)
         const struct operation *operation = &operations[slot];
         const struct cell *cell = &operation->result.cells[operation->key];
         bool is_ok = schedule.at[slot].outcome == CHECK_TXN_OK;
+        /* Ids up to CHECK_VALUE_ANY are reserved, so the recorded values start above it. */
+        uint32_t value = (uint32_t)(operation->kind == PUT ? operation->value : cell->value);
         describe("  %u-%u, ok %d: ", time, schedule.at[slot].returned, is_ok);
         describe_operation(operation);
         *check_revisions_add(&recorded) =
             (struct check_revised){.key = (uint32_t)operation->key,
                                    .is_write = is_ok ? operation->result.has_written : operation->kind != GET,
                                    .is_delete = operation->kind == DELETE,
-                                   .value =
-                                       (uint32_t)(operation->kind == PUT ? operation->value : cell->value),
+                                   .value = value != 0 ? value + CHECK_VALUE_ANY : CHECK_VALUE_NONE,
                                    .revision = operation->result.revision,
                                    .modified = cell->modified,
                                    .invoked = time,
