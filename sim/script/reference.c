@@ -56,7 +56,8 @@ static struct group group_of_call(const struct script_api_line *call)
     (void)snprintf(name, sizeof name, "%.*s_%s", (int)strcspn(class, " "), class, call->name);
     struct group group = find_group(name);
     bool has_no_arguments = strstr(call->written, "()") != NULL; /* m:delete() is not cli:delete(key, {…}). */
-    return group.count > 0 || has_no_arguments || is_value_of_option(call->name) ? group : find_group(call->name);
+    return group.count > 0 || has_no_arguments || is_value_of_option(call->name) ? group
+                                                                                 : find_group(call->name);
 }
 
 /* `true`, `3*s` and `64*KiB` show their type; a bare number, `nil` or a table does not. */

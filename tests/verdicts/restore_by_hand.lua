@@ -90,8 +90,9 @@ scenario "violated: the restored cluster goes back to a copy of its first folder
 scenario "violated: one member is restored alone, and the old cluster goes on beside it" {
   run = function(c)
     back_up(c)
-    shell(c, c[1], "$(command -v etcdutl || echo etcdctl) snapshot restore /data/backup.db --data-dir /data/restored " ..
-      "--name m1 --initial-cluster m1=http://m1:2380 --initial-advertise-peer-urls http://m1:2380")
+    shell(c, c[1], "$(command -v etcdutl || echo etcdctl) snapshot restore /data/backup.db " ..
+      "--data-dir /data/restored --name m1 --initial-cluster m1=http://m1:2380 " ..
+      "--initial-advertise-peer-urls http://m1:2380")
     c[1]:restart { args = "--data-dir=/data/restored" }
     local client = c:client()
     eventually(function() return client:put("k", "new") end)
