@@ -127,7 +127,7 @@ static void print_failures(FILE *out, const struct campaign_tally *tally)
     fputs(" for a client of all members", out);
 }
 
-static void print_losses(FILE *out, struct figure lost, size_t runs)
+static void print_losses(FILE *out, struct figure lost, size_t runs, bool has_failed_runs)
 {
     if (lost.worst > 0) {
         fputs("; acknowledged writes were lost", out);
@@ -137,6 +137,8 @@ static void print_losses(FILE *out, struct figure lost, size_t runs)
     if (lost.count < runs) {
         fputs("; the writes could not be read back", out);
         print_runs(out, (struct figure){.count = runs, .positive_count = runs - lost.count});
+    } else if (lost.worst == 0 && has_failed_runs) {
+        fputs("; the runs that failed may have lost acknowledged writes", out);
     } else if (lost.worst == 0) {
         fputs("; no acknowledged write was lost", out);
     }
@@ -207,9 +209,13 @@ char *campaign_mode_sentence(const struct campaign_tally *tally)
     struct figure writes = figure_of(tally, "write_gap");
     print_unmeasured(out, tally);
     if (writes.count > 0) {
+        if (writes.count < tally->runs) {
+            fputs("The figures cover only the runs that completed a measurement. ", out);
+        }
         print_gaps(out, tally);
         print_failures(out, tally);
-        print_losses(out, figure_of(tally, "writes_lost"), writes.count);
+        print_losses(out, figure_of(tally, "writes_lost"), writes.count,
+                     tally->violated + tally->shown + tally->known > 0);
         print_leases(out, tally);
         print_recovery(out, figure_of(tally, "recovery_time"), figure_of(tally, "members_not_serving"));
         fputs(".", out);
