@@ -96,10 +96,34 @@ static const char *unused_by(const struct campaign *campaign, const struct campa
     return of_command;
 }
 
+/* Another scenario's failure does not excuse one whose runs all reached their end. */
+static void conclude_complete_scenarios(struct campaign *campaign)
+{
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        struct campaign_tally *tally = &campaign->tallies[i];
+        if (tally->is_incomplete || tally->held == 0 || tally->held + tally->inapplicable < tally->runs) {
+            continue;
+        }
+        for (size_t k = 0; k < tally->count_count && !tally->unused_input; k++) {
+            const struct check_limit *count = &tally->counts[k].limit;
+            if (is_of_scenario(count->text) && is_unused(campaign->tallies, campaign->tally_count, count) &&
+                !is_too_early(tally, count->text) && !is_left_to_merge(campaign, count->text)) {
+                tally->unused_input = count->text;
+            }
+        }
+    }
+}
+
 void campaign_inputs_conclude(struct campaign *campaign)
 {
     const char *input = campaign_unused_input(campaign->tallies, campaign->tally_count);
-    if (!input || is_cut_short(campaign) || is_left_to_merge(campaign, input)) {
+    if (!input || is_left_to_merge(campaign, input)) {
+        return;
+    }
+    if (is_cut_short(campaign)) {
+        if (campaign->gap_count == 0) {
+            conclude_complete_scenarios(campaign);
+        }
         return;
     }
     for (size_t i = 0; i < campaign->tally_count; i++) {

@@ -117,6 +117,23 @@ measures 1 '' 'leader:crash(); expect(false)'
 reports "m['leader']['write_gap_s'] is None and m['leader']['sentence'].startswith('3 of 3 runs violated')"
 has 'The first run that failed' page.html
 
+test_case "the runs that held do not speak for those that failed"
+cat >mixed.lua <<'LUA'
+scenario "sometimes" { failure_mode = "leader", seeds = 8, run = function(c)
+  c:await_healthy()
+  c:measure_failure(function() c:await_leader():crash(); expect(random() < 0.5) end)
+end }
+scenario "no fault" { seeds = 1, run = function(c)
+  c:await_healthy()
+  c:measure_failure(function() sleep(2*s) end)
+end }
+LUA
+ends 1 run mixed.lua --json report.json --junit mixed.xml
+reports "'cover only' in m['leader']['sentence'] and 'no acknowledged' not in m['leader']['sentence']"
+
+test_case "another scenario's failure does not excuse a measurement without a fault"
+has 'injected no fault' mixed.xml
+
 test_case "a run with a known finding is drawn too"
 echo '[file: case.lua] expect: *' >known.txt
 ends 0 run case.lua --seeds 2 --known known.txt --html page.html
