@@ -161,7 +161,8 @@ const struct compose_item *compose_last_mounts(struct compose_reader *reader,
     json_t *lasts = compose_own(reader, json_object());
     json_int_t slot = 0;
     for (const struct compose_item *item = items; item; item = item->next) {
-        (void)json_object_set_new_nocheck(lasts, identity_of(reader, item, method), json_integer(slot++));
+        const char *identity = identity_of(reader, item, method); /* It does not return on an error. */
+        (void)json_object_set_new_nocheck(lasts, identity, json_integer(slot++));
     }
     struct compose_item *kept = NULL;
     struct compose_item **end = &kept;

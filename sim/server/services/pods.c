@@ -36,11 +36,19 @@ struct service_pod *server_pod_of(const struct sim_machine *machine)
     return &server_services_of(machine->world)->pods[service - project->services];
 }
 
+/* For a machine that is known to run a pod. */
+static struct service_pod *pod_of(const struct sim_machine *machine)
+{
+    struct service_pod *pod = server_pod_of(machine);
+    assert(pod);
+    return pod;
+}
+
 /* --- containers --- */
 
 static void discard_volumes(const struct server_node *node, const struct server_service *container)
 {
-    const struct service_pod *pod = server_pod_of(node->machine);
+    const struct service_pod *pod = pod_of(node->machine);
     for (uint32_t i = 0; i < container->mount_count; i++) {
         const struct service_mount *mount = &container->mounts[i];
         bool is_memory = json_is_true(json_object_get(mount->source, "is_memory"));
@@ -54,7 +62,7 @@ static void discard_volumes(const struct server_node *node, const struct server_
 bool service_pod_prepare(struct server_node *node, struct linux_error *error)
 {
     const struct server_service *service = server_service_of(node->machine);
-    struct service_pod *pod = server_pod_of(node->machine);
+    struct service_pod *pod = pod_of(node->machine);
     if (pod->container && !linux_kernel_remove_container(node->kernel, error)) {
         return false;
     }
@@ -82,7 +90,7 @@ bool server_pod_continue(struct server_node *node)
         return false;
     }
     server_exits_accept_step(node);
-    server_pod_of(node->machine)->completed_count++;
+    pod_of(node->machine)->completed_count++;
     node->pid = 0;
     linux_kernel_kill_all(node->kernel);
     server_tools_end(node, true);
@@ -116,7 +124,7 @@ static void add_address(struct base_buffer *buffer, uint32_t ip)
 static void add_uid(struct base_buffer *buffer, const struct server_node *node)
 {
     uint64_t high = base_hash_u64(base_hash_u64(node->world->seed, node->machine->number),
-                                  server_pod_of(node->machine)->generation);
+                                  pod_of(node->machine)->generation);
     uint64_t low = base_hash_u64(high, 1);
     char text[40];
     (void)snprintf(text, sizeof text, "%08" PRIx64 "-%04" PRIx64 "-4%03" PRIx64 "-8%03" PRIx64 "-%012" PRIx64,
@@ -212,7 +220,7 @@ static bool has_quorum(const struct sim_machine *machine)
 static struct sim_pod_view view(struct sim_world *world, sim_machine_number number)
 {
     const struct sim_machine *machine = sim_machine_at(world, number);
-    const struct service_pod *pod = server_pod_of(machine);
+    const struct service_pod *pod = pod_of(machine);
     bool is_initialised = pod->completed_count == server_service_of(machine)->init_count;
     return (struct sim_pod_view){.incarnation = machine->life,
                                  .init_container = is_initialised ? 0 : pod->completed_count + 1,
@@ -228,9 +236,9 @@ static void stop(struct sim_world *world, sim_machine_number number)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     struct server_node *node = server_node_of(machine);
-    int signal = server_service_stop_signal(server_pod_of(machine)->container);
+    int signal = server_service_stop_signal(pod_of(machine)->container);
     assert(machine->is_alive);
-    server_pod_of(machine)->is_released = true;
+    pod_of(machine)->is_released = true;
     machine->is_leaving = true;
     machine->as_app.signals |= sim_is_member(machine) ? 0 : UINT64_C(1) << signal;
     world->has_changed = true;
@@ -242,7 +250,7 @@ static void stop(struct sim_world *world, sim_machine_number number)
 static void kill_container(struct sim_world *world, sim_machine_number number)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
-    server_pod_of(machine)->is_released = true;
+    pod_of(machine)->is_released = true;
     sim_disturb(machine, world->now_ns);
     sim_emit(world, SIM_EVENT_CRASH, number, (uint64_t[]){machine->life});
     sim_machine_end(machine, SIM_DOOM_CRASH, false);
@@ -255,7 +263,7 @@ static void release(struct sim_world *world, sim_machine_number number)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     assert(!machine->is_alive);
-    server_pod_of(machine)->is_released = true;
+    pod_of(machine)->is_released = true;
     machine->is_powered = machine->has_started;
     sim_fault_undo(world, SIM_UNDO_RESTART, number);
 }
@@ -275,7 +283,7 @@ static void remove_pod(struct sim_world *world, sim_machine_number number)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     struct server_node *node = server_node_of(machine);
-    struct service_pod *pod = server_pod_of(machine);
+    struct service_pod *pod = pod_of(machine);
     release(world, number);
     disconnect_clients(node);
     pod->generation++;
@@ -292,7 +300,7 @@ static void remove_pod(struct sim_world *world, sim_machine_number number)
 static void publish(struct sim_world *world, sim_machine_number number, bool has_address, uint64_t endpoints)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
-    struct service_pod *pod = server_pod_of(machine);
+    struct service_pod *pod = pod_of(machine);
     pod->has_address = has_address;
     pod->published_address = server_address_of(machine);
     pod->endpoints = endpoints;
