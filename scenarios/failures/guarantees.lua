@@ -14,16 +14,24 @@ guarantees.notes = {
     .. "connections outlast the cut and wait for TCP's retransmission timer, which the model lacks",
 }
 
----What explains the pictures of modes.lua, by failure mode.
+---What explains the pictures of modes.lua, by failure mode. Other systems get no explanation.
 ---@type table<string, string>
-guarantees.causes = {
-  leader = "Writes forwarded to the dead leader are never answered. Real etcd's clients then wait for TCP's "
-    .. "retransmission timer (5 s after an outage of 8 s); the model lacks it, and recovers sooner.",
-  majority = "Writes are queued while no leader is known, so the latest succeed. Real etcd's clients wait for TCP's "
-    .. "retransmission timer (5 s after an outage of 8 s); the model lacks it, and recovers sooner.",
-  partition = "Real etcd 3.5 keeps its peer connections, so the old leader waits for TCP's retransmission timer "
-    .. "(6 s after a cut of 8 s); 3.4 reconnects, and the model lacks that timer, so both recover sooner.",
-}
+guarantees.causes = {}
+if offers("model") then
+  local sooner = "Real etcd can take seconds longer to recover: the model lacks TCP's retransmission timer."
+  guarantees.causes = {
+    leader = "Writes forwarded to the dead leader are never answered. " .. sooner,
+    majority = "Writes are queued while no leader is known, so the latest succeed. " .. sooner,
+    partition = sooner,
+  }
+elseif offers("processes") and offers("revisions") then
+  local timer = "A connection that outlasts the fault resumes only at TCP's next retransmission, up to seconds later."
+  guarantees.causes = {
+    leader = "Writes forwarded to the dead leader are never answered. " .. timer,
+    majority = "Writes are queued while no leader is known. " .. timer,
+    partition = timer,
+  }
+end
 
 ---Every claim about a failed member holds for a crash and for a power loss.
 ---@param member faultline.member

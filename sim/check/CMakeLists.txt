@@ -36,6 +36,7 @@ faultline_sources(sim
         histories/contents.c
         histories/datum.c
         histories/etcd_report.c
+        histories/error_field.c
         histories/event.c
         histories/file.c
         histories/import.c

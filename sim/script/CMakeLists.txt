@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         api.c
         arguments.c
+        assertions.c
         bindings/application.c
         bindings/application_options.c
         bindings/application_output.c

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/finding/finding.h"
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/condition.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
@@ -11,7 +12,6 @@
 #include "sim/script/run.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
-#include "sim/world/evidence/served.h"
 #include "sim/world/member_options.h"
 
 #include <stdio.h>
@@ -75,8 +75,7 @@ void script_check_condition(lua_State *lua, int index, const char *call)
 int script_call_expect(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, "expect(cond, text)");
-    run->expects++;
-    sim_served_asserted(run->world);
+    script_assertion_begun(run);
     if (lua_isnone(lua, 1)) {
         script_argument_error(lua, 1, "expect(cond, text)", "a condition");
     }
@@ -162,7 +161,7 @@ static int asked(lua_State *lua, int status, lua_KContext context)
         fail_poll(lua, poll);
     }
     if (is_true && !poll->is_always) {
-        sim_served_observed(run->world); /* Not for `always`, which may be a monitor that began long before. */
+        script_assertion_fulfilled(run);
         return 0;
     }
     if (now_ns >= poll->deadline_ns) {
@@ -215,8 +214,7 @@ static int begin_poll(lua_State *lua, bool is_always)
     if (is_always && run->current) {
         script_fuzz_idle(lua, options.limit_ns);
     }
-    run->expects++;
-    sim_served_asserted(run->world);
+    script_assertion_begun(run);
     struct poll *poll = lua_newuserdatauv(lua, sizeof *poll, 0);
     *poll = (struct poll){.deadline_ns = sim_world_now(run->world) + options.limit_ns,
                           .every_ns = options.every_ns,

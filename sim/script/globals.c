@@ -1,6 +1,7 @@
 /* The globals of a scenario, but for those that judge and those that draw. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/condition.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/dist.h"
@@ -77,7 +78,8 @@ static int call_spawn(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, "spawn(fn)");
     script_check_function(lua, 1, "spawn(fn)");
-    (void)script_run_spawn(lua, run, lua_gettop(lua) - 1);
+    uint64_t losses = script_known_losses(run);
+    script_run_spawn(lua, run, lua_gettop(lua) - 1)->known_losses = losses;
     return 0;
 }
 

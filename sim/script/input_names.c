@@ -15,7 +15,7 @@ static const char *const prefixes[SCRIPT_INPUT_COUNT] = {
     [SCRIPT_INPUT_POINT] = "used point: ",       [SCRIPT_INPUT_COMMAND] = SIM_USED_COMMAND,
     [SCRIPT_INPUT_INJECTOR] = "used injector: ", [SCRIPT_INPUT_OWN_FAULT] = "used injection: ",
     [SCRIPT_INPUT_VALUE] = "used value: ",       [SCRIPT_INPUT_FAULTS] = "used faults",
-    [SCRIPT_INPUT_FAULT_KIND] = "used fault: "};
+    [SCRIPT_INPUT_FAULT_KIND] = "used fault: ",  [SCRIPT_INPUT_MODE] = "used failure_mode: "};
 
 const char *script_input_prefix(enum script_input input)
 {

@@ -72,15 +72,42 @@ static bool has_own_faults(const struct script_run *run, const struct sim_target
     return !script_is_fuzzer(run) && !target->is_fuzzing && !target->faults && !run->is_trial;
 }
 
-int script_call_count_injector(lua_State *lua)
+static void count_injector(lua_State *lua, const char *call, bool has_injected)
 {
-    const struct script_run *run = script_run_check(lua, lua_tostring(lua, 1));
+    const struct script_run *run = script_run_check(lua, call);
     if (has_own_faults(run, script_target(lua))) {
         char name[CHECK_LIMIT_TEXT_MAX];
-        (void)snprintf(name, sizeof name, "%.40s of \"%.150s\"", lua_tostring(lua, 1), run->scenario->name);
-        script_input_count(run, SCRIPT_INPUT_INJECTOR, name, lua_toboolean(lua, 2));
+        (void)snprintf(name, sizeof name, "%.40s of \"%.150s\"", call, run->scenario->name);
+        script_input_count(run, SCRIPT_INPUT_INJECTOR, name, has_injected);
     }
+}
+
+int script_call_count_injector(lua_State *lua)
+{
+    count_injector(lua, lua_tostring(lua, 1), lua_toboolean(lua, 2));
     return 0;
+}
+
+void script_count_settings(lua_State *lua, int index, const char *call)
+{
+    int top = lua_gettop(lua);
+    lua_pushnil(lua);
+    bool has_setting = lua_next(lua, index) != 0;
+    lua_settop(lua, top);
+    count_injector(lua, call, has_setting);
+}
+
+/* measure.lua records this metric last. */
+static void count_mode(const struct script_run *run)
+{
+    if (!run->scenario->failure_mode || run->is_trial) {
+        return;
+    }
+    bool is_measured = false;
+    for (uint32_t i = 0; i < run->metric_count; i++) {
+        is_measured |= strcmp(run->metrics[i].name, "faults_missing") == 0;
+    }
+    script_input_count(run, SCRIPT_INPUT_MODE, run->scenario->name, is_measured);
 }
 
 static void count_own_faults(const struct script_run *run, const struct sim_target *target)
@@ -128,7 +155,8 @@ void script_inputs_conclude(const struct script_run *run)
     }
     script_fuzz_count_inputs(run, target->faults);
     count_own_faults(run, target);
+    count_mode(run);
     script_points_count(run);
-    sim_used_conclude(run->world, draws_workloads(run, target));
+    sim_used_conclude(run->world, draws_workloads(run, target), !has_own_faults(run, target));
     check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);
 }

@@ -26,6 +26,7 @@ enum script_input {
     SCRIPT_INPUT_POINT,      /* One call of `at`. */
     SCRIPT_INPUT_OWN_FAULT,  /* A kind of fault that a scenario injects. */
     SCRIPT_INPUT_INJECTOR,   /* Its c:nemesis or c:measure_failure, which must inject a fault. */
+    SCRIPT_INPUT_MODE,       /* Its failure_mode, which it must measure. */
     SCRIPT_INPUT_VALUE,      /* A value of a --param that a fuzzer may have to skip. */
     SCRIPT_INPUT_COMMAND,    /* A test command of a service. */
     SCRIPT_INPUT_COUNT
@@ -47,6 +48,8 @@ bool script_is_fuzzer(const struct script_run *run);
 int script_call_param_used(struct lua_State *lua);
 /* native.count_injector(call, has_injected) */
 int script_call_count_injector(struct lua_State *lua);
+/* For a fault whose settings are the table at `index`: an empty one changes nothing. */
+void script_count_settings(struct lua_State *lua, int index, const char *call);
 /* Counts the injection points of a run; in bindings/point.c. */
 void script_points_count(const struct script_run *run);
 /* Gives every input its count, at the end of a run. */

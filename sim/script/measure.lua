@@ -226,6 +226,10 @@ local function record_recovery(probe, members, repaired, needs_write)
   end
   if #serving == #members then record("recovery_time", last - repaired) end
   record("members_not_serving", #members - #serving)
+  if #serving == 0 then -- A cluster that is out of space still answers reads.
+    local reads = first_successes(probe, repaired, false)
+    for _, m in ipairs(members) do serving[#serving + 1] = reads[m.name] and m or nil end
+  end
   if #serving > 0 then record_losses(probe, serving) end
 end
 
@@ -274,7 +278,6 @@ return function(c, fault)
   probe.is_stopped = true
   record_gap(probe, "write", failed, now())
   record_gap(probe, "read", failed, now())
-  record("faults_missing", ends and 0 or 1)
   record("fault_time", repaired - failed)
   record_recovery(probe, members, repaired, needs_write)
   while probe.in_flight > 0 do sleep(probe.interval) end
@@ -285,4 +288,5 @@ return function(c, fault)
   if probe.lease then record("leases_not_expired", probe.lease.gone and 0 or 1) end
   if probe.lease and probe.lease.gone then record("lease_overrun_time", probe.lease.gone - probe.lease.due) end
   if probe.renewed then probe.renewed:revoke() end
+  record("faults_missing", ends and 0 or 1)
 end

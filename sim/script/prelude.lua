@@ -253,8 +253,17 @@ local function remove_by_hook(c, m, within)
   return true
 end
 
+local has_measured = false
+
+---A report ranks runs by their figures and draws the median one, so a run has one set of them.
 ---@type fun(c: faultline.cluster, fault: fun())
-function cluster.measure_failure(c, fault) native.load_measure()(native)(c, fault) end
+function cluster.measure_failure(c, fault)
+  if has_measured then
+    error("c:measure_failure: found a second call in one run, expected a scenario for each measurement", 0)
+  end
+  has_measured = true
+  native.load_measure()(native)(c, fault)
+end
 
 function cluster.add_member(c, options)
   local call = "c:add_member"

@@ -4,6 +4,7 @@
 #include "sim/base/budget.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/server_boot.h"
 #include "sim/script/catalogue/catalogue.h"
@@ -342,7 +343,11 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
 static bool resume_task(struct script_run *run, struct script_task *task, struct script_outcome *out)
 {
     run->current = task;
+    run->faults_before_task = script_fault_total(run);
     int status = script_state_resume(run->state, task->thread, task->arguments);
+    if (script_fault_total(run) != run->faults_before_task) {
+        task->known_losses = UINT64_MAX;
+    }
     task->arguments = 0;
     /* A call that was answered at once has made the task ready again, and its answer is still unread. */
     if (task->wait.answer && !task->wait.is_waiting && !task->is_ready) {

@@ -49,6 +49,7 @@ struct script_task {
     bool is_abandoned; /* It is never resumed: see trial_run.h. */
     bool is_supervisor; /* It keeps services running, and is never abandoned. */
     bool has_only_output; /* A callback for a line of output, which has not waited for anything else yet. */
+    uint64_t known_losses; /* See assertions.c. */
 };
 
 enum { SCRIPT_REFUSALS = 8 };
@@ -102,6 +103,7 @@ struct script_run {
     uint64_t refusals_before_fault; /* In a trial. */
     uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
     struct script_claim_block *claim_blocks; /* The newest first. */
+    uint64_t faults_before_task;             /* Their total when the current task was resumed. */
 };
 
 /* The run under way; an error when a file is only read. */

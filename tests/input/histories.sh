@@ -53,6 +53,40 @@ done
 { call write 1 ok 1 && call read nil info 2; } >h.edn
 gives 0 'warning: no read or swap has a known result' check h.edn --model kv
 
+# read_after_writes FIELDS: a get with these fields follows puts of 1 and 2.
+read_after_writes() {
+    printf '{"client":0,"op":"put","key":"x","value":%s,"call":%s0,"return":%s1}\n' 1 1 1 2 2 2 >h.json
+    echo '{"client":0,"op":"get","key":"x","call":30,"return":31,'"$1}" >>h.json
+}
+
+test_case "a client's word for success hides no read"
+for word in '"codes.OK"' '"StatusCode.OK"' '"ERROR_SUCCESS"' '"200 OK"' '"Ok(())"' '{"code":0,"message":""}'; do
+    read_after_writes '"output":1,"error":'"$word"
+    ends 1 check h.json --model kv
+done
+for fields in '"output":1,"error":"fine"' '"output":null,"error":"ZOK"' '"output":1,"error":"-"'; do
+    read_after_writes "$fields"
+    ends_saying 2 h.json:3 check h.json --model kv
+done
+
+test_case "a failed read may show any value"
+for word in '"timeout"' '"ErrWrongLeader"' '"codes.Unavailable"' 14 true '{}'; do
+    read_after_writes '"output":1,"error":'"$word"
+    ends 0 check h.json --model kv
+done
+
+test_case "any word is an error if the read has no value, and other reads succeed"
+read_after_writes '"output":"","error":"boom"'
+echo '{"client":0,"op":"get","key":"x","call":40,"return":41,"output":2}' >>h.json
+ends 0 check h.json --model kv
+
+test_case "a repeated name must have one value"
+read_after_writes '"output":1,"output":2'
+ends_saying 2 h.json:3 check h.json --model kv
+read_after_writes '"output":2,"output":2'
+ends 0 check h.json --model kv
+
+test_case "compressed files"
 # The reader decompresses 65,536 bytes at a time.
 for size in 65535 65536 65537 262144; do
     { call write 1 ok 1 && yes ''; } | head -c $size >h.edn

@@ -147,6 +147,17 @@ reports "[(mode['name'], mode['claims'], mode['write_gap_s']) for mode in modes]
 has 'failure timeline' page.html
 ends 1 merge old.db -o upgraded.db
 
+test_case "a cluster that is out of space still has its writes read back"
+measures 0 'cluster = { quota = 256*KiB }, tolerance = "exceeded",' '
+    c:followers()[1]:slow(2)
+    local client = c:client(); for i = 1, 40 do client:put("big" .. i, ("x"):rep(10000)) end'
+reports "m['leader']['writes_not_resumed'] == 1 and m['leader']['read_gap_s'] == 0 and m['leader']['writes_lost'] == 0"
+
+test_case "a failure mode needs one complete measurement"
+crash='function() c[1]:crash() end'
+runs 3 'no run completed a measurement' 'c:await_leader():crash()' 'failure_mode = "leader",'
+runs 2 'case.lua:1: c:measure_failure: found a second' "c:await_leader(); for _ = 1, 2 do c:measure_failure($crash) end"
+
 test_case "mistakes are refused"
 runs 2 'failure_mode.*"follower"' '' 'failure_mode = "followers",'
 runs 2 'c:measure_failure(fn).*a function' 'c:measure_failure(5)'

@@ -19,7 +19,7 @@ end
 local function measure(mode, name, options)
   scenario(name) {
     failure_mode = mode,
-    note = common.on_etcd(options.note),
+    note = options.note,
     needs = common.needs(),
     seeds = common.is_etcd and 5 or common.SEEDS,
     cluster = common.cluster(),

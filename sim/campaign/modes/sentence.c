@@ -170,7 +170,7 @@ static void print_leases(FILE *out, const struct campaign_tally *tally)
 static void print_recovery(FILE *out, struct figure recovery, struct figure missing)
 {
     if (missing.worst > 0) {
-        fputs("; some member did not serve again", out);
+        fputs("; some member did not return to full service", out);
         print_runs(out, missing);
     }
     if (recovery.count > 0) {

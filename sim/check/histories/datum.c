@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FOUND_MAX = 40 };
+enum { FOUND_MAX = 40, UNIQUE_NAMES_MAX = 64 };
 
 void check_data_release(struct check_data *data)
 {
@@ -190,6 +190,30 @@ void check_data_skip_colon(struct check_data *data)
 
 static uint32_t read_value(struct check_data *data, uint32_t depth);
 
+/* Parsers disagree on which of a repeated name's values counts, and the other could be the anomaly. The search is
+ * quadratic, so it covers only as many names as an event has fields. */
+static bool check_unique_names(struct check_data *data, uint32_t map)
+{
+    const struct check_datum *all = data->all;
+    uint64_t seen = 0; /* A filter that spares most names the search. */
+    uint32_t name = all[map].first;
+    for (uint32_t count = 0; name != CHECK_DATUM_NONE && count < UNIQUE_NAMES_MAX; count++) {
+        struct base_bytes text = all[name].text;
+        uint64_t bit = text.size > 0 ? UINT64_C(1) << (text.data[text.size / 2] + 7 * text.size) % 64 : 0;
+        for (uint32_t other = all[map].first; (seen & bit) && other != name;
+             other = all[all[other].next].next) {
+            if (all[other].kind == all[name].kind && base_bytes_equal(all[other].text, text) &&
+                !base_bytes_equal(all[all[other].next].text, all[all[name].next].text)) {
+                data->line = all[name].line;
+                return check_data_refuse(data, text, "that name only once in a map");
+            }
+        }
+        seen |= bit;
+        name = all[all[name].next].next;
+    }
+    return true;
+}
+
 static uint32_t read_list(struct check_data *data, bool is_set, uint32_t depth)
 {
     int open = check_data_peek(data);
@@ -208,7 +232,7 @@ static uint32_t read_list(struct check_data *data, bool is_set, uint32_t depth)
             }
             data->at++;
             data->all[list].text = slice(data, from);
-            return list;
+            return !is_map || check_unique_names(data, list) ? list : CHECK_DATUM_NONE;
         }
         bool is_plain =
             (c == ':' || (c >= '0' && c <= '9')) && depth < CHECK_DEPTH_MAX && data->count < CHECK_DATA_MAX;

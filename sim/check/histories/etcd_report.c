@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/etcd_report.h"
 
+#include "sim/check/histories/error_field.h"
 #include "sim/check/histories/etcd_request.h"
 #include "sim/check/histories/value.h"
 
@@ -358,7 +359,7 @@ const char *check_etcd_request_read(const struct check_data *data, const struct 
                                     check_etcd_visitor *visit, void *context)
 {
     struct report report = {.data = data, .visit = visit, .context = context};
-    if (check_event_is_error(field(&report, event->response, "ClientError"))) {
+    if (check_error_field_meaning(field(&report, event->response, "ClientError")) != CHECK_ERROR_NONE) {
         return NULL; /* A rejected request has no effect and no result. */
     }
     if (event->type == CHECK_EVENT_OK && number(&report, event->response, "Revision") > 0) {

@@ -2,6 +2,7 @@
 #include "sim/check/histories/event.h"
 
 #include "core/base/hash.h"
+#include "sim/check/histories/error_field.h"
 
 #include <string.h>
 
@@ -198,17 +199,6 @@ static bool is_among(const struct check_datum *datum, const char *const *words)
     return *words != NULL;
 }
 
-/* An empty map is an error: that is how Go writes most of its own. */
-bool check_event_is_error(const struct check_datum *datum)
-{
-    static const char *const successes[] = {"ok",  "false", "0",    "200",     "success", "succeeded", "none",
-                                            "nil", "<nil>", "null", "noerror", "errok",   "errnone",   NULL};
-    if (!datum || datum->kind == CHECK_DATUM_NIL || (datum->kind == CHECK_DATUM_LIST && datum->count == 0)) {
-        return false;
-    }
-    return datum->text.size > 0 && !is_among(datum, successes);
-}
-
 bool check_event_is_absence(const struct check_datum *datum)
 {
     return check_event_is(datum, "NotFound") || check_event_is(datum, "not found") ||
@@ -322,6 +312,7 @@ struct whole {
     const struct check_datum *type;
     const struct check_datum *kind; /* An unrecognised type. */
     const struct check_datum *input;
+    const struct check_datum *unclear_error;
     bool is_undone;
     bool is_unknown;
     bool is_not_found; /* The error says so. */
@@ -330,6 +321,18 @@ struct whole {
 static bool is_true(const struct check_datum *datum)
 {
     return check_event_is(datum, "true");
+}
+
+static void set_error(struct whole *whole, const struct check_datum *error)
+{
+    enum check_error_meaning meaning = check_error_field_meaning(error);
+    if (check_event_is_absence(error)) {
+        whole->is_not_found = true;
+    } else if (meaning == CHECK_ERROR_UNCLEAR) {
+        whole->unclear_error = error;
+    } else if (meaning == CHECK_ERROR_FAILURE) {
+        whole->is_unknown = true;
+    }
 }
 
 static void set_field(struct check_event *event, struct whole *whole, enum field field,
@@ -406,8 +409,7 @@ static void set_field(struct check_event *event, struct whole *whole, enum field
         whole->is_unknown |= is_true(value);
         break;
     case FIELD_ERROR:
-        whole->is_not_found |= check_event_is_absence(value);
-        whole->is_unknown |= check_event_is_error(value) && !check_event_is_absence(value);
+        set_error(whole, value);
         break;
     case FIELD_INDEX:
         event->index = value->kind == CHECK_DATUM_NUMBER ? check_event_number(value) : -1;
@@ -556,6 +558,48 @@ static bool is_end(const struct check_datum *ended)
            check_moment_read(ended->text, &moment);
 }
 
+static const char clear_error[] = "an error such as \"timeout\", or null if this read succeeded";
+
+/* Go's clients leave 0 or "" in the result of a failed call. */
+static bool has_content(const struct check_datum *value)
+{
+    return value && value->kind != CHECK_DATUM_NIL && value->text.size > 0 && !check_event_is(value, "0");
+}
+
+/* An unclear error leaves the outcome unknown. That would hide a read if the word means success, as the history
+ * suggests if this read has a value, or if no read has another outcome. */
+static bool settle_unclear_error(struct check_events *events, struct check_event *event,
+                                 const struct whole *whole)
+{
+    if (event->type != CHECK_EVENT_OK) {
+        return true;
+    }
+    if (!whole->unclear_error) {
+        events->has_clear_read = events->has_clear_read || is_read(event->function);
+        return true;
+    }
+    event->type = CHECK_EVENT_INFO;
+    if (!is_read(event->function)) {
+        return true;
+    }
+    events->unclear_error = whole->unclear_error->text;
+    events->unclear_line = event->line;
+    if (has_content(event->result ? event->result : event->value)) {
+        return check_data_refuse(&events->data, events->unclear_error, clear_error);
+    }
+    return true;
+}
+
+static enum check_events_status end_of_text(struct check_events *events)
+{
+    if (!events->unclear_error.data || events->has_clear_read) {
+        return CHECK_EVENTS_END;
+    }
+    events->data.line = events->unclear_line;
+    (void)check_data_refuse(&events->data, events->unclear_error, clear_error);
+    return CHECK_EVENTS_WRONG;
+}
+
 /* An operation with start and end times. */
 static bool set_whole(struct check_events *events, struct check_event *event, struct whole *whole)
 {
@@ -586,7 +630,8 @@ static bool set_whole(struct check_events *events, struct check_event *event, st
     if (!has_end || whole->is_unknown) {
         event->type = event->type == CHECK_EVENT_FAIL ? event->type : CHECK_EVENT_INFO;
     } else if (whole->is_undone) {
-        event->type = type_undone(event);
+        event->type =
+            whole->unclear_error && event->type != CHECK_EVENT_FAIL ? CHECK_EVENT_INFO : type_undone(event);
     }
     event->has_end = whole->ended || (whole->type && type_of(whole->type->text) == CHECK_EVENT_INFO);
     if (!whole->ended && whole->lasted) {
@@ -595,7 +640,7 @@ static bool set_whole(struct check_events *events, struct check_event *event, st
     if (has_end && check_moment_compare(event->ended, event->time) < 0) {
         return check_data_refuse(data, whole->ended->text, "a call that ends after it began");
     }
-    return true;
+    return settle_unclear_error(events, event, whole);
 }
 
 /* Returns false on invalid input. */
@@ -622,8 +667,10 @@ static bool set_map(struct check_events *events, const struct check_datum *map, 
         event->type = type_undone(event);
     } else if (event->type == CHECK_EVENT_OK && whole.is_unknown && !check_event_is(whole.type, "ok")) {
         event->type = CHECK_EVENT_INFO; /* An unsuccessful completion. */
+    } else if (check_event_is(whole.type, "ok")) {
+        whole.unclear_error = NULL;
     }
-    return true;
+    return settle_unclear_error(events, event, &whole);
 }
 
 /* Process, type, function and value, in this order. */
@@ -908,7 +955,7 @@ enum check_events_status check_events_next(struct check_events *events, struct c
         int c = check_data_peek(data);
         *event = (struct check_event){.number = events->number, .line = data->line, .index = -1};
         if (c < 0) {
-            return CHECK_EVENTS_END;
+            return end_of_text(events);
         }
         if (events->is_log || (c >= 'A' && c <= 'Z')) {
             enum check_events_status status = read_line(events, event);

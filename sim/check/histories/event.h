@@ -50,9 +50,12 @@ struct check_events {
     struct check_table fields; /* A cache of field names. */
     size_t end;
     uint32_t number;
-    bool is_log;               /* The text is parsed line by line. */
-    bool is_inside;            /* The history is a field of a map. */
-    struct base_bytes initial; /* The initial register value in that map, if any. */
+    bool is_log;                     /* The text is parsed line by line. */
+    bool is_inside;                  /* The history is a field of a map. */
+    struct base_bytes initial;       /* The initial register value in that map, if any. */
+    struct base_bytes unclear_error; /* The last read's error that may mean success, and its line. */
+    uint32_t unclear_line;
+    bool has_clear_read;
 };
 
 enum check_events_status { CHECK_EVENTS_ONE, CHECK_EVENTS_END, CHECK_EVENTS_WRONG };
@@ -69,8 +72,6 @@ const struct check_datum *check_event_field(const struct check_data *data, const
 /* The integer value, or 0 for anything else. */
 int64_t check_event_number(const struct check_datum *datum);
 bool check_event_is(const struct check_datum *datum, const char *text);
-/* Many clients fill their error field after a success too, with "OK", false or 0. */
-bool check_event_is_error(const struct check_datum *datum);
 /* Is it a client's word for a key that does not exist? */
 bool check_event_is_absence(const struct check_datum *datum);
 /* Whether these names could be the header of a table of events or operations. */

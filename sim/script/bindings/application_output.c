@@ -6,9 +6,9 @@
 #include "sim/script/bindings/application.h"
 
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/needs.h"
 #include "sim/script/text.h"
-#include "sim/world/evidence/served.h"
 #include "sim/world/member_options.h"
 
 #include <stdio.h>
@@ -214,7 +214,6 @@ int script_output_await(lua_State *lua, sim_machine_number machine)
     wait->object = pattern;
     wait->number = machine;
     wait->within_ns = within_ns;
-    run->expects++;
-    sim_served_asserted(run->world);
+    script_assertion_begun(run);
     return script_wait(lua, wait, sim_world_now(run->world) + within_ns, end_await);
 }

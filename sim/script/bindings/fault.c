@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/member.h"
 
+#include "sim/script/inputs.h"
 #include "sim/world/deployment.h"
 
 static const char image_name[] = "image of a directory";
@@ -104,6 +105,7 @@ void script_disk(lua_State *lua, sim_machine_number member)
         script_argument_error(lua, 2, call, "a table");
     }
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &reading);
+    script_count_settings(lua, 2, call);
     read_errors(lua, &path, &reading);
     read_file(lua, &path, &reading);
     sim_member_set_disk(world, member, &reading.behaviour);

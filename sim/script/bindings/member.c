@@ -10,6 +10,7 @@
 #include "sim/script/bindings/processes.h"
 #include "sim/script/compose/pods.h"
 #include "sim/script/file.h"
+#include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
@@ -523,6 +524,7 @@ void script_clock(lua_State *lua, sim_machine_number machine, const char *call)
         script_argument_error(lua, 2, call, "a table");
     }
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &options);
+    script_count_settings(lua, 2, call);
     if (options.drift_ppm != INT64_MIN) {
         script_check_done(lua, call, sim_machine_drift(world, machine, options.drift_ppm));
     }

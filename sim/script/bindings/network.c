@@ -4,6 +4,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/file.h"
+#include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/port_cut.h"
@@ -167,6 +168,7 @@ int script_cluster_link(lua_State *lua)
     }
     sim_link_options(run->world, from, to, &options);
     script_link_read(lua, 4, &path, &options);
+    script_count_settings(lua, 4, path.call);
     sim_link(run->world, from, to, &options);
     return 0;
 }
@@ -181,6 +183,7 @@ int script_cluster_network(lua_State *lua)
     }
     sim_link_options(run->world, 0, 0, &options);
     script_link_read(lua, 2, &path, &options);
+    script_count_settings(lua, 2, path.call);
     sim_network(run->world, &options);
     return 0;
 }

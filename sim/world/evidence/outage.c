@@ -22,8 +22,7 @@ static bool is_lost(const struct sim_machine *machine)
     return machine->as_member.is_booting && age_ns > START_ELECTIONS * world->options.cluster.election_ns;
 }
 
-/* As bits by number, from bit 0. */
-static uint64_t lost_members(const struct sim_world *world)
+uint64_t sim_served_lost_members(const struct sim_world *world)
 {
     uint64_t lost = 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
@@ -32,17 +31,17 @@ static uint64_t lost_members(const struct sim_world *world)
     return lost;
 }
 
-void sim_served_observed(struct sim_world *world)
+void sim_served_observed(struct sim_world *world, uint64_t lost)
 {
     struct sim_served *served = world->served;
     served->assertion_count++;
-    served->asserted_lost = lost_members(world);
+    served->asserted_lost = (served->asserted_lost | lost) & sim_served_lost_members(world);
 }
 
 static bool is_outage_asserted(const struct sim_world *world)
 {
     const struct sim_served *served = world->served;
-    bool has_lost_since = (lost_members(world) & ~served->asserted_lost) != 0;
+    bool has_lost_since = (sim_served_lost_members(world) & ~served->asserted_lost) != 0;
     bool had_lost_half = 2 * (uint32_t)__builtin_popcountll(served->asserted_lost) >= world->member_count;
     return served->assertion_count > 0 && (!has_lost_since || had_lost_half);
 }
@@ -66,7 +65,7 @@ void served_check_outage(struct sim_world *world)
         check_fact_missing(
             world->check, CHECK_FACT_SERVED,
             "%s, so recovery and the final state are unchecked. If that is intended, assert it "
-            "with expect once the members are down, or set tolerance = \"exceeded\"",
+            "with expect in run once the members are down, or set tolerance = \"exceeded\"",
             what);
     }
 }

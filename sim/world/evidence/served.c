@@ -166,7 +166,6 @@ void sim_served_asserted(struct sim_world *world)
 {
     world->served->is_start_asserted = true;
     world->served->is_request_asserted = world->served->has_sent;
-    sim_served_observed(world);
 }
 
 void sim_served_lost_quorum(struct sim_world *world)

@@ -41,8 +41,10 @@ void sim_served_contacted(struct sim_world *world);
 void sim_served_stalled(struct sim_world *world);
 /* The scenario has evaluated an assertion of its own. */
 void sim_served_asserted(struct sim_world *world);
-/* An assertion that took time, such as `eventually`, has ended. */
-void sim_served_observed(struct sim_world *world);
+/* The members that the final healing would not bring back, as bits by number, from bit 0. */
+uint64_t sim_served_lost_members(const struct sim_world *world);
+/* An assertion has taken the loss of these members into account. */
+void sim_served_observed(struct sim_world *world, uint64_t lost);
 /* The run has settled, and no cluster has a live quorum. */
 void sim_served_lost_quorum(struct sim_world *world);
 /* Finds two members of a driver's cluster that both say that they lead. */

@@ -43,6 +43,12 @@ enum served_workload_kind {
     SERVED_KEEPALIVE,
     SERVED_REVOKE,
     SERVED_WATCH,
+    SERVED_ADD_MEMBER,
+    SERVED_REMOVE_MEMBER,
+    SERVED_PROMOTE,
+    SERVED_CHANGE_MEMBERS,
+    SERVED_TRANSFER,
+    SERVED_COMPACT,
     SERVED_TRANSACT, /* From here on, general operations. */
     SERVED_APPEND,
     SERVED_ADD,
@@ -53,6 +59,7 @@ enum served_workload_kind {
 
 struct served_workload {
     bool was_sent;
+    bool was_refused; /* Every time; only for administrative requests. */
     uint64_t earlier_assertions; /* How many preceded its first request. */
     struct served_outcomes outcomes;
     uint64_t failed_ns;   /* Of the last failure. */
@@ -73,7 +80,7 @@ struct sim_served {
     bool is_start_asserted;   /* One has followed the last start of an empty member, */
     bool is_request_asserted; /* or the first request. */
     uint64_t assertion_count;
-    uint64_t asserted_lost; /* The members that were lost at the last assertion; see outage.c. */
+    uint64_t asserted_lost; /* The members whose loss the scenario has asserted; see outage.c. */
     bool lacks_quorum;      /* At the end. */
     struct served_workload workloads[SERVED_WORKLOAD_COUNT];
     bool has_generator;  /* c:load or c:workload was called, */

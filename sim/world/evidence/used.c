@@ -11,6 +11,7 @@
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/state.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdio.h>
@@ -29,14 +30,20 @@ struct kind {
 };
 
 static const struct kind kinds[SERVED_WORKLOAD_COUNT] = {
-    [SERVED_GET] = {"get", WIRE_KV, KV_RANGE, 0},
-    [SERVED_PUT] = {"put", WIRE_KV, KV_PUT, 0},
-    [SERVED_DELETE] = {"delete", WIRE_KV, KV_DELETE_RANGE, 0},
-    [SERVED_TXN] = {"swap or transaction", WIRE_KV, KV_TXN, 0},
+    [SERVED_GET] = {"get", WIRE_KV, KV_RANGE, .guarantee = 0},
+    [SERVED_PUT] = {"put", WIRE_KV, KV_PUT, .guarantee = 0},
+    [SERVED_DELETE] = {"delete", WIRE_KV, KV_DELETE_RANGE, .guarantee = 0},
+    [SERVED_TXN] = {"swap or transaction", WIRE_KV, KV_TXN, .guarantee = 0},
     [SERVED_GRANT] = {"grant", WIRE_LEASE_GRANT, .guarantee = CHECK_BIT(LEASE)},
     [SERVED_KEEPALIVE] = {"keepalive", WIRE_LEASE_KEEPALIVE, .guarantee = 0},
     [SERVED_REVOKE] = {"revoke", WIRE_LEASE_REVOKE, .guarantee = 0},
     [SERVED_WATCH] = {"watch", WIRE_WATCH_CREATE, .guarantee = 0},
+    [SERVED_ADD_MEMBER] = {"addition of a member", WIRE_MEMBER_ADD, .guarantee = 0},
+    [SERVED_REMOVE_MEMBER] = {"removal of a member", WIRE_MEMBER_REMOVE, .guarantee = 0},
+    [SERVED_PROMOTE] = {"promotion", WIRE_MEMBER_PROMOTE, .guarantee = 0},
+    [SERVED_CHANGE_MEMBERS] = {"joint membership change", WIRE_MEMBER_CHANGE, .guarantee = 0},
+    [SERVED_TRANSFER] = {"leadership transfer", WIRE_MOVE_LEADER, .guarantee = 0},
+    [SERVED_COMPACT] = {"compaction", WIRE_COMPACT, .guarantee = 0},
     [SERVED_TRANSACT] = {"txn", WIRE_OPERATION, .guarantee = CHECK_BIT(ISOLATION)},
     [SERVED_APPEND] = {"send", WIRE_OPERATION, .guarantee = CHECK_BIT(LOG)},
     [SERVED_ADD] = {"add", WIRE_OPERATION, .guarantee = CHECK_BIT(LOG)},
@@ -89,6 +96,19 @@ static bool is_checked_refusal(const struct wire_request *request, enum base_sta
            status == BASE_COMPACTED;
 }
 
+static bool is_administrative(enum served_workload_kind kind)
+{
+    return kind >= SERVED_ADD_MEMBER && kind <= SERVED_COMPACT;
+}
+
+/* The cluster has rejected an administrative request for what it asks, so the scenario has tested something else. */
+static bool is_refusal(enum base_status status)
+{
+    return status == BASE_MEMBER_NOT_FOUND || status == BASE_MEMBER_NOT_LEARNER || status == BASE_LEARNER_NOT_READY ||
+           status == BASE_TOO_MANY_LEARNERS || status == BASE_NOT_ENOUGH_STARTED_MEMBERS ||
+           status == BASE_BAD_LEADER_TRANSFEREE || status == BASE_FUTURE_REVISION || status == BASE_UNHEALTHY;
+}
+
 void sim_used_returned(struct sim_world *world, uint32_t client, const struct wire_request *request,
                        const struct wire_response *response)
 {
@@ -105,6 +125,8 @@ void sim_used_returned(struct sim_world *world, uint32_t client, const struct wi
     } else if (!workload->outcomes.has_succeeded) {
         served_note_failure(world, &workload->outcomes, response->status);
         workload->doubt_count += workload->outcomes.has_failed && caller->written_ns > workload->failed_ns;
+        /* After an attempt with an unknown outcome, a refusal may mean that the attempt succeeded. */
+        workload->was_refused = is_refusal(response->status) && (workload->was_refused || !workload->outcomes.has_failed);
         workload->outcomes.has_failed = true;
         workload->failed_ns = world->now_ns;
     }
@@ -128,14 +150,16 @@ static bool has_failed_without_cause(const struct served_workload *workload)
 }
 
 /* Returns the guarantees that the workloads should have tested. */
-static uint64_t count_workloads(struct sim_world *world, bool is_excused)
+static uint64_t count_workloads(struct sim_world *world, bool is_excused, bool is_random)
 {
     uint64_t attempted = 0;
     for (enum served_workload_kind kind = 0; kind < SERVED_WORKLOAD_COUNT; kind++) {
         const struct served_workload *workload = &world->served->workloads[kind];
         bool has_evidence = workload->outcomes.has_succeeded;
         bool is_due = has_failed_without_cause(workload);
-        if (kind == SERVED_WATCH) {
+        if (is_administrative(kind)) {
+            is_due = workload->was_refused && !is_random;
+        } else if (kind == SERVED_WATCH) {
             has_evidence = check_armed(world->check, CHECK_WATCH) > 0;
             is_due = (check_plan_of(world->check).running & CHECK_BIT(WATCH)) &&
                      world->served->writes.has_succeeded && !sim_has_fault(world) &&
@@ -194,14 +218,14 @@ static void count_guarantees(struct sim_world *world, uint64_t due)
     }
 }
 
-void sim_used_conclude(struct sim_world *world, bool must_test_all)
+void sim_used_conclude(struct sim_world *world, bool must_test_all, bool is_random)
 {
     if (world->member_count == 0) {
         return;
     }
     /* Without a final write, the fact that the cluster served is waived or missing. */
     bool is_excused = !world->is_settled || !world->has_probed_write || sim_steps_have_fault(world);
-    uint64_t due = count_workloads(world, is_excused);
+    uint64_t due = count_workloads(world, is_excused, is_random || world->faults->has_nemesis);
     if (world->served->has_generator && (world->served->has_sent_since || !is_excused)) {
         add_count(world, SIM_USED_WORKLOAD, "generated request", world->served->has_sent_since);
     }

@@ -30,6 +30,6 @@ void sim_used_returned(struct sim_world *world, uint32_t client, const struct wi
                        const struct wire_response *response);
 /* Adds the counts, for a run that has reached its end. A default fuzz campaign must test every guarantee, and
  * any other only those whose requests it sends. */
-void sim_used_conclude(struct sim_world *world, bool must_test_all);
+void sim_used_conclude(struct sim_world *world, bool must_test_all, bool is_random);
 
 #endif

@@ -67,6 +67,25 @@ options='tolerance = "exceeded",'
 verdict 0 "$wipe"
 options=''
 
+test_case 'a monitor in the background asserts no outage'
+verdict 3 "spawn(function() always(function() return #c == 3 end, { during = 5 }) end); $wipe; sleep(6)"
+verdict 3 "spawn(function() for _ = 1, 6 do expect(cli:get('k') ~= 'x'); sleep(1) end end); sleep(2); $wipe; sleep(20)"
+lacks served
+verdict 0 "$wipe; spawn(function() expect(not cli:put('k', 'w')) end); sleep(20)"
+verdict 0 "spawn(function() sleep(1); $wipe; expect(not cli:put('k', 'w')) end); sleep(20)"
+
+test_case 'a fault without settings'
+for call in 'c[1]:disk {}' 'c[1]:clock {}' 'c:link(c[1], c[2], {})' 'c:network {}'; do
+    verdict 3 "$call; cli:put('k', 'v')"
+    lacks inputs
+done
+
+test_case 'an administrative request that is always refused'
+verdict 3 'cli:put("k", "v"); c:promote(c[1])'
+lacks inputs
+verdict 0 'cli:put("k", "v"); expect(not c:promote(c[1]))'
+verdict 0 'cli:put("k", "v"); local m = c:add_member { learner = true }; sleep(2); c:promote(m)'
+
 test_case 'a server that never recovers, and guarantees no progress'
 driver 'd.guarantees = { "history" }
 local stuck, started

@@ -1,0 +1,38 @@
+/* A monitor in the background asserts the same thing whatever happens, so it does not show that the author meant the
+ * cluster to die. An assertion refers to a lost member only in the scenario's own function, in a task that injects
+ * faults, or in a task that one of those has spawned since the loss. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/assertions.h"
+
+#include "sim/world/evidence/served.h"
+#include "sim/world/fault_spans.h"
+
+uint64_t script_fault_total(const struct script_run *run)
+{
+    uint32_t count = 0;
+    (void)sim_fault_spans(run->world, &count);
+    return count + sim_fault_spans_dropped(run->world);
+}
+
+uint64_t script_known_losses(const struct script_run *run)
+{
+    const struct script_task *task = run->current;
+    if (!task) {
+        return 0;
+    }
+    bool is_injecting = script_fault_total(run) != run->faults_before_task;
+    return sim_served_lost_members(run->world) & (is_injecting ? UINT64_MAX : task->known_losses);
+}
+
+void script_assertion_begun(struct script_run *run)
+{
+    run->expects++;
+    sim_served_asserted(run->world);
+    sim_served_observed(run->world, script_known_losses(run));
+}
+
+/* It has waited for a change, so it is no monitor. */
+void script_assertion_fulfilled(const struct script_run *run)
+{
+    sim_served_observed(run->world, sim_served_lost_members(run->world));
+}

@@ -1,0 +1,17 @@
+/* Tells the simulation which outcomes a scenario has asserted, and so means (sim/world/evidence). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_ASSERTIONS_H
+#define SIM_SCRIPT_ASSERTIONS_H
+
+#include "sim/script/run.h"
+
+/* The current task or a callback evaluates an assertion, or begins one that takes time. */
+void script_assertion_begun(struct script_run *run);
+/* The condition of `eventually` has become true. */
+void script_assertion_fulfilled(const struct script_run *run);
+/* The lost members to which an assertion made now can refer, as bits by number. */
+uint64_t script_known_losses(const struct script_run *run);
+/* Grows with each injected fault. */
+uint64_t script_fault_total(const struct script_run *run);
+
+#endif
