@@ -38,12 +38,16 @@ if("$ENV{FAULTLINE_DEEP}" STREQUAL "1") # tests/run.sh configures on every run.
     set(hang_timeout 7200)
 endif()
 
-# Any test may print "skipped: REASON" and exit with status 77.
-function(faultline_allow_skips)
+# Any test may print "skipped: REASON" and exit with status 77. limited.sh records its CPU time.
+function(faultline_finish_tests)
     get_directory_property(tests TESTS)
     set_tests_properties(${tests} PROPERTIES SKIP_RETURN_CODE 77)
+    file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/cpu)
+    foreach(test ${tests})
+        set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT FAULTLINE_CPU_FILE=${PROJECT_BINARY_DIR}/cpu/${test})
+    endforeach()
 endfunction()
-cmake_language(DEFER CALL faultline_allow_skips)
+cmake_language(DEFER CALL faultline_finish_tests)
 
 function(faultline_test layer folder)
     cmake_parse_arguments(PARSE_ARGV 2 arg "" "SECONDS" "SOURCES;NEEDS" )
@@ -146,13 +150,13 @@ faultline_test(check . SOURCES rig.c test_bootstrap.c test_calm.c test_catchup.c
 faultline_test_program(published check SOURCES check/published.c ARGUMENTS ${test_data})
 faultline_test_program(history_fuzz check SOURCES check/history_fuzz.c ARGUMENTS 20000)
 target_link_libraries(history_fuzz PRIVATE PkgConfig::FAULTLINE_JANSSON)
-add_test(NAME check_fuzz COMMAND history_fuzz 200 1000000 $<TARGET_FILE:faultline>)
+add_test(NAME check_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:history_fuzz> 200 1000000 $<TARGET_FILE:faultline>)
 set_tests_properties(check_fuzz PROPERTIES LABELS "check" TIMEOUT ${hang_timeout})
 
 faultline_test(script . SOURCES golden.c test_golden.c test_tape.c SECONDS 120)
 faultline_test_program(script_fuzz script SOURCES script/script_fuzz.c
     ARGUMENTS ${CMAKE_CURRENT_SOURCE_DIR}/script 500)
-add_test(NAME program_fuzz COMMAND script_fuzz ${CMAKE_CURRENT_SOURCE_DIR}/script 100 1000 $<TARGET_FILE:faultline>)
+add_test(NAME program_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:script_fuzz> ${CMAKE_CURRENT_SOURCE_DIR}/script 100 1000 $<TARGET_FILE:faultline>)
 set_tests_properties(program_fuzz PROPERTIES LABELS "script" TIMEOUT ${hang_timeout})
 target_compile_definitions(test_script PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/script")
 
@@ -166,7 +170,7 @@ faultline_test_program(csv_fuzz script SOURCES input/csv_fuzz.c)
 foreach(name curves histories limits warnings)
     faultline_test_script(input_${name} "script" input/${name}.sh $<TARGET_FILE:faultline> ${FAULTLINE_SANITIZE})
 endforeach()
-add_test(NAME input_fields COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/input/fields.py $<TARGET_FILE:faultline>
+add_test(NAME input_fields COMMAND ${limited} 3600 python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/input/fields.py $<TARGET_FILE:faultline>
     ${PROJECT_SOURCE_DIR}/scenarios/manual/histories.md)
 set_tests_properties(input_fields PROPERTIES LABELS "check;unsanitized" TIMEOUT ${hang_timeout})
 include(server/tests.cmake)

@@ -78,15 +78,22 @@ as_one() {
 # shellcheck disable=SC2016 # The jobs expand these.
 pull_request() {
     rm -rf "$all/repository"
-    "$program" init "$all/repository" --ci "$system" --server etcd >/dev/null
-    sed -i 's/faultline server --get etcd/faultline version/; s/ --server etcd//' "$all/repository/$file"
+    # The variable makes git treat the workspace as another user's.
+    FAULTLINE_BUILD_SERVER='GIT_TEST_ASSUME_DIFFERENT_OWNER=1 git status # "quotes", a \ and a line break
+        test -d scenarios; basename "$PWD" >"$1"' "$program" init "$all/repository" --ci "$system" --server etcd >/dev/null
+    sed -i 's/faultline server --get etcd/faultline version/; s/ --server etcd//; s/ --known shipped//' "$all/repository/$file"
     echo 'mkdir faultline-report; cat "$1" "$2" >faultline-report/folders' >"$all/repository/pull-request.sh"
     commit "$all/repository"
     git -C "$all/repository" remote add origin "$all/repository"
-    FAULTLINE_BUILD_SERVER='test -d scenarios; basename "$PWD" >"$1"'
     jobs "$file" 0
-    FAULTLINE_BUILD_SERVER=''
     is "the folders" "job .faultline-base" "$(find "$all/artifacts" -name folders -exec paste -sd " " {} +)"
+}
+
+# The settings are in the file, so changing one means writing it again.
+regenerate() {
+    rm -rf generated
+    "$program" init generated --ci "$system" >/dev/null
+    cp "generated/$file" "$all/repository/$file"
 }
 
 for system in github gitlab; do
@@ -102,6 +109,7 @@ for system in github gitlab; do
         : >builds
         FAULTLINE_REF=$(git -C source rev-parse HEAD)
         commit source
+        regenerate
         jobs $file 0
         as_one
     fi
@@ -121,14 +129,26 @@ END
 
     test_case "$system: a branch that has moved is built again, and an archive is not built"
     FAULTLINE_REF=main
+    regenerate
     jobs $file 1
     is "the version" "$(git -C source rev-parse main)" "$(ls "$all/cache")"
     FAULTLINE_URL=file://$work/faultline.tar.gz
+    regenerate
     jobs $file 1
     FAULTLINE_URL=file://$work/source
     is "builds" 2 "$(wc -l <builds)"
 
     test_case "$system: a pull request builds the server twice, and runs the recipe"
     pull_request
+    if [ $system = github ]; then
+        is "failure modes in the summary" 5 "$(grep -c '^\*\*.*\*\* Writes' "$all/summary")"
+    else
+        test_case "$system: so does a merge request's pipeline"
+        (export MERGE_BASE=HEAD && pull_request)
+    fi
 done
+
+test_case "credentials stay out of the file"
+FAULTLINE_URL=https://user:secret@example.invalid/faultline.git
+ends_saying 2 credentials init refused
 finish

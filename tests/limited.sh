@@ -1,11 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # limited.sh SECONDS COMMAND…: limit the CPU time of each process of a test. Unlike a wall-clock timeout,
-# this does not depend on machine load. Deep tests get ten times as much.
+# this does not depend on machine load. Deep tests get ten times as much. The time used goes to FAULTLINE_CPU_FILE.
 set -eu
 [ "${FAULTLINE_DEEP:-}" = 1 ] && factor=10 || factor=1
 # ulimit -t is not POSIX, but dash and bash have it.
 # shellcheck disable=SC3045
 ulimit -t $(($1 * factor))
 shift
-exec "$@"
+[ -n "${FAULTLINE_CPU_FILE:-}" ] || exec "$@"
+cpu_file=$FAULTLINE_CPU_FILE status=0
+unset FAULTLINE_CPU_FILE
+"$@" || status=$?
+times >"$cpu_file"
+exit "$status"

@@ -120,3 +120,16 @@ sqlite3 all.db .dump >all.sql
 cmp one.sql all.sql
 grep -qi requeue ctld.log || { cat ctld.log; echo "slurm: found no task that was run again, expected part 2"; exit 1; }
 echo "slurm: all parts are there, and the same as one run"
+
+mkdir sweep sweep/merged
+cd sweep
+cp "$source/tests/campaign/failover.lua" .
+sbatch --array=1-8 --output=task-%a.log "$source/scenarios/ci/slurm.sh" sweep failover.lua
+until_so 300 is_over
+faultline merge part-*.db -o merged/results.db
+faultline sweep failover.lua -o merged -q
+faultline sweep failover.lua -o one -q
+[ ! -e merged/earlier ] || { echo "slurm: the sweep did not use the merged runs"; exit 1; }
+cmp one/failover.csv merged/failover.csv
+cmp one/failover.svg merged/failover.svg
+echo "slurm: the merged figure is that of one machine"

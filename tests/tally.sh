@@ -53,6 +53,7 @@ check() {
     "$@" >"$log" 2>&1 || status=$?
     count
     printf '%5d s %5d CPU-s  %-4s  %s%s\n' $(($(date +%s) - began)) "$cpu" $result "$name" "${counts:+: $counted}"
+    sed -n 's/^cpu: /    /p' "$log" | head -n 5
     sed -n 's/^ *skipped: /    skipped: /p' "$log"
     [ $result = FAIL ] || return 0
     { grep -E -A 12 'error[: ]|FAIL|\*\*\*[^S]' "$log" || tail -n 40 "$log"; } | head -n 200
@@ -63,8 +64,10 @@ check() {
 # run_ctest FOLDER OPTION…: ctest counts a skipped test as passed, so count from its JUnit report.
 run_ctest() {
     report=$(realpath "$1")/ctest.xml ctest_status=0
-    rm -f "$report"
+    rm -f "$report" "$1"/cpu/*
     ctest --output-on-failure --no-tests=error --output-junit "$report" --test-dir "$@" || ctest_status=$?
+    awk -F '[ms ]+' 'FNR == 2 { name = FILENAME; sub(".*/", "", name)
+        printf "cpu: %6.1f s  %s\n", ($1 + $3) * 60 + $2 + $4, name }' "$1"/cpu/* | sort -k 2,2nr
     perl -0777 -ne '
         my ($passed, $failed, $skipped) = (0, 0, 0);
         while (m{<testcase name="([^"]*)"[^>]*status="(\w+)"(.*?)</testcase>}gs) {

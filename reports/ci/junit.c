@@ -83,7 +83,6 @@ static void write_unmet(struct report_xml *writer, const struct campaign_tally *
 static void write_figures(struct report_xml *writer, const struct campaign *campaign,
                           const struct campaign_tally *tally)
 {
-    report_xml_open(writer, "system-out");
     char text[96];
     (void)snprintf(text, sizeof text, "%" PRIu64 " %s%s", tally->runs, exhaust_run_noun(tally->scenario),
                    tally->runs == 1 ? "" : "s");
@@ -117,7 +116,6 @@ static void write_figures(struct report_xml *writer, const struct campaign *camp
         report_xml_text(writer, "\ncheckers: ");
         report_xml_text(writer, campaign_checkers_text(tally->checkers, checkers));
     }
-    report_xml_close(writer);
 }
 
 /* It has no failure so far, but its remaining seeds might have had one. */
@@ -143,6 +141,31 @@ static const char *why_not_judged(const struct campaign_tally *tally, char text[
     return campaign_lacks_faults(tally) ? CAMPAIGN_NO_FAULT : "no failure could be planted";
 }
 
+static bool is_failed(const struct campaign_tally *tally)
+{
+    return tally->violated > 0 || campaign_demand_fails(tally);
+}
+
+/* Jenkins shows only a case's first error, even if it has failures. Those of a failed case therefore become text. */
+static void write_errors_as_text(struct report_xml *writer, const struct campaign *campaign,
+                                 const struct campaign_tally *tally)
+{
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        const struct campaign_failure *failure = &tally->failures[i];
+        if (failure->kind != CAMPAIGN_SHOWN && failure->kind != CAMPAIGN_VIOLATED) {
+            char *story = report_text_story(campaign, tally, failure);
+            report_xml_text(writer, "\n");
+            report_xml_text(writer, story);
+            free(story);
+        }
+    }
+    if (is_empty(tally)) {
+        char text[SCRIPT_TEXT_MAX];
+        report_xml_text(writer, "\n");
+        report_xml_text(writer, why_not_judged(tally, text));
+    }
+}
+
 static void write_case(struct report_xml *writer, const struct campaign *campaign,
                        const struct campaign_tally *tally)
 {
@@ -155,25 +178,26 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
         report_xml_close(writer);
     }
     for (size_t i = 0; i < tally->failure_count; i++) {
-        if (tally->failures[i].kind != CAMPAIGN_SHOWN) {
+        if (tally->failures[i].kind == CAMPAIGN_VIOLATED ||
+            (tally->failures[i].kind != CAMPAIGN_SHOWN && !is_failed(tally))) {
             write_failure(writer, campaign, tally, &tally->failures[i]);
         }
     }
     write_unmet(writer, tally);
-    if (is_cut_short(tally) || is_empty(tally)) {
+    if (!is_failed(tally) && (is_cut_short(tally) || is_empty(tally))) {
         report_xml_open(writer, "error");
         char text[SCRIPT_TEXT_MAX];
         report_xml_attribute(writer, "message", why_not_judged(tally, text));
         report_xml_attribute(writer, "type", "not judged");
         report_xml_close(writer);
     }
+    report_xml_open(writer, "system-out");
     write_figures(writer, campaign, tally);
+    if (is_failed(tally)) {
+        write_errors_as_text(writer, campaign, tally);
+    }
     report_xml_close(writer);
-}
-
-static bool is_failed(const struct campaign_tally *tally)
-{
-    return tally->violated > 0 || campaign_demand_fails(tally);
+    report_xml_close(writer);
 }
 
 static bool is_error(const struct campaign_tally *tally)

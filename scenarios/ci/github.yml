@@ -1,31 +1,37 @@
 # Runs this repository's scenarios in shards on GitHub Actions, and merges the results.
 # Save it as .github/workflows/faultline.yml
-# Set the repository's variable FAULTLINE_URL (Settings, Actions, Variables) to the address of
-# Faultline: the URL of an archive that ends in .tar.gz, or the git URL of its source. The source is
-# built at the commit below, or at the commit, tag or branch in the variable FAULTLINE_REF. Either is cached.
 # `faultline init --server NAME` writes this file for a real server.
 name: faultline
 on: [push, pull_request]
+permissions:
+  contents: read
+# The settings are in this file because a pull request from a fork gets none of the repository's variables.
+env:
+  # The URL of a Faultline archive that ends in .tar.gz, or the git URL of its source. Either is cached.
+  FAULTLINE_URL: ""
+  # With a git URL, the commit, tag or branch to build.
+  FAULTLINE_REF: ""
+  # FAULTLINE_BUILD_SERVER, in a server's repository, is a shell command that installs a compiler and builds the
+  # current folder into the file "$1". If FAULTLINE_BUILD_SERVER is empty, changes to the server are not tested.
+  FAULTLINE_BUILD_SERVER: ""
 jobs:
   build:
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 30
-    env:
-      FAULTLINE_URL: ${{ vars.FAULTLINE_URL }}
-      FAULTLINE_REF: ${{ vars.FAULTLINE_REF }}
+    outputs: { builds_server: "${{ env.FAULTLINE_BUILD_SERVER != '' }}" } # A job's `if` cannot read `env`.
     steps:
       - name: choose the version
         run: |
           apt-get -qq update
           apt-get -qq -y install --no-install-recommends git curl ca-certificates >/dev/null
           version=${FAULTLINE_REF:-HEAD}
-          case ${FAULTLINE_URL:?is not set, expected the URL of an archive or of a git repository} in
+          case ${FAULTLINE_URL:?is empty at the top of this file, expected the URL of an archive or of a git repository} in
           *.tar.gz* | *.tgz*) version=$(echo "$FAULTLINE_URL" | sha256sum | cut -c 1-40) ;;
           *) version=$({ echo "$version"; git ls-remote "$FAULTLINE_URL" | grep -E "\s(refs/(heads|tags)/)?$version$" || :; } | cut -f 1 | tail -n 1) ;;
           esac
           echo "$version" >faultline.version
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           key: faultline-${{ hashFiles('faultline.version') }}
           path: faultline-cache
@@ -47,7 +53,7 @@ jobs:
               mv "$source/faultline.tar.gz" "faultline-cache/$version"
           fi
           cp "faultline-cache/$version" faultline.tar.gz
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: faultline-archive
           path: faultline.tar.gz
@@ -67,8 +73,8 @@ jobs:
     steps:
       - name: remove files of earlier jobs
         run: rm -rf part-*.db faultline.tar.gz
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           name: faultline-archive
       - name: install faultline
@@ -81,7 +87,7 @@ jobs:
         run: env -u GITHUB_ACTIONS faultline run scenarios --shard auto --db "part-$STRATEGY_JOB_INDEX.db" || [ $? != 2 ]
       - name: upload the shard
         if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: faultline-part-${{ strategy.job-index }}
           path: part-*.db
@@ -96,8 +102,8 @@ jobs:
     steps:
       - name: remove files of earlier jobs
         run: rm -rf part-*.db faultline.tar.gz faultline-report
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: faultline-*
           merge-multiple: true
@@ -113,7 +119,7 @@ jobs:
       - name: upload the report
         # A cancelled job could upload a stale report.
         if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: faultline-report
           path: faultline-report

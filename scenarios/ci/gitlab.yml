@@ -1,9 +1,25 @@
 # Runs this repository's scenarios in shards on GitLab, and merges the results.
 # Save it as .gitlab-ci.yml, or include it from there; its jobs are in the stage `test`.
-# Set the project's variable FAULTLINE_URL (Settings, CI/CD, Variables) to the address of
-# Faultline: the URL of an archive that ends in .tar.gz, or the git URL of its source. The source is
-# built at the commit below, or at the commit, tag or branch in the variable FAULTLINE_REF. Either is cached.
 # `faultline init --server NAME` writes this file for a real server.
+
+# The settings are in this file because unprotected branches and forks do not get a project's protected variables.
+variables:
+  # The URL of a Faultline archive that ends in .tar.gz, or the git URL of its source. Either is cached.
+  FAULTLINE_URL: ""
+  # With a git URL, the commit, tag or branch to build.
+  FAULTLINE_REF: ""
+  # FAULTLINE_BUILD_SERVER, in a server's repository, is a shell command that installs a compiler and builds the
+  # current folder into the file "$1". If FAULTLINE_BUILD_SERVER is empty, changes to the server are not tested.
+  FAULTLINE_BUILD_SERVER: { value: "", expand: false }
+
+# One pipeline for each change: the merge request's if there is one. An including file's own rules replace these.
+workflow:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS
+      when: never
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - when: always
+
 faultline build:
   image: debian:12
   timeout: 30 minutes
@@ -15,7 +31,7 @@ faultline build:
       apt-get -qq update
       apt-get -qq -y install --no-install-recommends git curl ca-certificates >/dev/null
       version=${FAULTLINE_REF:-HEAD}
-      case ${FAULTLINE_URL:?is not set, expected the URL of an archive or of a git repository} in
+      case ${FAULTLINE_URL:?is empty at the top of this file, expected the URL of an archive or of a git repository} in
       *.tar.gz* | *.tgz*) version=$(echo "$FAULTLINE_URL" | sha256sum | cut -c 1-40) ;;
       *) version=$({ echo "$version"; git ls-remote "$FAULTLINE_URL" | grep -E "\s(refs/(heads|tags)/)?$version$" || :; } | cut -f 1 | tail -n 1) ;;
       esac

@@ -1,6 +1,8 @@
 # Runs one campaign as a Kubernetes Indexed Job: kubectl apply -f kubernetes.yml
 # Fill in an image that contains faultline, your scenarios, and a ReadWriteMany volume with POSIX locks.
 # Afterwards, `faultline merge part-*.db -o all.db` on that volume gives the verdict and any missing shards.
+# For experiments, change `args` to sweep. Then merge into figures/results.db, and repeat those
+# arguments with `-o figures`, which draws the stored runs.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -41,8 +43,10 @@ spec:
             - sh
             - -c
             - |
-              faultline run /scenarios --seeds 100000 --shard auto/64 --jobs 1 -q \
+              faultline "$@" --shard auto/64 --jobs 1 -q \
                 --db "part-$JOB_COMPLETION_INDEX.db" --resume-or-start || [ $? = 1 ]
+            - sh
+          args: [run, /scenarios, --seeds, "100000"] # Or: [sweep, /scenarios, --trials, "10000"]
           resources:
             requests:
               cpu: "1"

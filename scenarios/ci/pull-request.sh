@@ -27,7 +27,7 @@ fails_fast=''
 for option; do
     [ "$option" != --fail-fast ] || fails_fast=yes
 done
-set -- --server "$server" --known "$known" -q "$@"
+set -- --server "$server" ${known:+--known "$known"} -q "$@"
 mkdir -p "$reports"
 for name in claims fuzz steps base costs; do
     rm -f "$reports/$name.db" "$reports/$name.html" "$reports/$name.xml"

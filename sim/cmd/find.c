@@ -4,6 +4,9 @@
 
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
+#include "sim/cmd/plan.h"
+#include "sim/script/catalogue/catalogue.h"
+#include "sim/server/host/cache.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -93,4 +96,21 @@ void cmd_find_words(struct campaign_arguments *arguments)
         const char *path = name[strspn(name, "/")] != '\0' ? find(name) : NULL;
         arguments->words[i] = path ? path : arguments->words[i];
     }
+}
+
+const char *cmd_find_catalogue(const char *server)
+{
+    static char path[2 * CMD_FOLDER_MAX];
+    if (strcmp(server, "etcd") == 0 || server_is_release(server)) {
+        (void)snprintf(path, sizeof path, "%s", cmd_find_scenarios("servers/etcd/" SCRIPT_CATALOGUE_FILE));
+    } else {
+        const char *driver = cmd_find_driver(server);
+        if (!driver) {
+            return NULL;
+        }
+        const char *slash = strrchr(driver, '/');
+        (void)snprintf(path, sizeof path, "%.*s" SCRIPT_CATALOGUE_FILE, slash ? (int)(slash + 1 - driver) : 0,
+                       driver);
+    }
+    return access(path, F_OK) == 0 ? path : NULL;
 }

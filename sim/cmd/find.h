@@ -10,5 +10,7 @@
 const char *cmd_find_scenarios(const char *name);
 /* Replaces each argument that is not an existing path but names a suite. */
 void cmd_find_words(struct campaign_arguments *arguments);
+/* The server's catalogue of known bugs, valid until the next call. NULL if it has none. */
+const char *cmd_find_catalogue(const char *server);
 
 #endif

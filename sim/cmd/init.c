@@ -60,10 +60,8 @@ static const struct campaign_argument known[] = {
     {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
     {"--server", "NAME|DRIVER.lua", "make CI download this server and run the scenarios on it", set_server,
-     "etcd, etcd@VERSION, dqlite, galera, hashicorp, mariadb, nats, postgres, redis, valkey, zookeeper, "
-     "or a driver's "
-     "path in the "
-     "project, without spaces"},
+     "etcd, etcd@VERSION, dqlite, galera, hashicorp, mariadb, nats, postgres, postgres12, redis, valkey, "
+     "zookeeper, or a driver's path in the project, without spaces"},
     {"--deployment", "FILE", "write only a CI configuration, which fuzzes this Compose file or manifest",
      set_compose, "the path of a .yaml or .yml file in the project, without spaces"},
     {"--compose", "FILE", "another name of --deployment", set_compose,
@@ -137,14 +135,18 @@ static bool is_free(const char *folder, const struct file *files, int count)
     return true;
 }
 
+static const char *url_reminder(void)
+{
+    return cmd_workflow_setting("FAULTLINE_URL")[0] ? "" : "; fill in FAULTLINE_URL at its top";
+}
+
 static int begin_compose(const struct init *init, const char *folder)
 {
     if (!is_free(folder, &init->ci, 1) || !write_file(init, folder, &init->ci)) {
         return CMD_WRONG;
     }
-    printf(
-        "%s/%s  fuzzes %s in CI; set the variables in its header, and add a step that fetches images.tar\n",
-        folder, init->ci.to, init->server);
+    printf("%s/%s  fuzzes %s in CI; add a step that fetches images.tar%s\n", folder, init->ci.to,
+           init->server, url_reminder());
     return CMD_HELD;
 }
 
@@ -187,7 +189,7 @@ static int begin(const struct init *init, const char *folder)
     campaign_print_path(stdout, folder);
     printf("/scenarios%s%s\n", init->server ? " --server " : "", init->server ? init->server : "");
     printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
-    printf("%s/%s  runs the scenarios in CI; its header lists the variables to set\n", folder, files[3].to);
+    printf("%s/%s  runs the scenarios in CI%s\n", folder, files[3].to, url_reminder());
     if (init->server) {
         printf("%s/%s  tests a change to the server: sh %s BINARY BASE-BINARY\n", folder, files[4].to,
                files[4].to);
@@ -215,6 +217,8 @@ int cmd_init(int argc, char **argv)
     } else if (arguments.word_count > 1 || (arguments.word_count == 1 && arguments.words[0][0] == '\0')) {
         fprintf(stderr, "faultline init: found %s, expected at most one FOLDER\n",
                 arguments.word_count > 1 ? "several folders" : "an empty name");
+    } else if (cmd_workflow_check_settings()) {
+        fprintf(stderr, "faultline init: %s\n", cmd_workflow_check_settings());
     } else {
         if (init.has_both) {
             fprintf(stderr,

@@ -171,20 +171,12 @@ static void warn_about_build(const char *recorded, const char *build, const char
             command, cause, recorded, build);
 }
 
-/* A driver need not have one. Returns false if it is malformed. */
+/* Returns false if it is malformed. */
 static bool open_catalogue(const struct sim_target *target, const char *server, const char *command)
 {
-    char path[2 * CMD_FOLDER_MAX];
     char error[SCRIPT_TEXT_MAX];
-    if (strcmp(server, "etcd") == 0 || server_is_release(server)) {
-        (void)snprintf(path, sizeof path, "%s", cmd_find_scenarios("servers/etcd/" SCRIPT_CATALOGUE_FILE));
-    } else {
-        const char *driver = cmd_find_driver(server);
-        const char *slash = strrchr(driver, '/');
-        (void)snprintf(path, sizeof path, "%.*s" SCRIPT_CATALOGUE_FILE, slash ? (int)(slash + 1 - driver) : 0,
-                       driver);
-    }
-    if (access(path, F_OK) == 0 && !script_catalogue_open(target, path, error)) {
+    const char *path = cmd_find_catalogue(server);
+    if (path && !script_catalogue_open(target, path, error)) {
         fprintf(stderr, "faultline %s: %s\n", command, error);
         return false;
     }

@@ -3,11 +3,14 @@
 #include "sim/cmd/workflow.h"
 
 #include "sim/cmd/commit.h"
+#include "sim/cmd/find.h"
 #include "sim/script/compose/compose.h"
 #include "sim/server/host/cache.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <regex.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define RUN "faultline run scenarios"
@@ -15,6 +18,8 @@
 #define GITLAB_INDENT "    - "
 
 enum { LINE_BYTES_MAX = 512 };
+
+static const char *const settings[] = {"FAULTLINE_URL", "FAULTLINE_REF", "FAULTLINE_BUILD_SERVER", NULL};
 
 static bool matches(const char *text, const char *pattern)
 {
@@ -29,7 +34,7 @@ static bool matches(const char *text, const char *pattern)
 bool cmd_workflow_downloads(const char *server)
 {
     return matches(server, "^(etcd(@[0-9]+\\.[0-9]+\\.[0-9]+[-.0-9a-z]*)?|dqlite|galera|mariadb|nats|"
-                           "hashicorp|postgres|redis|valkey|zookeeper)$");
+                           "hashicorp|postgres|postgres12|redis|valkey|zookeeper)$");
 }
 
 bool cmd_workflow_accepts(const char *server)
@@ -44,9 +49,18 @@ static void write_download(FILE *out, const char *indent, const char *server)
     if (!script_is_compose_file(server)) {
         fprintf(out, "%sapt-get -qq update\n", indent);
     }
-    if (server_is_release(server)) {
+    bool is_from_conda = strcmp(server, "postgres12") == 0;
+    if (server_is_release(server) || is_from_conda) {
         fprintf(out, "%sapt-get -qq -y install --no-install-recommends curl ca-certificates >/dev/null\n",
                 indent);
+    }
+    if (is_from_conda) { /* Debian has no package of it. */
+        fprintf(
+            out,
+            "%scurl -fsSL --retry 3 -o /usr/local/bin/micromamba "
+            "https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-linux-64\n"
+            "%schmod +x /usr/local/bin/micromamba\n",
+            indent, indent);
     }
     if (script_is_compose_file(server)) {
         fprintf(out,
@@ -71,19 +85,71 @@ static bool write_replaced(FILE *out, const char *line, const char *old, const c
     return at != NULL;
 }
 
-/* CI then runs the version that wrote its configuration, unless the build does not know its commit. */
-static bool write_pinned(FILE *out, const char *line)
+const char *cmd_workflow_setting(const char *name)
 {
     enum { HASH_DIGITS_MIN = 40 };
-    char pinned[REPORT_COMMIT_SIZE + sizeof "REF:-"];
+    static char commit[REPORT_COMMIT_SIZE + 1];
+    const char *value = getenv(name);
+    if (value && value[0]) {
+        return value;
+    }
+    /* CI then runs the version that wrote its configuration, unless the build does not know its commit. */
     int digits = (int)strspn(cmd_commit, "0123456789abcdef");
-    (void)snprintf(pinned, sizeof pinned, "REF:-%.*s", digits, cmd_commit);
-    return digits >= HASH_DIGITS_MIN && write_replaced(out, line, "REF:-HEAD", pinned);
+    (void)snprintf(commit, sizeof commit, "%.*s", digits, cmd_commit);
+    return strcmp(name, "FAULTLINE_REF") == 0 && digits >= HASH_DIGITS_MIN ? commit : "";
+}
+
+const char *cmd_workflow_check_settings(void)
+{
+    if (matches(cmd_workflow_setting("FAULTLINE_URL"), "^https?://[^/]*@")) {
+        return "FAULTLINE_URL has credentials, which do not belong in a repository";
+    }
+    for (const char *const *name = settings; *name; name++) {
+        if (strstr(cmd_workflow_setting(*name), "${{")) {
+            return "a FAULTLINE_ variable has \"${{\", which CI would evaluate; put the command into a "
+                   "script";
+        }
+    }
+    return NULL;
+}
+
+/* Fills in the line's empty string if it belongs to a setting. */
+static bool write_setting(FILE *out, const char *line)
+{
+    const char *empty = strstr(line, "\"\"");
+    const char *const *name = settings;
+    while (*name && !strstr(line, *name)) {
+        name++;
+    }
+    if (!empty || !*name) {
+        return false;
+    }
+    fprintf(out, "%.*s\"", (int)(empty - line), line);
+    for (const char *at = cmd_workflow_setting(*name); *at; at++) {
+        if (iscntrl((unsigned char)*at)) {
+            fprintf(out, "\\x%02x", (unsigned)*at);
+        } else {
+            fprintf(out, "%s%c", strchr("\"\\", *at) ? "\\" : "", *at);
+        }
+    }
+    fputs(empty + 1, out);
+    return true;
+}
+
+/* The job's summary then says what clients see in each of the five failures. */
+static void write_failure_modes(FILE *out, const char *server)
+{
+    fprintf(out,
+            "      - name: measure the five failure modes\n"
+            "        if: ${{ strategy.job-index == 0 }}\n"
+            "        run: faultline run servers/claims/modes.lua --server %s%s --seeds 3 --brief\n",
+            server, cmd_find_catalogue(server) ? " --known shipped" : "");
 }
 
 static void write_line(FILE *out, const char *line, const char *server)
 {
-    if (write_pinned(out, line)) {
+    bool is_server = server && !script_is_compose_file(server);
+    if ((!is_server && strstr(line, "FAULTLINE_BUILD_SERVER")) || write_setting(out, line)) {
         return;
     }
     if (!server) {
@@ -96,6 +162,10 @@ static void write_line(FILE *out, const char *line, const char *server)
     }
     if (strcmp(line, "server=etcd\n") == 0) {
         fprintf(out, "server=%s\n", server);
+        return;
+    }
+    if (strcmp(line, "known=shipped\n") == 0 && !cmd_find_catalogue(server)) {
+        fputs("known='' # Or shipped, once the driver has a catalogue of known bugs.\n", out);
         return;
     }
     if (strstr(line, "# The server is fetched here.")) {
@@ -115,6 +185,8 @@ static void write_line(FILE *out, const char *line, const char *server)
         fprintf(out, "      - name: get the %s\n        run: |\n",
                 script_is_compose_file(server) ? "images" : "server");
         write_download(out, GITHUB_INDENT, server);
+    } else if (is_server && strstr(line, "- name: upload the shard")) {
+        write_failure_modes(out, server);
     } else if (strstr(line, "# The merge job reports violations. ")) { /* GitLab's. */
         write_download(out, GITLAB_INDENT, server);
     }

@@ -13,5 +13,9 @@ bool cmd_workflow_downloads(const char *server);
 bool cmd_workflow_accepts(const char *server);
 /* `server` may also be such a path of a Compose file, or NULL. */
 void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server);
+/* The value that a workflow gets for a FAULTLINE_ variable: the environment's, a default, or "". */
+const char *cmd_workflow_setting(const char *name);
+/* Returns why those values must not be written, or NULL. */
+const char *cmd_workflow_check_settings(void);
 
 #endif

@@ -108,6 +108,22 @@ status=0
 cd ..
 same array
 
+test_case "the recipes for Slurm and Kubernetes run a sweep"
+mkdir recipes recipes/merged
+cd recipes
+cp "$here/failover.lua" .
+pod=$(perl -MYAML::XS=LoadFile -e 'print((LoadFile(shift))[1]{spec}{template}{spec}{containers}[0]{command}[2])' \
+    "$here/../../scenarios/ci/kubernetes.yml" | sed 's|auto/64|auto/2|')
+env PATH="$work/array:$PATH" JOB_COMPLETION_INDEX=0 sh -c "$pod" sh sweep failover.lua >out || fail "the pod"
+env PATH="$work/array:$PATH" PARTS=2 SLURM_ARRAY_TASK_ID=2 sh "$here/../../scenarios/ci/slurm.sh" sweep failover.lua >out ||
+    fail "the task"
+ends 0 merge part-*.db -o merged/results.db
+for folder in merged one; do ends 0 sweep failover.lua -o $folder; done
+[ ! -e merged/earlier ] || fail "the merged runs were not used"
+cmp merged/failover.svg one/failover.svg || fail "the figures differ"
+cd ..
+test_case ""
+
 # What says nothing, or too little, is no shard.
 ends 2 run mixed.lua --shard auto
 says "found none of SLURM_ARRAY_TASK_ID"

@@ -3,6 +3,7 @@
 # jobs.pl FILE FOLDER: the jobs of a workflow of GitHub Actions', or of a pipeline of GitLab's, as shell
 # scripts in their order, 01.job and so on, in the words of steps.sh; one for each machine that shares a job.
 # Their steps stand beside them as they are in FILE. What it does not know ends it.
+# As in a fork, the jobs get no variable of the repository.
 use strict;
 use warnings;
 use YAML::XS qw(LoadFile);
@@ -10,6 +11,7 @@ use YAML::XS qw(LoadFile);
 my ($path, $folder) = @ARGV;
 my $file  = LoadFile($path);
 my $count = 0;
+my $first_shard = '${{ strategy.job-index == 0 }}';
 
 sub quoted {
     my ($text) = @_;
@@ -58,8 +60,8 @@ sub step {
 
 sub github {
     my ($name, $job) = @_;
-    if (($job->{if} // '') =~ /FAULTLINE_BUILD_SERVER/) {
-        return unless $ENV{FAULTLINE_BUILD_SERVER};
+    if (($job->{if} // '') =~ /needs.build.outputs.builds_server/) {
+        return unless $file->{jobs}{build}{outputs}{builds_server} && $file->{env}{FAULTLINE_BUILD_SERVER};
         delete $job->{if};
     }
     my $shards = $job->{strategy}{matrix} ? @{(values %{$job->{strategy}{matrix}})[0]} : 1;
@@ -67,31 +69,32 @@ sub github {
         my $known = {'strategy.job-index' => $index, 'strategy.job-total' => $shards};
         my $value = sub {
             my ($text) = @_;
-            $text =~ s/\$\{\{ vars\.(\w+) \}\}/$ENV{$1} \/\/ ''/ge;
             $text =~ s/\$\{\{ ([\w.-]+) \}\}/$known->{$1} \/\/ die "$path: found \${{ $1 }}, which is not known here\n"/ge;
             return $text;
         };
         # "always", as far as nobody cancels anything here.
         my $when = sub {
             my ($of) = @_;
-            return 'success' unless defined $of->{if};
+            return 'success' if !defined $of->{if} || $of->{if} eq $first_shard;
             return 'always' if $of->{if} =~ /^\$\{\{ !cancelled\(\)( && needs\.\w+\.result != 'skipped')? \}\}$/;
             die "$path: found if: $of->{if}, which is not known here\n";
         };
         my $out = begin($name, $job, $when->($job) eq 'always', $job->{container} // '');
-        print $out "export GITHUB_ACTIONS=true GITHUB_PATH=\$PWD/.path\n";
+        print $out "export GITHUB_ACTIONS=true GITHUB_PATH=\$PWD/.path GITHUB_STEP_SUMMARY=\$PWD/../summary\n";
+        printf $out "export %s=%s\n", $_, quoted($file->{env}{$_}) for sort keys %{$file->{env}};
         printf $out "export %s=%s\n", $_, quoted($value->($job->{env}{$_})) for sort keys %{$job->{env} // {}};
         for my $step (@{$job->{steps}}) {
             my $with = $step->{with} // {};
+            next if ($step->{if} // '') eq $first_shard && $index > 0;
             if (defined $step->{run}) {
                 step($out, $when->($step), $value->($step->{run}));
-            } elsif ($step->{uses} eq 'actions/checkout@v4') {
+            } elsif ($step->{uses} eq 'actions/checkout@v7') {
                 printf $out "checkout %s\n", $with->{path} // '';
-            } elsif ($step->{uses} eq 'actions/cache@v4') {
+            } elsif ($step->{uses} eq 'actions/cache@v6') {
                 printf $out "cache %s\n", quoted($with->{path});
-            } elsif ($step->{uses} eq 'actions/upload-artifact@v4') {
+            } elsif ($step->{uses} eq 'actions/upload-artifact@v7') {
                 printf $out "upload %s %s %s\n", $when->($step), quoted($value->($with->{name})), quoted($with->{path});
-            } elsif ($step->{uses} eq 'actions/download-artifact@v4') {
+            } elsif ($step->{uses} eq 'actions/download-artifact@v8') {
                 printf $out "download %s\n", quoted($with->{name} // $with->{pattern});
             } else {
                 die "$path: found uses: $step->{uses}, which is not known here\n";
@@ -101,15 +104,33 @@ sub github {
     }
 }
 
+# Does the first rule that matches admit the job or pipeline?
+sub admits {
+    my ($rules, $variables) = @_;
+    my $operand = sub { $_[0] =~ /^\$(\w+)$/ ? $variables->{$1} // '' : $_[0] =~ /^"(.*)"$/ ? $1 : die "found $_[0]\n" };
+    for my $rule (@$rules) {
+        my @false = grep {
+            /^(\S+) (==|!=) (\S+)$/ ? ($2 eq '==') != ($operand->("$1") eq $operand->("$3")) : $operand->($_) eq ''
+        } split / && /, $rule->{if} // '';
+        return ($rule->{when} // '') ne 'never' unless @false;
+    }
+    return 0;
+}
+
+# The pipeline is a branch's, or with MERGE_BASE in the environment a merge request's.
+my %variables = $ENV{MERGE_BASE}
+    ? (CI_PIPELINE_SOURCE => 'merge_request_event', CI_MERGE_REQUEST_DIFF_BASE_SHA => $ENV{MERGE_BASE})
+    : (CI_PIPELINE_SOURCE => 'push', CI_COMMIT_BRANCH => 'change');
+$variables{CI_DEFAULT_BRANCH} = 'main';
+
 sub gitlab {
     my ($name, $job) = @_;
-    return if $job->{rules} && !$ENV{FAULTLINE_BUILD_SERVER};
+    return if $job->{rules} && !admits($job->{rules}, \%variables);
     my $shards = $job->{parallel} // 1;
     for my $index (1 .. $shards) {
         my $out = begin($name, $job, ($job->{when} // '') eq 'always', $job->{image} // '');
         print $out "export GITLAB_CI=true\n";
-        printf $out "export FAULTLINE_URL=%s FAULTLINE_REF=%s\n", quoted($ENV{FAULTLINE_URL} // ''), quoted($ENV{FAULTLINE_REF} // '');
-        printf $out "export CI_DEFAULT_BRANCH=main FAULTLINE_BUILD_SERVER=%s\n", quoted($ENV{FAULTLINE_BUILD_SERVER} // '');
+        printf $out "export %s=%s\n", $_, quoted($variables{$_}) for sort keys %variables;
         printf $out "cache %s\n", quoted($_) for @{$job->{cache}{paths} // []};
         print $out "export CI_NODE_INDEX=$index CI_NODE_TOTAL=$shards\n" if $job->{parallel};
         print $out "checkout\n";
@@ -124,5 +145,8 @@ sub gitlab {
 if ($file->{jobs}) {
     github($_, $file->{jobs}{$_}) for ordered($file->{jobs});
 } else {
+    my $own = delete $file->{variables};
+    $variables{$_} = ref $own->{$_} ? $own->{$_}{value} : $own->{$_} for keys %$own;
+    admits(delete($file->{workflow})->{rules}, \%variables) or die "$path: found no pipeline\n";
     gitlab($_, $file->{$_}) for ordered($file);
 }

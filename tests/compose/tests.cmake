@@ -17,8 +17,8 @@ foreach(name dump fuzz)
     add_executable(compose_${name} compose/${name}.c)
     target_link_libraries(compose_${name} PRIVATE faultline_flags faultline_compose)
 endforeach()
-add_test(NAME compose_fuzz COMMAND compose_fuzz ${CMAKE_CURRENT_LIST_DIR}/joined ${compose_files})
-add_test(NAME compose_differential COMMAND python3 ${CMAKE_CURRENT_LIST_DIR}/differential.py
+add_test(NAME compose_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:compose_fuzz> ${CMAKE_CURRENT_LIST_DIR}/joined ${compose_files})
+add_test(NAME compose_differential COMMAND ${limited} 3600 python3 ${CMAKE_CURRENT_LIST_DIR}/differential.py
     $<TARGET_FILE:compose_dump> ${compose_files})
 set_tests_properties(compose_fuzz compose_differential PROPERTIES LABELS server TIMEOUT ${hang_timeout}
     SKIP_RETURN_CODE 77)

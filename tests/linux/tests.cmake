@@ -26,7 +26,7 @@ faultline_test_script(linux_endless "linux;unsanitized" linux/endless.sh $<TARGE
 faultline_test_script(linux_machine "linux;unsanitized" linux/machine.sh $<TARGET_FILE:faultline>)
 faultline_test_script(linux_memory "linux;unsanitized" linux/memory.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 # It takes minutes.
-add_test(NAME linux_cpython COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
+add_test(NAME linux_cpython COMMAND ${limited} 3600 sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
 set_tests_properties(linux_cpython PROPERTIES LABELS "linux;unsanitized" TIMEOUT 3600)
 faultline_test_script(linux_newer_library "server" linux/newer_library.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(cores_addresses "sim;script;unsanitized" cores/addresses.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

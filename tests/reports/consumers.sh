@@ -61,6 +61,17 @@ xmllint --noout --relaxng "$here/junit.rng" half.xml 2>said || { cat said; fail 
 xmllint --xpath 'string(//testcase[@name="all seeds have run"]/error/@message)' half.xml >said
 grep -q '^shard 2 of 2 is missing' said || { cat half.xml; fail "half.xml: found no error, expected one for shard 2"; }
 
+test_case "seeds that are not judged hide no violation"
+cat >mixed.lua <<'LUA'
+scenario "mixed" { seeds = 120, cluster = { members = 1 }, run = function()
+  if random(30) > 1 then error("a mistake") end
+  expect(false, "the violation")
+end }
+LUA
+"$program" run mixed.lua --jobs 1 --junit mixed.xml >out 2>&1 && fail "found status 0"
+is "the case" true "$(xmllint --xpath 'not(//error) and contains(//failure[1], "the violation") and
+    contains(//system-out, "a mistake")' mixed.xml)"
+
 # The schema refuses something.
 sed 's/<testcase /<testcase assertions="1" /' good.xml >more.xml
 xmllint --noout --relaxng "$here/junit.rng" more.xml 2>/dev/null && fail "junit.rng: an attribute too many is let through"

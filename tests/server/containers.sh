@@ -42,7 +42,7 @@ for file in .github/workflows/faultline.yml .gitlab-ci.yml; do
     gives 0 'server --get etcd' init "$system/repository" --ci "$system" --server etcd
     cp case.lua "$system/repository/scenarios/first.lua"
     mkdir -p "$system/jobs" "$system/job" "$system/results" "$system/artifacts"
-    FAULTLINE_URL=file:///nowhere FAULTLINE_REF='' perl "$root/tests/ci/jobs.pl" "$system/repository/$file" "$system/jobs"
+    perl "$root/tests/ci/jobs.pl" "$system/repository/$file" "$system/jobs"
     ! grep -v '^ *#' "$system/repository/$file" | grep 'cap-add\|privileged\|unconfined' >out || fail "permissions in $file"
     cp -R "$system/repository/." "$system/job"
     tar -czf "$system/job/faultline.tar.gz" ./bin/faultline

@@ -6,7 +6,7 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 
-for name in etcd dqlite galera hashicorp mariadb nats postgres redis valkey zookeeper; do
+for name in etcd dqlite galera hashicorp mariadb nats postgres postgres12 redis valkey zookeeper; do
     test_case "$name"
     gives 0 "server --get $name" init "$name" --server "$name"
     has "^server=$name\$" "$name/pull-request.sh"
@@ -17,9 +17,18 @@ for name in etcd dqlite galera hashicorp mariadb nats postgres redis valkey zook
         echo "skipped: this distribution has no Valkey"
         continue
     fi
+    if [ "$name" = postgres12 ] && ! command -v micromamba >out; then
+        echo "skipped: postgres12 needs micromamba"
+        continue
+    fi
     sh "$root/scenarios/servers/download.sh" "$name"
     gives 0 '1 held' run "$name/scenarios" --server "$name" --seeds "$((1 + ${FAULTLINE_DEEP:-0}))" --jobs 1
 done
+
+test_case "only a server with a catalogue gets --known shipped"
+has '^known=shipped' redis/pull-request.sh
+has 'known shipped' redis/.github/workflows/faultline.yml
+! grep -r 'known[ =]shipped' postgres || fail "postgres has no catalogue"
 
 test_case "the recipe of a chosen release takes the change's binaries"
 gives 0 pull-request.sh init release --server etcd@3.5.30

@@ -5,7 +5,7 @@ faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:fa
 faultline_test_script(server_hooks "server" server/hooks.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_replay "server" server/replay.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-add_test(NAME server_image_archives COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
+add_test(NAME server_image_archives COMMAND ${limited} 3600 python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
 foreach(name accounting hosts images shipped bootstrap bugs claims commands config config_native containers determinism differential downgrade errors examples get init operations versions)
@@ -35,6 +35,6 @@ faultline_test_script(server_rules "server;unsanitized" server/rules/etcd.sh $<T
 
 add_executable(server_config_fuzz server/config/fuzz.c)
 target_link_libraries(server_config_fuzz PRIVATE faultline_flags faultline_server)
-add_test(NAME server_config_fuzz COMMAND server_config_fuzz etcd.conf.yml etcd.env etcd.service pod.yaml
+add_test(NAME server_config_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:server_config_fuzz> etcd.conf.yml etcd.env etcd.service pod.yaml
     WORKING_DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/config)
 set_tests_properties(server_config_fuzz PROPERTIES LABELS server TIMEOUT ${hang_timeout})

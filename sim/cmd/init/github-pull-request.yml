@@ -1,23 +1,20 @@
 
-  # For a repository with the server's source. Set the variable FAULTLINE_BUILD_SERVER to a shell command that
-  # installs a compiler and builds the current folder into the file "$1". Without it, this job is skipped.
+  # Runs once FAULTLINE_BUILD_SERVER is set, at the top of this file.
   pull-request:
     needs: build
-    if: ${{ github.event_name == 'pull_request' && vars.FAULTLINE_BUILD_SERVER != '' }}
+    if: ${{ github.event_name == 'pull_request' && needs.build.outputs.builds_server == 'true' }}
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 120
-    env:
-      FAULTLINE_BUILD_SERVER: ${{ vars.FAULTLINE_BUILD_SERVER }}
     steps:
       - name: install git
         run: apt-get -qq update && apt-get -qq -y install --no-install-recommends git ca-certificates >/dev/null
-      - uses: actions/checkout@v4
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: actions/checkout@v7
         with:
           ref: ${{ github.event.pull_request.base.sha }}
           path: .faultline-base
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: faultline-archive
       - name: install faultline
@@ -28,13 +25,16 @@
       - name: test the change
         run: |
           # The server is fetched here.
+          # The workspace belongs to another user than the container's, and builds such as Go's call git.
+          git config --global --add safe.directory "$PWD"
+          git config --global --add safe.directory "$PWD/.faultline-base"
           mkdir ~/.faultline/changed ~/.faultline/base
           sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/changed/server"
           (cd .faultline-base && sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/base/server")
           sh pull-request.sh ~/.faultline/changed/server ~/.faultline/base/server
       - name: upload the reports
         if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: pull-request-reports
           path: faultline-report

@@ -1,12 +1,11 @@
 
-# For a repository with the server's source. Set the variable FAULTLINE_BUILD_SERVER to a shell command that
-# installs a compiler and builds the current folder into the file "$1". Without it, this job is skipped.
-# Turn off "Expand variable reference" for that variable.
+# Runs once FAULTLINE_BUILD_SERVER is set, at the top of this file.
 faultline pull request:
   image: debian:12
   timeout: 2 hours
   needs: [faultline build]
   rules:
+    - if: $FAULTLINE_BUILD_SERVER && $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $FAULTLINE_BUILD_SERVER && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
   variables:
     GIT_DEPTH: 0 # The base is where the branch began.
@@ -16,8 +15,9 @@ faultline pull request:
     - PATH=$HOME/.faultline/bin:$PATH
     # The server is fetched here.
     - apt-get -qq -y install --no-install-recommends git ca-certificates >/dev/null
-    - git fetch -q origin "$CI_DEFAULT_BRANCH"
-    - git archive "$(git merge-base FETCH_HEAD HEAD)" | tar -x -C .faultline-base
+    - git config --global --add safe.directory "$PWD"
+    - base=${CI_MERGE_REQUEST_DIFF_BASE_SHA:-$(git fetch -q origin "$CI_DEFAULT_BRANCH" && git merge-base FETCH_HEAD HEAD)}
+    - git archive "$base" | tar -x -C .faultline-base
     - mkdir ~/.faultline/changed ~/.faultline/base
     - sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/changed/server"
     - (cd .faultline-base && sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/base/server")

@@ -59,7 +59,7 @@ enum served_workload_kind {
 
 struct served_workload {
     bool was_sent;
-    bool was_refused; /* Every time; only for administrative requests. */
+    bool was_refused;            /* Every time; only for administrative requests. */
     uint64_t earlier_assertions; /* How many preceded its first request. */
     struct served_outcomes outcomes;
     uint64_t failed_ns;   /* Of the last failure. */

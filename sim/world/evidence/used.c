@@ -104,9 +104,10 @@ static bool is_administrative(enum served_workload_kind kind)
 /* The cluster has rejected an administrative request for what it asks, so the scenario has tested something else. */
 static bool is_refusal(enum base_status status)
 {
-    return status == BASE_MEMBER_NOT_FOUND || status == BASE_MEMBER_NOT_LEARNER || status == BASE_LEARNER_NOT_READY ||
-           status == BASE_TOO_MANY_LEARNERS || status == BASE_NOT_ENOUGH_STARTED_MEMBERS ||
-           status == BASE_BAD_LEADER_TRANSFEREE || status == BASE_FUTURE_REVISION || status == BASE_UNHEALTHY;
+    return status == BASE_MEMBER_NOT_FOUND || status == BASE_MEMBER_NOT_LEARNER ||
+           status == BASE_LEARNER_NOT_READY || status == BASE_TOO_MANY_LEARNERS ||
+           status == BASE_NOT_ENOUGH_STARTED_MEMBERS || status == BASE_BAD_LEADER_TRANSFEREE ||
+           status == BASE_FUTURE_REVISION || status == BASE_UNHEALTHY;
 }
 
 void sim_used_returned(struct sim_world *world, uint32_t client, const struct wire_request *request,
@@ -126,7 +127,8 @@ void sim_used_returned(struct sim_world *world, uint32_t client, const struct wi
         served_note_failure(world, &workload->outcomes, response->status);
         workload->doubt_count += workload->outcomes.has_failed && caller->written_ns > workload->failed_ns;
         /* After an attempt with an unknown outcome, a refusal may mean that the attempt succeeded. */
-        workload->was_refused = is_refusal(response->status) && (workload->was_refused || !workload->outcomes.has_failed);
+        workload->was_refused =
+            is_refusal(response->status) && (workload->was_refused || !workload->outcomes.has_failed);
         workload->outcomes.has_failed = true;
         workload->failed_ns = world->now_ns;
     }

@@ -29,7 +29,7 @@ void sim_used_sent(struct sim_world *world, uint32_t client, const struct wire_r
 void sim_used_returned(struct sim_world *world, uint32_t client, const struct wire_request *request,
                        const struct wire_response *response);
 /* Adds the counts, for a run that has reached its end. A default fuzz campaign must test every guarantee, and
- * any other only those whose requests it sends. */
+ * any other only those whose requests it sends. `is_random`: a fuzzer chose the requests, so refusals are no mistake. */
 void sim_used_conclude(struct sim_world *world, bool must_test_all, bool is_random);
 
 #endif
