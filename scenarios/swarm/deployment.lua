@@ -95,7 +95,6 @@ local function add_kinds()
     kinds[name] = function(swarm, m, length) as_task(outage(swarm.project, method))(swarm, m, length) end
   end
   faults.add_plain("deployments")
-  names.declare_faults(kinds)
 end
 
 -- A fault may hit any member, so one member's label turns it off.
@@ -213,7 +212,10 @@ return function(product)
       swarm.has_recovered = true
     end,
   }
-  if not has_pods then return scenario end
+  if not has_pods then
+    names.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
+    return scenario
+  end
   local shared = {
     allowed = allowed, as_task = as_task, await_service = await_service, insert = insert, outage = outage,
   }

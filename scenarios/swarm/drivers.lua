@@ -133,7 +133,6 @@ local WORKLOADS = offered(offers("registers") and { "registers", "inserts" } or 
   swaps = "cas", leases = "leases", transactions = "transactions", logs = "logs", sets = "sets", queues = "queues",
 })
 for name, start in pairs(general) do workloads[name] = start end
-names.declare_faults(faults.kinds)
 declare_param("workloads", { values = names.keys(workloads), list = true })
 
 local step_count = 0
