@@ -32,6 +32,7 @@ size_t compose_first_path_size(const char *paths);
  *   service, replica               the service's name, and a number from 1
  *   project, is_project_named      its name, and whether that is more than the folder's
  *   lines, files                   the place of each of its keys
+ *   setting_places                 {line} of each flag, without its dashes, and of each variable, by name
  *   notes                          in the first container only: a list of what the project's user should know
  *   entrypoint, command, groups    lists of strings; the first two are missing if the image decides
  *   environment                    an object of strings

@@ -88,10 +88,16 @@ void compose_read_mounts(const struct compose_service *service);
 void compose_read_networks(const struct compose_service *service);
 void compose_read_hosts(const struct compose_service *service);
 void compose_read_replicas(const struct compose_service *service);
+int compose_replica_count(const struct compose_service *service);
 void compose_read_memory(const struct compose_service *service);
 void compose_read_ulimits(const struct compose_service *service);
 void compose_check_isolation(const struct compose_service *service);
 /* For each replica, after all services have been read. */
 void compose_assign_addresses(const struct compose_service *service);
+
+/* --- conflicts.c --- */
+
+void compose_check_conflicts(struct compose_reader *reader, const struct compose_service *services,
+                             size_t count);
 
 #endif

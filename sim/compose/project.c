@@ -69,17 +69,11 @@ static void check_dependencies(struct compose_reader *reader, const json_t *serv
     marks[slot] = CLOSED;
 }
 
-static int replica_count(const json_t *service)
-{
-    const json_t *count = json_object_get(service, "replicas");
-    return count ? (int)json_integer_value(count) : 1;
-}
-
 static void add_replicas(const struct compose_service *service, json_t *containers)
 {
     struct compose_reader *reader = service->reader;
     const struct compose_item *entry = service->entry;
-    int count = replica_count(service->out);
+    int count = compose_replica_count(service);
     for (int number = 1; number <= count; number++) {
         if (json_array_size(containers) == COMPOSE_SERVICES_MAX) {
             compose_fail(reader, entry->line, "found more than %d containers, which is the limit",
@@ -151,6 +145,7 @@ static json_t *read_project(struct compose_reader *reader, const void *context)
         check_dependencies(reader, services, i, marks);
         add_replicas(&read[i], containers);
     }
+    compose_check_conflicts(reader, read, count);
     if (json_array_size(containers) == 0) {
         compose_fail(reader, top->line, "found no service");
     }

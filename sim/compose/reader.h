@@ -114,6 +114,11 @@ json_t *compose_list_notes(struct compose_reader *reader);
 /* Sets the object's `line` and `file`. */
 void compose_set_place(struct compose_reader *reader, json_t *object, uint32_t place);
 
+/* --- places.c --- */
+
+/* Sets `setting_places` from a service, or from a manifest's container. */
+void compose_place_settings(struct compose_reader *reader, const struct compose_node *container, json_t *out);
+
 /* --- project.c --- */
 
 /* Calls `read` with a new reader. Returns its result, or NULL with the refusals if there are any. */

@@ -54,12 +54,18 @@ static void read_either(const struct compose_service *service, const struct comp
     (void)json_object_set_new(service->out, key, json_integer(value));
 }
 
+int compose_replica_count(const struct compose_service *service)
+{
+    const json_t *count = json_object_get(service->out, "replicas");
+    return count ? (int)json_integer_value(count) : 1;
+}
+
 void compose_read_replicas(const struct compose_service *service)
 {
     read_either(service, compose_section(service->reader, service->node, "deploy"), "replicas", "scale",
                 read_count);
     const struct compose_node *name = compose_get(service->node, "container_name");
-    if (name && json_integer_value(json_object_get(service->out, "replicas")) > 1) {
+    if (name && compose_replica_count(service) > 1) {
         compose_fail(service->reader, name->line, "container_name: replicas cannot share a name");
     }
 }

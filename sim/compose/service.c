@@ -401,6 +401,7 @@ static void list_places(const struct compose_service *service)
     }
     set(service, "lines", lines);
     set(service, "files", files);
+    compose_place_settings(service->reader, service->node, service->out);
     compose_set_place(service->reader, service->out, service->entry->line);
 }
 

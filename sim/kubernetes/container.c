@@ -119,13 +119,14 @@ static void read_hosts(const struct kubernetes_container *container)
     }
 }
 
-/* Causes and errors look a place up by the key of a Compose service. Of two fields for a key, the later counts. */
+/* Causes and errors look a place up by the key of a Compose service. */
 static void add_compose_places(const struct kubernetes_container *container)
 {
-    static const char *const keys[][2] = {{"command", "entrypoint"},     {"args", "command"},
-                                          {"envFrom", "environment"},    {"env", "environment"},
-                                          {"volumeMounts", "volumes"},   {"securityContext", "user"},
-                                          {"workingDir", "working_dir"}, {"resources", "mem_limit"}};
+    static const char *const keys[][2] = {{"command", "entrypoint"},       {"args", "command"},
+                                          {"envFrom", "env_file"},         {"env", "environment"},
+                                          {"volumeMounts", "volumes"},     {"securityContext", "user"},
+                                          {"workingDir", "working_dir"},   {"resources", "mem_limit"},
+                                          {"securityContext", "read_only"}};
     json_t *lines = json_object_get(container->out, "lines");
     json_t *files = kubernetes_add_object(container->out, "files");
     json_t *file = json_object_get(container->out, "file");
@@ -161,6 +162,9 @@ json_t *kubernetes_read_container(const struct kubernetes_pod *pod, const struct
     (void)kubernetes_add_object(out, "links");
     (void)kubernetes_add_object(out, "excluded");
     add_compose_places(&container);
+    if (node == pod->main) {
+        compose_place_settings(reader, node, out);
+    }
     kubernetes_read_environment(&container);
     read_process(&container);
     read_user(&container);

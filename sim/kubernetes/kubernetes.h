@@ -17,7 +17,7 @@
  *   mounts                   a list of MOUNT
  *   contents                 the files of ConfigMaps, Secrets and the downward API. One that is not text has `hex`
  *                            instead of `text`
- *   notes, member, client, exits; and, always empty: names, links, depends_on, post_start, ulimits, excluded
+ *   notes, member, client, exits, setting_places; and, always empty: names, links, depends_on, post_start, ulimits, excluded
  *
  * It has no `health`, and the image's HEALTHCHECK does not apply. Further keys:
  *

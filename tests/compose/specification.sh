@@ -38,6 +38,27 @@ app 'restart: never, volumes: [../a:/a, ../b:/b]' "$(seq -f '  s%g: {image: x, d
 fuzzes 2 'compose.yaml:22: s20: the key "devices"'
 is "refusals" 43 "$(grep -c 'compose.yaml:[0-9]' out)"
 
+# both KEYS KEYS: two services, on lines 2 and 3.
+both() { app "$1" "  other: {image: 'base:1', $2}"; }
+
+test_case "two containers cannot have one name"
+both 'container_name: db' 'container_name: db' && fuzzes 2 'compose.yaml:3: container_name: other uses "db", which app'
+both 'container_name: db' 'container_name: db, profiles: [debug]' && fuzzes 0 '1 held'
+
+test_case "two containers cannot publish one port"
+for entry in '"80:81"' '"127.0.0.1:80:80/tcp"' '"[::1]:80:80"' '"79-81:79-81"' '"${NO_PORT:-80}:80"' '{published: 80, target: 1}'; do
+    both 'ports: ["80:80"]' "ports: [$entry]" && fuzzes 2 "compose.yaml:3: ports: other publishes the host's port 80, which app"
+done
+app 'ports: ["80:80"], scale: 2' && fuzzes 2 'compose.yaml:2: ports: the replicas of app'
+
+test_case "ports that Docker can publish together"
+both 'ports: [80, "80:80", "80:80", "0:1", "127.0.0.1:81:80", "127.0.0.1::80", "0.0.0.0:82:80"]' \
+    'ports: [80, "80:80/udp", "0:1", "127.0.0.2:81:80", "127.0.0.1::80", "[::1]:82:80", "80-90:80"]'
+fuzzes 0 '1 held'
+both 'ports: ["80:80"], command: "true"' 'ports: ["80:80"], depends_on: {app: {condition: service_completed_successfully}}'
+fuzzes 0 '1 held'
+test_case ''
+
 echo "unquoted values"
 app 'environment: {A: True, B: 3.10, C: 0027, D: "3.10"}, command: [sh, -c, "echo $$A $$B $$C $$D; exit 1"]'
 fuzzes 1 'after: true 3.1 23 3.10'

@@ -44,7 +44,7 @@ def line_of(part: str, text: str) -> int:
 def without_places(value: Json) -> Json:
     if isinstance(value, dict):
         return {key: without_places(part) for key, part in value.items()
-                if key not in ("line", "lines", "file", "files", "notes")}
+                if key not in ("line", "lines", "file", "files", "notes", "setting_places")}
     return [without_places(part) for part in value] if isinstance(value, list) else value
 
 

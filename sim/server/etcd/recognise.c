@@ -48,16 +48,22 @@ static const char *flag_value(const struct linux_execution *execution, const cha
     return value;
 }
 
-static const char *variable_value(const struct linux_execution *execution, const char *name)
+static void name_variable(const char *flag, char *out, size_t capacity)
 {
-    char lead[80];
-    size_t size = (size_t)snprintf(lead, sizeof lead, "ETCD_%s=", name);
-    for (char *at = lead; *at != '\0'; at++) {
+    (void)snprintf(out, capacity, "ETCD_%s", flag);
+    for (char *at = out; *at != '\0'; at++) {
         *at = (char)(*at == '-' ? '_' : toupper((unsigned char)*at));
     }
+}
+
+static const char *variable_value(const struct linux_execution *execution, const char *name)
+{
+    char variable[80];
+    name_variable(name, variable, sizeof variable);
+    size_t size = strlen(variable);
     for (const char *const *setting = execution->environment; *setting; setting++) {
-        if (strncmp(*setting, lead, size) == 0) {
-            return *setting + size;
+        if (strncmp(*setting, variable, size) == 0 && (*setting)[size] == '=') {
+            return *setting + size + 1;
         }
     }
     return NULL;
@@ -126,10 +132,13 @@ set_hazard(const struct source *source, const char *name, struct server_hazard *
         name = "config-file";
     }
     out->key = NULL;
+    out->setting[0] = '\0';
     if (flag_value(source->execution, name, true)) {
         out->key = "command";
+        (void)snprintf(out->setting, sizeof out->setting, "%s", name);
     } else if (variable_value(source->execution, name)) {
         out->key = "environment";
+        name_variable(name, out->setting, sizeof out->setting);
     }
 }
 
@@ -221,7 +230,8 @@ static void read_hazards(struct source *source, struct server_settings *out)
     }
     if (is_on(source, "unsafe-no-fsync", false)) {
         set_hazard(source, "unsafe-no-fsync", &hazards[SERVER_AFTER_POWER_LOSS],
-                   "it lost power with --unsafe-no-fsync, which acknowledges writes before they are durable");
+                   "it runs with --unsafe-no-fsync, so a power loss can undo acknowledged writes; remove "
+                   "that setting");
     }
     if (peers) {
         set_hazard(source, "initial-cluster", &hazards[SERVER_AFTER_SPLIT],

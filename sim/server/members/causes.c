@@ -17,11 +17,12 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A hook that removes members, lost data and a shared folder come first, and then a cause for each trigger. */
+/* A hook that removes members, lost data and an unusable folder come first, and then a cause for each trigger. */
 enum {
     CAUSE_REMOVAL,
     CAUSE_LOSS,
     CAUSE_SHARED,
+    CAUSE_READ_ONLY,
     CAUSE_HAZARD,
     CAUSE_COUNT = CAUSE_HAZARD + SERVER_TRIGGER_COUNT
 };
@@ -182,6 +183,34 @@ static struct server_hazard describe_sharing(const struct server_node *node)
     return cause;
 }
 
+/* A member that has served has found a way to write, for example through a link. */
+static struct server_hazard describe_read_only(const struct server_node *node)
+{
+    const struct server_service *service = server_service_of(node->machine);
+    const struct server_store *stores = node->container->settings.stores;
+    struct server_hazard cause = {0};
+    if (node->served_hash != 0 || !node->container->has_seen[SERVER_AFTER_START]) {
+        return cause;
+    }
+    for (int i = 0; i < SERVER_STORES_MAX && stores[i].folder[0] != '\0' && !cause.key; i++) {
+        const struct service_mount *mount = mount_of(node, &stores[i]);
+        if (mount && mount->settings.is_read_only) {
+            cause.object = mount->source;
+            cause.key = "readOnly";
+            (void)snprintf(cause.text, sizeof cause.text, "its data folder %.100s is mounted read-only; %s",
+                           stores[i].folder,
+                           service->pod ? "mount a claim there, without readOnly"
+                                        : "remove :ro or read_only");
+        } else if (!mount && json_is_true(json_object_get(service->settings, "read_only"))) {
+            cause.key = "read_only";
+            (void)snprintf(cause.text, sizeof cause.text,
+                           "its data folder %.100s is on no volume, and %s forbids writing there; mount one",
+                           stores[i].folder, service->pod ? "readOnlyRootFilesystem" : "read_only");
+        }
+    }
+    return cause;
+}
+
 /* Whether there are several clusters, and the member's has no majority of the members. */
 static bool is_split_off(const struct server_node *node)
 {
@@ -197,7 +226,20 @@ static bool is_split_off(const struct server_node *node)
     return own != 0 && has_other && same_count <= world->member_count / 2;
 }
 
-static struct server_hazard cause_of(const struct server_node *node, int kind)
+static bool has_happened(const struct server_node *node, int trigger, const struct check_finding *finding)
+{
+    if (trigger == SERVER_AFTER_SPLIT) {
+        return is_split_off(node);
+    }
+    /* This checker reports what a power loss would lose, without waiting for one. */
+    bool lacks_sync =
+        finding && finding->checker == CHECK_PERSISTED && finding->machine == node->machine->number;
+    return node->container->has_seen[trigger] || (trigger == SERVER_AFTER_POWER_LOSS && lacks_sync);
+}
+
+/* `finding` may be NULL. */
+static struct server_hazard cause_of(const struct server_node *node, int kind,
+                                     const struct check_finding *finding)
 {
     if (kind == CAUSE_REMOVAL) {
         return describe_removal(node);
@@ -208,10 +250,12 @@ static struct server_hazard cause_of(const struct server_node *node, int kind)
     if (kind == CAUSE_SHARED) {
         return describe_sharing(node);
     }
+    if (kind == CAUSE_READ_ONLY) {
+        return describe_read_only(node);
+    }
     int trigger = kind - CAUSE_HAZARD;
-    bool has_happened =
-        trigger == SERVER_AFTER_SPLIT ? is_split_off(node) : node->container->has_seen[trigger];
-    return has_happened ? node->container->settings.hazards[trigger] : (struct server_hazard){0};
+    return has_happened(node, trigger, finding) ? node->container->settings.hazards[trigger]
+                                                : (struct server_hazard){0};
 }
 
 static void append_name(char *list, size_t capacity, const char *lead, const struct sim_machine *machine)
@@ -224,19 +268,27 @@ static void append_name(char *list, size_t capacity, const char *lead, const str
 static const char *place_of(const struct server_node *node, const struct server_hazard *cause,
                             char buffer[SERVICE_PLACE_MAX])
 {
-    return cause->object ? service_short_place_of(node, cause->object, cause->key, buffer)
-                         : service_short_place(node, cause->key, buffer);
+    const struct server_service *service = server_service_of(node->machine);
+    const json_t *setting =
+        json_object_get(json_object_get(service->settings, "setting_places"), cause->setting);
+    if (setting || cause->object) {
+        return service_short_place_of(node, setting ? setting : cause->object, cause->key, buffer);
+    }
+    bool is_imported =
+        cause->setting[0] != '\0' && strcmp(cause->key, "environment") == 0 && has_key(service, "env_file");
+    return service_short_place(node, is_imported ? "env_file" : cause->key, buffer);
 }
 
 /* Describes the first member that has this kind of cause, and lists the others. Returns false if none has. */
-static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIMIT_TEXT_MAX])
+static bool describe(const struct sim_world *world, int kind, const struct check_finding *finding,
+                     char out[CHECK_LIMIT_TEXT_MAX])
 {
     char others[80] = "";
     char place[SERVICE_PLACE_MAX];
     out[0] = '\0';
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
-        struct server_hazard cause = cause_of(machine->target_state, kind);
+        struct server_hazard cause = cause_of(machine->target_state, kind, finding);
         if (cause.text[0] != '\0' && out[0] != '\0') {
             append_name(others, sizeof others, "; likewise ", machine);
         } else if (cause.text[0] != '\0') {
@@ -328,7 +380,7 @@ void server_members_explain(struct sim_world *world, struct check_finding *findi
     bool has_cause = false;
     char text[CHECK_LIMIT_TEXT_MAX];
     for (int kind = 0; kind < CAUSE_COUNT; kind++) {
-        if (describe(world, kind, text)) {
+        if (describe(world, kind, finding, text)) {
             check_finding_note(finding, "%s", text);
             check_finding_suggest(finding, NULL, text);
             has_cause = true;
@@ -371,7 +423,7 @@ void server_members_note(struct sim_world *world)
     if (describe_separation(world, text)) {
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
     }
-    if (describe(world, CAUSE_HAZARD + SERVER_AFTER_START, text)) {
+    if (describe(world, CAUSE_HAZARD + SERVER_AFTER_START, NULL, text)) {
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
     }
 }

@@ -29,6 +29,8 @@ struct server_hazard {
     char text[216];  /* Empty if there is none. */
     const char *key; /* Of the service, for the line. Static; NULL stands for the service itself. */
     const struct json_t *object; /* NULL, or the object of a manifest that has the key instead. */
+    char
+        setting[64]; /* A flag without its dashes, or a variable. Its own line counts, if the file has one. */
 };
 
 /* A folder that the server must find again after a restart. */

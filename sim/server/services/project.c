@@ -259,6 +259,7 @@ void server_project_describe(struct server *server)
     base_sha256_init(&sha);
     for (uint32_t i = 0; i < project->count; i++) {
         const struct server_service *service = &project->services[i];
+        (void)json_object_del(json_array_get(list, i), "setting_places"); /* Only causes read them. */
         if (!service->pod) {
             (void)json_object_del(json_array_get(list, i), "mounts");
         }

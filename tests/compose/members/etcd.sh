@@ -66,12 +66,27 @@ outage blackout 1 'was emptied by its entry script'
 
 echo "case: a setting is a cause only after the fault that makes it matter"
 cluster 1 "$volume, environment: [ETCD_UNSAFE_NO_FSYNC=true]"
-outage blackout 1 'it lost power with --unsafe-no-fsync'
+outage blackout 1 'it runs with --unsafe-no-fsync'
 echo 'scenario "x" { run = function(c) c:await_healthy() c[1]:crash() c[1]:restart() expect(false) end }' >case.lua
 checks 1 '^expect: ' run case.lua --compose compose.yaml
 ! grep 'note: .*no-fsync' out || fail "a crash was blamed on the missing syncs"
 cluster 3 "$volume" --force-new-cluster
 outage redeploy 1 'it restarted with --force-new-cluster.*; likewise e2, e3'
+
+test_case "a missing sync names the line of its variable, before any power loss"
+cluster 1 "$volume, environment: *variables"
+sed -i '1i x-variables: \&variables\n  TZ: UTC\n  ETCD_UNSAFE_NO_FSYNC: "true"' compose.yaml
+outage none 1 '^likely cause: compose.yaml:3: e1 (m1): it runs with --unsafe-no-fsync'
+
+test_case "a data folder that cannot be written"
+cluster 1 'volumes: ["./@:/db:ro"]'
+outage none 1 '^likely cause: compose.yaml:2: e1 (m1): its data folder /db is mounted read-only'
+cluster 1 'read_only: true'
+outage none 1 '^likely cause: compose.yaml:2: .* read_only forbids writing'
+cluster 1 "$volume, read_only: true" --name=other
+outage none 1 'm1 exited unexpectedly'
+! grep '^likely cause' out || fail "a writable volume was blamed"
+test_case ''
 
 echo "case: the claims on five members"
 cluster 5 "$volume"
