@@ -48,6 +48,8 @@ test_case "the liveness probe needs a quorum"
 manifest liveness-quorum
 one_seed 1 'a probe killed a member that lacked only a quorum' 1 outage=majority
 cause livenessProbe: 'livenessProbe fails without a quorum'
+killed_at=$(sed -n '/livenessProbe kills it/{s/^ *\([0-9.]*\)s.*/\1/p;q;}' out)
+has "^at ${killed_at:-never}[0-9]*s of simulated time"
 
 test_case "the data is on an emptyDir"
 manifest empty-dir
@@ -76,6 +78,46 @@ manifest sound "\$a $budget\n  minAvailable: 1"
 one_seed 1 'an eviction took the quorum' 1 operation=evict
 cause minAvailable 'set minAvailable: 2'
 
+# One member is enough for the next cases, and costs less.
+alone='s/replicas: 3/replicas: 1/; s/,store-1=.*//'
+
+test_case "the faults of pods can be chosen"
+manifest sound "$alone"
+one_seed 0 'pod deleted' 1 faults=delete duration=4
+
+test_case "a flag that turns syncs off"
+manifest sound "$alone; /--data-dir/a\\        - --unsafe-no-fsync"
+one_seed 1 '^likely cause' 1
+cause unsafe-no-fsync 'remove that setting'
+
+test_case "a claim that is mounted read-only"
+manifest sound "$alone; s|mountPath: /data|&, readOnly: true|"
+one_seed 1 'the bootstrap never ends' 1
+cause readOnly 'is mounted read-only'
+
+if command -v openssl >/dev/null; then
+    openssl req -x509 -newkey ed25519 -nodes -subj /CN=store -addext subjectAltName=IP:127.0.0.1 \
+        -keyout key.pem -out cert.pem 2>/dev/null
+    # with_tls [FLAG]: the readiness probe asks the client port, for which Faultline's clients have a certificate.
+    with_tls() {
+        manifest sound "$alone; /client-urls/s/http:/https:/; /readinessProbe/s/port: probes/port: 2379, scheme: HTTPS/
+            s|command: .etcd|&, --cert-file=/tls/cert, --key-file=/tls/key${1:+, $1}|
+            s|^metadata: {name: store|&, annotations: {x-faultline: 'client: {cert: /tls/cert, key: /tls/key}'}|
+            s|mountPath: /data}]|mountPath: /data}, {name: tls, mountPath: /tls}]\\n      volumes: [{name: tls, secret: {secretName: tls}}]|"
+        printf '%s\n' --- 'apiVersion: v1' 'kind: Secret' 'metadata: {name: tls}' \
+            "data: {cert: $(base64 -w 0 cert.pem), key: $(base64 -w 0 key.pem)}" >>"$file"
+    }
+
+    test_case "an HTTPS probe accepts any certificate"
+    with_tls
+    one_seed 0 held 1
+
+    test_case "an HTTPS probe has no client certificate"
+    with_tls --trusted-ca-file=/tls/cert
+    one_seed 1 'the bootstrap never ends' 1
+    cause readinessProbe 'the kubelet has no client certificate'
+fi
+
 if [ -n "${FAULTLINE_DEEP:-}" ]; then
     test_case "a budget that keeps the quorum holds"
     manifest sound "\$a $budget\n  minAvailable: 2"
@@ -90,6 +132,14 @@ if [ -n "${FAULTLINE_DEEP:-}" ]; then
     one_seed 1 'lacked only a quorum' 1 outage=partition
     cause livenessProbe: 'livenessProbe fails without a quorum'
 
+    test_case "shrink waits for a pod that does not recover"
+    manifest empty-dir
+    echo 'scenario "x" { limit = 1*hour, run = function(c)
+      c[1]:delete()
+      select(2, c:compose()).await_recovery(now())
+    end }' >case.lua
+    gives 1 ':delete()' shrink case.lua --deployment "$file" --server etcd --images images --seed 1 --time 10s
+
     for name in ordered-ready unpublished liveness-quorum empty-dir prestop-remove; do
         test_case "the fuzzer finds $name"
         manifest $name
@@ -99,6 +149,8 @@ if [ -n "${FAULTLINE_DEEP:-}" ]; then
     test_case "the fuzzer and the claims hold on a sound manifest"
     manifest sound
     gives 0 ' held ' fuzz "$file" --server etcd --images images
-    gives 0 ' 0 did not' run "$root/scenarios/servers/claims" --deployment "$file" --server etcd --images images --seeds 1
+    gives 0 ' 0 did not' run "$root/scenarios/servers/claims" --deployment "$file" --server etcd --images images --seeds 1 \
+        --claims
+    has '^bootstrap.all .* held$'
 fi
 finish

@@ -111,9 +111,10 @@ function causes.probe(pod, since)
       return at_line(probe, "failureThreshold", "%s kills %s before it serves, after %s; raise failureThreshold%s",
         FIELDS[name], pod.name, record.outcome, name == "liveness" and ", or add a startupProbe" or "")
     elseif is_failing and (pod.has_served or not pod.is_member) and not record.passed_at then
-      return at_line(probe, target_field(probe), "%s of %s has never passed%s, and ends with %s; correct its %s",
+      return at_line(probe, target_field(probe), "%s of %s has never passed%s, and ends with %s; correct its %s%s",
         FIELDS[name], pod.name, pod.is_member and " although the server serves" or "", record.outcome,
-        probe.kind == "http" and "path or port" or target_field(probe))
+        probe.kind == "http" and "path, port or scheme" or target_field(probe),
+        probe.scheme == "HTTPS" and " (the kubelet has no client certificate)" or "")
     end
   end
 end
@@ -179,7 +180,7 @@ local function report_kill(kill)
     "each kill adds back-off; probe only the member itself%s", FIELDS[kill.name],
     offers("revisions") and ", as /livez on the port of --listen-metrics-urls does" or ", as tcpSocket does")
   native.report(kill.pod.number, "a probe killed a member that lacked only a quorum",
-    format("%s at %.1f s", kill.pod.name, kill.time), { cause })
+    format("%s at %.1f s", kill.pod.name, kill.time), { cause }, kill.time)
 end
 
 -- --- planned operations ---
@@ -206,7 +207,7 @@ local function report_lost_quorum()
   end
   native.report(pod.number, (lost_quorum.kind == "evict" and "an eviction" or "a rollout") .. " took the quorum",
     format("%d of %d members served at %.1f s, without any other fault", lost_quorum.serving, members,
-      lost_quorum.time), { cause })
+      lost_quorum.time), { cause }, lost_quorum.time)
 end
 
 ---Ends the run if it has shown one of the last two findings.

@@ -15,7 +15,7 @@ local floor, format, max, min = math.floor, string.format, math.max, math.min
 -- The page "Pod Lifecycle", Container restart policy. doBackOff lets the first restart pass at once.
 local FIRST_BACKOFF, LONGEST_BACKOFF, STABLE_UPTIME = 10, 300, 600
 local SHORTEST_GRACE = 2 -- minimumGracePeriodInSeconds
-local NODE_GRACE = 50 -- --node-monitor-grace-period, after which the pods of a silent node are not ready.
+local NODE_GRACE = 50 -- --node-monitor-grace-period since 1.32, after which the pods of a silent node are not ready.
 local TICK, HOOK_LIMIT = 0.1, 3600
 
 local kubelet = { TICK = TICK, LONGEST_BACKOFF = LONGEST_BACKOFF, is_supervising = true }
@@ -192,9 +192,13 @@ local function run_container(pod, is_current)
   if not is_current() then return end
   local started_at = now()
   pod.is_pending = false
-  if pod.hooks.post_start and not run_hook(pod, "post_start", HOOK_LIMIT, is_current) then
-    if is_current() then begin_to_stop(pod) end -- "Container Lifecycle Hooks": a failed hook kills the container.
-    return
+  if pod.hooks.post_start then
+    -- The hook races with the program. Without the runtime's delay, even the fastest server would always lose.
+    if not sleep_until(pod, now() + kubelet.draw(pod, 0, TICK), is_current, TICK) then return end
+    if not run_hook(pod, "post_start", HOOK_LIMIT, is_current) then
+      if is_current() then begin_to_stop(pod) end -- startContainer calls killContainer, so preStop runs too.
+      return
+    end
   end
   if pod.probes.startup and not run_probe(pod, "startup", started_at, is_current) then return end
   if pod.probes.liveness then spawn(run_probe, pod, "liveness", started_at, is_current) end
@@ -267,6 +271,7 @@ function kubelet.sync(pod)
   if view.incarnation ~= pod.incarnation then see_start(pod, view.incarnation) end
   if view.has_lost_power then
     pod.silent_since, pod.is_running = pod.silent_since or now(), false
+    pod.backoffs = {} -- The kubelet keeps them in memory.
     if now() >= pod.silent_since + NODE_GRACE then set_ready(pod, false) end
   elseif pod.app.alive then
     if pod.is_terminating then begin_to_stop(pod) end

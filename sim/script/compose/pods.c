@@ -14,6 +14,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/needs.h"
+#include "sim/script/value.h"
 #include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
@@ -286,13 +287,15 @@ static int tell(lua_State *lua)
     return 0;
 }
 
-/* native.report(pod, rule, detail, causes) ends the run as violated. */
+/* native.report(pod, rule, detail, causes, time) ends the run as violated. With a time, the finding and its timeline
+ * concern that earlier moment. */
 static int report(lua_State *lua)
 {
     struct script_run *run = script_state_of(lua)->run;
     const char *rule = luaL_checkstring(lua, 2);
-    struct check_finding *finding =
-        check_finding_new(CHECK_EXPECT, sim_world_now(run->world), pod_at(lua), rule);
+    uint64_t time_ns =
+        lua_isnoneornil(lua, 5) ? sim_world_now(run->world) : script_check_ns(lua, 5, "report");
+    struct check_finding *finding = check_finding_new(CHECK_EXPECT, time_ns, pod_at(lua), rule);
     check_finding_describe(finding, "%s", lua_tostring(lua, 3));
     for (lua_Integer i = 1; lua_rawgeti(lua, 4, i) == LUA_TSTRING; i++) {
         char text[CHECK_LIMIT_TEXT_MAX];

@@ -19,12 +19,10 @@
 
 enum { DEPTH_MAX = 4, FILE_BYTES_MAX = 1 << 16, MARGIN_S = 600 /* For clock faults. */ };
 
-/* 0 unless the file starts a chain of certificates. */
-static time_t start_of_validity(const char *path)
+/* 0 unless the file starts a chain of certificates. Frees the file, which may be NULL. */
+static time_t start_of_validity(BIO *file)
 {
     static char no_password[] = ""; /* Keeps OpenSSL from asking on the terminal. */
-    tls_init();
-    BIO *file = BIO_new_file(path, "r");
     X509 *certificate = file ? PEM_read_bio_X509(file, NULL, NULL, no_password) : NULL;
     struct tm parts;
     time_t start = 0;
@@ -56,7 +54,8 @@ static time_t latest_start(const char *host_path, time_t latest)
         if (entry->fts_info == FTS_D && entry->fts_level == DEPTH_MAX) {
             (void)fts_set(walk, entry, FTS_SKIP);
         } else if (may_be_certificate(entry)) {
-            time_t start = start_of_validity(entry->fts_path);
+            tls_init();
+            time_t start = start_of_validity(BIO_new_file(entry->fts_path, "r"));
             latest = start > latest ? start : latest;
         }
     }
@@ -64,16 +63,34 @@ static time_t latest_start(const char *host_path, time_t latest)
     return latest;
 }
 
+/* In its binds, and in the files that the Compose file or manifest itself contains, such as a Secret's. */
+static time_t latest_start_of(const struct server_service *container, time_t latest)
+{
+    const json_t *contents = json_object_get(container->settings, "contents");
+    for (size_t i = 0; i < json_array_size(contents); i++) {
+        const char *text = service_text(json_array_get(contents, i), "text");
+        if (text && strstr(text, PEM_STRING_X509)) {
+            tls_init();
+            time_t start = start_of_validity(BIO_new_mem_buf(text, -1));
+            latest = start > latest ? start : latest;
+        }
+    }
+    for (uint32_t i = 0; i < container->mount_count; i++) {
+        if (container->mounts[i].settings.host_path) {
+            latest = latest_start(container->mounts[i].settings.host_path, latest);
+        }
+    }
+    return latest;
+}
+
 void server_members_choose_date(const struct server_project *project, struct sim_cluster_options *options)
 {
     time_t latest = 0;
     for (uint32_t slot = 0; slot < project->count; slot++) {
-        const struct server_service *service = &project->services[slot];
-        for (uint32_t i = 0; i < service->mount_count; i++) {
-            if (service->mounts[i].settings.host_path) {
-                latest = latest_start(service->mounts[i].settings.host_path, latest);
-            }
-        }
+        latest = latest_start_of(&project->services[slot], latest);
+    }
+    for (uint32_t slot = 0; slot < project->init_count; slot++) {
+        latest = latest_start_of(&project->inits[slot], latest);
     }
     latest += MARGIN_S;
 

@@ -1,8 +1,11 @@
 /* Carries out one probe or hook of a pod: a command in its container, an HTTP request or a TCP connection.
  *
  * Requests come from the pod's own node and go to the pod's address, so partitions do not affect them, and a server that
- * listens only on loopback refuses them. As in the API reference of Probe, the statuses from 200 to 399 pass, and a
- * certificate is not verified. A redirect is not followed. */
+ * listens only on loopback refuses them. The rest follows pkg/probe/http and pkg/kubelet/lifecycle/handlers.go:
+ *
+ * - A probe passes with a status from 200 to 399, and a hook with any status. At most 10 KiB of a body are awaited.
+ * - Redirects to the same host are followed. One to another host passes.
+ * - The server's certificate is not verified, and the kubelet presents none. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/services/pods.h"
@@ -21,7 +24,14 @@
 #include <stdlib.h>
 #include <strings.h>
 
-enum { OUTCOME_BYTES = 120 };
+enum { OUTCOME_BYTES = 120, BODY_BYTES_MAX = 10 << 10, REQUESTS_MAX = 10, URL_BYTES = 2048 };
+
+struct target {
+    bool is_secure;
+    uint32_t address;
+    uint16_t port;
+    char path[URL_BYTES]; /* From its first slash on, with the query. */
+};
 
 struct service_action {
     struct service_action *next;
@@ -30,10 +40,15 @@ struct service_action {
     uint64_t timer;
     bool is_late;
     bool is_tcp;
+    bool is_hook;
     int pid;                    /* Of a command, */
     struct server_other *other; /* which is NULL without members. */
     struct tls_stream *stream;  /* NULL for a command, and once it is closed. */
     struct server_http_parser parser;
+    const json_t *settings;
+    struct target target;
+    uint32_t request_count;
+    size_t body_bytes;
 };
 
 static void discard(struct service_action *action)
@@ -82,7 +97,7 @@ static void on_end(void *context, int status, struct base_bytes output, struct b
     server_other_end(action->other);
     (void)snprintf(outcome, sizeof outcome, "status %d", status);
     if (action->is_late || !action->node->is_in_kernel) {
-        finish(action, false, action->is_late ? "a timeout" : "the end of the container");
+        finish(action, false, action->is_late ? "a timeout" : "an interruption");
     } else {
         finish(action, status == 0, outcome);
     }
@@ -121,21 +136,91 @@ static void on_connected(void *context)
     }
 }
 
+static void write_address(uint32_t ip, char out[INET_ADDRSTRLEN])
+{
+    (void)inet_ntop(AF_INET, &(struct in_addr){htonl(ip)}, out, INET_ADDRSTRLEN);
+}
+
+/* Returns false unless the response is a redirect. */
+static bool find_location(const struct server_http_parser *parser, char out[URL_BYTES])
+{
+    struct base_bytes rest = base_buffer_view(&parser->headers);
+    struct base_bytes name;
+    struct base_bytes value;
+    int status = parser->status;
+    bool is_redirect = (status >= 301 && status <= 303) || status == 307 || status == 308;
+    while (is_redirect && server_http_take_header(&rest, &name, &value)) {
+        if (base_bytes_equal(name, base_bytes_of("location")) && value.size > 0) {
+            (void)snprintf(out, URL_BYTES, "%.*s", (int)value.size, (const char *)value.data);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Resolves the location against the target. Returns false if it names another host. */
+static bool move_target(struct target *target, const char *location)
+{
+    size_t scheme_size = strcspn(location, "/?");
+    size_t kept = 1; /* Of the old path. */
+    if (strncmp(location + scheme_size, "//", 2) == 0) {
+        char own[INET_ADDRSTRLEN];
+        const char *host = location + scheme_size + 2;
+        size_t host_size = strcspn(host, ":/?");
+        write_address(target->address, own);
+        if (host_size != strlen(own) || strncmp(host, own, host_size) != 0) {
+            return false;
+        }
+        if (scheme_size > 0) {
+            target->is_secure = strncasecmp(location, "https:", strlen("https:")) == 0;
+        }
+        target->port = target->is_secure ? 443 : 80;
+        if (host[host_size] == ':') {
+            target->port = (uint16_t)strtoul(host + host_size + 1, NULL, 10);
+        }
+        location = host + strcspn(host, "/?");
+    } else if (location[0] != '/') {
+        kept = strcspn(target->path, "?");
+        while (location[0] != '?' && target->path[kept - 1] != '/') {
+            kept--;
+        }
+    }
+    location += location[0] == '/';
+    (void)snprintf(target->path + kept, sizeof target->path - kept, "%.*s", (int)strcspn(location, "#"),
+                   location);
+    return true;
+}
+
+static void start_connection(struct service_action *action);
+
+static void finish_response(struct service_action *action)
+{
+    char location[URL_BYTES];
+    if (!find_location(&action->parser, location) || !move_target(&action->target, location)) {
+        char outcome[OUTCOME_BYTES];
+        int status = action->parser.status;
+        (void)snprintf(outcome, sizeof outcome, "HTTP %d", status);
+        finish(action, action->is_hook || (status >= 200 && status < 400), outcome);
+    } else if (action->request_count == REQUESTS_MAX) {
+        finish(action, false, "too many redirects");
+    } else {
+        start_connection(action);
+    }
+}
+
 static void on_data(void *context, struct base_bytes bytes)
 {
     struct service_action *action = context;
-    char outcome[OUTCOME_BYTES];
     enum server_http_event event;
     do {
         struct base_bytes piece = {0};
         event = server_http_next(&action->parser, &bytes, &piece);
+        action->body_bytes += piece.size;
     } while (event == SERVER_HTTP_HEAD || event == SERVER_HTTP_BODY);
-    int status = (int)action->parser.status;
-    if (event == SERVER_HTTP_MALFORMED) {
+    if (event == SERVER_HTTP_END || action->body_bytes >= BODY_BYTES_MAX) {
+        finish_response(action);
+    } else if (event == SERVER_HTTP_MALFORMED) {
         finish(action, false, "a malformed response");
-    } else if (event == SERVER_HTTP_END) {
-        (void)snprintf(outcome, sizeof outcome, "HTTP %d", status);
-        finish(action, status >= 200 && status < 400, outcome);
     }
 }
 
@@ -143,38 +228,65 @@ static void on_closed(void *context, const char *cause)
 {
     struct service_action *action = context;
     char outcome[OUTCOME_BYTES];
-    int status = (int)action->parser.status;
-    bool is_whole = cause[0] == '\0' && server_http_ends_with_stream(&action->parser);
     action->stream = NULL;
-    if (is_whole) {
-        (void)snprintf(outcome, sizeof outcome, "HTTP %d", status);
-    } else {
-        (void)snprintf(outcome, sizeof outcome, "\"%.100s\"", cause[0] != '\0' ? cause : "Connection closed");
+    if (cause[0] == '\0' && server_http_ends_with_stream(&action->parser)) {
+        finish_response(action);
+        return;
     }
-    finish(action, is_whole && status >= 200 && status < 400, outcome);
+    (void)snprintf(outcome, sizeof outcome, "\"%.100s\"", cause[0] != '\0' ? cause : "Connection closed");
+    finish(action, false, outcome);
 }
 
-static void send_request(const struct service_action *action, const json_t *settings, uint32_t ip)
+static void add_header(struct base_buffer *text, const char *name, const char *value)
+{
+    server_buffer_add(text, base_bytes_of(name));
+    server_buffer_add(text, base_bytes_of(": "));
+    server_buffer_add(text, base_bytes_of(value));
+    server_buffer_add(text, base_bytes_of("\r\n"));
+}
+
+/* The manifest's headers replace the usual ones, and an empty one removes Accept or User-Agent. */
+static void add_headers(struct base_buffer *text, const struct service_action *action)
+{
+    json_t *given = json_object_get(action->settings, "headers");
+    char address[INET_ADDRSTRLEN];
+    char host[INET_ADDRSTRLEN + sizeof ":65535"];
+    write_address(action->target.address, address);
+    (void)snprintf(host, sizeof host, "%s:%u", address, action->target.port);
+    struct {
+        const char *name;
+        const char *value;
+    } usual[] = {{"Host", host},
+                 {"User-Agent", action->is_hook ? "kube-lifecycle/1.34" : "kube-probe/1.34"},
+                 {"Accept", "*/*"},
+                 {"Connection", "close"}};
+    enum { HOST_SLOT = 0, USUAL_COUNT = sizeof usual / sizeof usual[0] };
+    for (void *at = json_object_iter(given); at; at = json_object_iter_next(given, at)) {
+        const char *value = json_string_value(json_object_iter_value(at));
+        size_t slot = 0;
+        while (slot < USUAL_COUNT && strcasecmp(usual[slot].name, json_object_iter_key(at)) != 0) {
+            slot++;
+        }
+        if (slot == USUAL_COUNT) {
+            add_header(text, json_object_iter_key(at), value);
+        } else if (slot != HOST_SLOT || value[0] != '\0') {
+            usual[slot].value = value;
+        }
+    }
+    for (size_t slot = 0; slot < USUAL_COUNT; slot++) {
+        if (usual[slot].value[0] != '\0') {
+            add_header(text, usual[slot].name, usual[slot].value);
+        }
+    }
+}
+
+static void send_request(const struct service_action *action)
 {
     struct base_buffer text = {.allocator = &server_memory};
-    json_t *headers = json_object_get(settings, "headers");
-    const char *path = service_text(settings, "path");
-    char host[48];
-    (void)snprintf(host, sizeof host, "Host: %u.%u.%u.%u:%u\r\n", ip >> 24, ip >> 16 & 255, ip >> 8 & 255,
-                   ip & 255, service_number(settings, "port"));
-    server_buffer_add(&text, base_bytes_of(path[0] == '/' ? "GET " : "GET /"));
-    server_buffer_add(&text, base_bytes_of(path));
-    server_buffer_add(&text, base_bytes_of(" HTTP/1.1\r\nUser-Agent: kube-probe\r\nConnection: close\r\n"));
-    for (void *at = json_object_iter(headers); at; at = json_object_iter_next(headers, at)) {
-        if (strcasecmp(json_object_iter_key(at), "host") == 0) {
-            host[0] = '\0';
-        }
-        server_buffer_add(&text, base_bytes_of(json_object_iter_key(at)));
-        server_buffer_add(&text, base_bytes_of(": "));
-        server_buffer_add(&text, base_bytes_of(json_string_value(json_object_iter_value(at))));
-        server_buffer_add(&text, base_bytes_of("\r\n"));
-    }
-    server_buffer_add(&text, base_bytes_of(host));
+    server_buffer_add(&text, base_bytes_of("GET "));
+    server_buffer_add(&text, base_bytes_of(action->target.path));
+    server_buffer_add(&text, base_bytes_of(" HTTP/1.1\r\n"));
+    add_headers(&text, action);
     server_buffer_add(&text, base_bytes_of("\r\n"));
     tls_send(action->stream, base_buffer_view(&text));
     base_buffer_release(&text);
@@ -191,16 +303,34 @@ static uint32_t address_of(const struct server_node *node, const char *host)
     return is_remote ? ntohl(literal.s_addr) : LINUX_NAME_SERVER; /* Which refuses every connection. */
 }
 
-static void start_connection(struct service_action *action, const json_t *settings)
+static struct target first_target(const struct server_node *node, const json_t *settings)
+{
+    const char *scheme = service_text(settings, "scheme");
+    const char *path = service_text(settings, "path");
+    struct target target = {.is_secure = scheme && strcmp(scheme, "HTTPS") == 0,
+                            .address = address_of(node, service_text(settings, "host")),
+                            .port = (uint16_t)service_number(settings, "port")};
+    (void)snprintf(target.path, sizeof target.path, "%s", path ? path : "/");
+    assert(target.path[0] == '/');
+    return target;
+}
+
+/* Replaces the connection that has brought a redirect. */
+static void start_connection(struct service_action *action)
 {
     const struct tls_events events = {action, on_connected, on_data, on_closed};
-    const char *scheme = service_text(settings, "scheme");
-    const struct tls_options security = {.is_on = scheme && strcmp(scheme, "HTTPS") == 0};
-    uint32_t address = address_of(action->node, service_text(settings, "host"));
+    const struct tls_options security = {.is_on = action->target.is_secure, .is_anonymous = true};
+    if (action->stream) {
+        tls_close(action->stream);
+    }
+    server_http_release(&action->parser);
+    server_http_init(&action->parser, SERVER_HTTP_RESPONSES);
+    action->body_bytes = 0;
+    action->request_count++;
     action->stream =
-        tls_connect(action->node, address, (uint16_t)service_number(settings, "port"), &security, &events);
+        tls_connect(action->node, action->target.address, action->target.port, &security, &events);
     if (!action->is_tcp) {
-        send_request(action, settings, address);
+        send_request(action);
     }
 }
 
@@ -219,15 +349,18 @@ bool service_pod_act(struct sim_world *world, const struct sim_pod_action *reque
     *action = (struct service_action){.next = services->actions,
                                       .node = server_node_of(machine),
                                       .request = *request,
+                                      .settings = settings,
+                                      .is_hook = strcmp(request->group, "hooks") == 0,
                                       .is_tcp = strcmp(kind, "tcp") == 0};
     server_http_init(&action->parser, SERVER_HTTP_RESPONSES);
     services->actions = action;
-    if (strcmp(request->group, "hooks") == 0) {
+    if (action->is_hook) {
         ((struct server_run *)world->target_state)->has_run_tool = true; /* It may change the membership. */
         server_pod_of(machine)->has_run_pre_stop |= strcmp(request->name, "pre_stop") == 0;
     }
     if (strcmp(kind, "exec") != 0) {
-        start_connection(action, settings);
+        action->target = first_target(action->node, settings);
+        start_connection(action);
     } else if (!start_command(action, json_object_get(settings, "command"))) {
         discard(action);
         return false;

@@ -86,7 +86,9 @@ void tls_start(struct tls_stream *stream, const struct tls_options *options)
     tls_must(ssl != NULL);
     SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
     SSL_set_connect_state(ssl);
-    tls_identify(ssl, stream->node, options->user);
+    if (!options->is_anonymous) {
+        tls_identify(ssl, stream->node, options->user);
+    }
     if (options->host[0] != '\0' &&
         !stream->node->server->members) { /* A deployment has its own authority. */
         SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
