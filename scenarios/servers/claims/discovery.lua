@@ -3,6 +3,8 @@
 local common = require "common"
 
 local SEEDS = common.SEEDS // 2
+-- A manifest has its own way to bootstrap, and bootstrap.lua decides the claim for that way.
+local ALL_MEMBERS = not common.has_pods and { "bootstrap.all" } or nil
 
 ---@param c faultline.cluster
 ---@param token string
@@ -42,7 +44,7 @@ local function start_again(c)
 end
 
 scenario "discovery waits for every member" {
-  claims = { "bootstrap.all" },
+  claims = ALL_MEMBERS,
   note = "with discovery, a quorum is not enough: no member starts until as many have registered as the token's size",
   needs = { "discovery" },
   seeds = SEEDS,
@@ -67,7 +69,7 @@ scenario "discovery waits for every member" {
 }
 
 scenario "the discovery service fails halfway" {
-  claims = { "bootstrap.all" },
+  claims = ALL_MEMBERS,
   needs = { "discovery" },
   seeds = common.SEEDS,
   cluster = common.cluster { start = "none" },
