@@ -736,6 +736,9 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
                                        .slack_ns = UINT64_C(60000000000)}};
     memcpy(search.used_wait, used_wait, sizeof used_wait);
     search.trials.slack_ns += time_ns > end_ns ? 2 * (time_ns - end_ns) : 0;
+    if (search.trials.target->deployment) { /* Its supervisor waits out probes and back-off after the script's end. */
+        search.trials.slack_ns += UINT64_C(3600000000000);
+    }
     campaign_trial_demand(shrink->violation.sentence, search.trials.demand);
     check_finding_signature(shrink->finding, search.trials.signature);
     /* Candidates have another name and file, but must pass the same known findings. */

@@ -5,6 +5,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/worker.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
 #include "sim/check/verdict.h"
 #include "sim/script/unconfirmed.h"
@@ -67,7 +68,10 @@ bool campaign_trial_breaks(const struct campaign_trials *trials, const struct sc
     if (outcome->verdict != SCRIPT_VIOLATED || outcome->violation.judge != trials->judge) {
         return false;
     }
-    if (trials->judge != CHECK_EXPECT) {
+    /* A deployment's own findings have a rule. Their details name the pod and its causes, which may change. */
+    bool has_rule = sim_target_or_default(trials->target)->deployment && outcome->finding && outcome->finding->rule &&
+                    !outcome->finding->location;
+    if (trials->judge != CHECK_EXPECT || has_rule) {
         char signature[CHECK_SIGNATURE_MAX];
         script_outcome_signature(outcome, signature);
         return trials->signature[0] == '\0' || strcmp(signature, trials->signature) == 0;
