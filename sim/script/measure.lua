@@ -205,12 +205,14 @@ local function record_losses(probe, endpoints)
 end
 
 ---Waits until every running member has served, and the lease has expired.
----@type fun(probe: faultline.probe, members: faultline.member[], repaired: number, needs_write: boolean)
-local function await_recovery(probe, members, repaired, needs_write)
-  while now() < repaired + PATIENCE * probe.unit do
+---TCP's retransmission timer and a kubelet's back-off double during a fault, so they can outlast it by its own length.
+---@type fun(probe: faultline.probe, members: faultline.member[], failed: number, repaired: number, needs_write: boolean)
+local function await_recovery(probe, members, failed, repaired, needs_write)
+  local has_kubelet = (deployment() or {}).has_pods
+  while now() < repaired + maximum(PATIENCE * probe.unit, repaired - failed + TIMEOUT * probe.unit) do
     local is_pending = probe.lease ~= nil and not probe.lease.gone
     for _, m in ipairs(unserved(members, first_successes(probe, repaired, needs_write))) do
-      is_pending = is_pending or m.alive
+      is_pending = is_pending or m.alive or has_kubelet
     end
     if not is_pending then break end
     sleep(probe.unit / 2)
@@ -274,7 +276,7 @@ return function(c, fault)
   if ends and ends > now() then sleep(ends - now()) end -- A stall or a frozen clock ends by itself.
   local repaired = now()
   members = voters(probe, members)
-  await_recovery(probe, members, repaired, needs_write)
+  await_recovery(probe, members, failed, repaired, needs_write)
   probe.is_stopped = true
   record_gap(probe, "write", failed, now())
   record_gap(probe, "read", failed, now())
