@@ -28,6 +28,9 @@ void campaign_states_print(FILE *out, const char *indent, const struct campaign_
         return;
     }
     fprintf(out, "%srare states: %zu of %zu reached\n", indent, reached, total);
+    if (tally->violated > 0 && !lists_all) {
+        return; /* The finding follows, and belongs on the first screen. */
+    }
     size_t listed = 0;
     for (size_t i = 0; i < tally->count_count; i++) {
         const char *name = campaign_state_name(&tally->counts[i].limit);
