@@ -206,7 +206,11 @@ end
 
 ---Waits until every running member has served, and the lease has expired.
 ---TCP's retransmission timer and a kubelet's back-off double during a fault, so they can outlast it by its own length.
----@type fun(probe: faultline.probe, members: faultline.member[], failed: number, repaired: number, needs_write: boolean)
+---@param probe faultline.probe
+---@param members faultline.member[]
+---@param failed number
+---@param repaired number
+---@param needs_write boolean
 local function await_recovery(probe, members, failed, repaired, needs_write)
   local has_kubelet = (deployment() or {}).has_pods
   while now() < repaired + maximum(PATIENCE * probe.unit, repaired - failed + TIMEOUT * probe.unit) do

@@ -68,6 +68,13 @@ cp out reports/console
 gives 1 'ONE=${login/one}' replay "$@" -v --html reports/run.html --trace reports/trace --perfetto reports/perfetto
 is_clean
 
+test_case "explain and shrink hide a Secret"
+for command in explain shrink; do
+    "$faultline" $command "$@" --jobs 1 --time 1s >out 2>&1 || true
+    has 'seed 1'
+    is_clean
+done
+
 test_case "the replay line works"
 cp reports/console out && replays 1 "$hidden"
 

@@ -81,6 +81,7 @@ outage none 1 '^likely cause: compose.yaml:3: e1 (m1): it runs with --unsafe-no-
 test_case "a data folder that cannot be written"
 cluster 1 'volumes: ["./@:/db:ro"]'
 outage none 1 '^likely cause: compose.yaml:2: e1 (m1): its data folder /db is mounted read-only'
+! grep ' never: ' out || fail "missed states precede the finding"
 cluster 1 'read_only: true'
 outage none 1 '^likely cause: compose.yaml:2: .* read_only forbids writing'
 cluster 1 "$volume, read_only: true" --name=other
