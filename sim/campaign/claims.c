@@ -266,13 +266,15 @@ static enum campaign_verdict verdict_of_result(const struct campaign_tally *tall
     return verdicts[result];
 }
 
+/* Of the verdicts of a claim's scenarios, the weightiest counts. */
+static const int weights[] = {
+    [CAMPAIGN_VERDICT_NOT_FIT] = 0,    [CAMPAIGN_VERDICT_MATCHES] = 1, [CAMPAIGN_VERDICT_HELD] = 1,
+    [CAMPAIGN_VERDICT_NOT_RUN] = 2,    [CAMPAIGN_VERDICT_KNOWN] = 3,   [CAMPAIGN_VERDICT_NOT_JUDGED] = 4,
+    [CAMPAIGN_VERDICT_DIFFERS] = 5,    [CAMPAIGN_VERDICT_WRONG] = 6,   [CAMPAIGN_VERDICT_VIOLATED] = 7};
+
 /* On a driver, each claim of a scenario has a result of its own, and one scenario that applies is enough. */
 static void use_driver_results(struct campaign_claim *row, const struct campaign *campaign)
 {
-    static const int weights[] = {
-        [CAMPAIGN_VERDICT_NOT_FIT] = 0,    [CAMPAIGN_VERDICT_MATCHES] = 1, [CAMPAIGN_VERDICT_HELD] = 1,
-        [CAMPAIGN_VERDICT_NOT_RUN] = 2,    [CAMPAIGN_VERDICT_KNOWN] = 3,   [CAMPAIGN_VERDICT_NOT_JUDGED] = 4,
-        [CAMPAIGN_VERDICT_DIFFERS] = 5,    [CAMPAIGN_VERDICT_WRONG] = 6,   [CAMPAIGN_VERDICT_VIOLATED] = 7};
     enum campaign_verdict verdict = CAMPAIGN_VERDICT_NOT_FIT;
     bool has_results = false;
     const char *needs = NULL;
@@ -308,10 +310,8 @@ void campaign_claims_init(struct campaign_claims *claims, const struct campaign 
             struct campaign_claim *row = row_of(claims, *id);
             enum campaign_verdict own = campaign_verdict_of(tally);
             own = own == CAMPAIGN_VERDICT_HELD && tally->known > 0 ? CAMPAIGN_VERDICT_KNOWN : own;
-            bool is_milder = own == CAMPAIGN_VERDICT_KNOWN &&
-                             (row->verdict == CAMPAIGN_VERDICT_WRONG || row->verdict == CAMPAIGN_VERDICT_NOT_JUDGED);
-            /* A violation outweighs whatever else was not as it should be. */
-            if (own != CAMPAIGN_VERDICT_HELD && row->verdict != CAMPAIGN_VERDICT_VIOLATED && !is_milder) {
+            bool is_weightier = row->verdict == CAMPAIGN_VERDICT_HELD || weights[own] > weights[row->verdict];
+            if (own != CAMPAIGN_VERDICT_HELD && is_weightier) {
                 row->verdict = own;
             }
             row->scenario_count++;

@@ -158,6 +158,14 @@ crash='function() c[1]:crash() end'
 runs 3 'no run completed a measurement' 'c:await_leader():crash()' 'failure_mode = "leader",'
 runs 2 'case.lua:1: c:measure_failure: found a second' "c:await_leader(); for _ = 1, 2 do c:measure_failure($crash) end"
 
+test_case "a scenario that does not apply hides no other verdict of its claim"
+cat >hidden.lua <<'LUA'
+scenario "wrong" { claims = { "leader.elected" }, run = function() error("a mistake") end }
+scenario "needs more" { claims = { "leader.elected" }, needs = { "tls" }, run = function() end }
+LUA
+ends 2 run hidden.lua --seeds 1 --claims --json report.json
+reports "[claim['verdict'] for claim in json.load(open('report.json'))['claims']] == ['wrong']"
+
 test_case "mistakes are refused"
 runs 2 'failure_mode.*"follower"' '' 'failure_mode = "followers",'
 runs 2 'c:measure_failure(fn).*a function' 'c:measure_failure(5)'

@@ -138,7 +138,7 @@ static void print_losses(FILE *out, struct figure lost, size_t runs, bool has_fa
         fputs("; the writes could not be read back", out);
         print_runs(out, (struct figure){.count = runs, .positive_count = runs - lost.count});
     } else if (lost.worst == 0 && has_failed_runs) {
-        fputs("; the runs that failed may have lost acknowledged writes", out);
+        fputs("; whether the failed runs lost writes is unknown", out);
     } else if (lost.worst == 0) {
         fputs("; no acknowledged write was lost", out);
     }
