@@ -65,7 +65,7 @@ faultline_label(unsanitized server_init)
 # the structure of the sources and of the tests,
 faultline_label(extended layering purity claim_mutants client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,
-faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
+faultline_label(extended server_shipped server_raft_defects workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
     "compose_(campaigns|members_.*|orders|postgres|rules|server)" "kubernetes_(cases|controllers|drivers|pods)")
 # the reproductions of etcd's bugs, and the pages in a browser,
 faultline_label(extended server_bugs server_rules browser)

@@ -8,7 +8,7 @@ faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TA
 add_test(NAME server_image_archives COMMAND ${limited} 3600 python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-foreach(name accounting hosts images shipped bootstrap bugs claims commands config config_native containers determinism differential downgrade errors examples get init operations versions)
+foreach(name accounting hosts images shipped bootstrap bugs claims commands config config_native containers determinism differential downgrade errors examples get init operations raft_defects versions)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()

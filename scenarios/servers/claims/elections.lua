@@ -1,11 +1,14 @@
 -- Elections whose candidates have different logs. They show from outside whether a member has kept a write, and whether
--- voters refuse a candidate that lacks one.
+-- voters refuse a candidate that lacks one. A contest of equal logs shows whether a member votes twice.
 local common = require "common"
 
 local elections = {}
 
 ---More writes than a successor receives here, so that a deposed leader's log is the longer one.
 local BACKLOG = 12
+
+---After so many election timeouts without a leader, most members have campaigned once, and few twice.
+local FIRST_CAMPAIGN = 1.9
 
 local write_count = 0
 
@@ -80,6 +83,36 @@ function elections.expect_longer_log_to_lose(c)
   end
   table.insert(quorum, new)
   expect_write_to_survive(c, quorum, { old }, false)
+end
+
+---Lets two sides campaign that cannot reach each other, and that both need the former leader's vote. Random timeouts
+---make such a tie rare, so the voter is paused until both requests are waiting. If it grants both, the checkers see two
+---leaders in one term, or the loss of one side's write.
+---@param c faultline.cluster
+function elections.contest(c)
+  local voter = c:await_leader()
+  local followers, sides = shuffle(c:followers()), { {}, {} }
+  for i = 1, #followers // 2 * 2 do table.insert(sides[i % 2 + 1], followers[i]) end
+  c:cut(sides[1], sides[2])
+  c:cut(sides[2], sides[1])
+  -- A leader may ignore candidates, so it has to step down first. Holding the replies keeps its connections open.
+  for _, m in ipairs(followers) do c:hold(m, voter) end
+  local deadline = now() + 3*E
+  while voter.role == "leader" and now() < deadline do sleep(E / 50) end
+  voter:pause()
+  voter:clock { freeze = FIRST_CAMPAIGN * E } -- Otherwise it would campaign itself as it resumes.
+  for _, m in ipairs(followers) do c:release(m, voter) end
+  sleep(FIRST_CAMPAIGN * E)
+  voter:resume()
+  sleep(E / 10)
+  local writes = {}
+  for i, side in ipairs(sides) do
+    writes[i] = c:client { endpoints = side, timeout = E, redirects = false }:async("put", "side/" .. i, "v")
+  end
+  for _, write in ipairs(writes) do write:await() end
+  sleep(E / 2)
+  c:heal()
+  common.time_to_write(c)
 end
 
 return elections

@@ -118,6 +118,31 @@ scenario "the leader is on the minority side" {
   end,
 }
 
+-- A leader usually steps down before it has a successor, which hides whether it confirms its role for a read. One that
+-- was paused finds the read waiting when it resumes. On etcd, the scenario above demands that confirmation directly.
+if not common.is_etcd and offers("failover") and checker_runs("history") then
+  scenario "a paused leader resumes on the minority side" {
+    claims = { "partition.minority-side" },
+    needs = common.needs("leader"),
+    seeds = common.SEEDS,
+    cluster = common.cluster(),
+    run = function(c)
+      local old = common.settle(c)
+      local pinned = common.pinned_to(c, old, common.scaled(1*s))
+      common.put(pinned, "k", "old")
+      claim("partition.minority-side", function()
+        old:pause()
+        c:isolate(old)
+        common.put(common.client_of(c, common.await_successor(c, old), common.scaled(1*s)), "k", "new")
+        local read = pinned:async("get", "k")
+        sleep(E / 10)
+        old:resume()
+        read:await() -- The history checker decides.
+      end, common.FAULT_TOLERANT)
+    end,
+  }
+end
+
 ---@param clients faultline.client[]
 ---@return integer count of those whose write is acknowledged
 local function writable(clients)
@@ -177,3 +202,16 @@ scenario "no partition gives two sides that accept writes" {
     end)
   end,
 }
+
+if common.is_etcd or offers("failover") then
+  scenario "two sides ask the same voter" {
+    claims = { "partition.shapes" },
+    needs = common.needs("leader"),
+    seeds = 3,
+    cluster = common.cluster(),
+    run = function(c)
+      common.settle(c)
+      claim("partition.shapes", function() elections.contest(c) end, common.FAULT_TOLERANT)
+    end,
+  }
+end

@@ -209,6 +209,7 @@ return {
     id = "stale-read", title = "A deposed leader serves stale reads, as documented",
     link = "https://canonical.com/dqlite/docs/explanation/consistency-model", reproductions = { "stale-read.lua" },
     symptoms = { "history: not linearizable" },
+    breaks = { "partition.minority-side" },
     cause = is_read_stale,
   },
   {
