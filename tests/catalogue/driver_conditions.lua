@@ -35,6 +35,42 @@ condition("nats", "kept-tail", { member = "m2", time = 99, term = 1, group = "kv
     return run_of({ member = "m2" }, { monitors(1, "m2"), log(f.time, f.member, refusal) }, 100)
   end)
 
+condition("nats", "kept-tail, as 2.15 logs it", { term = 1 }, { term = 2 }, function(f)
+  local refusal = "RAFT [S-R3F-kv] AppendEntry detected pindex less than/equal to ours: [2:5] vs [" .. f.term .. ":9]"
+  return run_of({ member = "m2" }, { monitors(1, "m2"), log(99, "m2", refusal) }, 100)
+end)
+
+condition("nats", "empty-vote", { fault = "power off", failed = 7, voted = 195, empty = "true", restarted = "m2" },
+  { fault = "crash", failed = 70, voted = 100, empty = "false", restarted = "m3" }, function(f)
+    return run_of({}, {
+      event(0, "m3", "start"), monitors(6, "m1"), event(7, "m3", "crash"), event(f.failed, "m1", f.fault),
+      event(89, f.restarted, "restart"),
+      log(f.voted, "m1", "RAFT [S-R3F-kv] Sending a voteResponse &{term:35 granted:true empty:" .. f.empty .. "}"),
+    }, 200)
+  end)
+
+condition("nats", "reset-replica", { loser = "m1", stream = "logs", lost = 83, failed = 99 },
+  { loser = "m2", stream = "KV_main", lost = 20, failed = 90 }, function(f)
+    return run_of({ member = "m1" }, {
+      event(83, "m1", "power off"), event(f.lost, f.loser, "disk lost", { text = "/streams/" .. f.stream .. "/msgs/" }),
+      log(f.failed, "m1", "Error applying stream entries to '$G > logs': last sequence mismatch"),
+    }, 99)
+  end)
+
+condition("nats", "lost-commits", { loser = "m3", group = "kv", lost = 77, voted = 87 },
+  { loser = "m1", group = "other", lost = 88, voted = 80 }, function(f)
+    return run_of({ member = "m1" }, {
+      event(f.lost, f.loser, "disk lost", { text = "/_js_/S-R3F-" .. f.group .. "/msgs/1.blk" }),
+      log(f.voted, "m3", "RAFT [S-R3F-kv] Sending a voteResponse &{granted:true}"),
+      log(87, "m2", "RAFT [S-R3F-kv] Switching to leader"), log(89, "m1", '{"n.group":"S-R3F-kv"}'),
+    }, 89)
+  end)
+
+condition("nats", "write-assertion", { member = "m1", time = 91, error = "input/output error" },
+  { member = "m2", time = 80, error = "file already closed" }, function(f)
+    return run_of({ member = "m1" }, { log(f.time, f.member, "Critical write error: sync: " .. f.error) }, 91)
+  end)
+
 condition("nats", "lost-assignment", { loser = "m2", group = "_meta_", started = 1 },
   { loser = "m1", group = "S-R3F-kv", started = 60 }, function(f)
     return run_of({ member = "m2" }, {
@@ -86,6 +122,12 @@ condition("nats", "#7549", { member = "m2", sent = 130, stream = "logs" },
     local witness = { operation(250, "m1"), operation(251, "m2"), operation(f.sent, "m3") }
     return run_of({ checker = "log", rule = "replica-divergence", witness = witness },
       { event(200, f.member, "fault", { text = 'bits rot in files "/streams/' .. f.stream .. '/msgs/"' }) }, 260)
+  end)
+
+condition("redis", "torn-aof", { fault = "power off", member = "m2", refused = 24 },
+  { fault = "crash", member = "m1", refused = 21 }, function(f)
+    return run_of({ member = "m2" },
+      { event(20, "m2", f.fault), log(f.refused, f.member, "# Bad file format reading the append only file") }, 24)
   end)
 
 condition("galera", "lost-donor", { from = "m1", to = "m2", time = 11 }, { from = "m3", to = "c1", time = 9 },

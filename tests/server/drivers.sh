@@ -22,6 +22,15 @@ plays() {
     gives "$1" "$2" run case.lua -v --server "${4:-d.lua}"
 }
 
+test_case "a tool is found beside --server-binary"
+mkdir release
+cp echo release/server
+variant 'd.programs[2] = "echo-tool"'
+ends_saying 2 echo-tool run scenarios/procedures/first-start.lua --server d.lua --server-binary release/server
+cp echo release/echo-tool
+ends 0 run scenarios/procedures/first-start.lua --server d.lua --server-binary release/server
+test_case ""
+
 checks 0 'nondeterminism: none in 4' ''
 gives 0 'needs membership changes' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
 fuzzes 0 '1 held' ''

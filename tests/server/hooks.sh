@@ -237,6 +237,9 @@ claiming 'the first member stops waiting for the others' bootstrap.all "$alone"
 claims 1 '^  violated  *bootstrap completes' run --claim bootstrap.all
 claiming 'a follower gives up' majority.recovers "$(after_outage 'm.cluster.voters = {}')"
 claims 1 '^  violated  *service resumes' run --claim majority.recovers
+claiming 'a claim without its hooks does not apply, also after a violation' majority.no-writes '
+    function d.put(m, key, value) m.cluster.values[key] = value; return true end'
+claims 1 '^  does not apply  *an outage does not count' run --claim majority.no-writes
 claiming 'two members cannot lose one' leader.elected 'd.cluster = { members = 2 }'
 claims 0 'needs at least 3 members' run --filter 'is replaced'
 

@@ -24,6 +24,8 @@ scenario "a failed majority stops writes until it returns" {
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
+    -- A failure would otherwise end the run before it is known that this claim does not apply.
+    if not offers("leases") then claim("majority.lease-kept", function() end, "leases") end
     local leader = common.settle(c)
     local client, failed, ttl = common.client_of(c, leader, common.patience()), c:followers(), 4 * math.ceil(E)
     if offers("leases") then

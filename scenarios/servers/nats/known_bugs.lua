@@ -6,6 +6,9 @@
 local ELECTION_TIME = 20 -- A cut-off leader accepts writes for at most that long before it has a successor.
 local WRITE_BACK = 60 -- The kernel makes a write durable within that time.
 
+-- The line ends "than ours: 2:5 vs 1:9", and in later releases "than/equal to ours: [2:5] vs [1:9]".
+local SHORTER_LOG, BOTH_TERMS = "AppendEntry detected pindex less than", "(%d+):%d+%]? vs %[?(%d+):"
+
 ---@type fun(run: table): string
 local function stream_of(run) return run.finding.checker == "log" and "logs" or "KV_main" end
 
@@ -84,12 +87,15 @@ local function is_elected_next(run, since)
   return false
 end
 
+---@type fun(run: table): boolean
+local function is_syncing(run) return run:select("log", "^%$ nats%-server .*/etc/sync%.conf")[1] ~= nil end
+
 ---A power loss took unsynced messages of the stream from a member, while the write could be among them. Either that
 ---member is involved, or it could afterwards vote for one that is.
 ---@param run table
 ---@return boolean
 local function is_unsynced(run)
-  if is_block_damaged(run) or run:select("log", "^%$ nats%-server .*/etc/sync%.conf")[1] then return false end
+  if is_block_damaged(run) or is_syncing(run) then return false end
   for _, loss in ipairs(run:select("disk lost", "/streams/" .. stream_of(run) .. "/msgs/")) do
     local has_spread = is_involved(run, loss.machine) or is_elected_next(run, loss.time)
     if has_spread and is_written(run, loss.time - WRITE_BACK, loss.time) then return true end
@@ -142,9 +148,9 @@ end
 ---@param run table
 ---@return boolean
 local function is_tail_kept(run)
-  local refusal = table.remove(raft_lines(run, run.machine, "AppendEntry detected pindex less than ours"))
+  local refusal = table.remove(raft_lines(run, run.machine, SHORTER_LOG))
   if not refusal or run.time - refusal.time > 5 then return false end
-  local term, own_term = refusal.text:match "(%d+):%d+ vs (%d+):"
+  local term, own_term = refusal.text:match(BOTH_TERMS)
   return tonumber(own_term) < tonumber(term)
 end
 
@@ -165,8 +171,8 @@ end
 ---@param run table
 ---@return boolean
 local function has_kept_conflict(run)
-  for _, line in ipairs(raft_lines(run, nil, "AppendEntry detected pindex less than ours")) do
-    local term, own_term = line.text:match "(%d+):%d+ vs (%d+):"
+  for _, line in ipairs(raft_lines(run, nil, SHORTER_LOG)) do
+    local term, own_term = line.text:match(BOTH_TERMS)
     if tonumber(own_term) < tonumber(term) and is_involved(run, line.machine)
       and is_written(run, line.time - ELECTION_TIME, line.time + ELECTION_TIME) then
       return true
@@ -236,6 +242,72 @@ local function is_wrong_peer_removed(run)
   return false
 end
 
+---@param run table
+---@return boolean
+local function is_any_down(run)
+  for _, start in ipairs(run:select("start")) do
+    local latest = table.remove(run:select("restart", nil, start.machine)) or start
+    for _, kind in ipairs { "crash", "power off" } do
+      local failure = table.remove(run:select(kind, nil, start.machine))
+      if failure and failure.time > latest.time then return true end
+    end
+  end
+  return false
+end
+
+---A member lost power before the kernel had written its new replica, and still votes with an empty log. Such a vote
+---counts only if all members vote, and one is down.
+---@param run table
+---@return boolean
+local function is_vote_empty(run)
+  local vote = table.remove(raft_lines(run, nil, "Sending a voteResponse .* granted:true empty:true"))
+  if not vote or run.time - vote.time > 2 * ELECTION_TIME then return false end
+  if not is_any_down(run) or is_syncing(run) then return false end
+  local creation = run:select("log", "Starting stream monitor for '%$G > KV_main", vote.machine)[1]
+  for _, outage in ipairs(creation and run:select("power off", nil, vote.machine) or {}) do
+    if outage.time >= creation.time and outage.time < creation.time + WRITE_BACK then return true end
+  end
+  return false
+end
+
+---The member's last power loss took messages of the stream, which it then misses as it applies its Raft log.
+---@param run table
+---@return boolean
+local function is_store_behind_log(run)
+  local line = table.remove(run:select("log", "Error applying stream entries .* last sequence mismatch", run.machine))
+  local outage = table.remove(run:select("power off", nil, run.machine))
+  if not (line and outage) or run.time - line.time > 1 or is_syncing(run) then return false end
+  local loss = table.remove(run:select("disk lost", "/streams/" .. line.text:match "> (%S+)'" .. "/msgs/", run.machine))
+  return loss ~= nil and loss.time >= outage.time
+end
+
+---A power loss took entries of the assertion's Raft group from its present leader, or from one of its voters.
+---@param run table
+---@return boolean
+local function has_elector_lost_entries(run)
+  local assertion = table.remove(run:select("log", '"n%.group":', run.machine))
+  local group = assertion and assertion.text:match '"n%.group":"[^"]-([%w_]+)"'
+  local election = group and table.remove(run:select("log", group .. "%] Switching to leader"))
+  if not election or is_syncing(run) then return false end
+  local is_elector = { [election.machine] = true }
+  for _, vote in ipairs(run:select("log", group .. "%] Sending a voteResponse .*granted:true")) do
+    if vote.time <= election.time and vote.time > election.time - 1 then is_elector[vote.machine] = true end
+  end
+  for _, loss in ipairs(run:select("disk lost", group .. "/msgs/")) do
+    if is_elector[loss.machine] and loss.time < election.time then return true end
+  end
+  return false
+end
+
+---The member has just logged an error that only an injected fault makes the disk return.
+---@param run table
+---@return boolean
+local function is_disk_failing(run)
+  local line = table.remove(run:select("log", "Critical write error: ", run.machine))
+  if not line or run.time - line.time > 1 then return false end
+  return (line.text:find "input/output error" or line.text:find "no space left on device") ~= nil
+end
+
 local NOT_FOLLOWING = "progress: *is not ready or does not follow the leader"
 
 return {
@@ -250,6 +322,26 @@ return {
     symptoms = { NOT_FOLLOWING },
     breaks = { "several.at-once" },
     cause = is_assignment_lost,
+  },
+  {
+    id = "empty-vote", title = "A quorum elects no leader after a power loss has emptied one member's unsynced log",
+    symptoms = { "expect: *a write succeeds" },
+    cause = is_vote_empty,
+  },
+  {
+    id = "reset-replica", title = "A replica resets itself after a power loss has taken its unsynced messages",
+    symptoms = { "expect: *never to reach: Reset clustered state" },
+    cause = is_store_behind_log,
+  },
+  {
+    id = "lost-commits", title = "A new leader lacks committed entries that a power loss took from its quorum",
+    symptoms = { "expect: *never to reach: Truncate to earlier entry would lose commits" },
+    cause = has_elector_lost_entries,
+  },
+  {
+    id = "write-assertion", title = "A build with assertions takes any disk error for unreachable",
+    symptoms = { "expect: *never to reach: Filestore encountered write error" },
+    cause = is_disk_failing,
   },
   {
     -- The release is the oldest on which the reproduction has been seen to hold.

@@ -12,6 +12,8 @@ local driver = {
   -- After a pause or a clock jump Sentinel does nothing for 30 s, which must fit in 30 election timeouts.
   cluster = { election = 3*s },
   poll = 500*ms,
+  -- Valkey 9 prints an unrelated line as it exits, so the system's error is not always in the last one.
+  exits = { disk_error = { "Can't persist AOF for fsync error", "Can't recover from AOF write error" } },
 }
 
 ---@class redis.connection

@@ -118,9 +118,11 @@ return {
   {
     id = "torn-aof", title = "A member cannot start after a power loss has torn its append-only file",
     symptoms = { "assertion: *Bad file format reading the append only file*" },
+    consequences = { "assertion: *exited unexpectedly: exit status*" }, -- Valkey 9 prints another line as it exits.
     cause = function(run)
       local loss = table.remove(run:select("power off", nil, run.finding.member))
       return loss and not has_logged(run, loss.machine, "DB loaded from append", loss.time, run.time)
+        and has_logged(run, loss.machine, "Bad file format reading the append only file", run.time - 1, math.huge)
     end,
   },
 }

@@ -61,7 +61,23 @@ static bool find_with_image(const struct driver_file *file, const char *word, ch
     return word[0] != '/' && strchr(word, '/') && find_path(file, word, out);
 }
 
-/* PATH comes last, because it often starts with the shims of a version manager. */
+/* A server from --server-binary usually has its tools in the same folder. */
+static bool find_beside_server(const struct server_binaries *binaries, const char *name,
+                               char out[SERVER_PATH_MAX])
+{
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        const char *path = binaries->items[i].host_path;
+        const char *slash = strrchr(path, '/');
+        if (slash &&
+            snprintf(out, SERVER_PATH_MAX, "%.*s/%s", (int)(slash - path), path, name) < SERVER_PATH_MAX &&
+            access(out, X_OK) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* PATH comes after the system's folders, because it often starts with the shims of a version manager. */
 static bool find_program(const struct driver_file *file, const char *word, char out[SERVER_PATH_MAX])
 {
     struct server_binaries *binaries = &file->server->binaries;
@@ -72,7 +88,8 @@ static bool find_program(const struct driver_file *file, const char *word, char 
         return (word[0] == '/' && server_mounts_find(binaries, 0, word, out)) || find_path(file, word, out);
     }
     return server_mounts_find_program(binaries, binaries->first_executable_mount, word, out) ||
-           server_mounts_find_program(binaries, 0, word, out) || server_find_on_path(word, out);
+           server_mounts_find_program(binaries, 0, word, out) || server_find_on_path(word, out) ||
+           find_beside_server(binaries, word, out);
 }
 
 static int is_visible(const struct dirent *entry)
