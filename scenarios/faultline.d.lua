@@ -139,6 +139,7 @@
 ---@field tcp_split? number `tcp_split = 0.02`: with --server: the share of TCP writes that are split, or joined with the next
 ---@field socket_buffer? faultline.size `socket_buffer = 1*MiB`: with --server: the initial size of a TCP socket's buffers
 ---@field ordered_names? boolean `ordered_names = false`: with --server: a sync also commits earlier creations, renames and removals of other files
+---@field strict_names? boolean `strict_names = false`: with real programs: only its directory's sync makes a name durable, despite ordered_names; --param strict_names=true sets it in any scenario
 ---@field compaction_batch? integer `compaction_batch = nil`: with --server etcd: revisions deleted in one step of a compaction; nil: 1000
 ---@field tls? boolean `tls = false`: with --server: mutual TLS for clients and peers
 ---@field client_tls? boolean `client_tls = false`: with --server: mutual TLS for clients

@@ -30,7 +30,7 @@ faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results res
 faultline_label(sim/compat installed released)
 faultline_label(sim/compose "compose_(containers|differential|environment|files|forms|fuzz|public|specification)")
 faultline_label(sim/debug debug_moment debug_stack_list gdb_protocol debugger_gdb debugger_walks_subject)
-faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage)
+faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage linux_strict exhaust_strict)
 faultline_label(sim/explain explain server_functions)
 faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wrong)")
 faultline_label(sim/image "server_(containers|image_archives|images)")

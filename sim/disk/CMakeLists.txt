@@ -8,9 +8,11 @@ faultline_sources(sim
         export.c
         fault.c
         file.c
+        file_systems.c
         name.c
         posix.c
         space.c
+        strict.c
         torn_write.c
         watcher.c
         unwritten.c

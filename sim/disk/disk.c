@@ -25,6 +25,7 @@
 #include "sim/disk/posix.h"
 #include "sim/disk/stall.h"
 #include "sim/disk/state.h"
+#include "sim/disk/strict_state.h"
 #include "sim/disk/watcher.h"
 
 #include <assert.h>
@@ -160,7 +161,9 @@ static void finish_journalled(struct sim_disk *disk, const struct disk_operation
     if (operation->status == DISK_OK ? operation->is_lie : !is_file) {
         return;
     }
-    if (disk->is_ordered) {
+    if (disk->strict) {
+        sim_disk_strict_synced(disk, operation);
+    } else if (disk->is_ordered) {
         sim_disk_names_commit(disk, operation->journal_end);
     } else {
         const char *directory = is_file ? NULL : sim_disk_name(disk, operation->inode + 1);
@@ -501,10 +504,11 @@ static struct disk_operation *ask_sync(struct sim_disk *disk, bool is_log, uint6
     operation->is_lie = disk->behaviour.is_lying;
     operation->verb = "fsync";
     operation->ticket = ticket;
+    operation->journal_next = disk->name_change_next;
     return operation;
 }
 
-void sim_disk_sync(struct sim_disk *disk, uint64_t token, disk_file file)
+static void sync_file(struct sim_disk *disk, uint64_t token, disk_file file, bool is_data_only)
 {
     const struct disk_inode *inode = sim_disk_inode_of(disk, file);
     struct disk_operation *operation = ask_sync(disk, inode->is_log, token, file, NULL);
@@ -512,7 +516,18 @@ void sim_disk_sync(struct sim_disk *disk, uint64_t token, disk_file file)
     operation->inode = file - 1;
     operation->journal_end = inode->journal_end;
     operation->upto = inode->change_first + inode->change_count;
+    operation->is_data_only = is_data_only;
     sim_disk_inode_keep(disk, file - 1);
+}
+
+void sim_disk_sync(struct sim_disk *disk, uint64_t token, disk_file file)
+{
+    sync_file(disk, token, file, false);
+}
+
+void sim_disk_sync_data(struct sim_disk *disk, uint64_t token, disk_file file)
+{
+    sync_file(disk, token, file, true);
 }
 
 /* --- names --- */

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/strict_state.h"
 #include "sim/disk/watcher.h"
 
 #include <assert.h>
@@ -47,6 +48,7 @@ void sim_disk_free(struct sim_disk *disk)
         free(disk->inodes[i].extents);
     }
     free(disk->inodes);
+    free(disk->strict);
     free(disk->names);
     free(disk->name_changes);
     free(disk->directories);
@@ -74,6 +76,7 @@ void sim_disk_reset(struct sim_disk *disk)
     disk->written_bytes = 0;
     disk->has_journal = false;
     disk->is_ordered = false;
+    sim_disk_set_strict(disk, false);
     disk->journal_committed = 0;
     disk->journal_aged = 0;
     disk->inode_number_last = 0;

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/strict_state.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -66,6 +67,7 @@ uint32_t sim_disk_inode_new(struct sim_disk *disk)
     inode->corrupt_end = 0;
     inode->journal_end = 0;
     inode->aged_upto = 0;
+    inode->growth_end = 0;
     inode->allocated_synced = 0;
     inode->size = 0;
     inode->allocated = 0;
@@ -192,6 +194,9 @@ void sim_disk_file_write(struct sim_disk *disk, struct disk_inode *inode, uint64
                          struct base_bytes bytes, uint64_t misdirect)
 {
     check(inode);
+    if (disk->strict) {
+        sim_disk_systems_see_write(inode, offset, bytes.size);
+    }
     struct disk_change *change = add_change(inode, offset);
     change->kind = DISK_CHANGE_WRITE;
     change->size = bytes.size;

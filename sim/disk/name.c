@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/strict_state.h"
 #include "sim/disk/watcher.h"
 
 #include <assert.h>
@@ -155,6 +156,9 @@ static struct disk_name_change *add_change(struct sim_disk *disk, enum disk_name
                                         .inode = inode,
                                         .replaced = DISK_NO_SLOT};
     copy_name(change->name, name);
+    if (disk->strict) {
+        change->from_place = change->to_place = sim_disk_place_of(disk, name);
+    }
     keep(disk, inode);
     disk->inodes[inode].journal_end = disk->name_change_next;
     return change;
@@ -174,6 +178,9 @@ static void rename_one(struct sim_disk *disk, const char *from, const char *to)
     assert(inode != DISK_NO_SLOT);
     struct disk_name_change *change = add_change(disk, DISK_NAME_RENAME, from, inode);
     copy_name(change->to, to);
+    if (disk->strict) {
+        change->to_place = sim_disk_place_of(disk, to);
+    }
     change->replaced = sim_disk_name_find(disk, to);
     keep(disk, change->replaced);
     if (change->replaced != DISK_NO_SLOT) {
@@ -202,6 +209,11 @@ void sim_disk_name_rename(struct sim_disk *disk, const char *from, const char *t
         struct disk_name below = disk->names[slot];
         char moved[2 * DISK_NAME_MAX];
         (void)snprintf(moved, sizeof moved, "%s/%s", to, below.text + length);
+        if (disk->strict) { /* Its place stays the same. */
+            sim_disk_name_put(disk, moved, below.inode);
+            assign(disk, below.text, DISK_NO_SLOT);
+            continue;
+        }
         disk->name_change_next--; /* One number for the whole tree makes its rename atomic. */
         rename_one(disk, below.text, moved);
     }
@@ -398,6 +410,10 @@ static void lose_journal_tail(struct sim_disk *disk, struct sim_random *random)
  * journal of names; else any part. */
 void sim_disk_names_lose(struct sim_disk *disk, struct sim_random *random)
 {
+    if (disk->strict) {
+        sim_disk_strict_lose(disk, random);
+        return;
+    }
     if (disk->has_journal) {
         lose_journal_tail(disk, random);
         return;

@@ -46,6 +46,7 @@ struct disk_inode {
     uint64_t journal_end; /* Syncing it commits the journal up to this number. */
     uint64_t aged_upto;   /* The next write-back covers the changes before this number. */
     uint64_t removed_at;  /* The number of the latest change that took a name from it. */
+    uint64_t growth_end;  /* Strict names: the changes from this number on need no new size or block. */
     uint64_t allocated_synced;
     struct disk_extent *extents; /* If it is sparse: the space it takes; ascending, and not touching. */
     uint32_t extent_count;
@@ -77,6 +78,12 @@ struct disk_name {
 
 enum disk_name_change_kind { DISK_NAME_CREATE, DISK_NAME_RENAME, DISK_NAME_REMOVE };
 
+/* Where a name is, whatever becomes of the names above it. */
+struct disk_place {
+    uint32_t directory; /* The inode of the nearest one that has any; UINT32_MAX for the root. */
+    uint32_t name_at;   /* Where the rest of the path begins. */
+};
+
 /* A change of names since its directory's last sync. Slots are UINT32_MAX for none. */
 struct disk_name_change {
     enum disk_name_change_kind kind;
@@ -85,6 +92,8 @@ struct disk_name_change {
     char to[DISK_NAME_MAX]; /* DISK_NAME_RENAME */
     uint32_t inode;
     uint32_t replaced; /* DISK_NAME_RENAME: what `to` was before. */
+    struct disk_place from_place, to_place; /* Only with strict names. They differ only in a rename. */
+    bool is_in_btrfs_log;                   /* See file_systems.c. */
 };
 
 struct disk_directory {
@@ -110,6 +119,8 @@ struct disk_operation {
     const char *verb; /* As sim_disk_done has it, */
     uint64_t asked_ns;
     uint32_t ticket; /* Of a sync: see watcher.h. */
+    uint64_t journal_next; /* Of a sync: the disk's name_change_next when it was asked. */
+    bool is_data_only;     /* fdatasync */
 };
 
 /* What serves operations, one after another. */
@@ -154,6 +165,7 @@ struct sim_disk {
 
     bool has_journal;           /* See posix.h. */
     bool is_ordered;            /* A sync commits all earlier name changes. */
+    struct disk_strict *strict; /* Owned; NULL unless names are strict. See strict.h. */
     uint64_t journal_committed; /* Name changes and truncations before this number are durable. */
     uint64_t journal_aged;      /* The next write-back commits up to this number. */
     uint64_t inode_number_last;

@@ -2,7 +2,7 @@
 #include "sim/disk/watcher.h"
 
 #include "core/base/hash.h"
-#include "sim/disk/state.h"
+#include "sim/disk/strict_state.h"
 
 void sim_disk_watch(struct sim_disk *disk, const struct sim_disk_watcher *watcher)
 {
@@ -34,6 +34,9 @@ struct sim_disk_version sim_disk_version_of(const struct sim_disk *disk)
             version.durable += base_hash_u64(base_hash_u64(1, slot), inode->change_first);
         }
         version.unsynced_writes += inode->change_count;
+    }
+    for (uint32_t slot = 0; disk->strict && slot < disk->name_change_count; slot++) {
+        version.ext4_unsynced_names += disk->name_changes[slot].number >= disk->strict->ext4_end;
     }
     return version;
 }

@@ -14,6 +14,9 @@ enum sim_disk_keep {
     SIM_KEEP_MIXTURE /* This and each greater value is another seeded mixture. */
 };
 
+/* With strict names, this mixture loses exactly the names that ext4 may lose. */
+enum { SIM_KEEP_AS_EXT4 = SIM_KEEP_MIXTURE + 2 };
+
 struct sim_disk_change {
     const char *verb;     /* "write", "rename", "sync" … */
     disk_file file;       /* Or 0, */
@@ -44,6 +47,7 @@ struct sim_disk_version {
     uint64_t names;   /* The directories in the cache. */
     uint32_t unsynced_names;
     uint32_t unsynced_writes;
+    uint32_t ext4_unsynced_names; /* Those that ext4 may lose; 0 without strict names. */
 };
 
 struct sim_disk_version sim_disk_version_of(const struct sim_disk *disk);

@@ -15,6 +15,7 @@
 #include "sim/linux/files/container.h"
 
 #include "core/base/hash.h"
+#include "sim/disk/strict.h"
 
 #include <stdarg.h>
 
@@ -230,6 +231,7 @@ void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behavio
     kernel->behaviour = *behaviour;
     if (kernel->options.disk) {
         sim_disk_set_ordered(kernel->options.disk, behaviour->has_ordered_names);
+        sim_disk_set_strict(kernel->options.disk, behaviour->has_strict_names);
     }
 }
 

@@ -207,6 +207,7 @@ struct linux_behaviour {
     uint32_t buffer_bytes;  /* Of a new TCP socket, in each direction; 0 means 1 MiB, which is the most. */
     uint64_t memory_bytes;  /* Of the machine, and the most that a process may use; 0 means 4 GiB. */
     bool has_ordered_names; /* See sim_disk_set_ordered. */
+    bool has_strict_names;  /* See sim/disk/strict.h. */
 };
 void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour);
 /* Switching the hook changes neither the schedule nor the digest. */

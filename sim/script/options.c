@@ -204,6 +204,9 @@ static struct script_path push_table(lua_State *lua, int index, int point, const
         lua_pushvalue(lua, point);
         lua_call(lua, 1, 1);
     }
+    if (strcmp(key, "cluster") == 0 && script_target(lua)->apps) { /* Only real programs have such a disk. */
+        script_param_override_flag(lua, "strict_names");
+    }
     script_tape_option(lua, key);
     return inner;
 }

@@ -186,6 +186,24 @@ int script_call_param(lua_State *lua)
     return 1;
 }
 
+void script_param_override_flag(lua_State *lua, const char *name)
+{
+    if (!find_given(lua, name)) {
+        return;
+    }
+    if (lua_isnil(lua, -1)) {
+        lua_newtable(lua);
+        lua_replace(lua, -2);
+    }
+    if (lua_istable(lua, -1)) {
+        lua_pushcfunction(lua, script_call_param);
+        (void)lua_pushstring(lua, name);
+        lua_pushboolean(lua, false);
+        lua_call(lua, 2, 1);
+        lua_setfield(lua, -2, name);
+    }
+}
+
 /* Stack of declare_param(). */
 enum { NAME = 1, OPTIONS, DECLARATION, MEANT, SHOWN, CHOICES };
 

@@ -117,6 +117,7 @@ add_library(faultline_server STATIC
     machine/addresses.c
     machine/arguments.c
     machine/emulation.c
+    machine/lost_names.c
     machine/lifecycle.c
     machine/names.c
     machine/node.c

@@ -12,6 +12,7 @@
 #include "sim/server/host/functions.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
+#include "sim/server/machine/lost_names.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
@@ -56,6 +57,7 @@ static void conclude(struct sim_world *world)
     check_deferred_conclude(world->check);
     server_members_note(world);
     server_note_preemption(world);
+    server_explain_lost_names(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {
         driver_of(world)->conclude(world);

@@ -5,3 +5,4 @@ foreach(name compose cores servers windows)
     faultline_test_script(exhaust_${name} "server;unsanitized" exhaust/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
+faultline_test_script(exhaust_strict "server" exhaust/strict.sh $<TARGET_FILE:faultline>)

@@ -3,6 +3,9 @@
 #include "tests/linux/support.h"
 
 #include "sim/disk/posix.h"
+#include "sim/disk/strict.h"
+
+#include <sys/stat.h>
 
 static const char *const directories[] = {"", "a", "b", "a/a", "a/b", "b/a", "b/b"};
 enum { DIRECTORY_COUNT = sizeof directories / sizeof directories[0], ENTRY_COUNT = 4, NAME_BYTES = 16 };
@@ -63,6 +66,7 @@ static void change_names(void)
     }
     if (number_of(names[0]) == 0) {
         sim_disk_create(disk, 0, file = sim_disk_reserve(disk), names[0]);
+        sim_disk_attributes(disk, file)->mode = entry < 2 ? S_IFDIR : S_IFREG;
         sim_disk_close(disk, file);
     } else if (below(4) == 0 && sim_disk_longest_below(disk, names[0]) == 0) {
         sim_disk_remove(disk, 0, names[0]);
@@ -93,17 +97,22 @@ static void expect_tree(void)
     }
 }
 
-Test(linux_journal, a_power_loss_leaves_a_tree_with_the_synced_directory_intact)
+static void expect_synced_directory_intact(bool is_strict)
 {
     int changed_count = 0;
     for (uint64_t seed = 1; seed <= (support_is_deep() ? 20000 : 500); seed++) {
         start(seed);
+        sim_disk_set_strict(disk, is_strict);
         for (int i = 0; i < 80; i++) {
             change_names();
         }
         size_t synced = below(DIRECTORY_COUNT);
         synced = exists(synced) ? synced : 0;
         sim_disk_sync_directory(disk, 0, directories[synced]);
+        for (size_t above = synced; is_strict && above > 0;) {
+            above = (above - 1) / 2;
+            sim_disk_sync_directory(disk, 0, directories[above]);
+        }
         complete();
         uint64_t before[DIRECTORY_COUNT * ENTRY_COUNT];
         for (int pass = 0; pass < 2; pass++) {
@@ -122,6 +131,16 @@ Test(linux_journal, a_power_loss_leaves_a_tree_with_the_synced_directory_intact)
         rig_free(rig);
     }
     cr_assert_gt(changed_count, 0);
+}
+
+Test(linux_journal, a_power_loss_leaves_a_tree_with_the_synced_directory_intact)
+{
+    expect_synced_directory_intact(false);
+}
+
+Test(linux_journal, strict_names_do_the_same_if_its_ancestors_are_synced_too)
+{
+    expect_synced_directory_intact(true);
 }
 
 Test(linux_journal, space_is_what_was_written_or_reserved)

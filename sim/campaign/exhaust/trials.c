@@ -124,6 +124,10 @@ static void cover_mixtures(const struct cover *cover)
         if (disk->unsynced_writes > 1) {
             add(cover, moment, SIM_KEEP_MIXTURE + 1, moment->next, moment->next);
         }
+        /* Losing all names may fail in a way that only POSIX permits, and hide a failure that is real. */
+        if (disk->ext4_unsynced_names > 0 && disk->ext4_unsynced_names < disk->unsynced_names) {
+            add(cover, moment, SIM_KEEP_AS_EXT4, moment->next, moment->next);
+        }
     }
 }
 

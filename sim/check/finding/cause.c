@@ -21,6 +21,18 @@ void check_suggest_cause(struct check *check, const char *place, const char *tex
     }
 }
 
+void check_prefer_cause(struct check *check, const char *place, const char *text)
+{
+    const char *earlier = check->is_violated ? check_finding_cause(check->finding) : NULL;
+    if (!earlier) {
+        check_suggest_cause(check, place, text);
+        return;
+    }
+    const char *both = check_finding_text(check->finding, "%s: %s. Or else: %s", place, text, earlier);
+    check_finding_bytes(check->finding, OPERAND, CHECK_OPERAND_TEXT, base_bytes_of(both));
+    check_finding_hide_environment(check->finding);
+}
+
 const char *check_finding_cause(const struct check_finding *finding)
 {
     const struct check_operand *operand = check_finding_operand(finding, OPERAND);

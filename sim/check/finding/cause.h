@@ -11,6 +11,8 @@
 void check_finding_suggest(struct check_finding *finding, const char *place, const char *text);
 /* The same for the run's violation, if it has one. */
 void check_suggest_cause(struct check *check, const char *place, const char *text);
+/* The same, but an earlier cause becomes an alternative to this one. */
+void check_prefer_cause(struct check *check, const char *place, const char *text);
 /* "PLACE: TEXT", borrowed; or NULL. */
 const char *check_finding_cause(const struct check_finding *finding);
 

@@ -108,7 +108,7 @@ struct linux_inode *linux_share_next_twin(const struct linux_inode *inode, const
 void linux_shares_enter(struct linux_kernel *kernel);
 void linux_share_changed(struct linux_volume *view);
 /* Completes a sync of a file or folder. */
-void linux_share_sync(struct linux_handle *handle);
+void linux_share_sync(struct linux_handle *handle, bool is_data_only);
 /* Call at the end of a burst, so that other machines see what it has stored through mappings. */
 void linux_shares_publish(struct linux_files *files);
 /* Call once the machine has no open file. */

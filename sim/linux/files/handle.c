@@ -8,9 +8,11 @@
  * A mapped file has a second copy, its mirror. To keep the two coherent, a read first collects the mirror's changes,
  * and a change refreshes the mirror. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/strict.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
+#include <sys/uio.h>
 #include <unistd.h>
 
 static struct linux_inode *open_inode(const struct linux_node *node)
@@ -450,6 +452,18 @@ int64_t linux_sys_openat(struct linux_thread *thread)
 
 /* --- syncing --- */
 
+/* Would Linux call vfs_fsync_range with `datasync`? The flags of an asynchronous request are not considered. */
+static bool is_data_only(const struct linux_thread *thread, const struct linux_handle *handle)
+{
+    if (thread->call == SYS_fdatasync || thread->call == SYS_msync) {
+        return true;
+    }
+    if (thread->call == SYS_fsync || (thread->call == SYS_pwritev2 && (thread->arg[5].i32 & RWF_SYNC))) {
+        return false;
+    }
+    return (handle->file.flags & O_SYNC) != O_SYNC;
+}
+
 static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *handle)
 {
     struct linux_wait *wait = &thread->wait;
@@ -461,7 +475,7 @@ static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *han
         wait->is_done = false;
         wait->ticket = 0;
         if (handle->volume->share && wait->error == 0) {
-            linux_share_sync(handle);
+            linux_share_sync(handle, is_data_only(thread, handle));
         }
         if (!handle->inode) {
             return -wait->error;
@@ -481,7 +495,8 @@ static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *han
                                     handle->inode ? sim_disk_name(disk, handle->inode->file) : "");
         } else {
             linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
-            sim_disk_sync(disk, wait->ticket, handle->inode->file);
+            (is_data_only(thread, handle) ? sim_disk_sync_data : sim_disk_sync)(disk, wait->ticket,
+                                                                                handle->inode->file);
         }
     }
     return linux_block(thread, LINUX_UNINTERRUPTIBLE, 0, 0);

@@ -9,6 +9,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
 #include "sim/disk/chosen_files.h"
+#include "sim/disk/strict.h"
 #include "sim/disk/watcher.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
@@ -129,6 +130,7 @@ void linux_shares_enter(struct linux_kernel *kernel)
     for (struct linux_volume *view; (view = linux_share_next(kernel->files, &slot));) {
         sim_disk_watch(view->disk, sim_disk_watcher_of(kernel->options.disk));
         sim_disk_set_ordered(view->disk, kernel->behaviour.has_ordered_names);
+        sim_disk_set_strict(view->disk, kernel->behaviour.has_strict_names);
         if (linux_volume_is_layer(view)) {
             continue;
         }
@@ -163,7 +165,7 @@ void linux_share_changed(struct linux_volume *view)
     check(share);
 }
 
-void linux_share_sync(struct linux_handle *handle)
+void linux_share_sync(struct linux_handle *handle, bool is_data_only)
 {
     struct linux_share *share = handle->volume->share;
     if (S_ISDIR(handle->mode)) {
@@ -172,7 +174,7 @@ void linux_share_sync(struct linux_handle *handle)
         sim_disk_sync_directory(share->disk, 0, folder.path[0] != '\0' ? linux_node_name(&folder) : "");
     } else if (handle->inode) {
         linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
-        sim_disk_sync(share->disk, 0, handle->inode->file);
+        (is_data_only ? sim_disk_sync_data : sim_disk_sync)(share->disk, 0, handle->inode->file);
     }
     complete_operations(share);
     for (struct linux_volume *view = share->views; view && sim_disk_behaviour(share->disk)->misdirect_ppm > 0;
@@ -216,6 +218,7 @@ static void tear(struct linux_volume *view)
     share->host.context = view;
     share->host.lost = report_loss;
     sim_disk_power_loss(share->disk, &share->random);
+    sim_disk_adopt_name_loss(view->kernel->options.disk, share->disk);
     share->host = linux_timeless_disk_host;
 }
 

@@ -41,8 +41,8 @@ static const char *file_kind(lua_State *lua)
 
 void script_deployment_check_options(lua_State *lua, const struct sim_cluster_options *options)
 {
-    static const char *const of_machines[] = {
-        "thread_delay", "tcp_split", "socket_buffer", "ordered_names", "date", "memory", NULL};
+    static const char *const of_machines[] = {"thread_delay", "tcp_split", "socket_buffer", "ordered_names",
+                                              "strict_names", "date",      "memory",        NULL};
     const struct sim_cluster_options *deployed = script_target(lua)->deployment;
     bool has_pods = script_has_pods(script_target(lua));
     if (options->members != deployed->members) {

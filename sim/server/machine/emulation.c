@@ -36,7 +36,8 @@ void server_node_behave(const struct server_node *node)
                         &(struct linux_behaviour){.split_ppm = options->tcp_split_ppm,
                                                   .buffer_bytes = (uint32_t)options->socket_buffer_bytes,
                                                   .memory_bytes = options->memory_bytes,
-                                                  .has_ordered_names = options->has_ordered_names});
+                                                  .has_ordered_names = options->has_ordered_names,
+                                                  .has_strict_names = options->has_strict_names});
 }
 
 static bool is_listed(const struct server_node *node, const char *request)

@@ -7,6 +7,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/disk/strict.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -55,6 +56,7 @@ static void add_state(struct sim_step_state *state, const struct sim_machine *ma
     state->disk.names += disk.names;
     state->disk.unsynced_names += disk.unsynced_names + (own->shared_count > 0);
     state->disk.unsynced_writes += disk.unsynced_writes + (own->shared_count > 0);
+    state->disk.ext4_unsynced_names += disk.ext4_unsynced_names;
     state->output_count += own->output_count;
 }
 
@@ -296,6 +298,12 @@ void sim_steps_open(struct sim_world *world, const sim_machine_number *machines,
     } else { /* All that came before was the set-up. */
         steps->log->count = 0;
         steps->log->has_overflowed = false;
+        /* Under strict names, a data directory whose parent was never synced would fail every step alike. */
+        for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+            if (machine->disk) {
+                sim_disk_forgive_names(machine->disk);
+            }
+        }
     }
     for (uint32_t slot = 0; slot < steps->request_count; slot++) {
         steps->requests[slot].is_listed = false;

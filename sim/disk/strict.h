@@ -1,0 +1,35 @@
+/* Strict names: a variant of the model of posix.h that keeps only the names that POSIX protects.
+ *
+ * Only a directory's sync makes the changes of its entries durable. It protects neither the directory's own name nor
+ * those further down, and a file's sync protects no name at all. A power loss undoes any subset of the other changes,
+ * and a directory that loses its name takes its contents along. A rename is still atomic.
+ *
+ * Real file systems keep more, so the disk also works out which of them could have left the same names. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_DISK_STRICT_H
+#define SIM_DISK_STRICT_H
+
+#include "sim/disk/disk.h"
+
+enum sim_file_system { SIM_EXT4, SIM_XFS, SIM_BTRFS, SIM_FILE_SYSTEM_COUNT };
+
+/* What power losses have done to names since the last reset. */
+struct sim_name_loss {
+    uint32_t count;        /* Of the changes that they undid. */
+    uint32_t excluded;     /* A bit for each file system that would have kept one of them. */
+    const char *operation; /* That which excludes the most: "creation", "rename" … */
+    char name[256];
+};
+
+/* Overrides sim_disk_set_ordered. Switching it makes all names durable. */
+void sim_disk_set_strict(struct sim_disk *disk, bool is_strict);
+/* Like sim_disk_sync, for fdatasync. The two differ only in what a real file system would have kept. */
+void sim_disk_sync_data(struct sim_disk *disk, uint64_t token, disk_file file);
+/* Makes the names of files that have been synced durable, as they would be without strict names. */
+void sim_disk_forgive_names(struct sim_disk *disk);
+/* Adds the disk's losses to `sum`. Returns whether the example is now one of this disk. */
+bool sim_disk_add_name_loss(const struct sim_disk *disk, struct sim_name_loss *sum);
+/* Moves the losses of another volume of the same machine to this disk's record. */
+void sim_disk_adopt_name_loss(struct sim_disk *disk, struct sim_disk *other);
+
+#endif

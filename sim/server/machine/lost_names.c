@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/machine/lost_names.h"
+
+#include "sim/check/finding/cause.h"
+#include "sim/disk/strict.h"
+#include "sim/server/state.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { EXT4 = 1 << SIM_EXT4, XFS = 1 << SIM_XFS, BTRFS = 1 << SIM_BTRFS };
+
+/* By the set of file systems that are excluded. */
+static const char *const permissions[1 << SIM_FILE_SYSTEM_COUNT] = {
+    [0] = "ext4, XFS and btrfs permit that",
+    [EXT4] = "XFS and btrfs permit that, but not ext4",
+    [XFS] = "ext4 and btrfs permit that, but not XFS",
+    [BTRFS] = "ext4 and XFS permit that, but not btrfs",
+    [EXT4 | XFS] = "btrfs permits that, but not ext4 or XFS",
+    [EXT4 | BTRFS] = "XFS permits that, but not ext4 or btrfs",
+    [XFS | BTRFS] = "ext4 permits that, but not XFS or btrfs",
+    [EXT4 | XFS | BTRFS] = "POSIX permits that, but not ext4, XFS or btrfs",
+};
+
+void server_explain_lost_names(struct sim_world *world)
+{
+    if (!world->options.cluster.has_strict_names ||
+        (!check_first(world->check) && !check_first_known(world->check))) {
+        return;
+    }
+    struct sim_name_loss loss = {0};
+    const struct sim_machine *example = NULL;
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->disk && sim_disk_add_name_loss(machine->disk, &loss)) {
+            example = machine;
+        }
+    }
+    if (!example) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "a run with a finding lost no name, so strict_names is not its cause");
+        return;
+    }
+    /* A known finding gets only this note. */
+    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "a run with a finding lost unsynced names; %s",
+                permissions[loss.excluded]);
+    char others[48] = "";
+    if (loss.count > 1) {
+        (void)snprintf(others, sizeof others, " and %" PRIu32 " other change%s", loss.count - 1,
+                       loss.count > 2 ? "s" : "");
+    }
+    char text[sizeof loss.name + 200];
+    (void)snprintf(text, sizeof text, "a power loss undid the %s of \"%s\"%s; %s", loss.operation, loss.name,
+                   others, permissions[loss.excluded]);
+    check_prefer_cause(world->check, example->name, text);
+}
