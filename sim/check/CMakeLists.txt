@@ -18,6 +18,7 @@ faultline_sources(sim
         client/replicas.c
         client/replies.c
         client/report.c
+        client/retention.c
         client/revisions.c
         client/rewrites.c
         client/traffic.c

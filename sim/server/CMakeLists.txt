@@ -77,6 +77,7 @@ add_library(faultline_server STATIC
     etcd/request.c
     etcd/request_decoder.c
     etcd/restore.c
+    etcd/retention.c
     etcd/rules.c
     etcd/security.c
     etcd/session.c

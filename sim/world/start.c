@@ -1,5 +1,6 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/other_clients.h"
 #include "sim/world/application.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/evidence/served.h"
@@ -166,9 +167,7 @@ static void begin(struct sim_machine *machine)
                     SIM_FOR_RAFT);
     ticks_begin(machine, sim_machine_now(machine));
     check_start(world->check, world->now_ns, machine->number, machine->life);
-    if (machine->options.compact_period_ns > 0 || machine->options.compact_revisions > 0) {
-        check_unobserved_compactions(world->check, world->now_ns);
-    }
+    check_retention(world->check, machine->options.compact_period_ns, machine->options.compact_revisions);
     const struct check_options options = sim_check_options(world, &machine->options);
     check_member_options(world->check, machine->number, &options);
     if (machine->options.pre_vote && sim_world_can(world, SIM_CAN_RAFT_OPTIONS)) {

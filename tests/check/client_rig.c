@@ -107,6 +107,18 @@ const char *box_why_unchecked(void)
     return check_verdict_give(box.check).why_not_judged;
 }
 
+bool box_is_exempt(const char *words)
+{
+    uint32_t count = 0;
+    const struct check_limit *limits = check_limits(box.check, &count);
+    for (uint32_t slot = 0; slot < count; slot++) {
+        if (limits[slot].kind == CHECK_LIMIT_EVIDENCE && strstr(limits[slot].text, words)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void box_expect_silence(void)
 {
     check_end(box.check, box.now);

@@ -37,6 +37,8 @@ void box_get(uint32_t member, const char *key, const char *value, int64_t lease,
 bool box_final_round(void);
 /* Closes the ledger. Returns why it is not shown that every operation was checked, or NULL. */
 const char *box_why_unchecked(void);
+/* Whether the text of an exemption has these words. */
+bool box_is_exempt(const char *words);
 void box_expect_silence(void);
 void box_expect(enum check_judge checker, const char *words);
 

@@ -213,3 +213,13 @@ scenario "a second watcher behind the proxy" {
     expect(c:client():put("k", "v"))
   end,
 }
+
+scenario "etcd compacts by itself" {
+  seeds = 1, cluster = { members = 1 },
+  run = function(c)
+    local client = c:client()
+    local first = assert(client:put("k", "old"))
+    expect(client:put("k", "new"))
+    eventually(function() return not client:get("k", { rev = first }) end, { every = 100*ms })
+  end,
+}

@@ -44,4 +44,7 @@ verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790
 write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/p" }
     expect(not c:client { endpoints = "a1:23790", reconnect = 1*s }:put("k", "v"))'
 on_etcd 1 'put "k" = "v" .* from a1:23790' run case.lua
+
+test_case "the retention on a command line needs no exemption"
+strict 'etcd compacts by itself' --server-args '--auto-compaction-retention=1 -auto-compaction-retention 2s'
 finish

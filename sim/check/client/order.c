@@ -241,6 +241,9 @@ void check_order_rejection(struct check_clients *clients, struct seen_cluster *c
                                "was refused revision %" PRId64
                                ", although no compaction beyond revision %" PRId64 " was requested",
                                wanted, clients->compaction_requested);
+        if (clients->retained_ns != 0 || clients->retained_revisions != 0) {
+            check_finding_describe(finding, ", and automatic compaction must still retain it");
+        }
         check_clients_submit(clients, finding, 0);
     }
     if (status == BASE_FUTURE_REVISION && is_linearizable(sent) && wanted > 0) {

@@ -26,6 +26,10 @@ void check_client_proxy(struct check *check, uint32_t client, uint32_t member, c
 /* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */
 void check_unobserved_because(struct check *check, const char *evidence);
 
+/* A member starts that compacts what is older than `period_ns`, or all but so many `revisions`. 0 is neither. Any
+ * member may lead, so the shortest retention applies for the rest of the run. */
+void check_retention(struct check *check, uint64_t period_ns, uint64_t revisions);
+
 /* Whether a request that ended with this status may still take effect. */
 bool check_outcome_is_unknown(enum base_status status);
 /* Either side has closed the connection. */

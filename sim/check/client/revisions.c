@@ -88,16 +88,23 @@ int64_t check_revision_gap(const struct seen_cluster *cluster, int64_t revision)
     return count > 0 ? cluster->gaps.at[count - 1] : 0;
 }
 
+/* Each write and each lease accounts for at most one revision. */
+int64_t check_revision_limit(const struct check_clients *clients, const struct seen_cluster *cluster)
+{
+    if (!check_clients_see_all(clients) || clients->has_unobserved_revisions) {
+        return INT64_MAX;
+    }
+    return cluster->newest - cluster->gaps.count + clients->writes.count + (int64_t)clients->grant_count;
+}
+
 void check_revision_seen(struct check_clients *clients, struct seen_cluster *cluster, int64_t revision,
                          struct seen_witness reply)
 {
     if (revision <= cluster->newest) {
         return;
     }
-    /* Each write and each lease accounts for at most one revision. */
-    int64_t limit =
-        cluster->newest - cluster->gaps.count + clients->writes.count + (int64_t)clients->grant_count;
-    if (revision > limit && check_clients_see_all(clients) && !clients->has_unobserved_revisions) {
+    int64_t limit = check_revision_limit(clients, cluster);
+    if (revision > limit) {
         struct check_finding *finding =
             check_clients_finding(clients, CHECK_HISTORY, reply.member, "revision without a write");
         check_add_client(clients, finding, reply.client, reply.member);

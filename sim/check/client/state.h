@@ -292,6 +292,7 @@ struct check_clients {
     CHECK_LIST(struct seen_write *) writes;
     struct seen_intents range_deletes;
     int64_t compaction_requested;
+    uint64_t retained_ns, retained_revisions; /* By automatic compaction; 0 if no member has that kind. */
     struct seen_recheck *rechecks, *last_recheck;
     size_t recheck_bytes;
 
@@ -383,11 +384,13 @@ uint64_t check_unobserved_from(const struct check_clients *clients, const struct
 /* Whether the range may have keys that no client has named. */
 bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key,
                          struct base_bytes range_end);
-/* A reply implies that this revision was compacted. Returns whether no client can have done that. */
-bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
-                            int64_t revision);
 /* Sets `unobserved_from` of a new key. */
 void check_unobserved_mark(const struct check_clients *clients, struct seen_key *key);
+
+/* retention.c */
+/* A reply implies that this revision was compacted. Returns whether nothing can have done that. */
+bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
+                            int64_t revision);
 
 /* other_clients.c */
 /* 0 if the client talks to the member itself. */
@@ -479,6 +482,8 @@ struct seen_revision *check_revision_at(const struct seen_cluster *cluster, int6
 int64_t check_revision_before(const struct seen_cluster *cluster, uint64_t stamp);
 /* The newest gap at or below `revision`; 0 if none. */
 int64_t check_revision_gap(const struct seen_cluster *cluster, int64_t revision);
+/* The highest revision that the cluster can have reached; INT64_MAX with an unobserved client. */
+int64_t check_revision_limit(const struct check_clients *clients, const struct seen_cluster *cluster);
 void check_revision_seen(struct check_clients *clients, struct seen_cluster *cluster, int64_t revision,
                          struct seen_witness reply);
 void check_revision_assign(struct seen_cluster *cluster, int64_t revision, struct seen_write *write);

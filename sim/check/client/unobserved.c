@@ -124,20 +124,6 @@ void check_unobserved_compactions(struct check *check, uint64_t now)
     }
 }
 
-bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
-                            int64_t revision)
-{
-    /* A restore can mark revisions as compacted. */
-    bool is_kept = clients->check->options.sees_compactions && check_clients_see_all(clients) &&
-                   cluster->generation == 0 && revision > 0 && revision >= clients->compaction_requested;
-    if (is_kept && clients->has_unobserved_compactions) {
-        check_clients_limit(
-            clients, CHECK_BIT(HISTORY) | CHECK_BIT(WATCH),
-            "a revision was compacted without a request, by automatic compaction or an unobserved client");
-    }
-    return is_kept && !clients->has_unobserved_compactions;
-}
-
 void check_unobserved_membership(struct check *check, uint64_t now)
 {
     struct check_clients *clients = check_clients_enter(check, now);

@@ -98,7 +98,11 @@ const struct server_binary *etcd_tool_named(const struct server_node *node, cons
 /* On a version that the driver does not know, ends the run as not judged and returns true. */
 bool etcd_halt_if_newer(const struct server_node *node, const char *reason);
 
-/* flags.c: halts the run if this version cannot express an option. */
+/* flags.c: `name` has no dashes in front. */
+const char *etcd_flag_value(const struct server_command *command, const char *name, const char *fallback);
+/* As Go writes it: "1h30m", "0.5s". Returns 0 for anything else. */
+double etcd_read_duration_ns(const char *text);
+/* Halts the run if this version cannot express an option. */
 void etcd_add_options(const struct server_node *node, struct server_command *command);
 bool etcd_forces_new_cluster(const char *arguments);
 

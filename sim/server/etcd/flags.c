@@ -192,8 +192,24 @@ bool etcd_forces_new_cluster(const char *arguments)
 
 /* --- from flags to options. etcd validates the text, so these only have to read a valid one. --- */
 
-/* As Go writes it: "1h30m", "0.5s". Returns 0 for anything else. */
-static double read_duration_ns(const char *text)
+/* Follows Go's flag package: one or two dashes, and the last occurrence counts. */
+const char *etcd_flag_value(const struct server_command *command, const char *name, const char *fallback)
+{
+    const struct server_arguments *arguments = &command->arguments;
+    const char *value = fallback;
+    size_t size = strlen(name);
+    for (uint32_t i = 1; i < arguments->count; i++) {
+        const char *word = arguments->items[i] + strspn(arguments->items[i], "-");
+        if (strncmp(word, name, size) == 0 && word[size] == '=') {
+            value = word + size + 1;
+        } else if (strcmp(word, name) == 0 && i + 1 < arguments->count) {
+            value = arguments->items[i + 1];
+        }
+    }
+    return value;
+}
+
+double etcd_read_duration_ns(const char *text)
 {
     static const struct {
         const char *name;
@@ -254,7 +270,7 @@ static json_t *read_value(const struct option *option, const char *text)
     }
     double value = 0;
     if (option->type == FLAG_DURATION) {
-        value = read_duration_ns(text);
+        value = etcd_read_duration_ns(text);
     } else {
         char *end = NULL;
         value = (double)strtoll(text, &end, 0) * (option->type == FLAG_MS ? 1e6 : 1);

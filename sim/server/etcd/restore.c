@@ -46,27 +46,13 @@ void etcd_see_tool_line(struct server_node *node, struct base_bytes line)
     json_decref(fields);
 }
 
-/* Follows Go's flag package: one or two dashes, and the last occurrence counts. */
-static const char *data_directory_of(const struct server_arguments *arguments)
-{
-    const char *folder = ETCD_DATA_DIRECTORY;
-    for (uint32_t i = 1; i < arguments->count; i++) {
-        const char *name = arguments->items[i] + strspn(arguments->items[i], "-");
-        if (strncmp(name, "data-dir=", strlen("data-dir=")) == 0) {
-            folder = name + strlen("data-dir=");
-        } else if (strcmp(name, "data-dir") == 0 && i + 1 < arguments->count) {
-            folder = arguments->items[i + 1];
-        }
-    }
-    return folder;
-}
-
 int64_t etcd_take_restored(struct server_node *node, const struct server_command *command)
 {
     struct etcd_member *member = node->driver_state;
     struct etcd_restored restored = member->restored;
     if (restored.hash == 0 ||
-        read_database(node, data_directory_of(&command->arguments)).hash != restored.hash) {
+        read_database(node, etcd_flag_value(command, "data-dir", ETCD_DATA_DIRECTORY)).hash !=
+            restored.hash) {
         return 0;
     }
     member->restored = (struct etcd_restored){0};

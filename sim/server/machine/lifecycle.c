@@ -12,6 +12,7 @@
 
 #include "core/base/hash.h"
 #include "sim/server/etcd/config/config.h"
+#include "sim/server/etcd/retention.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
 #include "sim/server/services/pods.h"
@@ -59,22 +60,9 @@ static uint64_t hash_command(const struct server_command *command)
     return hash;
 }
 
-/* An image can also configure it through the environment. */
-static bool may_compact_itself(const struct server_node *node)
-{
-    bool may = node->server->binaries.image != NULL;
-    for (uint32_t i = 0; i < node->next.arguments.count; i++) {
-        const char *argument = node->next.arguments.items[i];
-        may = may || strstr(argument, "auto-compaction") || strstr(argument, "config-file");
-    }
-    return may;
-}
-
 static void spawn_server(struct server_node *node)
 {
-    if (may_compact_itself(node)) {
-        check_unobserved_compactions(node->world->check, node->world->now_ns);
-    }
+    etcd_declare_retention(node, &node->next);
     node->command_hash = hash_command(&node->next);
     etcd_config_write_file(node, &node->next);
     node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});

@@ -157,7 +157,7 @@ all.over_quota = {
   end,
 }
 
--- The checkers accept every "compacted" once etcd compacts by itself.
+-- The checkers know how long a revision must stay, but not that it must go.
 all.automatic_compaction = {
   state = "a revision outlived the retention period", voters = 1,
   applies = function(swarm)

@@ -1,0 +1,62 @@
+/* Automatic compaction may take only what its retention permits. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/other_clients.h"
+#include "tests/check/client_rig.h"
+
+#include <criterion/criterion.h>
+
+/* Revisions 2 to 5 are 40, 30, 20 and 10 s old. */
+static void open_with_history(void)
+{
+    box_open_with((struct check_options){.sees_compactions = true});
+    for (int64_t revision = 2; revision <= 5; revision++) {
+        box_put("a", "1", 0, revision);
+        box.now += 10 * SECOND;
+    }
+}
+
+TestSuite(clients_retention, .init = open_with_history, .fini = box_close);
+
+static void refuse(int64_t revision)
+{
+    const struct kv_op read = {.key = base_bytes_of("a"), .revision = revision};
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_KV, .op = read}),
+              (struct wire_response){.status = BASE_COMPACTED});
+}
+
+static void expect_oldest_kept(int64_t revision)
+{
+    refuse(revision - 1);
+    box_expect_silence();
+    cr_assert_not(box_is_exempt(""));
+    refuse(revision);
+    box_expect(CHECK_HISTORY, "automatic compaction must still retain it");
+}
+
+Test(clients_retention, a_revision_stays_for_the_period_after_it_was_replaced)
+{
+    check_retention(box.check, 21 * SECOND, 0);
+    expect_oldest_kept(3);
+}
+
+Test(clients_retention, a_fast_clock_shortens_the_period)
+{
+    check_retention(box.check, 21 * SECOND, 0);
+    check_drift(box.check, 100000);
+    expect_oldest_kept(4);
+}
+
+Test(clients_retention, the_shortest_retention_of_any_member_applies)
+{
+    check_retention(box.check, 0, 2);
+    check_retention(box.check, 0, 100);
+    check_retention(box.check, 0, 0);
+    expect_oldest_kept(3);
+}
+
+Test(clients_retention, a_write_in_flight_may_have_added_a_revision)
+{
+    check_retention(box.check, 0, 2);
+    (void)box_send_op(1, KV_PUT, "b", "1", 0);
+    expect_oldest_kept(4);
+}
