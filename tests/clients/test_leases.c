@@ -163,3 +163,53 @@ Test(clients_leases, a_revoked_lease_is_not_found)
     look_up(TTL - 1, TERM);
     box_expect(CHECK_LEASE, "lease found after its revocation");
 }
+
+static uint64_t ask_for_same_id(void)
+{
+    return box_send(1, (struct wire_request){.kind = WIRE_LEASE_GRANT, .lease = LEASE, .ttl_s = TTL});
+}
+
+static void grant_again(int64_t revision)
+{
+    box_reply(ask_for_same_id(),
+              (struct wire_response){.lease = LEASE, .ttl_s = TTL, .term = TERM, .revision = revision});
+}
+
+Test(clients_leases, a_refused_grant_of_its_id_leaves_the_lease_checked)
+{
+    box_reply(ask_for_same_id(), (struct wire_response){.status = BASE_LEASE_EXISTS});
+    look_up(-1, TERM);
+    box_expect(CHECK_LEASE, "lease ended early");
+    cr_assert_not(box_is_exempt(""));
+}
+
+Test(clients_leases, the_id_of_a_live_lease_is_not_granted_again)
+{
+    grant_again(1);
+    box_expect(CHECK_LEASE, "lease ended early");
+}
+
+Test(clients_leases, a_reused_id_is_a_new_lease)
+{
+    box_put("old", "1", LEASE, 2);
+    box_reply(ask(WIRE_LEASE_REVOKE), (struct wire_response){.revision = 3, .term = TERM});
+    uint64_t overtaken = ask(WIRE_LEASE_TIME_TO_LIVE);
+    grant_again(3);
+    box_reply(overtaken, (struct wire_response){.ttl_s = -1, .term = TERM});
+    box_put("new", "1", LEASE, 4);
+    box_get(1, "old", NULL, 0, 0, 4);
+    box_get(1, "new", "1", LEASE, 4, 4);
+    box_expect_silence();
+    cr_assert_not(box_is_exempt(""));
+    box_get(1, "new", NULL, 0, 0, 5);
+    box_expect(CHECK_LEASE, "lease ended early");
+}
+
+Test(clients_leases, a_grant_of_unknown_outcome_may_have_reused_the_id)
+{
+    revoke_lease();
+    (void)ask_for_same_id();
+    look_up(TTL - 1, TERM);
+    box_expect_silence();
+    cr_assert(box_is_exempt("which grant of its id"));
+}

@@ -37,6 +37,11 @@ static bool is_tracked(const struct check_clients *clients, const struct seen_cl
                        const struct seen_lease *lease)
 {
     bool is_foreign = lease->is_shared || (lease->grant_count == 0 && clients->has_unobserved_revisions);
+    if (lease->cluster == cluster && lease->grant_count > 1) {
+        check_limit(clients->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(LEASE) & clients->check->plan.black_box,
+                    "a lease's lifetime and keys are unchecked while it is unknown which grant of its id is "
+                    "in effect");
+    }
     return lease->cluster == cluster && lease->grant_count <= 1 && !is_foreign &&
            lease->stamp > clients->unobserved_until;
 }
@@ -191,9 +196,6 @@ void check_leases_sent(struct check_clients *clients, struct seen_request *reque
     request->promise = lease->promise;
     request->renewal = lease->renewal;
     lease->grant_count += is_grant;
-    if (is_grant && lease->grant_count == 2) {
-        check_clients_limit(clients, CHECK_BIT(LEASE), "a lease id that was granted twice is unchecked");
-    }
     lease->revocations += sent->kind == WIRE_LEASE_REVOKE;
     if (sent->kind == WIRE_LEASE_KEEPALIVE) {
         lease->refreshed_ns = clients->now;
@@ -260,7 +262,8 @@ static void check_listing(struct check_clients *clients, const struct seen_clust
     }
     for (uint32_t slot = 0; slot < clients->leases.count; slot++) {
         struct seen_lease *lease = &clients->leases.at[slot];
-        if (lease->listed_by == process && lease->listed_stamp < request->stamp &&
+        /* A member that lags may have listed the former lease of a reused id. */
+        if (lease->listed_by == process && lease->listed_stamp < request->stamp && lease->reused_stamp == 0 &&
             is_tracked(clients, cluster, lease)) {
             lease->listed_by = 0;
             check_not_early(clients, ended_early, lease,
@@ -367,6 +370,26 @@ static void check_denial(struct check_clients *clients, const struct seen_cluste
     check_not_early(clients, is_stale ? "lease denied in an old term" : ended_early, lease, ending);
 }
 
+/* A second grant of an id succeeds only after the first lease has ended. From here on the record is about the new one.
+ * Requests that are still open may reach either. */
+static void reuse_id(struct check_clients *clients, const struct seen_cluster *cluster,
+                     const struct seen_request *request, const struct wire_response *response,
+                     struct seen_lease *lease)
+{
+    lease->grant_count = 1;
+    if (is_tracked(clients, cluster, lease)) {
+        check_denial(clients, cluster, request, response, lease);
+    }
+    *lease = (struct seen_lease){.id = lease->id,
+                                 .stamp = lease->stamp,
+                                 .grant_count = 1,
+                                 .reused_stamp = clients->stamp,
+                                 .reused_revision = response->revision,
+                                 .revocations = lease->revocations - (lease->revoked_stamp != 0),
+                                 .is_shared = lease->is_shared,
+                                 .open_renewals = lease->open_renewals};
+}
+
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
                           const struct seen_request *request, const struct wire_response *response)
 {
@@ -379,10 +402,21 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
     if (id != 0 && !is_ok && sent->kind == WIRE_LEASE_REVOKE) {
         revocation_rejected(clients, cluster, lease_of(clients, id));
     }
+    bool is_own_grant = sent->kind == WIRE_LEASE_GRANT && sent->lease != 0 && !request->is_proxied;
+    if (is_own_grant && response->status == BASE_LEASE_EXISTS) {
+        lease_of(clients, sent->lease)->grant_count--;
+    }
     if (id == 0 || (!is_ok && response->status != BASE_LEASE_NOT_FOUND)) {
         return;
     }
     struct seen_lease *lease = lease_of(clients, id);
+    if (request->stamp < lease->reused_stamp) {
+        return;
+    }
+    if (is_ok && is_own_grant && lease->grant_count == 2 && request->promise.ttl_ns > 0 &&
+        response->revision > 0) {
+        reuse_id(clients, cluster, request, response, lease);
+    }
     if (is_ok && sent->kind == WIRE_LEASE_GRANT) {
         int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
         lease->grant_count += sent->lease != id && !request->is_proxied;
@@ -420,6 +454,10 @@ void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *c
     const struct seen_revision *entry = check_revision_at(cluster, revision);
     uint64_t gone_ns = entry ? entry->time_ns : clients->now;
     if (!is_tracked(clients, cluster, lease)) {
+        return;
+    }
+    if (lease->reused_stamp != 0 &&
+        check_version_at(clients, cluster, key, revision - 1).version.revision <= lease->reused_revision) {
         return;
     }
     ended_by(lease, revision);

@@ -25,10 +25,12 @@ struct seen_lease {
     struct check_promise promise;       /* The one that ends last. */
     struct seen_witness renewal;        /* The grant or renewal that acknowledged it. */
     int64_t requested_s;
-    int64_t granted_s;              /* 0 until the grant is acknowledged. */
-    uint32_t grant_count;           /* Above 1, the id may stand for several leases. */
-    uint32_t revocations;           /* Sent, and not rejected. */
-    uint64_t revoked_stamp;         /* When the first was acknowledged; 0 before, */
+    int64_t granted_s;       /* 0 until the grant is acknowledged. */
+    uint32_t grant_count;    /* Above 1, the id may stand for several leases. */
+    uint64_t reused_stamp;   /* When a grant of a new lease with this id was acknowledged; 0 if never, */
+    int64_t reused_revision; /* and at which revision. */
+    uint32_t revocations;    /* Sent, and not rejected. */
+    uint64_t revoked_stamp;  /* When the first was acknowledged; 0 before, */
     struct seen_witness revocation; /* and in which reply. */
     bool is_shared;                 /* An unobserved client has named it. */
     uint64_t refreshed_ns;          /* The last time that a grant or renewal was sent or acknowledged. */
