@@ -21,6 +21,7 @@ faultline_sources(sim
         client/retention.c
         client/revisions.c
         client/rewrites.c
+        client/services.c
         client/traffic.c
         client/unobserved.c
         client/values.c

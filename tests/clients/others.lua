@@ -143,6 +143,31 @@ scenario "a waiter's lease expires during an election" {
   end,
 }
 
+scenario "the lock and election services are checked clients" {
+  seeds = 1, cluster = { members = 1 },
+  run = function(c)
+    c:await_healthy()
+    local client = c:client()
+    client:watch("job/", { ["end"] = "job0", prev_kv = true })
+    for _, id in ipairs { "255", "-255" } do
+      post(c, "lease/grant", { ID = id, TTL = 60 })
+      post(c, "lock/unlock", { key = post(c, "lock/lock", { name = "am9i", lease = id }).key })
+      local leader = post(c, "election/campaign", { name = "am9i", value = "eA==", lease = id }).leader
+      post(c, "election/proclaim", { leader = leader, value = "eQ==" })
+      expect(client:range("job/", "job0")[1].value == "y")
+      post(c, "election/resign", { leader = leader })
+    end
+  end,
+}
+
+scenario "the lock service grants a lease" {
+  seeds = 1, cluster = { members = 1 },
+  run = function(c)
+    c:await_healthy()
+    expect(post(c, "lock/lock", { name = "am9i" }).key)
+  end,
+}
+
 scenario "a proxy caches a key that does not change" {
   seeds = 1, cluster = { members = 1 },
   run = function(c)

@@ -29,7 +29,8 @@ strict "a tool changes a member's files" --program sh --param path=/data/note
 verdict 0 "an HTTP request wrote to a member's peer port" 'a tool writes to the peer port'
 
 verdict 1 'one successor' "a waiter's lease expires during an election"
-has 'may have changed the keys under "job/": the JSON gateway called Election/Campaign'
+strict 'the lock and election services are checked clients'
+verdict 0 'may have changed the keys under "job/": the JSON gateway called Lock/Lock' 'the lock service grants a lease'
 case $("$etcd" --version) in
 *'Version: 3.7.'*) ;; # The recipe's keys-only read shows etcd #22209 there.
 *) strict "a waiter's lease expires during an election" --param service=false ;;

@@ -184,6 +184,28 @@ static int64_t named_lease(const struct wire_request *request)
     return request->kind == WIRE_KV ? request->op.lease : request->lease;
 }
 
+const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id)
+{
+    const struct seen_lease *lease = lease_of(clients, id);
+    const struct check_generations *generations = clients->check->generations;
+    uint64_t allowance_ns = check_lease_allowance_ns(clients->check, lease->requested_s);
+    if (!lease->cluster || !is_tracked(clients, lease->cluster, lease) ||
+        lease->cluster->generation < generations->intact_from || lease->revocations > 0 ||
+        lease->reused_stamp != 0 ||
+        clients->now + allowance_ns >= check_lease_earliest_end(clients, lease->promise)) {
+        return NULL;
+    }
+    return lease->cluster;
+}
+
+void check_leases_renewal_sent(struct check_clients *clients, int64_t id)
+{
+    struct seen_lease *lease = lease_of(clients, id);
+    lease->refreshed_ns = clients->now;
+    lease->open_renewals++;
+    lease->countdown.stamp = 0;
+}
+
 void check_leases_sent(struct check_clients *clients, struct seen_request *request)
 {
     const struct wire_request *sent = &request->message->request;
@@ -198,9 +220,7 @@ void check_leases_sent(struct check_clients *clients, struct seen_request *reque
     lease->grant_count += is_grant;
     lease->revocations += sent->kind == WIRE_LEASE_REVOKE;
     if (sent->kind == WIRE_LEASE_KEEPALIVE) {
-        lease->refreshed_ns = clients->now;
-        lease->open_renewals++;
-        lease->countdown.stamp = 0;
+        check_leases_renewal_sent(clients, lease->id);
     }
 }
 

@@ -43,6 +43,25 @@ void check_watch_closed(struct check *check, uint32_t client, uint64_t id);
 /* The client has let flow control stop this watch, so a delay is not the member's fault. */
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
 
+/* A call of etcd's lock or election service, whose own requests to the store cross no socket. */
+struct check_service_call {
+    enum {
+        CHECK_SERVICE_ACQUIRE, /* Lock and Campaign. */
+        CHECK_SERVICE_PROCLAIM,
+        CHECK_SERVICE_RELEASE /* Unlock and Resign. */
+    } kind;
+    uint32_t client;
+    uint32_t member;
+    struct base_bytes key; /* "NAME/LEASE" */
+    struct base_bytes value;
+    int64_t lease; /* 0 only for Unlock. */
+};
+
+/* Returns a number for check_service_returned. */
+uint64_t check_service_called(struct check *check, uint64_t now, const struct check_service_call *call);
+/* Call it once, also if the client has given up. */
+void check_service_returned(struct check *check, uint64_t now, uint64_t number, bool has_succeeded);
+
 /* Bytes have reached `member`'s server from another member, or from one of the simulator's own clients. */
 void check_member_received(struct check *check, uint32_t member, bool is_from_member);
 

@@ -125,6 +125,7 @@ struct seen_write {
     int64_t revision;
     CHECK_LIST(struct seen_intent) intents;
     struct seen_witness request; /* Without a reply. */
+    bool is_over;                /* The call of a service that it belongs to has succeeded. */
     bool is_swap;
     struct seen_value expected; /* By a swap; not `is_known` for an absent key. */
 };
@@ -298,6 +299,7 @@ struct check_clients {
 
     CHECK_LIST(struct seen_client) observed;
     CHECK_LIST(struct seen_proxy) proxies;
+    CHECK_LIST(struct seen_service_call) service_calls;
 
     char evidence[160];        /* See check_unobserved_because. */
     uint64_t unobserved_from;  /* The stamp from which gaps may hold anything; UINT64_MAX if never. */
@@ -401,6 +403,9 @@ void check_proxy_cache(struct check_clients *clients, const struct seen_cluster 
 const char *check_text_client(struct check_clients *clients, uint32_t client);
 /* "on m1", or "through the proxy on m1:23790". */
 const char *check_text_place(struct check_clients *clients, uint32_t client, uint32_t member);
+
+/* services.c */
+void check_services_see_write(struct check_clients *clients, const struct seen_write *write);
 
 /* values.c */
 /* Like check_seen_value, and keeps a long value for messages while there is room. */
@@ -534,6 +539,9 @@ bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cl
 void check_leases_untrack(struct check_clients *clients, int64_t id);
 /* Whether the lease must still exist when the grace period of the final reads ends. */
 bool check_leases_outlasts(struct check_clients *clients, int64_t id);
+/* The cluster in which the lease must still exist; NULL if it may have ended. */
+const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id);
+void check_leases_renewal_sent(struct check_clients *clients, int64_t id);
 void check_leases_sent(struct check_clients *clients, struct seen_request *request);
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
                           const struct seen_request *request, const struct wire_response *response);

@@ -40,6 +40,7 @@ void check_clients_free(struct check_clients *clients)
     free(clients->scopes.at);
     free(clients->observed.at);
     free(clients->proxies.at);
+    free(clients->service_calls.at);
     check_seen_keys_release(clients);
     check_seen_clusters_release(clients);
     check_table_release(&clients->pending);

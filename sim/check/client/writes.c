@@ -55,6 +55,7 @@ struct seen_write *check_write_new(struct check_clients *clients, const struct k
         write->expected = check_seen_expected(op->txn->compares);
     }
     check_rewrites_mark(write);
+    check_services_see_write(clients, write);
     for (uint32_t slot = 0; slot < write->intents.count; slot++) {
         struct seen_intents *index = index_of(clients, &write->intents.at[slot]);
         *CHECK_PUSH(index->list) = &write->intents.at[slot];

@@ -18,6 +18,7 @@
 #include "sim/world/activity/activity.h"
 #include "sim/world/evidence/served.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -102,55 +103,82 @@ void etcd_observed_skip(const struct etcd_observed_call *call)
                 call->observer->flow->other->program);
 }
 
-/* The key is "NAME/LEASE", and without a lease the service grants one. The allowance covers the whole queue,
- * so that its text is the same for every seed. */
-static void allow_queue(const struct etcd_observed_call *call, struct base_bytes name, int64_t lease)
+/* "NAME/LEASE", or without a lease "NAME/". */
+static struct base_bytes queue_key(struct base_arena *arena, const Pb__Queue *queue)
 {
-    struct sim_world *world = world_of(call);
-    uint8_t *prefix = etcd_array(&call->observer->arena, name.size + 1, 1);
-    if (name.size > 0) {
-        memcpy(prefix, name.data, name.size);
+    char suffix[sizeof "/-8000000000000000"] = "/";
+    if (queue->lease > 0) {
+        (void)snprintf(suffix, sizeof suffix, "/%" PRIx64, (uint64_t)queue->lease);
+    } else if (queue->lease < 0) { /* As Go prints it. */
+        (void)snprintf(suffix, sizeof suffix, "/-%" PRIx64, -(uint64_t)queue->lease);
     }
-    prefix[name.size] = '/';
-    check_unobserved_prefix(world->check, world->now_ns, (struct base_bytes){prefix, name.size + 1});
-    check_unobserved_lease(world->check, world->now_ns, lease);
+    uint8_t *key = etcd_array(arena, queue->name.len + sizeof suffix, 1);
+    if (queue->name.len > 0) {
+        memcpy(key, queue->name.data, queue->name.len);
+    }
+    memcpy(key + queue->name.len, suffix, sizeof suffix);
+    return (struct base_bytes){key, queue->name.len + strlen(suffix)};
 }
 
-static void allow_place(const struct etcd_observed_call *call, struct base_bytes key, int64_t lease)
+static bool decode_service(enum etcd_effect effect, struct base_bytes bytes, struct base_arena *arena,
+                           struct check_service_call *out)
 {
-    size_t size = key.size;
-    while (size > 0 && key.data[size - 1] != '/') {
-        size--;
-    }
-    if (size > 0) {
-        allow_queue(call, (struct base_bytes){key.data, size - 1}, lease);
-    } else {
-        check_unobserved_keys(world_of(call)->check, world_of(call)->now_ns, key, (struct base_bytes){0});
-        check_unobserved_lease(world_of(call)->check, world_of(call)->now_ns, lease);
-    }
-}
-
-/* The lock and election services use a client inside the server, whose requests cross no socket. */
-static bool allow_service(const struct etcd_observed_call *call, struct base_bytes bytes)
-{
-    struct base_arena *arena = &call->observer->arena;
-    if (call->method->effect == ETCD_PROCLAIMS) {
+    *out = (struct check_service_call){.kind = CHECK_SERVICE_RELEASE};
+    if (effect == ETCD_PROCLAIMS || effect == ETCD_RESIGNS) {
         const Pb__PlaceRequest *request = etcd_unpack(arena, &pb__place_request__descriptor, bytes);
         if (request && request->place) {
-            allow_place(call, etcd_bytes(request->place->key), request->place->lease);
+            out->kind = effect == ETCD_PROCLAIMS ? CHECK_SERVICE_PROCLAIM : CHECK_SERVICE_RELEASE;
+            out->key = etcd_bytes(request->place->key);
+            out->value = etcd_bytes(request->value);
+            out->lease = request->place->lease;
         }
         return request != NULL;
     }
     const Pb__Queue *request = etcd_unpack(arena, &pb__queue__descriptor, bytes);
-    if (request) {
-        (call->method->effect == ETCD_QUEUES ? allow_queue : allow_place)(call, etcd_bytes(request->name),
-                                                                          request->lease);
+    if (request && effect == ETCD_UNLOCKS) {
+        out->key = etcd_bytes(request->name);
+    } else if (request) {
+        out->kind = CHECK_SERVICE_ACQUIRE;
+        out->key = queue_key(arena, request);
+        out->value = etcd_bytes(request->value);
+        out->lease = request->lease;
     }
     return request != NULL;
 }
 
+/* The checkers model the lock and election services. But a call without a lease makes the service grant one, which
+ * they do not see. The allowance then covers the whole queue, since the lease's id is part of the key. */
+static bool follow_service(struct etcd_observed_call *call, struct base_bytes bytes)
+{
+    struct etcd_observer *observer = call->observer;
+    struct sim_world *world = world_of(call);
+    struct check_service_call service;
+    if (!decode_service(call->method->effect, bytes, &observer->arena, &service)) {
+        return false;
+    }
+    if (service.lease != 0 || call->method->effect == ETCD_UNLOCKS) {
+        service.client = check_observed_client(world->check, observer->flow->other->name);
+        service.member = observer->member->machine->number;
+        call->service_call = check_service_called(world->check, world->now_ns, &service);
+    } else if (service.key.size > 0) {
+        check_unobserved_prefix(world->check, world->now_ns, service.key);
+    } else {
+        check_unobserved_lease(world->check, world->now_ns, 0);
+    }
+    return true;
+}
+
+static void end_service(struct etcd_observed_call *call, bool has_succeeded)
+{
+    if (call->service_call != 0) {
+        check_service_returned(world_of(call)->check, world_of(call)->now_ns, call->service_call,
+                               has_succeeded);
+        call->service_call = 0;
+    }
+}
+
 /* The request is not checked, so the checkers must allow for what it can change. */
-static void allow(const struct etcd_observed_call *call, struct base_bytes bytes, bool is_compressed)
+static void allow(struct etcd_observed_call *call, struct base_bytes bytes, bool is_compressed)
 {
     struct server_other *other = call->observer->flow->other;
     struct check *check = world_of(call)->check;
@@ -175,7 +203,7 @@ static void allow(const struct etcd_observed_call *call, struct base_bytes bytes
     } else if (effect == ETCD_WRITES && !other->has_keys) {
         check_unobserved_prefix(check, now_ns, (struct base_bytes){0});
     } else if (effect == ETCD_WRITES || effect == ETCD_CHANGES_ANYTHING || is_compressed ||
-               !allow_service(call, bytes)) {
+               !follow_service(call, bytes)) {
         server_other_unobserved(other, deed);
     }
 }
@@ -198,6 +226,7 @@ static void on_reply(struct etcd_observed_call *call, struct base_bytes bytes, b
 {
     const struct etcd_method *method = call->method;
     struct wire_response response;
+    end_service(call, true);
     if (call->count == 0) {
         return;
     }
@@ -264,6 +293,7 @@ static void on_ended(void *context, int code, const char *text)
     } else if (call->count > 0) { /* The program gave up, or lost its connection. */
         count_request(call, SIM_REQUEST_UNKNOWN);
     }
+    end_service(call, false);
     base_buffer_release(&call->fragments);
     free(call->requests);
     free(call);

@@ -39,6 +39,7 @@ struct etcd_observed_call {
     struct etcd_observed_request *requests; /* Oldest first. */
     uint32_t count, capacity;
     struct sim_served_call latest; /* All requests of a stream have the same method. */
+    uint64_t service_call; /* The checkers' number of an open call of the lock or election service, or 0. */
     uint32_t progress_requested, progress_answered;
     struct base_buffer fragments;
     bool is_lost; /* A watch stream that cannot be followed any more. */

@@ -46,7 +46,7 @@ static const struct etcd_method methods[] = {
     {"v3lockpb.Lock/Unlock", ETCD_UNLOCKS, NONE, 0},
     {"v3electionpb.Election/Campaign", ETCD_QUEUES, NONE, 0},
     {"v3electionpb.Election/Proclaim", ETCD_PROCLAIMS, NONE, 0},
-    {"v3electionpb.Election/Resign", ETCD_PROCLAIMS, NONE, 0},
+    {"v3electionpb.Election/Resign", ETCD_RESIGNS, NONE, 0},
     {"v3electionpb.Election/Leader", ETCD_IGNORED, NONE, 0},
     {"v3electionpb.Election/Observe", ETCD_IGNORED, NONE, 0},
     {"grpc.", ETCD_IGNORED, NONE, 0}, /* Health and reflection. */

@@ -15,7 +15,8 @@ enum etcd_effect {
     ETCD_CHANGES_USERS,
     ETCD_QUEUES,    /* Inside the server, it writes "NAME/LEASE" and renews the lease. */
     ETCD_UNLOCKS,   /* Likewise it deletes a key, */
-    ETCD_PROCLAIMS, /* or changes one and renews its lease. */
+    ETCD_PROCLAIMS, /* or changes one and renews its lease, */
+    ETCD_RESIGNS,   /* or deletes one and renews its lease. */
     ETCD_CHANGES_ANYTHING
 };
 
