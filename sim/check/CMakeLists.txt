@@ -4,6 +4,7 @@ faultline_sources(sim
         check.c
         client/final_reads.c
         client/gaps.c
+        client/inheritance.c
         client/keys.c
         client/lease_lookups.c
         client/leases.c

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/generations.h"
 
+#include "sim/check/client/other_clients.h"
 #include "sim/check/ledger.h"
 #include "sim/check/state.h"
 
@@ -61,21 +62,39 @@ void check_generations_replaced(struct check *check, uint32_t member, bool is_re
         generations->newest++;
         generations->restored = 0;
         generations->backup_revision = 0;
+        generations->is_backup_unknown = generations->is_backup_compacted = false;
+        generations->survivor = is_restored ? 0 : member;
+        generations->survivor_from = generations->of[member];
     }
     generations->restored |= is_restored ? bit_of(member) : 0;
-    generations->forced = is_restored ? generations->forced : generations->newest;
+    if (!is_restored) {
+        generations->forced = generations->newest;
+        generations->forced_ns = check_member(check, member)->started_ns;
+    }
     generations->of[member] = generations->newest;
     generations->lost_disk = 0;
 }
 
-void check_generations_backup(struct check *check, int64_t revision)
+void check_generations_backup(struct check *check, const struct check_restored *restored)
 {
     struct check_generations *generations = check->generations;
     if (!generations) {
         return;
     }
+    int64_t revision = restored->revision;
+    bool differs = generations->backup_revision != revision || generations->backup_bump != restored->bump;
+    generations->is_backup_unknown |= restored->index == 0 || (generations->backup_revision != 0 && differs);
+    generations->backup_bump = restored->bump;
+    generations->is_backup_compacted |= restored->is_compacted;
     if (generations->backup_revision != 0 && generations->backup_revision != revision) {
         excuse_if_lossy(check, generations->newest); /* The scenario made the members differ. */
     }
     generations->backup_revision = revision;
+}
+
+bool check_generations_has_left(const struct check *check, uint32_t member)
+{
+    const struct check_generations *generations = check->generations;
+    return generations && generations->of[member] < generations->newest &&
+           !(generations->with_data >> (member - 1) & 1);
 }

@@ -14,7 +14,13 @@ struct check_generations {
     uint64_t with_data;      /* Members that have started since their last wipe. */
     uint64_t restored;       /* Members restored into the newest generation. */
     int64_t backup_revision; /* Of their backup; 0 if unknown. */
-    uint32_t forced;         /* The latest generation that began with a forced restart; 0 if none. */
+    int64_t backup_bump;     /* What the restore has added to that. */
+    bool is_backup_compacted;
+    bool is_backup_unknown; /* The scenario restored by hand, or from several backups. */
+    uint32_t survivor;      /* The member whose forced restart began the newest generation, */
+    uint32_t survivor_from; /* and its generation before that. */
+    uint32_t forced;        /* The latest generation that began with a forced restart; 0 if none. */
+    uint64_t forced_ns;     /* When its member started. */
     uint32_t wipes;
     uint32_t lost_disk; /* The last member whose disk was wiped or ignored syncs; 0 if none. */
 };
@@ -23,6 +29,6 @@ struct check_generations {
 void check_generations_started(struct check *check, uint32_t member);
 void check_generations_disk_lost(struct check *check, uint32_t member, bool is_wiped);
 void check_generations_replaced(struct check *check, uint32_t member, bool is_restored);
-void check_generations_backup(struct check *check, int64_t revision);
+void check_generations_backup(struct check *check, const struct check_restored *restored);
 
 #endif

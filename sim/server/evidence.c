@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/check/client/other_clients.h"
 #include "sim/check/verdict.h"
 
 #define STORE_CHECKERS (CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))
@@ -17,7 +18,7 @@ static void check_members(struct sim_world *world, bool has_data)
         const struct sim_machine *machine = world->machines[number];
         const struct server_node *node = machine->target_state;
         if (!node || !machine->has_started || server_is_removed(node) ||
-            !sim_member_is_current(world, number)) {
+            !sim_member_is_current(world, number) || check_generations_has_left(world->check, number)) {
             continue;
         }
         if (machine->is_alive && node->status.is_ready && !is_recognised(node)) {

@@ -2,6 +2,7 @@
 faultline_test(clients . SOURCES test_decoders.c test_leases.c test_ledger.c test_others.c test_rewrites.c test_stalls.c ../check/client_rig.c
     test_retention.c
     test_services.c
+    test_inheritance.c
     NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
 foreach(name blind_spots others)
     faultline_test_script(clients_${name} "server;unsanitized" clients/${name}.sh $<TARGET_FILE:faultline>)

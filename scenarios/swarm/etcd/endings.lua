@@ -29,7 +29,7 @@ local function running(c)
   return list
 end
 
--- A new cluster begins a new history for the checkers, so they cannot tell whether it lacks the last write.
+-- The checkers accept any prefix of the old history, so they cannot tell whether a new cluster lacks the last write.
 ---@param c faultline.cluster
 ---@param m faultline.member
 ---@return fun() verify
@@ -46,6 +46,7 @@ local function write_last(c, m)
     end, { every = 100*ms })
     expect(value and record.mod_revision == revision, "a recovered cluster has the last write")
     expect(new:lease(lease.id):ttl() ~= nil, "a recovered cluster has the last lease")
+    for _, past in ipairs { revision, revision - 1, random(revision) } do new:range("\0", "\0", { rev = past }) end
   end
 end
 

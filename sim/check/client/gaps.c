@@ -175,24 +175,18 @@ static void find_unseen(struct check_clients *clients, const struct seen_cluster
     }
 }
 
-void check_gaps_audit(struct check_clients *clients)
+static void audit(struct check_clients *clients, const struct seen_cluster *cluster)
 {
-    /* Writes that no client sent, or that were discarded, would look like those that it looks for. */
-    if (!clients->has_revisions || clients->clusters.count != 1 || !check_clients_see_all(clients) ||
-        clients->check->generations->intact_from > 0) {
-        return;
-    }
-    const struct seen_cluster *cluster = clients->clusters.at[0];
     if (!clients->has_unobserved_revisions) {
         count_authors(clients, cluster);
     }
     const struct seen_version empty = check_version_absent(1, false, (struct seen_witness){0});
     struct seen_range all = check_seen_all(clients);
     for (struct seen_key *key; (key = check_seen_next(&all));) {
-        if (key->unobserved_from != 0 || key->histories.count == 0) {
+        if (key->unobserved_from != 0 || key->histories.count <= cluster->slot) {
             continue;
         }
-        const struct seen_history *history = key->histories.at;
+        const struct seen_history *history = &key->histories.at[cluster->slot];
         for (uint32_t slot = 0; slot < history->versions.count; slot++) {
             const struct seen_version *version = &history->versions.at[slot];
             find_unseen(clients, cluster, key, slot > 0 ? version - 1 : &empty, version);
@@ -200,5 +194,17 @@ void check_gaps_audit(struct check_clients *clients)
                 count_puts(clients, cluster, key, history->versions.at, slot);
             }
         }
+    }
+}
+
+void check_gaps_audit(struct check_clients *clients)
+{
+    /* Writes that no client sent, or that were discarded, would look like those that it looks for. */
+    if (!clients->has_revisions || !check_clients_see_all(clients) ||
+        clients->check->generations->intact_from > 0) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < clients->clusters.count; slot++) {
+        audit(clients, clients->clusters.at[slot]);
     }
 }

@@ -190,6 +190,7 @@ const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, 
     const struct check_generations *generations = clients->check->generations;
     uint64_t allowance_ns = check_lease_allowance_ns(clients->check, lease->requested_s);
     if (!lease->cluster || !is_tracked(clients, lease->cluster, lease) ||
+        lease->cluster->generation < generations->newest ||
         lease->cluster->generation < generations->intact_from || lease->revocations > 0 ||
         lease->reused_stamp != 0 ||
         clients->now + allowance_ns >= check_lease_earliest_end(clients, lease->promise)) {
@@ -240,6 +241,16 @@ static void check_deletion(struct check_clients *clients, const struct seen_clus
     }
 }
 
+void check_lease_move(struct seen_lease *lease, const struct seen_cluster *cluster)
+{
+    lease->cluster = cluster;
+    lease->promise = (struct check_promise){0};
+    lease->gone_ns = 0;
+    lease->gone_revision = 0;
+    lease->revoked_stamp = 0;
+    lease->countdown.stamp = 0;
+}
+
 static void acknowledged(struct check_clients *clients, const struct seen_cluster *cluster,
                          const struct seen_request *request, struct seen_lease *lease, int64_t ttl_s)
 {
@@ -247,11 +258,7 @@ static void acknowledged(struct check_clients *clients, const struct seen_cluste
                                           (uint64_t)(ttl_s < CHECK_TTL_MAX_S ? ttl_s : CHECK_TTL_MAX_S) *
                                               CHECK_SECOND_NS};
     if (lease->cluster != cluster) { /* A restore brings leases back. */
-        lease->cluster = cluster;
-        lease->promise = (struct check_promise){0};
-        lease->gone_ns = 0;
-        lease->gone_revision = 0;
-        lease->revoked_stamp = 0;
+        check_lease_move(lease, cluster);
     }
     lease->refreshed_ns = clients->now;
     if (check_lease_earliest_end(clients, promise) > check_lease_earliest_end(clients, lease->promise)) {

@@ -45,6 +45,8 @@ struct seen_lease {
     struct seen_witness listing;
 };
 
+/* Forgets what the lease's former cluster has said about its end. */
+void check_lease_move(struct seen_lease *lease, const struct seen_cluster *cluster);
 /* In true time, on the fastest clock. */
 uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise);
 /* Adds the operands and the witness of a grant or renewal. Returns a clause that describes it. */

@@ -117,6 +117,9 @@ void check_add_revision(struct check_clients *clients, struct check_finding *fin
                         const struct seen_cluster *cluster, int64_t revision)
 {
     const struct seen_revision *entry = check_revision_at(cluster, revision);
+    if (revision == cluster->base && cluster->start.stamp != 0) {
+        entry = &cluster->start;
+    }
     if (entry) {
         check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, entry->first.member);
         check_finding_time(finding, "seen_at", entry->time_ns);

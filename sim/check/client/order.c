@@ -57,7 +57,8 @@ static void report_regression(struct check_clients *clients, const struct seen_c
                               const struct seen_request *request, int64_t found, int64_t floor,
                               bool is_writer)
 {
-    const struct seen_revision *newest = check_revision_at(cluster, floor);
+    const struct seen_revision *newest =
+        floor == cluster->base ? &cluster->start : check_revision_at(cluster, floor);
     int64_t missed_write = 0; /* The newest that was acknowledged. */
     bool has_restarted = false;
     for (int64_t revision = floor; revision > found && revision > cluster->base; revision--) {
@@ -183,6 +184,16 @@ void check_order_reply(struct check_clients *clients, struct seen_cluster *clust
         int64_t floor = check_revision_before(cluster, request->stamp);
         if (floor > 0 && found < floor) {
             report_regression(clients, cluster, request, found, floor, is_writer);
+        }
+        if (floor == 0 && found < cluster->least) {
+            struct check_finding *finding =
+                revision_finding(clients, CHECK_DURABILITY, request, "inherited revision lost", revision);
+            check_finding_number(finding, "expected_revision", CHECK_OPERAND_REVISION, cluster->least);
+            check_finding_describe(finding,
+                                   "ran on revision %" PRId64
+                                   ", but the new cluster began with revision %" PRId64,
+                                   found, cluster->least);
+            check_clients_submit(clients, finding, CHECK_BIT(HISTORY) | CHECK_BIT(MONOTONE));
         }
         if (cluster->acknowledged > 0) {
             check_clients_arm(clients, CHECK_DURABILITY);

@@ -70,5 +70,7 @@ void check_member_received(struct check *check, uint32_t member, bool is_from_me
 bool check_had_unobserved_client(const struct check *check);
 /* In a store without revisions: have unobserved clients kept every write of the scenario from being checked? */
 bool check_hides_all_writes(const struct check *check);
+/* Whether the member was wiped, and a restored or forced cluster has begun without it. */
+bool check_generations_has_left(const struct check *check, uint32_t member);
 
 #endif

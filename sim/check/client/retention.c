@@ -54,9 +54,9 @@ static bool has_enough_successors(const struct check_clients *clients, const str
 bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
                             int64_t revision)
 {
-    /* A restore can mark revisions as compacted. */
+    /* What a new generation has is unknown until its first successful reply. */
     if (!clients->check->options.sees_compactions || !check_clients_see_all(clients) ||
-        cluster->generation != 0) {
+        (cluster->generation != 0 && !cluster->parent)) {
         return false;
     }
     if (revision <= 0 || revision == INT64_MAX || revision < clients->compaction_requested ||

@@ -52,6 +52,7 @@ static void drop_through(struct seen_cluster *cluster, int64_t base)
     CHECK_REMOVE(cluster->revisions, 0, count);
     CHECK_REMOVE(cluster->gaps, 0, gaps_through(cluster, base));
     cluster->base = base;
+    cluster->start.stamp = 0;
 }
 
 void check_seen_clusters_release(struct check_clients *clients)
@@ -79,7 +80,8 @@ int64_t check_revision_before(const struct seen_cluster *cluster, uint64_t stamp
     while (count > 0 && cluster->revisions.at[count - 1].stamp > stamp) {
         count--;
     }
-    return count > 0 ? cluster->base + count : 0;
+    bool has_seen_base = cluster->start.stamp != 0 && cluster->start.stamp <= stamp;
+    return count > 0 || has_seen_base ? cluster->base + count : 0;
 }
 
 int64_t check_revision_gap(const struct seen_cluster *cluster, int64_t revision)

@@ -184,7 +184,13 @@ struct seen_cluster {
     uint64_t id;
     uint32_t generation;
     uint32_t slot;
-    int64_t base; /* `revisions` covers (base, newest]. */
+    bool has_revisions;          /* A reply has shown one. */
+    struct seen_cluster *parent; /* NULL, or the cluster whose history it shares */
+    int64_t inherited;           /* through this revision. */
+    int64_t unchecked;           /* The first revision whose write was ignored after a loss; or 0. */
+    int64_t least;               /* The revision that a restore gave it; otherwise 0. */
+    struct seen_revision start;  /* With a parent: when `base` was first seen. */
+    int64_t base;                /* `revisions` covers (base, newest]. */
     uint64_t base_stamp;
     int64_t newest;
     int64_t first; /* The revision at which it began, as far as clients can tell. */
@@ -301,6 +307,15 @@ struct check_clients {
     CHECK_LIST(struct seen_proxy) proxies;
     CHECK_LIST(struct seen_service_call) service_calls;
 
+    struct {
+        uint32_t generation;
+        int64_t change_count; /* The writes and revocations that were sent since it began. */
+    } heir;
+    uint32_t backup_generation; /* The one that was asked for a backup, */
+    bool has_backup;            /* if any was, */
+    bool has_mixed_backups;     /* unless several were. */
+    bool has_late_backup;       /* One followed a permitted loss of data. */
+
     char evidence[160];        /* See check_unobserved_because. */
     uint64_t unobserved_from;  /* The stamp from which gaps may hold anything; UINT64_MAX if never. */
     uint64_t unobserved_until; /* When the last unobserved client ended; UINT64_MAX while one runs. */
@@ -388,6 +403,17 @@ bool check_unobserved_in(const struct check_clients *clients, struct base_bytes 
                          struct base_bytes range_end);
 /* Sets `unobserved_from` of a new key. */
 void check_unobserved_mark(const struct check_clients *clients, struct seen_key *key);
+
+/* inheritance.c */
+/* Before each observation. */
+void check_inheritance_review(struct check_clients *clients);
+void check_inheritance_sent(struct check_clients *clients, const struct seen_request *request);
+/* The reply follows a permitted loss of data. `cluster` may be NULL. */
+void check_inheritance_unchecked(struct check_clients *clients, struct seen_cluster *cluster,
+                                 const struct seen_request *request, const struct wire_response *response);
+/* Before the other checkers see the reply. */
+void check_inheritance_replied(struct check_clients *clients, struct seen_cluster *cluster,
+                               const struct seen_request *request, const struct wire_response *response);
 
 /* retention.c */
 /* A reply implies that this revision was compacted. Returns whether nothing can have done that. */
@@ -523,6 +549,9 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
 /* Checks that the version at `revision` can follow its predecessor. False if that is still undecided. */
 bool check_version_explain(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                            int64_t revision);
+/* Gives the key its first version in a new cluster. */
+void check_version_inherit(const struct seen_cluster *cluster, struct seen_key *key,
+                           struct seen_version version);
 void check_versions_trim(struct check_clients *clients, struct seen_cluster *cluster, int64_t base);
 
 /* gaps.c */

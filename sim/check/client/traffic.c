@@ -65,13 +65,7 @@ struct check_clients *check_clients_enter(struct check *check, uint64_t now)
     }
     clients->now = now;
     clients->stamp++;
-    /* A new generation inherits writes that its clients never sent. */
-    if (check->generations->newest > 0 && check_clients_see_all(clients)) {
-        clients->unobserved_from = clients->stamp;
-        check_clients_limit(
-            clients, CHECK_STORE_CHECKERS,
-            "a restore or forced restart began a new history, whose first contents are trusted");
-    }
+    check_inheritance_review(clients);
     return clients;
 }
 
@@ -155,6 +149,7 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     if (!is_proxied) {
         check_members_sent(clients, request);
     }
+    check_inheritance_sent(clients, request);
     check_permissions_sent(clients, request);
     check_leases_sent(clients, request);
     check_watches_sent(clients, request);
@@ -334,6 +329,7 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
         if (cluster && cluster == clients->register_cluster) {
             check_registers_forget(clients);
         }
+        check_inheritance_unchecked(clients, cluster, request, response);
         /* Only counted, for the figure of lost writes. */
         if (cluster && request->write && response->status == BASE_OK &&
             response->revision > cluster->acknowledged) {
@@ -342,6 +338,7 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
         check_write_free(clients, request->write);
         return;
     }
+    check_inheritance_replied(clients, cluster, request, response);
     check_leases_replied(clients, cluster, request, response);
     check_watches_replied(clients, cluster, request, response);
     settle_other(clients, kind);

@@ -106,6 +106,9 @@ static struct seen_state extrapolate(const struct check_clients *clients, const 
 struct seen_state check_version_at(const struct check_clients *clients, const struct seen_cluster *cluster,
                                    struct seen_key *key, int64_t revision)
 {
+    while (cluster->parent && revision < cluster->inherited) {
+        cluster = cluster->parent;
+    }
     return extrapolate(clients, cluster, key, count_through(history_of(cluster, key), revision), revision);
 }
 
@@ -363,7 +366,15 @@ static bool is_well_formed(struct check_clients *clients, const struct seen_clus
 void check_version_learn(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                          struct seen_version version)
 {
-    if (!is_well_formed(clients, cluster, key, &version) || version.until < cluster->base) {
+    if (!is_well_formed(clients, cluster, key, &version)) {
+        return;
+    }
+    if (cluster->parent && version.revision <= cluster->inherited) {
+        struct seen_version shared = version;
+        shared.until = version.until < cluster->inherited ? version.until : cluster->inherited;
+        check_version_learn(clients, cluster->parent, key, shared);
+    }
+    if (version.until < cluster->base) {
         return;
     }
     version.is_acknowledged = version.is_explained =
@@ -403,6 +414,13 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
     if (count < history->versions.count) {
         explain_or_defer(clients, cluster, key, history->versions.at[count].revision);
     }
+}
+
+void check_version_inherit(const struct seen_cluster *cluster, struct seen_key *key,
+                           struct seen_version version)
+{
+    struct seen_history *history = history_of(cluster, key);
+    *CHECK_INSERT(history->versions, 0) = version;
 }
 
 void check_versions_trim(struct check_clients *clients, struct seen_cluster *cluster, int64_t base)

@@ -200,6 +200,16 @@ static struct change first_missing(struct check_clients *clients, const struct s
                                    int64_t after, int64_t through, const struct check_table *delivered)
 {
     const struct seen_cluster *cluster = watch->cluster;
+    if (cluster->parent && after < cluster->inherited) {
+        struct seen_watch earlier = *watch;
+        earlier.cluster = cluster->parent;
+        struct change change =
+            first_missing(clients, &earlier, after,
+                          through < cluster->inherited ? through : cluster->inherited, delivered);
+        if (change.kind != CHANGE_NONE) {
+            return change;
+        }
+    }
     for (int64_t revision = after > cluster->base ? after : cluster->base;
          revision < through && revision < cluster->newest;) {
         const struct seen_revision *entry = check_revision_at(cluster, ++revision);

@@ -49,6 +49,7 @@ struct seen_write *check_write_new(struct check_clients *clients, const struct k
     struct seen_write *write = check_resize(NULL, 1, sizeof *write);
     *write = (struct seen_write){.stamp = clients->stamp, .slot = clients->writes.count};
     *CHECK_PUSH(clients->writes) = write;
+    clients->heir.change_count++;
     add_intents(clients, write, op);
     if (check_op_is_swap(op)) {
         write->is_swap = true;

@@ -121,6 +121,8 @@ struct member_backup_info etcd_read_database(struct base_bytes file)
     /* Keys are revisions. A compaction may have removed the newest, if it was a deletion. */
     uint64_t written = big_endian(seek(&database, bucket(&database, root, "key"), base_bytes_of("\xff")).key);
     uint64_t compacted = big_endian(get(&database, meta, "finishedCompactRev"));
+    uint64_t scheduled = big_endian(get(&database, meta, "scheduledCompactRev"));
+    compacted = scheduled > compacted ? scheduled : compacted;
     uint64_t revision = written > compacted ? written : compacted;
     return (struct member_backup_info){.index = big_endian(get(&database, meta, "consistent_index")),
                                        .revision = revision > 0 ? (int64_t)revision : 1};
