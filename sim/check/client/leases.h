@@ -8,7 +8,9 @@
 #define CHECK_TTL_MAX_S INT64_C(1000000000) /* Longer than any run, and safe to convert to nanoseconds. */
 #define CHECK_REVOCATION_NS (CHECK_SECOND_NS / 20) /* Servers limit the rate of expiries. */
 
-#define CHECK_OUTDATED_LOOKUP "a member in an old term answered a lookup of a lease from outdated state"
+#define CHECK_OUTDATED_LOOKUP                                                                                \
+    "a member in an old term answered a lookup of a lease from outdated state; that reply alone is "         \
+    "unchecked"
 
 /* The leader of `term` had less than `ttl_s` + 1 seconds left when `reply` arrived. */
 struct seen_countdown {

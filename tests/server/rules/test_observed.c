@@ -669,6 +669,33 @@ Test(check_rules, an_intact_restart_excuses_nothing)
     breaks(CHECK_COMMIT, "commit without a quorum");
 }
 
+static uint64_t count_exemptions(void)
+{
+    uint32_t count = 0;
+    uint64_t total = 0;
+    const struct check_limit *limits = check_limits(check, &count);
+    for (uint32_t slot = 0; slot < count; slot++) {
+        total += limits[slot].kind == CHECK_LIMIT_EVIDENCE ? limits[slot].count : 0;
+    }
+    return total;
+}
+
+Test(check_rules, recovered_records_are_exempt_only_if_acknowledged_before_a_sync)
+{
+    replicate(plain(5, 2), 1);
+    restart(2, 5);
+    acknowledge(2, 4);
+    cr_assert_eq(count_exemptions(), 0);
+    acknowledge(2, 5);
+    cr_assert_eq(count_exemptions(), 1);
+    replicate(plain(6, 2), 2);
+    cr_assert_eq(count_exemptions(), 1);
+    replicate(plain(7, 2), 1);
+    write_entry(2, plain(7, 2));
+    acknowledge(2, 7);
+    breaks(CHECK_PERSISTED, "entry not synced");
+}
+
 Test(check_rules, lost_data_excuses_no_missing_sync)
 {
     restart(2, 3);

@@ -37,10 +37,17 @@ scenario "a follower acknowledges from the page cache, and an isolated leader st
     c:await_healthy()
     local leader, follower = c:leader(), c:followers()[1]
     at("before:syscall fdatasync /wal/", { member = follower, nth = 1 }, function(m) m:crash() end)
-    write(c, 1)
+    -- A new commit index or entry would make it sync first. So nothing commits, and a transfer blocks proposals.
+    local other = c:followers()[2]
+    other:pause()
+    c:client { endpoints = leader }:async("put", "k", "unsynced")
     sleep(50*ms)
+    spawn(function() c:move_leader(follower) end)
     follower:restart()
+    sleep(300*ms)
+    other:resume()
     c:await_healthy()
+    leader = c:await_leader()
     local stranded = c:client { endpoints = leader, timeout = 3*s }
     stranded:get("k")
     c:isolate(leader)

@@ -19,6 +19,7 @@ static void check_vote_is_synced(struct check_rules *rules, const struct rules_m
 {
     const struct raft_hard_state *synced = &member->identity->synced.state;
     check_examined(rules->check, CHECK_PERSISTED);
+    rules_rely(rules, member, term, candidate, (struct rules_place){0});
     /* A later term rules out a second vote just as well. */
     if (synced->term < term || (synced->term == term && synced->vote != candidate)) {
         rules_report(rules, member, CHECK_PERSISTED, "vote not synced", (struct rules_place){0, term},

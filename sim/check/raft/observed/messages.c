@@ -91,6 +91,7 @@ static void check_follower(struct check_rules *rules, const struct rules_member 
 {
     struct rules_place place = {0, response->term};
     raft_term synced_term = member->identity->synced.state.term;
+    rules_rely(rules, member, response->term, RAFT_NONE, (struct rules_place){0});
     if (synced_term < response->term) {
         rules_report(rules, member, CHECK_PERSISTED, "term not synced", place,
                      "answered the leader of term %" PRIu64 ", but its synced WAL has term %" PRIu64,
@@ -125,6 +126,7 @@ static void see_acknowledgement(struct check_rules *rules, struct rules_member *
         peer->stored = rules_max(peer->stored, response->index);
     }
     if (is_stored) {
+        rules_rely(rules, member, response->term, RAFT_NONE, entry);
         return;
     }
     struct rules_place place = {response->index, response->term};

@@ -171,8 +171,10 @@ void check_rules_recovered(struct check_rules *rules, uint32_t number, bool has_
         cluster->excuse = "a member came back without data that it had synced";
     } else if (is_behind(synced, found)) {
         rules_reach(rules, RULES_UNSYNCED_RECOVERY, true);
-        check_limit(rules->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PERSISTED),
-                    "the unsynced WAL records that a member found at its restart counted as synced");
+        if (!member->identity->has_unsynced) {
+            member->identity->durable = *synced;
+        }
+        member->identity->has_unsynced = true;
     }
     if (has_read_corruption) {
         cluster->excuse = "a member started from corrupted files";
@@ -185,6 +187,29 @@ void check_rules_recovered(struct check_rules *rules, uint32_t number, bool has_
     /* A reader that skips the records up to the snapshot misses the truncation that they caused. */
     if (member->snapshot.index == found->last.index && member->highest_index > found->last.index) {
         member->resurrectable_after = found->last.index;
+    }
+}
+
+void rules_rely(struct check_rules *rules, const struct rules_member *member, raft_term term, raft_id vote,
+                struct rules_place entry)
+{
+    const struct rules_image *durable = &member->identity->durable;
+    const char *rule = NULL;
+    if (!member->identity->has_unsynced || durable->state.term > term) {
+        return;
+    }
+    if (vote != RAFT_NONE && (durable->state.term < term || durable->state.vote != vote)) {
+        rule = "vote not synced";
+    } else if (durable->state.term < term) {
+        rule = "term not synced";
+    } else if (entry.index > 0 && rules_lacks(member->cluster, durable->last, entry)) {
+        rule = "entry not synced";
+    }
+    if (rule) {
+        check_limit(rules->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PERSISTED),
+                    "\"%s\" is waived for the unsynced WAL records that a member found at its restart, until "
+                    "its next sync",
+                    rule);
     }
 }
 
@@ -244,6 +269,7 @@ void check_rules_synced(struct check_rules *rules, uint32_t number)
     struct rules_member *member = rules_member(rules, number);
     if (member) {
         member->identity->synced = member->syncing;
+        member->identity->has_unsynced = false;
         count_leader(rules, member);
     }
 }

@@ -99,6 +99,9 @@ struct rules_identity {
     struct rules_identity *next;
     raft_id id;
     struct rules_image synced;
+    /* A restart has found more than `durable`. etcd does not sync that again, so it is part of `synced`. */
+    bool has_unsynced;
+    struct rules_image durable;
     raft_index acknowledged; /* The highest, in any term. */
 };
 
@@ -191,6 +194,13 @@ uint32_t rules_recall(const struct check_rules *rules, const struct rules_cluste
 void rules_report(struct check_rules *rules, const struct rules_member *member, enum check_judge checker,
                   const char *rule, struct rules_place place, const char *format, ...)
     __attribute__((format(printf, 6, 7)));
+
+/* --- records.c --- */
+
+/* A message of the member relies on this term, and on the vote and the entry unless they are zero. Reports an exemption
+ * if they only count as synced. */
+void rules_rely(struct check_rules *rules, const struct rules_member *member, raft_term term, raft_id vote,
+                struct rules_place entry);
 
 /* --- logs.c --- */
 
