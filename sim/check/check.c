@@ -242,7 +242,7 @@ static void continue_if_known(struct check *check)
             check_finding_free(check->known_finding);
             check->known_finding = check_finding_copy(check->finding);
         }
-        check->muted |= consequences;
+        check->muted |= consequences & CHECK_ASKS_AGAIN ? consequences & ~CHECK_BIT(EXPECT) : consequences;
         check->is_violated = false;
     } else if (check->muted != 0) {
         check_finding_note(check->finding, "this follows a known finding of the %s checker",

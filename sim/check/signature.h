@@ -61,6 +61,8 @@ enum check_match check_known_accepts(const struct check_known *known, const stru
                                      const struct check_subject *subject);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
+/* A bit beside the checkers that `identify` returns: it still sees failed expectations, and decides about each. */
+#define CHECK_ASKS_AGAIN (UINT64_C(1) << CHECK_COUNT)
 /* If the run accepts CHECK_KNOWN_SHIPPED, `identify` sees each finding that no signature accepts. It sets the finding's
  * bug and returns the checkers to continue without, or returns UINT64_MAX to end the run. NULL removes it. */
 void check_set_identifier(struct check *check,

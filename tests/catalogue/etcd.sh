@@ -32,6 +32,21 @@ write_case "local cli = c:client(); local revision = cli:txn { success = { { 'pu
 on_etcd 0 'disabled after a known finding: watch' run case.lua --known shipped
 ! grep 'watch.* disabled after' out || fail "a bug in one watch disables the checks of all"
 
+# after_watch_bug MESSAGE: sets `found` to the checkers of the new findings, if an expectation fails after that bug.
+after_watch_bug() {
+    sed "s/sleep(1\*s)/& expect(false, '$1')/" case.lua >later.lua
+    "$faultline" run later.lua --known shipped --json later.json --server etcd --server-binary "$etcd" >out 2>&1 || true
+    found=$(python3 -c 'import json
+print([f["checker"] for f in json.load(open("later.json"))["findings"] if not f["known"]])')
+}
+test_case "a known bug excuses an expectation that may rely on its watch"
+after_watch_bug 'the cache is current'
+is "new findings" "$found" "[]"
+test_case "it excuses no expectation that the catalogue lists as independent"
+after_watch_bug 'a member recovers the alarms'
+is "new findings" "$found" "['expect']"
+
+test_case "conditions"
 cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" "$here/made_up.lua" .
 gives 0 ' held, 0 did not' run conditions.lua
 finish

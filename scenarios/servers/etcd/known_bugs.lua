@@ -16,6 +16,14 @@ local function report(name) return "reports/" .. name .. ".md" end
 
 local bugs = {
   version_in_log = 'etcd[- ][vV]ersion"?: ?"?(%d+%.%d+%.%d+)',
+  -- The fuzzer's expectations that rely on no lease, watch or permission.
+  independent = {
+    "expect: *a healthy cluster accepts a valid*", "expect: *a healed cluster removes a member*",
+    "expect: *healthy members raise no alarm*", "expect: *a member recovers the alarms*",
+    "expect: *one follower cannot depose a healthy leader*", "expect: *the hash of a revision*",
+    "expect: *a member deletes its old snapshots*", "expect: *a leader releases the entries before its snapshot*",
+    "expect: *etcd refuses a read of a*", "expect: *etcd refuses * during a * alarm*",
+  },
   {
     id = "#12291", title = "A lease outlives its TTL after the clock steps back", fixed = { "3.5.0" },
     symptoms = { "lease: lease did not expire" }, cause = causes.wall_clock_lease,

@@ -20,8 +20,8 @@ static struct script_bugs affecting;
 /* A call of a function of matching.lua, which returns text. */
 struct request {
     const char *function;
-    const struct script_evidence *evidence; /* Both NULL, except for "identify". */
-    struct check_finding *finding;
+    const struct script_evidence *evidence; /* Only for "identify". */
+    struct check_finding *finding;          /* May be NULL. */
 };
 
 /* The next three have the run's finding as their upvalue. native.matches(pattern) */
@@ -115,10 +115,10 @@ static int serve(lua_State *lua)
     lua_call(lua, 0, 1);
     lua_call(lua, 2, 1);
     (void)lua_getfield(lua, -1, request->function);
-    if (request->finding) {
+    if (request->evidence) {
         push_run(lua, request);
     }
-    lua_call(lua, request->finding ? 1 : 0, 1);
+    lua_call(lua, request->evidence ? 1 : 0, 1);
     return 1;
 }
 
@@ -189,6 +189,15 @@ void script_catalogue_identify(const struct script_evidence *evidence, struct ch
         check_finding_note(finding, "the catalogue failed: %s", error);
     }
     free(result);
+}
+
+bool script_catalogue_is_independent(struct check_finding *finding)
+{
+    char error[SCRIPT_TEXT_MAX];
+    char *pattern = call((struct request){.function = "find_independent", .finding = finding}, error);
+    bool is_independent = !pattern || pattern[0] != '\0';
+    free(pattern);
+    return is_independent;
 }
 
 char *script_catalogue_list(bool is_table, char error[SCRIPT_TEXT_MAX])

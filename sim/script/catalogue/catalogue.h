@@ -25,5 +25,7 @@ void script_catalogue_identify(const struct script_evidence *evidence, struct ch
 /* The entries by whether they affect the target's version, or a Markdown table of all. For free().
  * Returns NULL, with the cause in `error`, on failure. */
 char *script_catalogue_list(bool is_table, char error[SCRIPT_TEXT_MAX]);
+/* Whether the catalogue says that no bug in a lease, watch or permission can make this expectation fail. */
+bool script_catalogue_is_independent(struct check_finding *finding);
 
 #endif

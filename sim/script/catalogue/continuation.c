@@ -1,6 +1,8 @@
 /* A bug that harms one lease, one watch or one reply leaves its checker enabled. Later findings about that lease or
- * watch belong to the bug, and any other must be identified by itself. Other bugs disable what a --known signature
- * would, for every checker that their entry names. If one of those findings would end the run, so does the bug. */
+ * watch belong to the bug, and any other must be identified by itself. A failed expectation does not say what it relied
+ * on, so it belongs to the bug too, unless the catalogue lists it as independent. Other bugs disable what a --known
+ * signature would, for every checker that their entry names.
+ * If one of those findings would end the run, so does the bug. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/continuation.h"
 
@@ -46,11 +48,12 @@ static bool follows_from(const struct check_finding *finding, const struct check
 
 static uint64_t disabled_by(const struct check_finding *finding, enum check_judge checker)
 {
-    if (checker == CHECK_PERMISSION || omits_lease(finding)) {
-        return CHECK_BIT(EXPECT);
+    if (checker == CHECK_LEASE) {
+        return CHECK_BIT(LOCK) | CHECK_ASKS_AGAIN;
     }
-    if (checker == CHECK_LEASE || checker == CHECK_WATCH) {
-        return CHECK_BIT(LOCK) | CHECK_BIT(EXPECT);
+    /* A waiter for a lock reads the queue again after each event, so no watch can make it a second holder. */
+    if (checker == CHECK_WATCH || checker == CHECK_PERMISSION || omits_lease(finding)) {
+        return CHECK_ASKS_AGAIN;
     }
     return check_consequences(checker);
 }
@@ -66,7 +69,10 @@ static uint64_t disabled_by_bug(const struct script_bugs *bugs, const struct che
             }
         }
     }
-    return disabled;
+    if (disabled == UINT64_MAX) {
+        return disabled;
+    }
+    return disabled & CHECK_BIT(EXPECT) ? disabled & ~CHECK_ASKS_AGAIN : disabled | CHECK_BIT(EXPECT);
 }
 
 /* Returns an identified finding that is this one or its origin, or NULL. */
@@ -94,6 +100,10 @@ static const struct check_finding *find_origin(struct script_continuation *conti
 static uint64_t identify(void *context, struct check_finding *finding)
 {
     struct script_continuation *continuation = context;
+    if (finding->checker == CHECK_EXPECT && continuation->accepted_count > 0 &&
+        !script_catalogue_is_independent(finding)) {
+        return CHECK_ASKS_AGAIN;
+    }
     if (disabled_by(finding, finding->checker) == UINT64_MAX) {
         return UINT64_MAX;
     }

@@ -74,8 +74,12 @@ local is_taken = {}
 for key, bug in pairs(bugs) do
   if key == "version_in_log" then
     check(type(bug) == "string", nil, key, bug, "a Lua pattern")
+  elseif key == "independent" then
+    check(type(bug) == "table", nil, key, bug, "a list of signatures")
+    check_list(bugs, key, function(text) return text:find "^expect: " end, 'a signature that starts with "expect: "')
   else
-    check(math.type(key) == "integer" and key >= 1 and key <= #bugs, nil, "field", key, "a bug or version_in_log")
+    check(math.type(key) == "integer" and key >= 1 and key <= #bugs, nil, "field", key,
+      "a bug, independent or version_in_log")
     check_entry(bug)
     check(not is_taken[bug.id], bug, "id", bug.id, "one that no other entry has")
     is_taken[bug.id] = true
@@ -241,6 +245,13 @@ local function checkers_of(patterns)
   local bits = 0
   for _, pattern in ipairs(patterns or {}) do bits = bits | native.checkers[pattern:match "^(.-): "] end
   return bits
+end
+
+---@return string? pattern
+function catalogue.find_independent()
+  for _, pattern in ipairs(bugs.independent or {}) do
+    if native.matches(pattern) then return pattern end
+  end
 end
 
 function catalogue.export()
