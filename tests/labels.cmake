@@ -24,7 +24,7 @@ faultline_label(core/wire "wire_.*")
 faultline_label(sim/base "sim_(affinity|dist|heap|pool|random)" csv_fuzz input_curves campaign_cpu_count linux_marks)
 faultline_label(sim/bench cli)
 faultline_label(sim/campaign exhaust_parsers campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
-faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|stalls)" "models_(cli|stores)" "txn_.*"
+faultline_label(sim/check "check_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results results_outputs sweep trace server_commands)
 faultline_label(sim/compat installed released)

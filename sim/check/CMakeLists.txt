@@ -2,10 +2,13 @@
 faultline_sources(sim
     SOURCES
         check.c
+        client/errors.c
         client/final_reads.c
         client/gaps.c
+        client/headers.c
         client/inheritance.c
         client/keys.c
+        client/lease_fields.c
         client/lease_lookups.c
         client/leases.c
         client/members.c

@@ -213,3 +213,21 @@ Test(clients_leases, a_grant_of_unknown_outcome_may_have_reused_the_id)
     box_expect_silence();
     cr_assert(box_is_exempt("which grant of its id"));
 }
+
+Test(clients_leases, only_a_member_that_lags_lists_a_revoked_lease)
+{
+    const struct wire_request request = {.kind = WIRE_LEASE_LEASES};
+    const struct wire_response reply = {.member_id = 1,
+                                        .revision = 1,
+                                        .lease_count = 1,
+                                        .leases = (int64_t[]){LEASE}};
+    revoke_lease();
+    box_reply(box_send(2, request), reply);
+    box_put("a", "1", 0, 2);
+    box_get(2, "a", "1", 0, 2, 2);
+    box_expect_silence();
+    struct wire_response later = reply;
+    later.revision = 2;
+    box_reply(box_send(2, request), later);
+    box_expect(CHECK_LEASE, "the member had applied its revocation");
+}

@@ -95,3 +95,19 @@ Test(clients_others_checks, a_compaction_that_nobody_requested_is_reported_as_a_
     const struct check_limit *limits = check_limits(box.check, &count);
     cr_assert(count == 1 && strstr(limits[0].text, "compacted without a request"));
 }
+
+Test(clients_others_checks, a_limit_applies_after_a_sort_by_value)
+{
+    const struct kv_op op = {.key = base_bytes_of("a"),
+                             .range_end = base_bytes_of("z"),
+                             .limit = 1,
+                             .sort_target = KV_SORT_VALUE,
+                             .sort_order = KV_SORT_DESCEND};
+    const struct kv_record record = {base_bytes_of("a"), base_bytes_of("1"), 2, 2, 1, 0};
+    box_put("c", "2", 0, 5);
+    box_reply(
+        box_send(1, (struct wire_request){.kind = WIRE_KV, .op = op}),
+        (struct wire_response){.revision = 5,
+                               .result = {.count = 3, .more = true, .record_count = 1, .records = &record}});
+    box_expect(CHECK_DURABILITY, "key \"c\" is absent");
+}

@@ -60,3 +60,34 @@ Test(clients_retention, a_write_in_flight_may_have_added_a_revision)
     (void)box_send_op(1, KV_PUT, "b", "1", 0);
     expect_oldest_kept(4);
 }
+
+static void compact(int64_t revision, struct wire_response reply)
+{
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_COMPACT, .revision = revision}), reply);
+}
+
+Test(clients_retention, only_another_compaction_explains_a_refused_one)
+{
+    compact(3, (struct wire_response){.status = BASE_TIMEOUT});
+    compact(3, (struct wire_response){.status = BASE_COMPACTED});
+    box_expect_silence();
+    compact(4, (struct wire_response){.status = BASE_COMPACTED});
+    box_expect(CHECK_HISTORY, "unfounded error");
+}
+
+Test(clients_retention, a_future_revision_cannot_be_compacted)
+{
+    compact(6, (struct wire_response){.revision = 5});
+    box_expect(CHECK_HISTORY, "future revision compacted");
+}
+
+Test(clients_retention, a_transaction_reads_no_compacted_revision)
+{
+    const struct kv_op read = {.key = base_bytes_of("b"), .revision = 2};
+    const struct kv_txn txn = {.success_count = 1, .success = &read};
+    const struct kv_result result = {.succeeded = true, .result_count = 1, .results = &(struct kv_result){0}};
+    compact(3, (struct wire_response){.revision = 5});
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_KV, .op = {.kind = KV_TXN, .txn = &txn}}),
+              (struct wire_response){.revision = 5, .result = result});
+    box_expect(CHECK_HISTORY, "compacted revision served");
+}

@@ -219,8 +219,8 @@ static void inherit(struct check_clients *clients, struct seen_cluster *child,
     }
     check_revision_seen(clients, child->parent, child->inherited, check_witness_of(request, SEEN_IN_READ));
     inherit_keys(clients, child, doubtful == 0);
-    if (generations->is_backup_compacted && child->base > clients->compaction_requested) {
-        clients->compaction_requested = child->base;
+    if (generations->is_backup_compacted) {
+        check_compaction_requested(clients, child->base);
     }
 }
 

@@ -162,6 +162,10 @@ static void check_keys(const struct lookup *lookup)
         struct seen_version version = steady_version(lookup, key);
         if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
             check_table_add(&listed, key->number, slot);
+        } else {
+            struct check_finding *finding = lookup_finding(lookup, "lease lists a wrong key");
+            check_finding_describe(finding, "listed %s twice", check_text_key(clients, key->name));
+            check_clients_submit(clients, finding, 0);
         }
         if (version.has_lease && version.lease != lease->id) {
             report_key(lookup, key, &version, true);

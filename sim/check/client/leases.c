@@ -32,9 +32,8 @@ uint64_t check_lease_seen_gone_ns(const struct check *check, int64_t id)
     return slot == CHECK_TABLE_NONE ? 0 : clients->leases.at[slot].gone_ns;
 }
 
-/* Whether the clients saw everything that was done to the lease in this cluster. */
-static bool is_tracked(const struct check_clients *clients, const struct seen_cluster *cluster,
-                       const struct seen_lease *lease)
+bool check_lease_is_tracked(const struct check_clients *clients, const struct seen_cluster *cluster,
+                            const struct seen_lease *lease)
 {
     bool is_foreign = lease->is_shared || (lease->grant_count == 0 && clients->has_unobserved_revisions);
     if (lease->cluster == cluster && lease->grant_count > 1) {
@@ -181,7 +180,11 @@ static void check_not_early(struct check_clients *clients, const char *rule, con
 
 static int64_t named_lease(const struct wire_request *request)
 {
-    return request->kind == WIRE_KV ? request->op.lease : request->lease;
+    if (request->kind != WIRE_KV) {
+        return request->lease;
+    }
+    struct seen_needs needs = check_needs_of(&request->op);
+    return needs.has_several_leases ? 0 : needs.lease;
 }
 
 const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id)
@@ -189,7 +192,7 @@ const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, 
     const struct seen_lease *lease = lease_of(clients, id);
     const struct check_generations *generations = clients->check->generations;
     uint64_t allowance_ns = check_lease_allowance_ns(clients->check, lease->requested_s);
-    if (!lease->cluster || !is_tracked(clients, lease->cluster, lease) ||
+    if (!lease->cluster || !check_lease_is_tracked(clients, lease->cluster, lease) ||
         lease->cluster->generation < generations->newest ||
         lease->cluster->generation < generations->intact_from || lease->revocations > 0 ||
         lease->reused_stamp != 0 ||
@@ -212,6 +215,7 @@ void check_leases_sent(struct check_clients *clients, struct seen_request *reque
     const struct wire_request *sent = &request->message->request;
     bool is_grant = sent->kind == WIRE_LEASE_GRANT && !request->is_proxied;
     clients->grant_count += is_grant;
+    clients->unnamed_grant_count += is_grant && sent->lease == 0;
     if (named_lease(sent) == 0) {
         return;
     }
@@ -230,7 +234,7 @@ static void check_deletion(struct check_clients *clients, const struct seen_clus
                            const struct seen_lease *lease, struct check_promise promise,
                            struct seen_witness renewal)
 {
-    if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
+    if (lease->gone_ns != 0 && check_lease_is_tracked(clients, cluster, lease)) {
         check_not_early(clients, ended_early, lease,
                         (struct ending){.evidence = ENDING_KEY_DELETED,
                                         .gone_ns = lease->gone_ns,
@@ -291,7 +295,7 @@ static void check_listing(struct check_clients *clients, const struct seen_clust
         struct seen_lease *lease = &clients->leases.at[slot];
         /* A member that lags may have listed the former lease of a reused id. */
         if (lease->listed_by == process && lease->listed_stamp < request->stamp && lease->reused_stamp == 0 &&
-            is_tracked(clients, cluster, lease)) {
+            check_lease_is_tracked(clients, cluster, lease)) {
             lease->listed_by = 0;
             check_not_early(clients, ended_early, lease,
                             (struct ending){.evidence = ENDING_UNLISTED,
@@ -321,7 +325,7 @@ static void check_not_revoked(struct check_clients *clients, const struct seen_c
     /* Without fencing, the model copies this flaw of etcd on purpose. A proxy repeats replies to renewals. */
     bool is_modelled = options->is_lease_unfenced && options->has_model_leases;
     if (lease->revoked_stamp == 0 || lease->revoked_stamp > request->stamp || is_modelled ||
-        request->is_proxied || !is_tracked(clients, cluster, lease)) {
+        request->is_proxied || !check_lease_is_tracked(clients, cluster, lease)) {
         return;
     }
     bool is_renewal = request->message->request.kind == WIRE_LEASE_KEEPALIVE;
@@ -404,7 +408,7 @@ static void reuse_id(struct check_clients *clients, const struct seen_cluster *c
                      struct seen_lease *lease)
 {
     lease->grant_count = 1;
-    if (is_tracked(clients, cluster, lease)) {
+    if (check_lease_is_tracked(clients, cluster, lease)) {
         check_denial(clients, cluster, request, response, lease);
     }
     *lease = (struct seen_lease){.id = lease->id,
@@ -422,6 +426,9 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
 {
     const struct wire_request *sent = &request->message->request;
     bool is_ok = response->status == BASE_OK;
+    if (is_ok) {
+        check_lease_fields(clients, cluster, request, response);
+    }
     if (is_ok && sent->kind == WIRE_LEASE_LEASES) {
         check_listing(clients, cluster, request, response);
     }
@@ -447,6 +454,11 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
     if (is_ok && sent->kind == WIRE_LEASE_GRANT) {
         int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
         lease->grant_count += sent->lease != id && !request->is_proxied;
+        clients->unnamed_grant_count -= sent->lease == 0 && !request->is_proxied;
+        if (!request->is_proxied) {
+            lease->grant = check_witness_of(request, SEEN_IN_ACK);
+            lease->grant_revision = response->revision;
+        }
         lease->granted_s = ttl_s;
         lease->requested_s = sent->ttl_s;
         acknowledged(clients, cluster, request, lease, ttl_s > 0 ? ttl_s : 0);
@@ -456,7 +468,7 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
         lease->open_renewals--;
         start_countdown(clients, request, response, lease);
         lease->renewed_stamp = clients->stamp;
-    } else if (!is_tracked(clients, cluster, lease)) {
+    } else if (!check_lease_is_tracked(clients, cluster, lease)) {
         return;
     } else if (is_ok && sent->kind == WIRE_LEASE_REVOKE) {
         revoked(clients, request, response, lease);
@@ -480,7 +492,7 @@ void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *c
     struct seen_lease *lease = lease_of(clients, id);
     const struct seen_revision *entry = check_revision_at(cluster, revision);
     uint64_t gone_ns = entry ? entry->time_ns : clients->now;
-    if (!is_tracked(clients, cluster, lease)) {
+    if (!check_lease_is_tracked(clients, cluster, lease)) {
         return;
     }
     if (lease->reused_stamp != 0 &&
@@ -506,7 +518,7 @@ void check_leases_key_present(struct check_clients *clients, const struct seen_c
                               const struct seen_key *key, const struct seen_version *version)
 {
     const struct seen_lease *lease = version->lease != 0 ? lease_of(clients, version->lease) : NULL;
-    if (lease && is_tracked(clients, cluster, lease) && lease->gone_revision != 0 &&
+    if (lease && check_lease_is_tracked(clients, cluster, lease) && lease->gone_revision != 0 &&
         version->until >= lease->gone_revision) {
         struct check_finding *finding =
             check_version_finding(clients, CHECK_LEASE, cluster, key, version, "key outlived its lease");
@@ -528,7 +540,7 @@ void check_leases_key_read(struct check_clients *clients, const struct seen_clus
 {
     const struct seen_lease *lease = record->lease != 0 ? lease_of(clients, record->lease) : NULL;
     if (lease && lease->revoked_stamp != 0 && lease->revoked_stamp < request->stamp &&
-        is_tracked(clients, cluster, lease)) {
+        check_lease_is_tracked(clients, cluster, lease)) {
         struct check_finding *finding = check_request_finding(clients, CHECK_LEASE, request,
                                                               "key read after its revocation", "ok, found");
         check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, lease->id);
@@ -553,8 +565,8 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
     }
     const struct seen_lease *lease = lease_of(clients, id);
     uint64_t ttl_ns = lease->promise.ttl_ns + check_ttl_spread_ns(check, lease->requested_s);
-    if (!is_tracked(clients, cluster, lease) || lease->promise.ttl_ns == 0 || ttl_ns > AWAITED_TTL_NS ||
-        lease->refreshed_ns > clients->final_ns ||
+    if (!check_lease_is_tracked(clients, cluster, lease) || lease->promise.ttl_ns == 0 ||
+        ttl_ns > AWAITED_TTL_NS || lease->refreshed_ns > clients->final_ns ||
         lease->refreshed_ns + ttl_ns > clients->final_ns + AWAITED_NS) {
         return;
     }

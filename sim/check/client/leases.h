@@ -1,4 +1,4 @@
-/* What leases.c and lease_lookups.c know about a lease. */
+/* What the client-side checkers know about a lease. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_CLIENT_LEASES_H
 #define SIM_CHECK_CLIENT_LEASES_H
@@ -27,12 +27,14 @@ struct seen_lease {
     struct check_promise promise;       /* The one that ends last. */
     struct seen_witness renewal;        /* The grant or renewal that acknowledged it. */
     int64_t requested_s;
-    int64_t granted_s;       /* 0 until the grant is acknowledged. */
-    uint32_t grant_count;    /* Above 1, the id may stand for several leases. */
-    uint64_t reused_stamp;   /* When a grant of a new lease with this id was acknowledged; 0 if never, */
-    int64_t reused_revision; /* and at which revision. */
-    uint32_t revocations;    /* Sent, and not rejected. */
-    uint64_t revoked_stamp;  /* When the first was acknowledged; 0 before, */
+    int64_t granted_s;         /* 0 until the grant is acknowledged. */
+    struct seen_witness grant; /* That acknowledgement, */
+    int64_t grant_revision;    /* and its revision. */
+    uint32_t grant_count;      /* Above 1, the id may stand for several leases. */
+    uint64_t reused_stamp;     /* When a grant of a new lease with this id was acknowledged; 0 if never, */
+    int64_t reused_revision;   /* and at which revision. */
+    uint32_t revocations;      /* Sent, and not rejected. */
+    uint64_t revoked_stamp;    /* When the first was acknowledged; 0 before, */
     struct seen_witness revocation; /* and in which reply. */
     bool is_shared;                 /* An unobserved client has named it. */
     uint64_t refreshed_ns;          /* The last time that a grant or renewal was sent or acknowledged. */
@@ -49,6 +51,12 @@ struct seen_lease {
 
 /* Forgets what the lease's former cluster has said about its end. */
 void check_lease_move(struct seen_lease *lease, const struct seen_cluster *cluster);
+/* Whether the clients saw everything that was done to the lease in this cluster. */
+bool check_lease_is_tracked(const struct check_clients *clients, const struct seen_cluster *cluster,
+                            const struct seen_lease *lease);
+/* Checks the ids, granted TTLs and lists of a successful reply, before leases.c learns from it. */
+void check_lease_fields(struct check_clients *clients, const struct seen_cluster *cluster,
+                        const struct seen_request *request, const struct wire_response *response);
 /* In true time, on the fastest clock. */
 uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise);
 /* Adds the operands and the witness of a grant or renewal. Returns a clause that describes it. */

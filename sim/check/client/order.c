@@ -21,7 +21,7 @@ static bool is_serializable(const struct kv_op *op)
     return is_all;
 }
 
-static bool is_linearizable(const struct wire_request *request)
+bool check_is_linearizable(const struct wire_request *request)
 {
     return request->kind == WIRE_COMPACT || (request->kind == WIRE_KV && !is_serializable(&request->op));
 }
@@ -97,8 +97,7 @@ static void report_regression(struct check_clients *clients, const struct seen_c
 }
 
 /* Even serializable reads never go back on one process. After a restart they may, while it replays its log. */
-static void check_member_order(struct check_clients *clients, const struct seen_request *request,
-                               int64_t revision)
+void check_member_order(struct check_clients *clients, const struct seen_request *request, int64_t revision)
 {
     struct seen_member *member = &clients->members[request->member];
     if (member->incarnation != request->incarnation) {
@@ -151,27 +150,43 @@ static void claim(struct check_clients *clients, struct seen_cluster *cluster,
     cluster->acknowledged = revision > cluster->acknowledged ? revision : cluster->acknowledged;
 }
 
-static void check_compaction(struct check_clients *clients, struct seen_cluster *cluster,
-                             const struct seen_request *request)
+void check_not_compacted(struct check_clients *clients, const struct seen_cluster *cluster,
+                         const struct seen_request *request, int64_t revision)
 {
-    const struct wire_request *sent = &request->message->request;
-    if (sent->kind == WIRE_COMPACT && sent->revision > cluster->compacted) {
-        cluster->compacted = sent->revision;
+    if (revision <= 0 || revision >= cluster->compacted || cluster->compacted_stamp > request->stamp ||
+        !check_is_linearizable(&request->message->request)) {
+        return;
+    }
+    struct check_finding *finding =
+        revision_finding(clients, CHECK_HISTORY, request, "compacted revision served", revision);
+    check_finding_number(finding, "compacted_revision", CHECK_OPERAND_REVISION, cluster->compacted);
+    check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, cluster->compaction.member);
+    check_add_reply(clients, finding, cluster->compaction,
+                    check_text(clients, "compact up to revision %" PRId64 " ← ok", cluster->compacted));
+    check_finding_describe(finding,
+                           "succeeded at revision %" PRId64 ", after a compaction at revision %" PRId64
+                           " was acknowledged",
+                           revision, cluster->compacted);
+    check_clients_submit(clients, finding, 0);
+}
+
+static void check_compaction(struct check_clients *clients, struct seen_cluster *cluster,
+                             const struct seen_request *request, int64_t revision)
+{
+    int64_t wanted = request->message->request.revision;
+    if (wanted > revision) {
+        struct check_finding *finding =
+            revision_finding(clients, CHECK_HISTORY, request, "future revision compacted", revision);
+        check_finding_describe(finding,
+                               "compacted up to revision %" PRId64
+                               ", but the store had only revision %" PRId64,
+                               wanted, revision);
+        check_clients_submit(clients, finding, 0);
+    }
+    if (wanted > cluster->compacted) {
+        cluster->compacted = wanted;
         cluster->compacted_stamp = clients->stamp;
         cluster->compaction = check_witness_of(request, SEEN_IN_ACK);
-    } else if (sent->kind == WIRE_KV && sent->op.kind == KV_RANGE && sent->op.revision > 0 &&
-               sent->op.revision < cluster->compacted && cluster->compacted_stamp < request->stamp) {
-        struct check_finding *finding =
-            revision_finding(clients, CHECK_HISTORY, request, "compacted revision served", sent->op.revision);
-        check_finding_number(finding, "compacted_revision", CHECK_OPERAND_REVISION, cluster->compacted);
-        check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, cluster->compaction.member);
-        check_add_reply(clients, finding, cluster->compaction,
-                        check_text(clients, "compact up to revision %" PRId64 " ← ok", cluster->compacted));
-        check_finding_describe(finding,
-                               "succeeded at revision %" PRId64 ", after a compaction at revision %" PRId64
-                               " was acknowledged",
-                               sent->op.revision, cluster->compacted);
-        check_clients_submit(clients, finding, 0);
     }
 }
 
@@ -179,7 +194,7 @@ void check_order_reply(struct check_clients *clients, struct seen_cluster *clust
                        const struct seen_request *request, int64_t revision, bool is_writer)
 {
     check_clients_arm(clients, CHECK_MONOTONE);
-    if (is_linearizable(&request->message->request)) {
+    if (check_is_linearizable(&request->message->request)) {
         int64_t found = revision - is_writer;
         int64_t floor = check_revision_before(cluster, request->stamp);
         if (floor > 0 && found < floor) {
@@ -199,7 +214,9 @@ void check_order_reply(struct check_clients *clients, struct seen_cluster *clust
             check_clients_arm(clients, CHECK_DURABILITY);
         }
         cluster->first = cluster->first == 0 || found < cluster->first ? found : cluster->first;
-        check_compaction(clients, cluster, request);
+    }
+    if (request->message->request.kind == WIRE_COMPACT) {
+        check_compaction(clients, cluster, request, revision);
     }
     if (!request->is_proxied) {
         check_member_order(clients, request, revision);
@@ -228,7 +245,6 @@ void check_order_reply(struct check_clients *clients, struct seen_cluster *clust
 void check_order_rejection(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, enum base_status status)
 {
-    const struct wire_request *sent = &request->message->request;
     if (request->write && request->write->cluster) {
         struct check_finding *finding =
             check_request_finding(clients, CHECK_HISTORY, request, "rejected write applied",
@@ -239,37 +255,5 @@ void check_order_rejection(struct check_clients *clients, struct seen_cluster *c
                                base_status_text(status), request->write->revision);
         check_clients_submit(clients, finding, 0);
     }
-    int64_t wanted = sent->kind == WIRE_COMPACT ? sent->revision : sent->op.revision;
-    if (status == BASE_COMPACTED && sent->kind == WIRE_KV && sent->op.kind == KV_RANGE &&
-        check_revision_is_kept(clients, cluster, wanted)) {
-        struct check_finding *finding =
-            check_request_finding(clients, CHECK_HISTORY, request, "revision compacted early",
-                                  base_status_text(status));
-        check_finding_number(finding, "requested_revision", CHECK_OPERAND_REVISION, wanted);
-        check_finding_number(finding, "compacted_revision", CHECK_OPERAND_REVISION,
-                             clients->compaction_requested);
-        check_finding_describe(finding,
-                               "was refused revision %" PRId64
-                               ", although no compaction beyond revision %" PRId64 " was requested",
-                               wanted, clients->compaction_requested);
-        if (clients->retained_ns != 0 || clients->retained_revisions != 0) {
-            check_finding_describe(finding, ", and automatic compaction must still retain it");
-        }
-        check_clients_submit(clients, finding, 0);
-    }
-    if (status == BASE_FUTURE_REVISION && is_linearizable(sent) && wanted > 0) {
-        int64_t floor = check_revision_before(cluster, request->stamp);
-        if (wanted <= floor) {
-            struct check_finding *finding = check_request_finding(clients, CHECK_HISTORY, request,
-                                                                  "stale read", base_status_text(status));
-            check_finding_number(finding, "requested_revision", CHECK_OPERAND_REVISION, wanted);
-            check_finding_number(finding, "expected_revision", CHECK_OPERAND_REVISION, floor);
-            check_add_revision(clients, finding, cluster, floor);
-            check_finding_describe(finding,
-                                   "rejected revision %" PRId64
-                                   " as a future revision, but clients had already seen revision %" PRId64,
-                                   wanted, floor);
-            check_clients_submit(clients, finding, CHECK_BIT(MONOTONE));
-        }
-    }
+    check_error(clients, cluster, request, status);
 }

@@ -212,13 +212,16 @@ static bool precedes_limit(const struct reply *reply, const struct kv_op *op, st
                            const struct kv_record *last)
 {
     struct seen_state state = visible_state(reply, op, key);
+    const struct seen_value *value = &state.version.value;
+    bool has_value = value->is_known && value->size <= sizeof value->head && !(op->flags & KV_KEYS_ONLY);
     const struct kv_record record = {.key = key->name,
+                                     .value = {value->head, has_value ? value->size : 0},
                                      .version = state.version.number,
                                      .create_revision = state.version.created,
                                      .mod_revision = state.version.revision};
     /* Without an explicit order, etcd applies the limit before it sorts. */
     bool is_comparable = op->sort_target == KV_SORT_KEY ||
-                         (op->sort_target != KV_SORT_VALUE && op->sort_order != KV_SORT_NONE &&
+                         ((op->sort_target != KV_SORT_VALUE || has_value) && op->sort_order != KV_SORT_NONE &&
                           !state.may_be_put && state.version.number != 0);
     return is_comparable && sort_order(op, &record, last) < 0;
 }
@@ -265,6 +268,25 @@ static void check_omitted_lease(const struct reply *reply, const struct kv_op *o
     }
 }
 
+/* How the record contradicts the request or the record before it; NULL if it does not. */
+static const char *find_fault(const struct kv_op *op, const struct kv_record *last,
+                              const struct kv_record *record)
+{
+    if (!check_range_has(op->key, op->range_end, record->key)) {
+        return "outside its range";
+    }
+    if (last && sort_order(op, last, record) > 0) {
+        return "out of order";
+    }
+    if (!passes_filter(op, record->mod_revision, record->create_revision)) {
+        return "outside its revision bounds";
+    }
+    if (op->flags & KV_KEYS_ONLY && record->value.size > 0) {
+        return "with its value, in a keys-only read";
+    }
+    return check_record_is_consistent(record) ? NULL : "without its version or create revision";
+}
+
 /* The records exist, and the keys that the reply should otherwise have listed do not. */
 static void learn_records(struct reply *reply, const struct kv_op *op, const struct kv_result *result,
                           bool is_complete)
@@ -275,12 +297,8 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
     for (uint32_t slot = 0; slot < result->record_count; slot++) {
         const struct kv_record *record = &result->records[slot];
         struct seen_key *key = check_seen_key(clients, record->key);
-        const char *fault = !check_range_has(op->key, op->range_end, key->name)          ? "outside its range"
-                            : check_table_find(&listed, key->number) != CHECK_TABLE_NONE ? "twice"
-                            : last && sort_order(op, last, record) > 0                   ? "out of order"
-                            : !passes_filter(op, record->mod_revision, record->create_revision)
-                                ? "outside its revision bounds"
-                                : NULL;
+        bool is_repeated = check_table_find(&listed, key->number) != CHECK_TABLE_NONE;
+        const char *fault = is_repeated ? "twice" : find_fault(op, last, record);
         if (fault) {
             report(reply, key,
                    check_text(clients, "returned key %s %s", check_text_key(clients, key->name), fault));
@@ -357,6 +375,10 @@ static void check_range(struct reply *reply, const struct kv_op *op, const struc
         report(reply, NULL, check_text(reply->clients, "read the future revision %" PRId64, op->revision));
         return;
     }
+    check_not_compacted(reply->clients, reply->cluster, reply->request, op->revision);
+    if (result->more && (op->limit <= 0 || result->count <= op->limit || op->flags & KV_COUNT_ONLY)) {
+        report(reply, NULL, "set more = true, although its limit cut off nothing");
+    }
     if (op->flags & CHECK_RANGE_FILTERED) { /* The count includes the keys that the bounds exclude. */
         if (op->flags & KV_COUNT_ONLY ||
             (op->limit > 0 && (result->more || result->record_count > op->limit))) {
@@ -414,6 +436,8 @@ static void check_delete(struct reply *reply, const struct kv_op *op, const stru
     if (op->flags & KV_PREV_KV || result->count == 0) {
         check_record_count(reply, result, result->count);
         learn_records(reply, op, result, true);
+    } else {
+        check_record_count(reply, result, 0);
     }
     struct bounds bounds = check_count(reply, op, result->count);
     /* The count identifies the deleted keys only if it equals one of the bounds. */

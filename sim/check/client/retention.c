@@ -51,16 +51,14 @@ static bool has_enough_successors(const struct check_clients *clients, const str
            (uint64_t)successors >= clients->retained_revisions;
 }
 
-bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
-                            int64_t revision)
+static bool is_kept(struct check_clients *clients, const struct seen_cluster *cluster, int64_t revision)
 {
     /* What a new generation has is unknown until its first successful reply. */
     if (!clients->check->options.sees_compactions || !check_clients_see_all(clients) ||
         (cluster->generation != 0 && !cluster->parent)) {
         return false;
     }
-    if (revision <= 0 || revision == INT64_MAX || revision < clients->compaction_requested ||
-        is_old_enough(clients, cluster, revision + 1) ||
+    if (revision <= 0 || revision == INT64_MAX || is_old_enough(clients, cluster, revision + 1) ||
         has_enough_successors(clients, cluster, revision + 1)) {
         return false;
     }
@@ -71,4 +69,26 @@ bool check_revision_is_kept(struct check_clients *clients, const struct seen_clu
             "retention; only the rules against early compaction are waived, for all keys from then on");
     }
     return !clients->has_unobserved_compactions;
+}
+
+void check_compaction_requested(struct check_clients *clients, int64_t revision)
+{
+    if (revision > clients->compaction_requested) {
+        clients->compaction_second = clients->compaction_requested;
+        clients->compaction_requested = revision;
+    } else if (revision > clients->compaction_second) {
+        clients->compaction_second = revision;
+    }
+}
+
+bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
+                            int64_t revision)
+{
+    return revision >= clients->compaction_requested && is_kept(clients, cluster, revision);
+}
+
+bool check_compaction_is_new(struct check_clients *clients, const struct seen_cluster *cluster,
+                             int64_t revision)
+{
+    return revision > clients->compaction_second && is_kept(clients, cluster, revision - 1);
 }

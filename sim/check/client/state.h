@@ -213,6 +213,9 @@ struct seen_member {
     int64_t revision; /* The newest that this incarnation reported. */
     struct seen_witness reply;
     uint64_t stamp;
+    raft_id id;                   /* In the headers of its key-value replies; RAFT_NONE before the first. */
+    raft_term term;               /* The highest in those, */
+    uint64_t term_stamp;          /* and when it was first seen. */
     enum base_status final_error; /* The last one since the final reads began. */
 };
 
@@ -298,7 +301,8 @@ struct check_clients {
     struct check_table expired; /* The key-value requests that were pending for too long. */
     CHECK_LIST(struct seen_write *) writes;
     struct seen_intents range_deletes;
-    int64_t compaction_requested;
+    int64_t compaction_requested;             /* The highest, */
+    int64_t compaction_second;                /* and the highest of all other requests. */
     uint64_t retained_ns, retained_revisions; /* By automatic compaction; 0 if no member has that kind. */
     struct seen_recheck *rechecks, *last_recheck;
     size_t recheck_bytes;
@@ -341,6 +345,7 @@ struct check_clients {
     struct check_table lease_table;
     CHECK_LIST(struct seen_lease) leases;
     uint64_t grant_count;
+    uint64_t unnamed_grant_count; /* Those that may have made a lease whose id no client knows. */
     int64_t lease_margin_ns;
 
     struct check_table watch_table;
@@ -416,6 +421,10 @@ void check_inheritance_replied(struct check_clients *clients, struct seen_cluste
                                const struct seen_request *request, const struct wire_response *response);
 
 /* retention.c */
+void check_compaction_requested(struct check_clients *clients, int64_t revision);
+/* Whether only one request can have compacted up to this revision. */
+bool check_compaction_is_new(struct check_clients *clients, const struct seen_cluster *cluster,
+                             int64_t revision);
 /* A reply implies that this revision was compacted. Returns whether nothing can have done that. */
 bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
                             int64_t revision);
@@ -521,7 +530,28 @@ void check_revision_assign(struct seen_cluster *cluster, int64_t revision, struc
 /* Acknowledged revisions that restored and forced clusters lack. */
 int64_t check_revisions_lost(const struct check_clients *clients);
 
+/* errors.c */
+/* What the operations of a request rely on, in any branch. */
+struct seen_needs {
+    int64_t oldest, newest; /* Of the revisions that it reads; 0 if it names none. */
+    int64_t lease;
+    bool has_several_leases;
+    bool has_key; /* A put keeps the value or lease of its key. */
+};
+struct seen_needs check_needs_of(const struct kv_op *op);
+void check_error(struct check_clients *clients, const struct seen_cluster *cluster,
+                 const struct seen_request *request, enum base_status status);
+
+/* headers.c */
+void check_header(struct check_clients *clients, const struct seen_cluster *cluster,
+                  const struct seen_request *request, const struct wire_response *response);
+
 /* order.c */
+bool check_is_linearizable(const struct wire_request *request);
+void check_member_order(struct check_clients *clients, const struct seen_request *request, int64_t revision);
+/* The request has read at this revision. */
+void check_not_compacted(struct check_clients *clients, const struct seen_cluster *cluster,
+                         const struct seen_request *request, int64_t revision);
 /* Checks a successful reply's revision against real time. `is_writer`: the request changed a key. */
 void check_order_reply(struct check_clients *clients, struct seen_cluster *cluster,
                        const struct seen_request *request, int64_t revision, bool is_writer);
@@ -533,6 +563,8 @@ struct seen_state check_version_at(const struct check_clients *clients, const st
                                    struct seen_key *key, int64_t revision);
 struct seen_version check_version_of(const struct kv_record *record, int64_t until,
                                      struct seen_witness witness);
+/* A version of 0 means "unknown" to the other rules, so it needs one of its own. */
+bool check_record_is_consistent(const struct kv_record *record);
 struct seen_version check_version_absent(int64_t revision, bool is_change, struct seen_witness witness);
 /* Whether `revision` can belong to a transaction that both put and deleted the key. */
 bool check_version_may_be_rewritten(const struct check_clients *clients, const struct seen_cluster *cluster,

@@ -136,8 +136,8 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
         .message = check_message_copy(message),
     };
     check_table_add(&clients->pending, request->key, clients->requests.count - 1);
-    if (sent->kind == WIRE_COMPACT && sent->revision > clients->compaction_requested) {
-        clients->compaction_requested = sent->revision;
+    if (sent->kind == WIRE_COMPACT) {
+        check_compaction_requested(clients, sent->revision);
     }
     if (request->write) {
         request->write->request = check_witness_of(request, SEEN_IN_ACK);
@@ -339,6 +339,7 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
         return;
     }
     check_inheritance_replied(clients, cluster, request, response);
+    check_header(clients, cluster, request, response);
     check_leases_replied(clients, cluster, request, response);
     check_watches_replied(clients, cluster, request, response);
     settle_other(clients, kind);

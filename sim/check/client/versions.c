@@ -41,6 +41,14 @@ struct seen_version check_version_of(const struct kv_record *record, int64_t unt
                                  .is_change = true};
 }
 
+bool check_record_is_consistent(const struct kv_record *record)
+{
+    if (record->version == 0) { /* A store may keep neither counter. */
+        return record->create_revision == 0;
+    }
+    return record->version > 0 && record->create_revision > 0;
+}
+
 struct seen_version check_version_absent(int64_t revision, bool is_change, struct seen_witness witness)
 {
     return (struct seen_version){.revision = revision,

@@ -534,6 +534,63 @@ static void learn_event(struct check_clients *clients, const struct seen_watch *
     }
 }
 
+/* How the event contradicts itself, its batch or its watch; NULL if it does not. */
+static const char *find_fault(const struct check_clients *clients, const struct seen_watch *watch,
+                              const struct wire_watch *batch, const struct kv_event *event)
+{
+    const struct kv_record *record = &event->record;
+    if (event->is_delete && (record->value.size > 0 || record->version != 0 || record->create_revision != 0 ||
+                             record->lease != 0)) {
+        return "with more than a key and a revision";
+    }
+    if (!check_record_is_consistent(record) ||
+        (event->has_previous && !check_record_is_consistent(&event->previous))) {
+        return "without a version or create revision";
+    }
+    if (event->has_previous && !base_bytes_equal(event->previous.key, record->key)) {
+        return "with the previous value of another key";
+    }
+    if (check_proxy_port(clients, watch->client, watch->member) != 0) { /* It merges watches. */
+        return NULL;
+    }
+    if (event->has_previous && !(watch->flags & KV_WATCH_PREV_KV)) {
+        return "with a previous value that it had not asked for";
+    }
+    if (batch->revision != 0 && batch->revision < record->mod_revision) {
+        return "under the header of an older revision";
+    }
+    return NULL;
+}
+
+static void check_fields(struct check_clients *clients, const struct seen_watch *watch,
+                         const struct wire_watch *batch, const struct kv_event *event)
+{
+    const char *fault = find_fault(clients, watch, batch, event);
+    if (fault) {
+        const struct change change =
+            change_of(event->record.key, event->is_delete, event->record.mod_revision);
+        report(clients, watch, "malformed event", change,
+               check_text(clients, "delivered %s %s", change_text(clients, change), fault));
+    }
+}
+
+static void check_cancellation(struct check_clients *clients, const struct seen_watch *watch,
+                               int64_t compacted)
+{
+    const char *fault = NULL;
+    if (compacted <= watch->requested) {
+        fault = "keeps that revision";
+    } else if (check_revision_is_kept(clients, watch->cluster, compacted - 1)) {
+        fault = "neither a request nor the retention explains";
+    }
+    if (fault) {
+        report(clients, watch, "watch canceled early", (struct change){0},
+               check_text(clients,
+                          "from revision %" PRId64 " was canceled by a compaction at %" PRId64 ", which %s",
+                          watch->requested, compacted, fault));
+    }
+}
+
 static void advance(struct check_clients *clients, struct seen_watch *watch, int64_t through,
                     const struct check_table *delivered)
 {
@@ -594,13 +651,8 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
         watch->delivered_ns = now;
     }
     if (watch && batch->compact_revision != 0) {
-        if (is_checked(clients, watch) && batch->compact_revision > 0 &&
-            batch->compact_revision <= watch->requested) {
-            report(clients, watch, "watch canceled early", (struct change){0},
-                   check_text(clients,
-                              "from revision %" PRId64 " was canceled by a compaction at %" PRId64
-                              ", which keeps that revision",
-                              watch->requested, batch->compact_revision));
+        if (is_checked(clients, watch) && batch->compact_revision > 0) {
+            check_cancellation(clients, watch, batch->compact_revision);
         }
         close_watch(clients, watch);
         return;
@@ -636,6 +688,7 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
             }
             learn_event(clients, watch, key, event, is_rewritten,
                         is_rewritten && may_be_undone(watch, batch, slot));
+            check_fields(clients, watch, batch, event);
             last = revision;
         }
     }

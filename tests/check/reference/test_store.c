@@ -411,8 +411,12 @@ static void deliver(uint32_t time)
     for (int i = 0; i < watched.count; i++) {
         const struct event *own = &watched.events[i];
         if (delivery_time(i) == time) {
-            const struct kv_event event = {.is_delete = own->cell.value == 0,
-                                           .record = record_of(own->key, own->cell)};
+            struct kv_event event = {.is_delete = own->cell.value == 0,
+                                     .record = record_of(own->key, own->cell)};
+            if (event.is_delete) {
+                event.record =
+                    (struct kv_record){.key = event.record.key, .mod_revision = event.record.mod_revision};
+            }
             describe("  %u: event of key %d [%d m%d c%d v%d]\n", time, own->key, own->cell.value,
                      own->cell.modified, own->cell.created, own->cell.version);
             check_watched(box.check, ++box.now, CLIENT, 1,
