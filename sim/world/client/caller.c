@@ -87,7 +87,7 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
     }
     check_client_sent(world->check, world->now_ns, machine->number, member, connection, message);
     if (world->plant) {
-        plant_sent(world->plant, machine->number, connection, message);
+        plant_sent(world->plant, machine->number, member, connection, message);
     }
     world->target->client_send(machine, member, connection, message);
 }
@@ -188,7 +188,8 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
     world->recorder.asked = NULL;
     world->recorder.answer = NULL;
     world->recorder.took_ns = 0;
-    sim_activity_call(machine, &call, sim_request_outcome_of(response->status == BASE_OK, completion->is_unknown));
+    sim_activity_call(machine, &call,
+                      sim_request_outcome_of(response->status == BASE_OK, completion->is_unknown));
     bool is_operation = call.request->request.kind == WIRE_OPERATION;
     /* That a member was begun anew long ago it may only find by the call. */
     if (response->status != BASE_OK && !call.is_for_one && !is_operation &&

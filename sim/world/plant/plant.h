@@ -23,6 +23,10 @@ struct plant_record {
 /* `kinds` has a bit for each enum plant_kind. */
 struct plant *plant_new(uint32_t kinds, const struct base_allocator *allocator);
 void plant_free(struct plant *plant);
+/* Sees each message between the built-in clients and the members, before any change. */
+typedef void plant_listener(uint64_t now_ns, uint32_t client, uint32_t member, uint64_t connection,
+                            const struct wire_message *message);
+void plant_listen(struct plant *plant, plant_listener *listener);
 /* Call before each attempt at either run. */
 void plant_begin(struct plant *plant, struct sim_world *world);
 /* After the control run: chooses a kind and a place by `entropy`. Returns false if there is no place. */
@@ -31,7 +35,7 @@ bool plant_choose(struct plant *plant, uint64_t entropy);
 const struct plant_record *plant_record_of(const struct plant *plant);
 
 /* A client sends a message to a member. */
-void plant_sent(struct plant *plant, uint32_t client, uint64_t connection,
+void plant_sent(struct plant *plant, uint32_t client, uint32_t member, uint64_t connection,
                 const struct wire_message *message);
 /* Returns what the client gets instead of `message`, valid until the next call; NULL for nothing. */
 const struct wire_message *plant_received(struct plant *plant, uint32_t client, uint32_t member,

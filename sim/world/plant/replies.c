@@ -2,10 +2,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/plant/state.h"
 
-void plant_sent(struct plant *plant, uint32_t client, uint64_t connection, const struct wire_message *message)
+void plant_listen(struct plant *plant, plant_listener *listener)
+{
+    plant->listener = listener;
+}
+
+void plant_sent(struct plant *plant, uint32_t client, uint32_t member, uint64_t connection,
+                const struct wire_message *message)
 {
     struct plant_attempt *now = &plant->now;
     const struct wire_request *sent = &message->request;
+    if (plant->listener) {
+        plant->listener(plant->world->now_ns, client, member, connection, message);
+    }
     /* The final reads may reveal the loss of a scenario's write, but the final write is no part of the test. */
     if (message->kind != WIRE_REQUEST || client == plant->world->prober) {
         return;
@@ -45,6 +54,9 @@ static struct plant_request *find_request(struct plant *plant, uint32_t client, 
 const struct wire_message *plant_received(struct plant *plant, uint32_t client, uint32_t member,
                                           uint64_t connection, const struct wire_message *message)
 {
+    if (plant->listener) {
+        plant->listener(plant->world->now_ns, client, member, connection, message);
+    }
     if (message->kind != WIRE_WATCH && message->kind != WIRE_RESPONSE) {
         return message;
     }

@@ -70,6 +70,7 @@ struct plant_attempt {
 
 struct plant {
     uint32_t kinds;
+    plant_listener *listener; /* May be NULL. */
     bool has_chosen;
     enum plant_kind kind;
     uint32_t place;
