@@ -1,6 +1,7 @@
 -- Requests that etcd must refuse, and their valid neighbours. The checkers see to it that a refusal has no effect.
 
 local api = require "etcd.api"
+local tour = require "etcd.tour"
 
 local refuses, accepts, base64 = api.refuses, api.accepts, api.base64
 local FAR_FUTURE = 1000000000
@@ -205,13 +206,54 @@ local function contend(cli, post)
     spawn(function() has_won[i] = post(path, { name = base64 "service", lease = tostring(leases[i].id) }) end)
     sleep(200*ms)
   end
+  cli:range("service/", "service0")
   leases[2]:revoke()
   sleep(200*ms)
   expect(not (has_won[1] and has_won[3]), "a lock or an election has one winner at a time")
+  local first = has_won[1]
+  local release = path == "lock/lock" and "lock/unlock" or "election/resign"
+  if first and post(release, { key = first.key, leader = first.leader }) then
+    expect(not cli:get(("service/%x"):format(leases[1].id)), "a winner that gives way loses its key")
+  end
   leases[1]:revoke()
   sleep(200*ms)
+  cli:range("service/", "service0")
   leases[3]:revoke()
 end
+
+-- The second lease must inherit neither the key nor the TTL of the first.
+---@param cli faultline.client
+---@param post fun(path: string, body: table): table|false
+---@param id integer
+local function reuse_lease_id(cli, post, id)
+  for round = 1, 2 do
+    local request = { ID = id, TTL = round * 3600 }
+    if not post("lease/grant", request) then return end
+    refuses("a lease id that is in use", post("lease/grant", request))
+    cli:put("rare/leased" .. round, "x", { lease = id })
+    cli:lease(id):ttl { keys = true }
+    if not cli:lease(id):revoke() then return end
+    cli:put("rare/leased1", "unleased")
+  end
+end
+
+-- The checkers see only a transaction's outer header.
+---@param post fun(path: string, body: table): table|false
+local function compare_headers(post)
+  local key = { key = base64 "rare/1" }
+  local reply = post("kv/txn", { success = {
+    { request_put = key }, { request_range = key }, { request_delete_range = { key = base64 "rare/3" } },
+  } })
+  for _, response in ipairs(reply and reply.responses or {}) do
+    local _, result = next(response)
+    expect(result.header.revision == reply.header.revision, "operations have the revision of their transaction")
+  end
+end
+
+all.every_option = {
+  state = "each option of a request met a known store", voters = 1,
+  run = function(on) return tour(on:patient_client(choose { on.leader, on.followers[1] })) end,
+}
 
 all.rare_calls = {
   state = "filters, hashes, chosen lease ids and the lock service were used", voters = 1, applies = api.has_gateway,
@@ -228,8 +270,8 @@ all.rare_calls = {
       end
     end
     if not api.has_flag(on.c, "auto-compaction") then compare_hashes(on, revision) end
-    local lease = { ID = revision, TTL = 3600 }
-    if post("lease/grant", lease) then refuses("a lease id that is in use", post("lease/grant", lease)) end
+    reuse_lease_id(cli, post, revision)
+    compare_headers(post)
     contend(cli, post)
     return true
   end,
