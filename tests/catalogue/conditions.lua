@@ -287,6 +287,11 @@ case("a compaction takes only the events of its revisions", function()
   expect(causes.superseded_event_compacted(compacted(2, "\0")))
   expect(not causes.superseded_event_compacted(compacted(2, "")))
   expect(not causes.superseded_event_compacted(compacted(1, "\0")))
+  local resumed = compacted(2, "\0")
+  resumed.finding.start_revision, resumed.finding.requested_revision = 1, 2
+  expect(causes.superseded_event_compacted(resumed))
+  resumed.finding.requested_revision = 1
+  expect(not causes.superseded_event_compacted(resumed))
   expect(causes.compaction_overtakes_watch(compacted(3, "")))
   expect(not causes.compaction_overtakes_watch(compacted(2, "")))
   expect(not causes.compaction_overtakes_watch(compacted(3, "", 3)))

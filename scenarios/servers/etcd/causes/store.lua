@@ -110,10 +110,11 @@ function causes.keys_only_read(run) return run.finding.rule == "keys-only read o
 
 ---@param run table
 ---@param step string
----@return table? line if the missed event has both the watch's first revision and that of a compaction
+---@return table? line if the watch began or resumed at the missed event's revision, and a compaction ended there
 local function compacted_start(run, step)
   local finding = run.finding
-  return finding.start_revision == finding.revision and compaction(run, finding.revision, step) or nil
+  local is_first = finding.start_revision == finding.revision or finding.requested_revision == finding.revision
+  return is_first and compaction(run, finding.revision, step) or nil
 end
 
 function causes.compacted_delete(run) return run.finding.event == "delete" and compacted_start(run, COMPACTION) end
