@@ -160,6 +160,22 @@ scenario "the lock and election services are checked clients" {
   end,
 }
 
+scenario "a member loses power during a login" {
+  seeds = 1, cluster = { members = 1, auth = true },
+  run = function(c)
+    c:await_healthy()
+    c[1]:disk { sync = 2*s }
+    c:client():async("put", "k", "v")
+    local client = c:client { timeout = 3*s, reconnect = 1*s }
+    client:async("get", "k")
+    sleep(1*s)
+    c[1]:power_off()
+    c[1]:disk { sync = 1*ms }
+    c[1]:restart()
+    eventually(function() return client:put("k", "w") end, { within = 20*s })
+  end,
+}
+
 scenario "the lock service grants a lease" {
   seeds = 1, cluster = { members = 1 },
   run = function(c)

@@ -12,6 +12,7 @@ for tls in false true; do
     verdict 1 '^durability: acknowledged write lost' 'a write of etcdctl is lost' --param tls=$tls
 done
 verdict 1 '^durability: acknowledged write lost' 'a write through the gateway is lost'
+strict 'a member loses power during a login'
 strict 'etcdctl changes members and users' -v
 has '3 decisions on access'
 for flags in --http1.1,--curves,X25519 --http2,--curves,P-256 --http1.1,--curves,P-384; do

@@ -90,7 +90,9 @@ static void call(struct etcd_session *session, const char *path, const char *fir
                                          .message = etcd_bytes(etcd_pack(&session->arena, &names.base)),
                                          .call = &session->login.receiver};
     session->login.is_in_flight = true;
-    if (!grpc_stream_open(session->channel, &request)) {
+    session->login.sent_ns = session->member->world->now_ns;
+    session->login.stream = grpc_stream_open(session->channel, &request);
+    if (!session->login.stream) {
         session->login.receiver.finished(&session->login.receiver, GRPC_UNAVAILABLE, "");
     }
 }
@@ -168,6 +170,7 @@ static void on_login_finished(struct etcd_receiver *receiver, int code, const ch
     struct etcd_session *session = receiver->session;
     struct etcd_token *token = token_of(session);
     bool is_off = strstr(text, "not enabled") != NULL;
+    session->login.stream = NULL;
     if (is_off && member_of(session) && member_of(session)->awaits_auth) {
         retry_later(session);
         return;
@@ -203,6 +206,19 @@ void etcd_login_connected(struct etcd_session *session)
     }
 }
 
+/* Only the member enforces a login's deadline. If it has lost power, no reply comes, and while all calls wait for that
+ * reply, nothing is sent that would reveal the dead connection. */
+static void abandon_if_overdue(struct etcd_session *session)
+{
+    struct etcd_login *login = &session->login;
+    uint64_t timeout_ns = session->base.timeout_ns;
+    if (login->stream && timeout_ns != 0 && session->member->world->now_ns - login->sent_ns > timeout_ns) {
+        grpc_stream_cancel(login->stream);
+        login->stream = NULL;
+        login->is_in_flight = false;
+    }
+}
+
 bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *request, uint32_t *token_number)
 {
     if (!uses_auth(session) || is_own_monitor(session)) {
@@ -220,6 +236,7 @@ bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *req
         *token_number = token->number;
         return true;
     }
+    abandon_if_overdue(session);
     if (!session->login.is_in_flight) {
         send_next(session);
     }

@@ -17,6 +17,8 @@ struct etcd_receiver {
 
 struct etcd_login {
     struct etcd_receiver receiver;
+    struct grpc_stream *stream; /* Of a client's login that awaits its reply, or NULL. */
+    uint64_t sent_ns;
     bool is_in_flight;
     uint32_t step; /* Of enabling authentication. */
     uint64_t timer;
