@@ -277,6 +277,20 @@ case("a watch from now gets only a write that overtook it", function()
   expect(not causes.write_during_watch_creation(shown_at(4.9)))
 end)
 
+case("the acknowledged author of a revision counts, not a call that timed out", function()
+  local put, delete = op("put", "1s", { key = "k" }), op("delete", "1s", { key = "j", range_end = "\0" })
+  local function is_explained(first, second)
+    local lost = call(1, "m1", "timeout", second, first)
+    lost.reply.unknown = 1
+    return causes.recreated_key_compacted(run_of({ checker = "assertion", member = "m1" }, {
+      lost, call(1.1, "m1", "ok", first, second), event(1.2, "c2", "return", { revision = 2 }),
+      log(2, "m1", "compact tree index 2"), log(10, "m1", 'range failed to find revision pair "revision-main":2'),
+    }))
+  end
+  expect(is_explained(delete, put))
+  expect(not is_explained(put, delete))
+end)
+
 case("a compaction takes only the events of its revisions", function()
   local function compacted(revision, range_end, opened)
     return run_of({ member = "m1", key = "k", revision = 2, start_revision = 2, sent_at = opened or 1 }, {

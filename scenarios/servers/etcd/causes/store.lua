@@ -53,17 +53,21 @@ end
 ---@param key? string nil for any
 ---@return "put"|"delete"|nil kind of the last write, if that revision's transaction put the key and deleted from it on
 local function last_of_rewrite(run, revision, key)
+  local guess
   for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
     local operations = call.operations or {}
     for i, put in ipairs(operations) do
       for j, delete in ipairs(put.kind == "put" and put.key == (key or put.key) and operations or {}) do
         if delete.kind == "delete" and delete.range_end == "\0" and delete.key <= put.key
           and delete.branch == put.branch and wrote(run, call, revision) then
-          return i > j and "put" or "delete"
+          local kind = i > j and "put" or "delete"
+          if call.reply.unknown == 0 then return kind end
+          guess = guess or kind
         end
       end
     end
   end
+  return guess
 end
 
 -- After a restart the key is absent. Before one, a read of the key ends the process, which logs only the revision.
