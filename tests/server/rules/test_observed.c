@@ -317,6 +317,19 @@ Test(check_rules, entries_may_be_saved_before_their_snapshot)
     holds();
 }
 
+Test(check_rules, a_deposed_leader_has_not_got_the_snapshot_of_another_member)
+{
+    struct raft_snapshot snapshot = of_three;
+    snapshot.term = 3;
+    save_entry(1, plain(5, 2));
+    elect_second(4);
+    save_entry(3, plain(5, 3));
+    SEND(APP_RESP, 3, 2, .term = 3, .index = 5);
+    SEND(SNAP, 2, 3, .term = 3, .snapshot = &snapshot);
+    save_entry(1, plain(6, 2));
+    holds();
+}
+
 Test(check_rules, recovered_records_count_as_synced)
 {
     replicate(plain(5, 2), 1);

@@ -27,14 +27,17 @@ static void install_snapshot(struct check_rules *rules, struct rules_member *mem
     member->written.last = snapshot;
 }
 
-/* etcd saves a batch's entries before its snapshot if it has committed them already. */
+/* etcd saves a batch's entries before its snapshot if it has committed them already. But the snapshot may have gone to
+ * another member: a deposed leader and its followers still extend their own log at that index. */
 static void install_preceding_snapshot(struct check_rules *rules, struct rules_member *member,
-                                       raft_index index)
+                                       struct rules_place entry)
 {
+    raft_index index = entry.index - 1;
+    bool extends_log = rules_entry_at(member->cluster, member->written.last, index).term == entry.term;
     uint32_t term = rules_recall(rules, member->cluster, RULES_SNAPSHOT_TERM, index);
     if (member->snapshot.index == index) {
         install_snapshot(rules, member, member->snapshot);
-    } else if (term != CHECK_TABLE_NONE) {
+    } else if (term != CHECK_TABLE_NONE && term <= entry.term && !extends_log) {
         install_snapshot(rules, member, (struct rules_place){index, term});
     }
 }
@@ -75,7 +78,7 @@ void check_rules_entry(struct check_rules *rules, uint32_t number, const struct 
     struct rules_cluster *cluster = member->cluster;
     struct rules_place place = {entry->index, entry->term};
     if (!is_inherited(member, entry->term)) {
-        install_preceding_snapshot(rules, member, entry->index - 1);
+        install_preceding_snapshot(rules, member, place);
         /* Only its leader can save an entry of a term that no message has shown. */
         if (entry->term > RULES_FOUNDING_TERM && !member->is_recovering) {
             rules_see_leader(rules, member, rules_term(rules, cluster, entry->term));
