@@ -40,7 +40,7 @@ ROOT = Path(__file__).resolve().parent.parent
 MANUAL = ROOT / "scenarios/manual"
 BLOCK = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.M | re.S)
 TUTORIALS = {"getting-started.md", "drivers.md", "applications.md", "adapters.md", "compose.md", "own-cluster.md",
-             "kubernetes.md"}
+             "kubernetes.md", "results.md", "scenarios.md", "servers.md"}
 NUMBER = re.compile(r"\b[0-9a-f]{12,}\b|[0-9]+(?:\.[0-9]+)*")
 ATTRIBUTES = {"run", "file", "output", "excerpt", "from", "exit", "if", "deep", "skip"}
 
