@@ -2,6 +2,7 @@
 #include "sim/campaign/brief.h"
 
 #include "sim/campaign/claims.h"
+#include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/modes/figures.h"
@@ -238,6 +239,15 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
             print_median(&line, "", &tally->metrics[0]);
         }
         fputc('\n', printer->out);
+        for (size_t slot = 0; slot < campaign_demand_count(tally); slot++) {
+            struct campaign_demand demand;
+            campaign_demand_get(tally, slot, &demand);
+            if (demand.state == CAMPAIGN_OPEN) {
+                (void)print_cut(line.out, demand.sentence, LINE_COLUMNS - fprintf(line.out, "    open: "));
+                fputc('\n', line.out);
+                break;
+            }
+        }
     }
 }
 
@@ -254,7 +264,7 @@ static void print_findings(FILE *out, const struct campaign *campaign)
     free(all);
 }
 
-static void print_limits(FILE *out, const struct campaign *campaign)
+static void print_limits(FILE *out, const struct campaign *campaign, bool has_room)
 {
     size_t count = 0;
     size_t weakened = 0;
@@ -267,6 +277,13 @@ static void print_limits(FILE *out, const struct campaign *campaign)
     if (count > 0) {
         fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; the report lists them\n",
                 weakened, weakened == 1 ? "" : "s", exits, exits == 1 ? "" : "s");
+    }
+    /* Notes say which of the user's settings had no effect. The claims alone fill the screen. */
+    for (size_t i = 0; i < count && has_room; i++) {
+        if (all[i].limit.kind == CHECK_LIMIT_NOTE) {
+            (void)print_cut(out, all[i].limit.text, LINE_COLUMNS - fprintf(out, "  note: "));
+            fputc('\n', out);
+        }
     }
     free(all);
 }
@@ -283,7 +300,7 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
         campaign_modes_print(printer->out, campaign, &claims, print_claim, NULL);
         print_scenarios(printer, campaign);
     }
-    campaign_claims_release(&claims);
     print_findings(printer->out, campaign);
-    print_limits(printer->out, campaign);
+    print_limits(printer->out, campaign, claims.count == 0);
+    campaign_claims_release(&claims);
 }

@@ -182,10 +182,35 @@ static void note_word(const char *word)
     }
 }
 
+/* A later value replaces an earlier one, which is how users override a script's defaults. For these options, the
+ * command would then pass without testing part of what it was given. */
+static bool check_repetitions(const char *command, const struct use *uses, size_t count)
+{
+    static const char *const single[] = {"--server-args", "--core-options", "--scenario", "--filter", "--tag",
+                                         "--claim",       "--exhaust",      "--model",    NULL};
+    for (const char *const *option = single; *option; option++) {
+        size_t found = 0;
+        for (size_t i = 0; i < count; i++) {
+            found += strcmp(uses[i].option, *option) == 0;
+        }
+        if (found > 1) {
+            fprintf(stderr,
+                    "faultline %s: %s: found %zu values, expected one, since only the last would apply\n",
+                    command, *option, found);
+            return false;
+        }
+    }
+    return true;
+}
+
 bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count, char *const *given)
 {
     struct use *uses = campaign_alloc(((size_t)count + 1) * sizeof *uses);
     size_t use_count = find_uses(arguments, count, given, uses);
+    if (!check_repetitions(arguments->command, uses, use_count)) {
+        free(uses);
+        return false;
+    }
     bool has_db = false;
     for (size_t i = 0; i < use_count; i++) {
         has_db |= uses[i].role == ROLE_RESULTS;

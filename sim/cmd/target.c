@@ -263,6 +263,10 @@ static bool open_target(struct cmd_plan *plan, const char *command)
     if (!cmd_compose_find(options, command)) {
         return false;
     }
+    if (options->core_options && options->core_options[0] && !options->core) {
+        fprintf(stderr, "faultline %s: found --core-options without --core\n", command);
+        return false;
+    }
     if (options->core && options->server) {
         fprintf(stderr, "faultline %s: found --core and --server, expected one system under test\n", command);
         return false;

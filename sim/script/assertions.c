@@ -7,20 +7,13 @@
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_spans.h"
 
-uint64_t script_fault_total(const struct script_run *run)
-{
-    uint32_t count = 0;
-    (void)sim_fault_spans(run->world, &count);
-    return count + sim_fault_spans_dropped(run->world);
-}
-
 uint64_t script_known_losses(const struct script_run *run)
 {
     const struct script_task *task = run->current;
     if (!task) {
         return 0;
     }
-    bool is_injecting = script_fault_total(run) != run->faults_before_task;
+    bool is_injecting = sim_fault_total(run->world) != run->faults_before_task;
     return sim_served_lost_members(run->world) & (is_injecting ? UINT64_MAX : task->known_losses);
 }
 

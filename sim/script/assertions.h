@@ -11,7 +11,5 @@ void script_assertion_begun(struct script_run *run);
 void script_assertion_fulfilled(const struct script_run *run);
 /* The lost members to which an assertion made now can refer, as bits by number. */
 uint64_t script_known_losses(const struct script_run *run);
-/* Grows with each injected fault. */
-uint64_t script_fault_total(const struct script_run *run);
 
 #endif

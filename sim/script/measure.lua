@@ -119,6 +119,14 @@ local function first_successes(probe, since, needs_write)
   return times
 end
 
+---@type fun(probe: faultline.probe, since: number): boolean
+local function has_read(probe, since)
+  for _, request in ipairs(probe.requests) do
+    if request.ok and not request.is_write and request.ended >= since then return true end
+  end
+  return false
+end
+
 ---@type fun(members: faultline.member[], times: table<string, number>): faultline.member[]
 local function unserved(members, times)
   local rest = {}
@@ -138,12 +146,14 @@ local function record_gap(probe, name, from, to)
     if request.ok and request.is_write == is_write and request.ended < to then times[#times + 1] = request.ended end
   end
   table.sort(times)
-  local longest, last = 0, from
+  local longest, count, last = 0, 0, from
+  local resolution = 2 * probe.interval * (is_write and 1 or 2)
   for _, time in ipairs(times) do
     if time > from then longest = maximum(longest, time - last) end
+    if time > from and time - last > resolution then count = count + 1 end
     last = time
   end
-  local resolution = 2 * probe.interval * (is_write and 1 or 2)
+  if is_write then record("write_stops", count) end
   record(name .. "_gap", longest > resolution and longest or 0)
   local silence = to - (times[#times - 1] or from)
   record(name .. "s_not_resumed", silence > TIMEOUT * probe.unit and 1 or 0)
@@ -214,7 +224,7 @@ end
 local function await_recovery(probe, members, failed, repaired, needs_write)
   local has_kubelet = (deployment() or {}).has_pods
   while now() < repaired + maximum(PATIENCE * probe.unit, repaired - failed + TIMEOUT * probe.unit) do
-    local is_pending = probe.lease ~= nil and not probe.lease.gone
+    local is_pending = (probe.lease ~= nil and not probe.lease.gone) or not has_read(probe, repaired)
     for _, m in ipairs(unserved(members, first_successes(probe, repaired, needs_write))) do
       is_pending = is_pending or m.alive or has_kubelet
     end
@@ -253,6 +263,35 @@ local function voters(probe, members)
   return found
 end
 
+---@class faultline.measured_fault
+---@field from? number nil if there was none
+---@field to? number when its last part ends; now, if one has no end
+---@field is_lasting? boolean
+---@field has_begun_earlier? boolean the function has repaired a fault that it did not inject
+---@field fits_mode? boolean
+
+---The function may wait before its fault or after its repair, so the times come from the faults' own spans.
+---@type fun(called: number, returned: number, is_running: boolean): faultline.measured_fault
+local function find_fault(called, returned, is_running)
+  local spans, mode = native.fault_spans() ---@type { from: number, to: number?, mode: string? }[], string?
+  local found = { fits_mode = not mode or (mode == "bootstrap" and not is_running) }
+  for _, span in ipairs(spans) do
+    local is_boot = mode == "bootstrap" or not is_running
+    if span.from <= returned and (span.from >= called or (is_boot and (span.to or called) >= called)) then
+      found.from = found.from or maximum(span.from, called)
+      found.to = maximum(found.to or called, span.to or returned)
+      found.is_lasting = found.is_lasting or not span.to
+      -- A cut is also a way for members to fail.
+      local is_cut = span.mode == "partition"
+      local fits = span.mode == mode or (is_cut and mode ~= "bootstrap")
+      found.fits_mode = found.fits_mode or (fits and not (is_cut and span.to == span.from))
+    elseif span.from < called and span.to and span.to >= called and span.to <= returned then
+      found.has_begun_earlier = true
+    end
+  end
+  return found
+end
+
 ---@param c faultline.cluster
 ---@param fault fun() injects a fault, waits, and repairs it
 return function(c, fault)
@@ -273,12 +312,16 @@ return function(c, fault)
   -- Where replicas are read-only, a member serves again once it answers reads.
   local needs_write = is_etcd or #unserved(members, first_successes(probe, 0, true)) == 0
 
-  local failed = now()
+  local called = now()
   fault()
-  local ends = native.faults_end(failed)
-  native.count_injector("c:measure_failure", ends ~= nil)
-  if ends and ends > now() then sleep(ends - now()) end -- A stall or a frozen clock ends by itself.
-  local repaired = now()
+  local returned = now()
+  local found = find_fault(called, returned, is_running)
+  if found.has_begun_earlier and not found.from then
+    error("c:measure_failure: found a fault that began before the call, expected the function to inject it", 0)
+  end
+  native.count_injector("c:measure_failure", found.from ~= nil)
+  local failed, repaired = found.from or called, found.to or returned
+  if repaired > now() then sleep(repaired - now()) end -- A stall or a frozen clock ends by itself.
   members = voters(probe, members)
   await_recovery(probe, members, failed, repaired, needs_write)
   probe.is_stopped = true
@@ -294,5 +337,7 @@ return function(c, fault)
   if probe.lease then record("leases_not_expired", probe.lease.gone and 0 or 1) end
   if probe.lease and probe.lease.gone then record("lease_overrun_time", probe.lease.gone - probe.lease.due) end
   if probe.renewed then probe.renewed:revoke() end
-  record("faults_missing", ends and 0 or 1)
+  record("faults_lasting", find_fault(called, returned, is_running).is_lasting and 1 or 0)
+  record("faults_of_other_mode", found.from and not found.fits_mode and 1 or 0)
+  record("faults_missing", found.from and 0 or 1)
 end

@@ -242,26 +242,33 @@ static int load_measure(lua_State *lua)
     return 1;
 }
 
-/* native.faults_end(since): nil if no fault has lasted beyond that time. Otherwise the time at which the last one that
- * ends by itself does so, or now. */
-static int faults_end(lua_State *lua)
+/* native.fault_spans(): the injected faults so far, as measure.lua describes them, and the scenario's failure_mode. */
+static int fault_spans(lua_State *lua)
 {
     const struct script_run *run = script_run_check(lua, "c:measure_failure");
-    uint64_t since_ns = (uint64_t)(lua_tonumber(lua, 1) * 1e9);
-    uint64_t end_ns = sim_world_now(run->world);
-    bool has_fault = sim_fault_spans_dropped(run->world) > 0;
     uint32_t count = 0;
     const struct sim_fault_span *spans = sim_fault_spans(run->world, &count);
+    if (sim_fault_spans_dropped(run->world) > 0) {
+        script_error(lua, "c:measure_failure: found more faults than a run can record, expected one failure");
+    }
+    lua_newtable(lua);
     for (uint32_t i = 0; i < count; i++) {
-        has_fault = has_fault || spans[i].to_ns >= since_ns - (since_ns > 0); /* Seconds may round up. */
-        if (spans[i].to_ns != UINT64_MAX && spans[i].to_ns > end_ns) {
-            end_ns = spans[i].to_ns;
+        if (sim_fault_row(spans[i].kind)->is_reaction) {
+            continue;
         }
+        lua_newtable(lua);
+        script_push_ns(lua, spans[i].from_ns);
+        lua_setfield(lua, -2, "from");
+        if (spans[i].to_ns != UINT64_MAX) {
+            script_push_ns(lua, spans[i].to_ns);
+            lua_setfield(lua, -2, "to");
+        }
+        (void)lua_pushstring(lua, sim_failure_mode_name(spans[i].mode));
+        lua_setfield(lua, -2, "mode");
+        lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
     }
-    if (has_fault) {
-        script_push_ns(lua, end_ns);
-    }
-    return has_fault;
+    (void)lua_pushstring(lua, run->scenario->failure_mode);
+    return 2;
 }
 
 static void add_methods(lua_State *lua, int table, const struct script_class *class, const char *const *names)
@@ -299,7 +306,7 @@ void script_prelude_open(lua_State *lua)
                                       {"lock", script_lock_wait},
                                       {"release", script_lock_release},
                                       {"wrong", wrong},
-                                      {"faults_end", faults_end},
+                                      {"fault_spans", fault_spans},
                                       {"count_injector", script_call_count_injector},
                                       {"load_measure", load_measure},
                                       {NULL, NULL}};

@@ -4,7 +4,6 @@
 #include "sim/base/budget.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
-#include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/server_boot.h"
 #include "sim/script/catalogue/catalogue.h"
@@ -35,6 +34,7 @@
 #include "sim/world/evidence/grace.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
+#include "sim/world/fault_spans.h"
 #include "sim/world/impairments.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/services.h"
@@ -343,9 +343,9 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
 static bool resume_task(struct script_run *run, struct script_task *task, struct script_outcome *out)
 {
     run->current = task;
-    run->faults_before_task = script_fault_total(run);
+    run->faults_before_task = sim_fault_total(run->world);
     int status = script_state_resume(run->state, task->thread, task->arguments);
-    if (script_fault_total(run) != run->faults_before_task) {
+    if (sim_fault_total(run->world) != run->faults_before_task) {
         task->known_losses = UINT64_MAX;
     }
     task->arguments = 0;

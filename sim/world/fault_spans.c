@@ -248,3 +248,8 @@ uint64_t sim_fault_spans_dropped(const struct sim_world *world)
 {
     return world->faults->dropped_count;
 }
+
+uint64_t sim_fault_total(const struct sim_world *world)
+{
+    return world->faults->count + world->faults->dropped_count;
+}

@@ -38,5 +38,7 @@ const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint
 const uint64_t *sim_fault_events(const struct sim_world *world, uint32_t *count);
 /* How many faults came after the record was full, and so have no span. */
 uint64_t sim_fault_spans_dropped(const struct sim_world *world);
+/* Grows with each injected fault, and is cheap to call. */
+uint64_t sim_fault_total(const struct sim_world *world);
 
 #endif

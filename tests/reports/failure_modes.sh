@@ -108,6 +108,17 @@ test_case "a stall is repaired when it ends"
 measures 0 '' 'for _, m in ipairs(c:members()) do m:disk { stall = 10*s } end'
 reports "m['leader']['fault_s'] == 10 and m['leader']['recovery_s'] < 4 and m['leader']['pinned_failed_share'] > 0.3"
 
+test_case "the fault is timed, not the function"
+measures 0 '' 'sleep(5); leader:crash(); sleep(4); leader:restart(); sleep(5)'
+reports "m['leader']['fault_s'] == 4 and m['leader']['sentence'].startswith('Writes stopped')"
+runs 2 'began before the call' 'local m = c:await_leader(); m:crash(); c:measure_failure(function() m:restart() end)'
+
+test_case "the sentence says if the fault is of another kind, lasts or recurs"
+measures 0 '' 'c:followers()[1]:slow(2); sleep(3)'
+reports "all(words in m['leader']['sentence'] for words in ('another kind', 'still in effect'))"
+measures 0 '' 'for _ = 1, 3 do local m = c:await_leader(); m:crash(); sleep(5); m:restart(); sleep(3) end'
+reports "'writes stopped 3 times' in m['leader']['sentence']"
+
 test_case "a measurement without a fault is not judged"
 measures 3 '' 'sleep(2*s)'
 reports "m['leader']['sentence'].startswith('3 of 3 runs had no fault')"

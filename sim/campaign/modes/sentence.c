@@ -115,7 +115,12 @@ static void print_failures(FILE *out, const struct campaign_tally *tally)
     if (duration < 1) {
         fputs("; just after the fault, ", out);
     } else {
-        fprintf(out, "; in the fault's %.3g s, ", duration);
+        double longest = figure_of(tally, "fault_time").worst;
+        fprintf(out, "; in the fault's %.3g s", duration);
+        if (longest >= duration + 1) {
+            fprintf(out, " (longest %.3g s)", longest);
+        }
+        fputs(", ", out);
     }
     if (pinned.worst == 0 && balanced.worst == 0) {
         fputs("no request failed", out);
@@ -127,8 +132,24 @@ static void print_failures(FILE *out, const struct campaign_tally *tally)
     fputs(" for a client of all members", out);
 }
 
-static void print_losses(FILE *out, struct figure lost, size_t runs, bool has_failed_runs)
+/* Reading the writes back shows little if a fault had no effect, or the reads never reached the server. */
+static bool is_durability_untested(const struct campaign_tally *tally)
 {
+    for (size_t i = 0; i < tally->limit_count; i++) {
+        const struct check_limit *limit = &tally->limits[i].limit;
+        uint64_t reads = CHECK_BIT(DURABILITY) | CHECK_BIT(EXPECT);
+        if (limit->kind != CHECK_LIMIT_NOTE && limit->kind != CHECK_LIMIT_EXIT &&
+            (limit->checkers & reads) == reads) {
+            return true;
+        }
+    }
+    return tally->unused_input != NULL;
+}
+
+static void print_losses(FILE *out, const struct campaign_tally *tally, size_t runs)
+{
+    struct figure lost = figure_of(tally, "writes_lost");
+    bool has_failed_runs = tally->violated + tally->shown + tally->known > 0;
     if (lost.worst > 0) {
         fputs("; acknowledged writes were lost", out);
         print_runs(out, (struct figure){.count = runs, .positive_count = lost.positive_count});
@@ -139,6 +160,8 @@ static void print_losses(FILE *out, struct figure lost, size_t runs, bool has_fa
         print_runs(out, (struct figure){.count = runs, .positive_count = runs - lost.count});
     } else if (lost.worst == 0 && has_failed_runs) {
         fputs("; whether the failed runs lost writes is unknown", out);
+    } else if (lost.worst == 0 && is_durability_untested(tally)) {
+        fputs("; these runs cannot show whether writes would be lost", out);
     } else if (lost.worst == 0) {
         fputs("; no acknowledged write was lost", out);
     }
@@ -167,7 +190,7 @@ static void print_leases(FILE *out, const struct campaign_tally *tally)
     }
 }
 
-static void print_recovery(FILE *out, struct figure recovery, struct figure missing)
+static void print_recovery(FILE *out, struct figure recovery, struct figure missing, bool is_repaired)
 {
     if (missing.worst > 0) {
         fputs("; some member did not return to full service", out);
@@ -176,7 +199,7 @@ static void print_recovery(FILE *out, struct figure recovery, struct figure miss
     if (recovery.count > 0) {
         fprintf(out, "%s every member was serving ", missing.worst > 0 ? ", and in the others" : ";");
         print_figure(out, recovery, seconds);
-        fputs(" after the repair", out);
+        fputs(is_repaired ? " after the repair" : " after the scenario's last action", out);
     }
 }
 
@@ -189,7 +212,10 @@ static void print_unmeasured(FILE *out, const struct campaign_tally *tally)
     } kinds[] = {{tally->violated + tally->shown, "violated a guarantee"},
                  {tally->known, "met a known bug"},
                  {tally->unjudged + tally->wrong + tally->parted, "could not be judged"},
-                 {figure_of(tally, "faults_missing").positive_count, "had no fault"}};
+                 {figure_of(tally, "faults_missing").positive_count, "had no fault"},
+                 {figure_of(tally, "faults_of_other_mode").positive_count,
+                  "had another kind of failure than this one"},
+                 {figure_of(tally, "faults_lasting").positive_count, "ended with the fault still in effect"}};
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (kinds[i].count > 0) {
             fprintf(out, "%" PRIu64 " of %" PRIu64 " run%s %s. ", kinds[i].count, tally->runs,
@@ -213,11 +239,15 @@ char *campaign_mode_sentence(const struct campaign_tally *tally)
             fputs("The figures cover only the runs that completed a measurement. ", out);
         }
         print_gaps(out, tally);
+        if (figure_of(tally, "write_stops").median > 1) {
+            fprintf(out, " (writes stopped %.0f times; this is the longest)",
+                    figure_of(tally, "write_stops").median);
+        }
         print_failures(out, tally);
-        print_losses(out, figure_of(tally, "writes_lost"), writes.count,
-                     tally->violated + tally->shown + tally->known > 0);
+        print_losses(out, tally, writes.count);
         print_leases(out, tally);
-        print_recovery(out, figure_of(tally, "recovery_time"), figure_of(tally, "members_not_serving"));
+        print_recovery(out, figure_of(tally, "recovery_time"), figure_of(tally, "members_not_serving"),
+                       figure_of(tally, "faults_lasting").worst == 0);
         fputs(".", out);
     } else if (tally->needs) {
         fprintf(out, "Not measured: %s.", tally->needs);

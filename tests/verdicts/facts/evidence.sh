@@ -74,6 +74,12 @@ lacks served
 verdict 0 "$wipe; spawn(function() expect(not cli:put('k', 'w')) end); sleep(20)"
 verdict 0 "spawn(function() sleep(1); $wipe; expect(not cli:put('k', 'w')) end); sleep(20)"
 
+test_case 'an option that would be dropped'
+verdict 2 '' --scenario other --scenario case
+verdict 2 '' --core-options x
+verdict 0 '' --scenario case --scenario case --seeds 2 --seeds 1 --brief
+says 'note: no workload was checked'
+
 test_case 'a fault without settings'
 for call in 'c[1]:disk {}' 'c[1]:clock {}' 'c:link(c[1], c[2], {})' 'c:network {}'; do
     verdict 3 "$call; cli:put('k', 'v')"
