@@ -89,7 +89,7 @@ measures 0 'tolerance = "lossy", checks = { durability = false },' '
     for _, m in ipairs(c:members()) do m:crash() end
     c:restore(backup)'
 reports "m['leader']['writes_lost'] >= 12"
-says "acknowledged writes were lost in 3 of 3 runs"
+reports "'acknowledged writes were lost in 3 of 3 runs' in m['leader']['sentence']"
 
 test_case "a member that stays down is not called recovered"
 measures 0 '' 'leader:crash(); sleep(3*s)'

@@ -72,7 +72,7 @@ enum check_error_meaning check_error_field_meaning(const struct check_datum *dat
     if (datum->kind == CHECK_DATUM_MAP && datum->count == 0) {
         return CHECK_ERROR_FAILURE; /* That is how Go writes most of its errors. */
     }
-    char text[LETTERS_MAX + 1];
+    char text[LETTERS_MAX + 1] = "";
     normalise(datum->text, text);
     if (is_success(text, false)) {
         return CHECK_ERROR_NONE;

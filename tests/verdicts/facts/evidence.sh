@@ -77,8 +77,11 @@ verdict 0 "spawn(function() sleep(1); $wipe; expect(not cli:put('k', 'w')) end);
 test_case 'an option that would be dropped'
 verdict 2 '' --scenario other --scenario case
 verdict 2 '' --core-options x
-verdict 0 '' --scenario case --scenario case --seeds 2 --seeds 1 --brief
-says 'note: no workload was checked'
+verdict 0 '' --scenario case --scenario case --seeds 2 --seeds 1
+
+test_case '--brief shows notes'
+echo 'scenario "idle" { seeds = 1, run = function(c) c:await_leader() end }' >idle.lua
+ends_saying 0 'note: no workload was checked' run idle.lua --brief
 
 test_case 'a fault without settings'
 for call in 'c[1]:disk {}' 'c[1]:clock {}' 'c:link(c[1], c[2], {})' 'c:network {}'; do
