@@ -58,6 +58,10 @@ struct kubernetes_object *kubernetes_find(const struct kubernetes_pod *pod, cons
 void kubernetes_check_fields(struct compose_reader *reader, const struct compose_node *node,
                              const char *kind);
 
+/* --- validation.c --- */
+
+void kubernetes_validate(struct compose_reader *reader, const struct kubernetes_object *object);
+
 /* --- values.c: `map` may be NULL --- */
 
 /* The entry with this key; NULL if it is missing or null. */

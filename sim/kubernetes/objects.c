@@ -190,6 +190,7 @@ static void add_document(struct loading *loading, const struct compose_node *nod
                                              .space = kubernetes_text(metadata, "namespace", NULL),
                                              .node = node,
                                              .spec = compose_get(node, "spec")};
+        kubernetes_validate(reader, object);
         *loading->end = object;
         loading->end = &object->next;
     }

@@ -271,10 +271,7 @@ static void read_mount(const struct kubernetes_container *container, const struc
     const struct compose_node *volume =
         claim ? claim : kubernetes_named(kubernetes_list(pod->spec, "volumes"), mount.name);
     if (!volume) {
-        compose_refuse(reader, node->line,
-                       "volumeMounts: found no volume \"%.100s\"; add it to volumes or volumeClaimTemplates",
-                       mount.name);
-        return;
+        return; /* validation.c has refused it. */
     }
     json_t *place = kubernetes_placed(reader, volume->line, volume);
     kubernetes_set_text(reader, place, "name", mount.name);

@@ -153,8 +153,8 @@ local function record_gap(probe, name, from, to)
     if time > from and time - last > resolution then count = count + 1 end
     last = time
   end
-  if is_write then record("write_stops", count) end
   record(name .. "_gap", longest > resolution and longest or 0)
+  if is_write then record("write_stops", count) end
   local silence = to - (times[#times - 1] or from)
   record(name .. "s_not_resumed", silence > TIMEOUT * probe.unit and 1 or 0)
 end
@@ -271,8 +271,8 @@ end
 ---@field fits_mode? boolean
 
 ---The function may wait before its fault or after its repair, so the times come from the faults' own spans.
----@type fun(called: number, returned: number, is_running: boolean): faultline.measured_fault
-local function find_fault(called, returned, is_running)
+---@type fun(called: number, returned: number, is_running: boolean, is_alone: boolean): faultline.measured_fault
+local function find_fault(called, returned, is_running, is_alone)
   local spans, mode = native.fault_spans() ---@type { from: number, to: number?, mode: string? }[], string?
   local found = { fits_mode = not mode or (mode == "bootstrap" and not is_running) }
   for _, span in ipairs(spans) do
@@ -283,7 +283,8 @@ local function find_fault(called, returned, is_running)
       found.is_lasting = found.is_lasting or not span.to
       -- A cut is also a way for members to fail.
       local is_cut = span.mode == "partition"
-      local fits = span.mode == mode or (is_cut and mode ~= "bootstrap")
+      local fits = span.mode == mode or (is_cut and mode ~= "bootstrap") or (is_alone and mode == "leader" and
+        span.mode == "majority")
       found.fits_mode = found.fits_mode or (fits and not (is_cut and span.to == span.from))
     elseif span.from < called and span.to and span.to >= called and span.to <= returned then
       found.has_begun_earlier = true
@@ -315,7 +316,7 @@ return function(c, fault)
   local called = now()
   fault()
   local returned = now()
-  local found = find_fault(called, returned, is_running)
+  local found = find_fault(called, returned, is_running, #members == 1)
   if found.has_begun_earlier and not found.from then
     error("c:measure_failure: found a fault that began before the call, expected the function to inject it", 0)
   end
@@ -337,7 +338,7 @@ return function(c, fault)
   if probe.lease then record("leases_not_expired", probe.lease.gone and 0 or 1) end
   if probe.lease and probe.lease.gone then record("lease_overrun_time", probe.lease.gone - probe.lease.due) end
   if probe.renewed then probe.renewed:revoke() end
-  record("faults_lasting", find_fault(called, returned, is_running).is_lasting and 1 or 0)
+  record("faults_lasting", find_fault(called, returned, is_running, #members == 1).is_lasting and 1 or 0)
   record("faults_of_other_mode", found.from and not found.fits_mode and 1 or 0)
   record("faults_missing", found.from and 0 or 1)
 end

@@ -84,6 +84,16 @@ void sim_count_void_power_loss(struct sim_world *world, uint64_t count)
     record->voided[SIM_KIND_POWER_OFF] += count < left ? count : left;
 }
 
+void sim_count_void_cuts(struct sim_world *world)
+{
+    struct sim_fault_record *record = world->faults;
+    for (uint32_t slot = record->count; slot-- > 0 && record->entries[slot].from_ns == world->now_ns;) {
+        enum sim_fault_kind kind = record->entries[slot].kind;
+        bool is_cut = kind == SIM_KIND_CUT || kind == SIM_KIND_ISOLATE || kind == SIM_KIND_PARTITION;
+        record->voided[kind] += is_cut && record->entries[slot].to_ns > world->now_ns;
+    }
+}
+
 void sim_count_nemesis(struct sim_world *world)
 {
     world->faults->has_nemesis = true;

@@ -45,7 +45,7 @@ spec:
         env: [{name: PASSWORD, valueFrom: {secretKeyRef: {name: login, key: password}}}]
         readinessProbe: {tcpSocket: {port: 7000}, periodSeconds: 1}
         volumeMounts: [{name: data, mountPath: /data}]
-  volumeClaimTemplates: [{metadata: {name: data}}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
 END
 } >pods.yaml
 

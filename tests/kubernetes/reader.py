@@ -237,6 +237,25 @@ class Refusals(Case):
         self.refuses("apiVersion: v2\nname: etcd\nversion: 1.0.0\n", "v2", "helm template")
         self.refuses("Pulled: chart\n---\n" + SOUND, "Pulled", "without apiVersion")
 
+    def test_what_the_api_server_rejects(self) -> None:
+        command = "        command: [etcd]\n"
+        for old, new, where, cause in (
+                ("  clusterIP: None\n", "  clusterIP: None\n  type: NodePort\n", "NodePort", "headless"),
+                ("port: 2380}", "port: 2379}", "name: peer,", "2379/TCP twice"),
+                ("name: peer, ", "", "name: client", "needs a name"),
+                ("{labels: {app: store}}", "{labels: {app: store, chart: a+b}}", "a+b", "value of chart"),
+                ("name: probes", "name: metrics-and-probes", "metrics-and", "at most 15"),
+                ("- metadata: {name: data}", "- metadata: {name: my_data}", "my_data", "rejects"),
+                (", resources: {requests: {storage: 1Gi}}", "", "accessModes", "needs a size"),
+                ("  replicas:", "  updateStrategy: {type: OnDelete, rollingUpdate: {}}\n  replicas:", "OnDelete", "remove"),
+                ("      containers:", "      initContainers: [{name: etcd, image: a}]\n      containers:", "- name: etcd", "twice"),
+                (command, command + "        lifecycle: {preStop: {sleep: {seconds: 31}}}\n", "preStop", "exceeds"),
+                (command, command + "        resources: {requests: {cpu: 2}, limits: {cpu: 1}}\n", "cpu", "exceeds")):
+            with self.subTest(new):
+                self.refuses(changed(old, new), where, cause)
+        read(changed(command, command + "        resources: {requests: {cpu: 700m}, limits: {cpu: 0.7}}\n"))
+        read(changed("port: 2380}", "port: 2379, protocol: UDP}"))
+
     def test_all_are_listed_at_once(self) -> None:
         text = changed("serviceName", "servicename", changed("port: probes}}", "port: none}}"))
         self.assertEqual(len(dump(text).stderr.splitlines()), 2)

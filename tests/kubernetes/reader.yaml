@@ -121,3 +121,4 @@ spec:
           - downwardAPI: {items: [{path: space, fieldRef: {fieldPath: metadata.namespace}}]}
   volumeClaimTemplates:
   - metadata: {name: data}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}

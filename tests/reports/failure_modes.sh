@@ -111,6 +111,9 @@ reports "m['leader']['fault_s'] == 10 and m['leader']['recovery_s'] < 4 and m['l
 test_case "the fault is timed, not the function"
 measures 0 '' 'sleep(5); leader:crash(); sleep(4); leader:restart(); sleep(5)'
 reports "m['leader']['fault_s'] == 4 and m['leader']['sentence'].startswith('Writes stopped')"
+says 'write gap'
+measures 0 'cluster = { members = 1 },' 'leader:crash(); sleep(4); leader:restart()'
+reports "m['leader']['sentence'].startswith('Writes stopped')"
 runs 2 'began before the call' 'local m = c:await_leader(); m:crash(); c:measure_failure(function() m:restart() end)'
 
 test_case "the sentence says if the fault is of another kind, lasts or recurs"

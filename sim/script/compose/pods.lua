@@ -93,7 +93,15 @@ end
 local function terminate(pod, kind, text)
   native.begin_span(pod.number, kind, text)
   pod.is_terminating = true
-  if operation and pod.is_member then operation.victim = pod end
+  if not (operation and pod.is_member) then return end
+  operation.victim = pod
+  if kind ~= "evict" or native.count_faults() ~= operation.fault_count then return end
+  -- A new pod may start within an instant here, but a real one must first be scheduled and get its volume.
+  local staying, members = 0, select(2, count_serving())
+  for _, other in ipairs(pods) do
+    if other.is_member and other.exists and not other.is_terminating then staying = staying + 1 end
+  end
+  if staying <= members // 2 then findings.see_lost_quorum(pod, kind, staying, members) end
 end
 
 ---As `kubectl drain` does, it repeats a refused eviction.

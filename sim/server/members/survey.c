@@ -22,6 +22,8 @@
 #define SCRIPT_NS (30 * SERVER_SECOND) /* For an entry script to reach the server. */
 #define CHILD_NS (3 * SERVER_SECOND)   /* An entry script may first run a temporary server, to set it up. */
 
+enum { START_COUNT_MAX = 20 };
+
 struct candidate {
     struct sim_machine *machine;
     struct server_found found;
@@ -137,14 +139,34 @@ static bool runs_server(const struct candidate *candidate)
     return linux_kernel_is_listening(server_node_of(candidate->machine)->kernel, settings->client_port);
 }
 
-static bool is_decided(const struct candidate *candidate, uint64_t now_ns)
+static bool has_member(const struct server_survey *survey)
 {
+    for (uint32_t slot = 0; slot < survey->server.project->count; slot++) {
+        if (runs_server(&survey->candidates[slot])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A manifest is given for its servers, so until one is found, any pod is expected to run one. */
+static bool is_awaited_pod(const struct server_survey *survey, const struct candidate *candidate)
+{
+    return candidate->found.service->pod && !is_excluded(candidate) && !has_member(survey);
+}
+
+static bool is_decided(const struct server_survey *survey, const struct candidate *candidate)
+{
+    uint64_t now_ns = survey->world->now_ns;
     const struct sim_machine *machine = candidate->machine;
     if (runs_server(candidate)) {
         return candidate->server_pid == 1 || now_ns - candidate->executed_ns >= CHILD_NS;
     }
     if (is_excluded(candidate) || has_completed(candidate)) {
         return true;
+    }
+    if (is_awaited_pod(survey, candidate) && machine->life < START_COUNT_MAX) {
+        return false;
     }
     return machine->has_started && !json_is_true(declaration_of(candidate)) &&
            now_ns - candidate->started_ns >= SCRIPT_NS;
@@ -170,7 +192,7 @@ static void boot(struct server_survey *survey)
         uint32_t decided_count = 0;
         for (uint32_t slot = 0; slot < project->count; slot++) {
             start_if_due(survey, &survey->candidates[slot]);
-            decided_count += is_decided(&survey->candidates[slot], world->now_ns);
+            decided_count += is_decided(survey, &survey->candidates[slot]);
         }
         if (decided_count == project->count) {
             return;
@@ -202,6 +224,13 @@ static bool collect(const struct server_survey *survey, const char *product, str
                                 "it has member: true, but did not start %s in a trial boot; run the file "
                                 "without --server to see its output",
                                 product);
+        }
+        if (is_awaited_pod(survey, candidate)) {
+            return service_fail(
+                project, service, service->settings, error,
+                "no pod started %s in a trial boot; run the file without --server to see why, or "
+                "declare an application with the annotation x-faultline: \"member: false\"",
+                product);
         }
         if (!runs_server(candidate)) {
             continue;

@@ -83,6 +83,11 @@ test_case '--brief shows notes'
 echo 'scenario "idle" { seeds = 1, run = function(c) c:await_leader() end }' >idle.lua
 ends_saying 0 'note: no workload was checked' run idle.lua --brief
 
+test_case 'a cut that lasts no time'
+verdict 3 'c:isolate(c[1]); c:heal(); cli:put("k", "v")'
+verdict 3 'c:partition({ c[1] }, { c[2], c[3] }); c:heal(); cli:put("k", "v")'
+verdict 0 'c:isolate(c[1]); c:heal(); c:isolate(c[2]); sleep(1); c:heal(); cli:put("k", "v")'
+
 test_case 'a fault without settings'
 for call in 'c[1]:disk {}' 'c[1]:clock {}' 'c:link(c[1], c[2], {})' 'c:network {}'; do
     verdict 3 "$call; cli:put('k', 'v')"
