@@ -165,9 +165,10 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
         [SCRIPT_INPUT_POINT] =
             {"",
              ": the injection point never fired in any run; correct its point or options, or run more seeds"},
-        [SCRIPT_INPUT_OWN_FAULT] = {"the fault ",
-                                    " had nothing to act on in any run; add a workload that it can hit, keep "
-                                    "the program's data in /data, or run more seeds"},
+        [SCRIPT_INPUT_OWN_FAULT] =
+            {"the fault ",
+             " had nothing to act on in any run; let it last, add a workload that it can hit, keep "
+             "the program's data in /data, or run more seeds"},
         [SCRIPT_INPUT_INJECTOR] = {"", " injected no fault in any run; check its arguments or its timing"},
         [SCRIPT_INPUT_MODE] = {"\"", "\" has a failure_mode, but no run completed a measurement; inject the "
                                      "fault inside c:measure_failure"},

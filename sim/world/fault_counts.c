@@ -84,16 +84,6 @@ void sim_count_void_power_loss(struct sim_world *world, uint64_t count)
     record->voided[SIM_KIND_POWER_OFF] += count < left ? count : left;
 }
 
-void sim_count_void_cuts(struct sim_world *world)
-{
-    struct sim_fault_record *record = world->faults;
-    for (uint32_t slot = record->count; slot-- > 0 && record->entries[slot].from_ns == world->now_ns;) {
-        enum sim_fault_kind kind = record->entries[slot].kind;
-        bool is_cut = kind == SIM_KIND_CUT || kind == SIM_KIND_ISOLATE || kind == SIM_KIND_PARTITION;
-        record->voided[kind] += is_cut && record->entries[slot].to_ns > world->now_ns;
-    }
-}
-
 void sim_count_nemesis(struct sim_world *world)
 {
     world->faults->has_nemesis = true;
@@ -209,10 +199,31 @@ bool sim_has_fault_kind(const struct sim_world *world, enum sim_fault_kind kind)
     return was_injected;
 }
 
+/* Was each such fault undone in the instant in which it began? A power loss is void for another reason. */
+static bool never_lasted(const struct sim_fault_record *record, enum sim_fault_kind kind)
+{
+    return kind != SIM_KIND_POWER_OFF && record->voided[kind] > 0 &&
+           record->voided[kind] == record->injected[kind];
+}
+
+static bool has_lasting_kind(const struct sim_fault_record *record)
+{
+    for (uint32_t slot = 0; slot < record->count; slot++) {
+        if (!never_lasted(record, record->entries[slot].kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_fault_kind_is_due(const struct sim_world *world, enum sim_fault_kind kind)
 {
     const struct sim_fault_record *record = world->faults;
     const struct sim_fault_row *row = sim_fault_row(kind);
+    /* Beside other faults, this is only a note: released scenarios may replace one fault by another at once. */
+    if (never_lasted(record, kind)) {
+        return !has_lasting_kind(record);
+    }
     /* A loss rate acts on every packet, even if chance spares them all. */
     if (!row->method || row->evidence == SIM_EVIDENCE_LOST_MESSAGE) {
         return false;
@@ -227,6 +238,12 @@ bool sim_fault_kind_is_due(const struct sim_world *world, enum sim_fault_kind ki
 
 void sim_fault_counts_conclude(struct sim_world *world)
 {
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        if (never_lasted(world->faults, kind)) {
+            check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                        "the fault %s was undone before any time had passed", sim_fault_kind_name(kind));
+        }
+    }
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         if (machine->disk) {
             sim_note_disk_fault_end(machine);

@@ -19,8 +19,6 @@ bool sim_is_injected(uint32_t number);
 void sim_count_fault(struct sim_world *world, const char *kind);
 /* Counts a request that changes the membership, the leader or a member's files. */
 void sim_count_operation(struct sim_world *world, enum sim_ask ask);
-/* The scenario is about to heal the network. Cuts of this same instant have then had no effect. */
-void sim_count_void_cuts(struct sim_world *world);
 /* A client's request has reached a member. */
 void sim_count_request(struct sim_world *world, const struct wire_request *request);
 /* Counts a kind that consists of other faults, provided that one of those was injected in this instant. */

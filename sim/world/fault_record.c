@@ -130,8 +130,19 @@ static bool has_seen_disk_error(const struct sim_world *world, const struct sim_
     return damage->error_count > 0 && damage->error_ns >= entry->from_ns;
 }
 
+/* Has the scenario undone the fault before it could act? A crash acts at once, and so does the pause of a real
+ * program, which interrupts its system calls. */
+static bool is_undone_at_once(const struct sim_world *world, const struct sim_fault_entry *entry)
+{
+    enum sim_fault_undo undo = sim_fault_row(entry->kind)->undo;
+    bool needs_time = undo == SIM_UNDO_HEAL || undo == SIM_UNDO_RELEASE || undo == SIM_UNDO_SETTING ||
+                      (undo == SIM_UNDO_RESUME && !sim_world_can(world, SIM_CAN_PROCESSES));
+    return needs_time && entry->from_ns == world->now_ns && !world->faults->is_healing;
+}
+
 static void end(struct sim_world *world, struct sim_fault_entry *entry)
 {
+    world->faults->voided[entry->kind] += is_undone_at_once(world, entry);
     assert(entry->to_ns > world->now_ns);
     entry->to_ns = world->now_ns;
     if (sim_fault_row(entry->kind)->evidence == SIM_EVIDENCE_FAILED_OPERATION) {

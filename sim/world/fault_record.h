@@ -42,6 +42,7 @@ struct sim_fault_record {
     uint64_t voided[SIM_KIND_COUNT]; /* Of those, how many turned out to have nothing to act on. */
     bool was_missed[SIM_KIND_COUNT]; /* One was asked for, and had nothing to be injected into. */
     bool has_nemesis;
+    bool is_healing;                      /* The final healing has begun. */
     bool has_own_order;                   /* The deployment starts its members in turn, which is no fault. */
     uint64_t stalled_until_ns;            /* Of any disk, */
     bool has_write_during_stall;          /* and whether a client has sent a write meanwhile. */

@@ -63,6 +63,7 @@ static void heal_timer(struct sim_machine *machine)
 
 void sim_world_heal_all(struct sim_world *world)
 {
+    world->faults->is_healing = true;
     sim_loads_stop_all(world);
     uint64_t actions = world->cost.operator_actions;
     sim_network_heal(world);

@@ -148,7 +148,6 @@ int script_cluster_release(lua_State *lua)
 int script_cluster_heal(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "heal");
-    sim_count_void_cuts(run->world);
     sim_heal(run->world);
     return 0;
 }

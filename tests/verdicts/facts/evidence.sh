@@ -83,7 +83,12 @@ test_case '--brief shows notes'
 echo 'scenario "idle" { seeds = 1, run = function(c) c:await_leader() end }' >idle.lua
 ends_saying 0 'note: no workload was checked' run idle.lua --brief
 
-test_case 'a cut that lasts no time'
+test_case 'a fault that lasts no time'
+verdict 3 'c[1]:pause(); c[1]:resume(); cli:put("k", "v")'
+verdict 3 'c[1]:slow(5); c[1]:slow(1); cli:put("k", "v")'
+verdict 3 'c:network { loss = 0.5 }; c:network { loss = 0 }; cli:put("k", "v")'
+verdict 0 'c:isolate(c[1]); c:heal(); c[1]:crash(); c[1]:restart(); cli:put("k", "v")'
+says 'the fault isolate was undone'
 verdict 3 'c:isolate(c[1]); c:heal(); cli:put("k", "v")'
 verdict 3 'c:partition({ c[1] }, { c[2], c[3] }); c:heal(); cli:put("k", "v")'
 verdict 0 'c:isolate(c[1]); c:heal(); c:isolate(c[2]); sleep(1); c:heal(); cli:put("k", "v")'
