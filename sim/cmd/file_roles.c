@@ -183,8 +183,8 @@ static void note_word(const char *word)
 }
 
 /* A later value replaces an earlier one, which is how users override a script's defaults. For these options, the
- * command would then pass without testing part of what it was given. */
-static bool check_repetitions(const char *command, const struct use *uses, size_t count)
+ * user may have meant both. */
+static void warn_of_repetitions(const char *command, const struct use *uses, size_t count)
 {
     static const char *const single[] = {"--server-args", "--core-options", "--scenario", "--filter", "--tag",
                                          "--claim",       "--exhaust",      "--model",    NULL};
@@ -194,23 +194,17 @@ static bool check_repetitions(const char *command, const struct use *uses, size_
             found += strcmp(uses[i].option, *option) == 0;
         }
         if (found > 1) {
-            fprintf(stderr,
-                    "faultline %s: %s: found %zu values, expected one, since only the last would apply\n",
-                    command, *option, found);
-            return false;
+            fprintf(stderr, "faultline %s: warning: %s has %zu values; only the last applies\n", command,
+                    *option, found);
         }
     }
-    return true;
 }
 
 bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count, char *const *given)
 {
     struct use *uses = campaign_alloc(((size_t)count + 1) * sizeof *uses);
     size_t use_count = find_uses(arguments, count, given, uses);
-    if (!check_repetitions(arguments->command, uses, use_count)) {
-        free(uses);
-        return false;
-    }
+    warn_of_repetitions(arguments->command, uses, use_count);
     bool has_db = false;
     for (size_t i = 0; i < use_count; i++) {
         has_db |= uses[i].role == ROLE_RESULTS;
