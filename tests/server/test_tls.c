@@ -90,6 +90,29 @@ Test(server_tls, an_unknown_key_or_suite_is_opaque)
     cr_assert_not(replay(true, FLIGHT_MAX));
 }
 
+static bool reads_cut_record(size_t kept_bytes, uint8_t next_size)
+{
+    const uint8_t next[64] = {23, 3, 3, 0, next_size};
+    struct base_buffer plain = {.allocator = &server_memory};
+    struct tls_tap *tap = tls_tap_new(&draws, true);
+    for (int i = 0; i < FLIGHTS; i++) {
+        size_t size = flights[i].size - (i == FLIGHTS - 1 ? sizeof "pong" + 21 - kept_bytes : 0);
+        cr_assert(tls_tap_feed(tap, i % 2 == 0, (struct base_bytes){flights[i].bytes, size}, &plain));
+    }
+    bool is_read = tls_tap_feed(tap, false, (struct base_bytes){next, 5U + next_size}, &plain);
+    cr_assert_eq(plain.size, 4);
+    tls_tap_free(tap);
+    base_buffer_release(&plain);
+    return is_read;
+}
+
+Test(server_tls, only_an_alert_may_follow_a_write_that_timed_out)
+{
+    converse("TLS_AES_128_GCM_SHA256");
+    cr_assert(reads_cut_record(0, 19) && reads_cut_record(10, 19));
+    cr_assert_not(reads_cut_record(0, 20) || reads_cut_record(10, 20));
+}
+
 Test(server_tls, damage_never_yields_wrong_text)
 {
     struct sim_random random;

@@ -27,6 +27,7 @@
 #include <stdlib.h>
 
 enum { RECORD_HANDSHAKE = 22, RECORD_DATA = 23, RECORD_HEAD = 5, TAG_BYTES = 16, NONCE_BYTES = 12 };
+enum { ALERT_BYTES = RECORD_HEAD + 3 + TAG_BYTES };
 enum { MESSAGE_FINISHED = 20, MESSAGE_HEAD = 4, MESSAGE_BYTES_MAX = 1 << 16 };
 enum { EXTENSION_KEY_SHARE = 51, GROUP_P256 = 23, GROUP_P384 = 24, GROUP_X25519 = 29 };
 enum { SUITE_AES_128 = 0x1301, SUITE_CHACHA = 0x1303 };
@@ -360,6 +361,16 @@ static bool read_record(struct tls_tap *tap, int side, uint8_t *record, size_t s
            read_handshake(tap, side, body);
 }
 
+/* A write that times out leaves part of a record or none of it, and the writer's closing alert follows. The peer
+ * cannot read that record either, so the checkers miss nothing. */
+static bool ends_with_alert(const struct direction *direction)
+{
+    static const uint8_t head[RECORD_HEAD] = {RECORD_DATA, 3, 3, 0, ALERT_BYTES - RECORD_HEAD};
+    const struct base_buffer *records = &direction->records;
+    return direction->phase == CARRIES_DATA && records->size >= ALERT_BYTES &&
+           memcmp(records->data + records->size - ALERT_BYTES, head, sizeof head) == 0;
+}
+
 bool tls_tap_feed(struct tls_tap *tap, bool is_from_client, struct base_bytes bytes, struct base_buffer *out)
 {
     int side = is_from_client ? CLIENT : SERVER;
@@ -368,6 +379,7 @@ bool tls_tap_feed(struct tls_tap *tap, bool is_from_client, struct base_bytes by
     if (!tap->is_opaque) {
         server_buffer_add(records, bytes);
     }
+    bool is_closing = ends_with_alert(&tap->from[side]);
     while (!tap->is_opaque && records->size - used >= RECORD_HEAD) {
         uint8_t *record = records->data + used;
         size_t size = (size_t)record[3] << 8 | record[4];
@@ -377,6 +389,10 @@ bool tls_tap_feed(struct tls_tap *tap, bool is_from_client, struct base_bytes by
         }
         tap->is_opaque = !read_record(tap, side, record, size, out);
         used += RECORD_HEAD + size;
+        if (tap->is_opaque && is_closing && records->size - used < ALERT_BYTES) {
+            tap->is_opaque = false;
+            used = records->size;
+        }
     }
     server_buffer_drop(records, used);
     return !tap->is_opaque;
