@@ -88,6 +88,8 @@ one_seed 0 'pod deleted' 1 faults=delete duration=4
 test_case "a pod that is slow to start the server is a member, and one that never does is named"
 manifest sound "$alone; /livenessProbe/d; s/\[etcd\]/[sh, -c, 'sleep 45; exec etcd \"\$@\"', --]/"
 one_seed 0 'the members.*store-0' 1
+manifest sound "/livenessProbe/d; s/\[etcd\]/[sh, -c, 'case \$HOSTNAME in *2) sleep 35; esac; exec etcd \"\$@\"', --]/"
+one_seed 0 'the members.*store-2' 1
 manifest sound "$alone; s/\[etcd\]/[sh, -c, 'exit 1', --]/"
 one_seed 2 'sound.yaml:[0-9]*: store-0: no pod started etcd' 1
 

@@ -149,6 +149,18 @@ static bool has_member(const struct server_survey *survey)
     return false;
 }
 
+static bool has_member_in_set(const struct server_survey *survey, const json_t *pod)
+{
+    for (uint32_t slot = 0; pod && slot < survey->server.project->count; slot++) {
+        const struct candidate *other = &survey->candidates[slot];
+        if (runs_server(other) &&
+            json_equal(json_object_get(other->found.service->pod, "set"), json_object_get(pod, "set"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A manifest is given for its servers, so until one is found, any pod is expected to run one. */
 static bool is_awaited_pod(const struct server_survey *survey, const struct candidate *candidate)
 {
@@ -165,7 +177,9 @@ static bool is_decided(const struct server_survey *survey, const struct candidat
     if (is_excluded(candidate) || has_completed(candidate)) {
         return true;
     }
-    if (is_awaited_pod(survey, candidate) && machine->life < START_COUNT_MAX) {
+    bool is_awaited =
+        is_awaited_pod(survey, candidate) || has_member_in_set(survey, candidate->found.service->pod);
+    if (is_awaited && machine->life < START_COUNT_MAX) {
         return false;
     }
     return machine->has_started && !json_is_true(declaration_of(candidate)) &&
