@@ -665,14 +665,17 @@ void sim_client_disconnect(struct sim_world *world, sim_machine_number client)
 
 void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *frame)
 {
+    /* Also if the member has moved, so that the client never sees the reset. */
+    if (frame->is_reset) {
+        check_client_disconnected(machine->world->check, machine->world->now_ns, machine->number,
+                                  frame->connection);
+    }
     uint32_t endpoint = endpoint_of(machine, frame->from);
     if (endpoint == machine->as_client.endpoint_count) {
         return;
     }
     uint64_t local_ns = sim_machine_now(machine);
     if (frame->is_reset) {
-        check_client_disconnected(machine->world->check, machine->world->now_ns, machine->number,
-                                  frame->connection);
         client_reset(machine->as_client.client, local_ns, endpoint, frame->connection);
         return;
     }
