@@ -1,10 +1,13 @@
 /* A monitor in the background asserts the same thing whatever happens, so it does not show that the author meant the
  * cluster to die. An assertion refers to a lost member only in the scenario's own function, in a task that injects
- * faults, or in a task that one of those has spawned since the loss. */
+ * faults, or in a task that one of those has spawned since the loss. Likewise, any other task asserts only the
+ * outcome of the kinds of request that it has made or looked at. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/assertions.h"
 
+#include "sim/script/catalogue/reliance.h"
 #include "sim/world/evidence/served.h"
+#include "sim/world/evidence/used.h"
 #include "sim/world/fault_spans.h"
 
 uint64_t script_known_losses(const struct script_run *run)
@@ -17,8 +20,22 @@ uint64_t script_known_losses(const struct script_run *run)
     return sim_served_lost_members(run->world) & (is_injecting ? UINT64_MAX : task->known_losses);
 }
 
+void script_request_used(lua_State *lua, const struct wire_request *request)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    if (run && run->current) {
+        run->current->known_workloads |= request ? sim_used_workload_bit(request) : UINT32_MAX;
+    }
+    script_reliance_use(lua, request);
+}
+
 void script_assertion_begun(struct script_run *run)
 {
+    struct script_task *task = run->current;
+    if (task) {
+        task->uses.has_asserted = true;
+        sim_used_asserted(run->world, task->known_losses == UINT64_MAX ? UINT32_MAX : task->known_workloads);
+    }
     run->expects++;
     sim_served_asserted(run->world);
     sim_served_observed(run->world, script_known_losses(run));
@@ -27,5 +44,6 @@ void script_assertion_begun(struct script_run *run)
 /* It has waited for a change, so it is no monitor. */
 void script_assertion_fulfilled(const struct script_run *run)
 {
+    sim_used_asserted(run->world, UINT32_MAX);
     sim_served_observed(run->world, sim_served_lost_members(run->world));
 }

@@ -11,5 +11,7 @@ void script_assertion_begun(struct script_run *run);
 void script_assertion_fulfilled(const struct script_run *run);
 /* The lost members to which an assertion made now can refer, as bits by number. */
 uint64_t script_known_losses(const struct script_run *run);
+/* The script makes this request, or looks at its results. NULL stands for any requests. */
+void script_request_used(lua_State *lua, const struct wire_request *request);
 
 #endif

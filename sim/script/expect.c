@@ -4,6 +4,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/condition.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
@@ -59,6 +60,7 @@ static _Noreturn void fail_expectation(lua_State *lua, const char *condition, co
     if (script_where(lua, &place, NULL)) {
         finding->location = check_finding_text(finding, "%s:%u", place.source->path, (unsigned)place.line);
     }
+    script_reliance_failed(lua);
     script_doom(lua, SCRIPT_VIOLATED, "%s", unplaced.sentence);
 }
 

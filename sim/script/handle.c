@@ -1,6 +1,7 @@
 /* Calls that go on while the scenario does something else. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
 
 #include <stdio.h>
@@ -92,6 +93,7 @@ static int call_await(lua_State *lua)
 {
     const struct handle_object *handle = script_object_self(lua, &script_handle_class, "await");
     struct script_wait *wait = script_wait_begin(lua, "handle:await");
+    script_request_used(lua, NULL);
     wait->is_true = is_done;
     wait->object = handle;
     return script_wait(lua, wait, UINT64_MAX, end_await);

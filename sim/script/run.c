@@ -4,6 +4,7 @@
 #include "sim/base/budget.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/server_boot.h"
 #include "sim/script/catalogue/catalogue.h"
@@ -199,6 +200,7 @@ int script_wait_call(lua_State *lua, const char *what, sim_machine_number client
 {
     struct script_wait *wait = script_wait_begin(lua, what);
     struct script_run *run = script_state_of(lua)->run;
+    script_request_used(lua, request);
     wait->is_waiting = true; /* It may be answered at once. */
     if (member == 0) {
         (void)sim_client_call(run->world, client, request, on_answer, wait);
@@ -234,6 +236,7 @@ int script_wait_lock(lua_State *lua, const char *what, sim_machine_number client
 {
     struct script_wait *wait = script_wait_begin(lua, what);
     wait->is_waiting = true;
+    script_request_used(lua, NULL);
     (void)sim_client_lock(script_state_of(lua)->run->world, client, name, lease, within_ns, on_locked, wait);
     script_state_of(lua)->has_waited = true;
     return lua_yieldk(lua, 0, (lua_KContext)wait, then);
@@ -291,6 +294,7 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
         check_finding_free(run->failed_expectation);
         run->failed_expectation = NULL;
     }
+    script_reliance_failed(lua);
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
 
@@ -598,8 +602,9 @@ static int set_up(lua_State *lua)
     }
     if (setup->evidence) {
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
+        run->reliance = script_reliance_new();
         setup->continuation = script_continuation_new(sim_world_check(run->world), setup->evidence,
-                                                      script_catalogue_bugs(script_target(lua)));
+                                                      script_catalogue_bugs(script_target(lua)), run->reliance);
     }
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),

@@ -50,6 +50,12 @@ struct script_task {
     bool is_supervisor; /* It keeps services running, and is never abandoned. */
     bool has_only_output; /* A callback for a line of output, which has not waited for anything else yet. */
     uint64_t known_losses; /* See assertions.c. */
+    uint32_t known_workloads; /* Likewise. */
+    struct {
+        size_t first, first_of_line;
+        struct script_place place;
+        bool has_asserted;
+    } uses; /* See catalogue/reliance.c. */
 };
 
 enum { SCRIPT_REFUSALS = 8 };
@@ -104,6 +110,7 @@ struct script_run {
     uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
     struct script_claim_block *claim_blocks; /* The newest first. */
     uint64_t faults_before_task;             /* Their total when the current task was resumed. */
+    struct script_reliance *reliance;        /* NULL unless the target has a catalogue. */
 };
 
 /* The run under way; an error when a file is only read. */

@@ -32,18 +32,35 @@ write_case "local cli = c:client(); local revision = cli:txn { success = { { 'pu
 on_etcd 0 'disabled after a known finding: watch' run case.lua --known shipped
 ! grep 'watch.* disabled after' out || fail "a bug in one watch disables the checks of all"
 
-# after_watch_bug MESSAGE: sets `found` to the checkers of the new findings, if an expectation fails after that bug.
-after_watch_bug() {
-    sed "s/sleep(1\*s)/& expect(false, '$1')/" case.lua >later.lua
+# after_bug CODE: sets `found` to the checkers of the new findings, if this code follows the bug.
+after_bug() {
+    sed "s/sleep(1\*s)/&\n$1/" case.lua >later.lua
     "$faultline" run later.lua --known shipped --json later.json --server etcd --server-binary "$etcd" >out 2>&1 || true
     found=$(python3 -c 'import json
 print([f["checker"] for f in json.load(open("later.json"))["findings"] if not f["known"]])')
 }
-test_case "a known bug excuses an expectation that may rely on its watch"
-after_watch_bug 'the cache is current'
-is "new findings" "$found" "[]"
+test_case "a known bug excuses an expectation that relies on its watch"
+for code in 'expect(false)' "expect(cli:get('k') == 'x')" "local v = cli:get('k')\n cli:get('a')\n expect(v == 'x')"; do
+    after_bug "$code"
+    is "new findings of $code" "$found" "[]"
+done
+test_case "it excuses no expectation about another key"
+for code in "expect(cli:get('a'))" "expect(cli)\n local v = cli:get('a')\n expect(v)" \
+    "eventually(function() return cli:get('a') end, { within = 1 })"; do
+    after_bug "$code"
+    is "new findings of $code" "$found" "['expect']"
+done
 test_case "it excuses no expectation that the catalogue lists as independent"
-after_watch_bug 'a member recovers the alarms'
+after_bug "expect(false, 'a member recovers the alarms')"
+is "new findings" "$found" "['expect']"
+
+test_case "a lease's bug excuses expectations about that lease and its keys, and no others"
+sed 's/seeds = 10/seeds = 1/; s/sleep(8\*s)/&; sleep(1*s)/' "$root/scenarios/servers/etcd/renewal-by-deposed-leader.lua" >case.lua
+for code in "expect(client:get('k'))" 'expect(lease:ttl())'; do
+    after_bug "$code"
+    is "new findings of $code" "$found" "[]"
+done
+after_bug "expect(client:get('a'))"
 is "new findings" "$found" "['expect']"
 
 test_case "conditions"

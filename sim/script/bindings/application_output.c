@@ -214,6 +214,7 @@ int script_output_await(lua_State *lua, sim_machine_number machine)
     wait->object = pattern;
     wait->number = machine;
     wait->within_ns = within_ns;
+    script_request_used(lua, NULL);
     script_assertion_begun(run);
     return script_wait(lua, wait, sim_world_now(run->world) + within_ns, end_await);
 }

@@ -1,5 +1,6 @@
 /* c:exec: runs one of a server's own programs as a simulated process. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
 
@@ -83,6 +84,7 @@ int script_cluster_exec(lua_State *lua)
     }
     read_arguments(lua, arguments);
     struct script_wait *wait = script_wait_begin(lua, path.call);
+    script_request_used(lua, NULL);
     command.context = wait;
     script_check_done(lua, path.call, script_target(lua)->execute(run->world, &command));
     return script_wait(lua, wait, UINT64_MAX, push_result);

@@ -1,5 +1,6 @@
 /* c:http: one HTTP request over the simulated network. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
@@ -150,6 +151,7 @@ int script_cluster_http(lua_State *lua)
         request.headers = read_headers(lua, is_json);
     }
     struct script_wait *wait = script_wait_begin(lua, path.call);
+    script_request_used(lua, NULL);
     request.context = wait;
     wait->sent_ns = sim_world_now(run->world);
     wait->is_write = strcmp(request.method, "GET") != 0 && strcmp(request.method, "HEAD") != 0;

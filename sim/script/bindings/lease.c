@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
 
 #include <stdio.h>
@@ -57,6 +58,7 @@ static struct lease_object *self(lua_State *lua, const char *method, struct sim_
 {
     struct lease_object *lease = script_object_self(lua, &script_lease_class, method);
     *world = script_run_check(lua, method)->world;
+    script_request_used(lua, &(struct wire_request){.kind = WIRE_LEASE_KEEPALIVE, .lease = (int64_t)lease->head.number});
     return lease;
 }
 

@@ -2,6 +2,7 @@
 #include "sim/world/client/load.h"
 
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/world/evidence/used.h"
@@ -141,6 +142,7 @@ static void get_load(lua_State *lua, const void *object, size_t field)
 {
     const struct load_object *load = object;
     struct sim_load_counts counts;
+    script_request_used(lua, NULL);
     sim_load_counts(load->load, &counts);
     uint64_t value = 0;
     switch ((enum load_field)field) {

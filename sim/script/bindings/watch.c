@@ -2,6 +2,7 @@
 #include "core/kv/watch.h"
 
 #include "sim/script/api.h"
+#include "sim/script/assertions.h"
 #include "sim/script/needs.h"
 #include "sim/script/bindings/client.h"
 
@@ -17,6 +18,7 @@ struct batch {
 struct watch {
     struct script_run *run;
     sim_machine_number client;
+    struct wire_request request;
     uint64_t number;
     int64_t revision;
     struct batch *first, **end;
@@ -126,7 +128,10 @@ int script_client_watch(lua_State *lua)
                        (flags[2] ? KV_WATCH_PROGRESS : 0u) | (filter == 0 ? KV_WATCH_NO_PUT : 0u) |
                        (filter == 1 ? KV_WATCH_NO_DELETE : 0u);
     struct watch *watch = base_arena_alloc(run->arena, sizeof *watch);
-    *watch = (struct watch){.run = run, .client = client};
+    *watch = (struct watch){.run = run, .client = client, .request = request};
+    watch->request.op.key = base_arena_copy(run->arena, request.op.key);
+    watch->request.op.range_end = base_arena_copy(run->arena, request.op.range_end);
+    script_request_used(lua, &request);
     watch->end = &watch->first;
     watch->number = sim_client_watch(run->world, client, &request, on_batch, watch);
     lua_settop(lua, 1);
@@ -179,6 +184,7 @@ static int end_next(lua_State *lua, int status, lua_KContext context)
     const struct watch_object *object = script_object_at(lua, 1, &script_watch_class);
     struct watch *watch = object->watch;
     (void)status;
+    script_request_used(lua, &watch->request);
     if (watch->first) {
         push_event(lua, peek(watch));
         take(watch);
@@ -242,6 +248,7 @@ static void get_watch(lua_State *lua, const void *object, size_t field)
 {
     const struct watch_object *watch = object;
     (void)field;
+    script_request_used(lua, &watch->watch->request);
     lua_pushinteger(lua, watch->watch->revision);
 }
 

@@ -1,6 +1,6 @@
 /* A bug that harms one lease, one watch or one reply leaves its checker enabled. Later findings about that lease or
- * watch belong to the bug, and any other must be identified by itself. A failed expectation does not say what it relied
- * on, so it belongs to the bug too, unless the catalogue lists it as independent. Other bugs disable what a --known
+ * watch belong to the bug. So does a failed expectation that relied on
+ * them (reliance.c), unless the catalogue lists it as independent. Other bugs disable what a --known
  * signature would, for every checker that their entry names.
  * If one of those findings would end the run, so does the bug. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -16,6 +16,7 @@ struct script_continuation {
     struct check *check;
     const struct script_evidence *evidence;
     const struct script_bugs *bugs;
+    struct script_reliance *reliance;
     struct check_finding **accepted;
     size_t accepted_count;
 };
@@ -97,10 +98,23 @@ static const struct check_finding *find_origin(struct script_continuation *conti
     return copy;
 }
 
+static bool relied_on_accepted(const struct script_continuation *continuation,
+                               const struct check_finding *failure)
+{
+    for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
+        /* The requests behind a program's own assertion are unknown. */
+        if (failure->machine != 0 ||
+            script_reliance_includes(continuation->reliance, continuation->accepted[slot])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static uint64_t identify(void *context, struct check_finding *finding)
 {
     struct script_continuation *continuation = context;
-    if (finding->checker == CHECK_EXPECT && continuation->accepted_count > 0 &&
+    if (finding->checker == CHECK_EXPECT && relied_on_accepted(continuation, finding) &&
         !script_catalogue_is_independent(finding)) {
         return CHECK_ASKS_AGAIN;
     }
@@ -119,10 +133,14 @@ static uint64_t identify(void *context, struct check_finding *finding)
 
 struct script_continuation *script_continuation_new(struct check *check,
                                                     const struct script_evidence *evidence,
-                                                    const struct script_bugs *bugs)
+                                                    const struct script_bugs *bugs,
+                                                    struct script_reliance *take_reliance)
 {
     struct script_continuation *continuation = sim_allocate(sizeof *continuation);
-    *continuation = (struct script_continuation){.check = check, .evidence = evidence, .bugs = bugs};
+    *continuation = (struct script_continuation){.check = check,
+                                                 .evidence = evidence,
+                                                 .bugs = bugs,
+                                                 .reliance = take_reliance};
     check_set_identifier(check, identify, continuation);
     return continuation;
 }
@@ -136,6 +154,7 @@ void script_continuation_free(struct script_continuation *continuation)
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
         check_finding_free(continuation->accepted[slot]);
     }
+    script_reliance_free(continuation->reliance);
     free(continuation->accepted);
     free(continuation);
 }

@@ -4,13 +4,15 @@
 #define SIM_SCRIPT_CATALOGUE_CONTINUATION_H
 
 #include "sim/script/catalogue/catalogue.h"
+#include "sim/script/catalogue/reliance.h"
 
 struct script_continuation;
 
-/* Applies until it is freed. The arguments must outlive it. */
+/* Applies until it is freed. The other arguments must outlive it. */
 struct script_continuation *script_continuation_new(struct check *check,
                                                     const struct script_evidence *evidence,
-                                                    const struct script_bugs *bugs);
+                                                    const struct script_bugs *bugs,
+                                                    struct script_reliance *take_reliance);
 /* NULL is ignored. */
 void script_continuation_free(struct script_continuation *continuation);
 

@@ -59,8 +59,8 @@ enum served_workload_kind {
 
 struct served_workload {
     bool was_sent;
-    bool was_refused;            /* Every time; only for administrative requests. */
-    uint64_t earlier_assertions; /* How many preceded its first request. */
+    bool was_refused; /* Every time; only for administrative requests. */
+    bool is_asserted; /* Since its first request. */
     struct served_outcomes outcomes;
     uint64_t failed_ns;   /* Of the last failure. */
     uint32_t doubt_count; /* Failures whose client had written successfully since the one before. */

@@ -62,15 +62,30 @@ static bool is_of_kind(const struct wire_request *request, const struct kind *ki
     return request->kind != WIRE_KV || request->op.kind == kind->operation;
 }
 
-static struct served_workload *workload_of(const struct sim_world *world, uint32_t client,
-                                           const struct wire_request *request)
+uint32_t sim_used_workload_bit(const struct wire_request *request)
 {
     for (size_t kind = 0; kind < SERVED_WORKLOAD_COUNT; kind++) {
         if (is_of_kind(request, &kinds[kind])) {
-            return sim_client_is_probe(world, client) ? NULL : &world->served->workloads[kind];
+            return UINT32_C(1) << kind;
         }
     }
-    return NULL;
+    return 0;
+}
+
+static struct served_workload *workload_of(const struct sim_world *world, uint32_t client,
+                                           const struct wire_request *request)
+{
+    uint32_t bit = sim_used_workload_bit(request);
+    return bit == 0 || sim_client_is_probe(world, client) ? NULL
+                                                          : &world->served->workloads[__builtin_ctz(bit)];
+}
+
+void sim_used_asserted(struct sim_world *world, uint32_t workloads)
+{
+    for (size_t kind = 0; kind < SERVED_WORKLOAD_COUNT; kind++) {
+        struct served_workload *workload = &world->served->workloads[kind];
+        workload->is_asserted |= workload->was_sent && (workloads >> kind & 1);
+    }
 }
 
 void sim_used_generating(struct sim_world *world)
@@ -82,9 +97,8 @@ void sim_used_sent(struct sim_world *world, uint32_t client, const struct wire_r
 {
     world->served->has_sent_since |= world->served->has_generator && !sim_client_is_probe(world, client);
     struct served_workload *workload = workload_of(world, client, request);
-    if (workload && !workload->was_sent) {
+    if (workload) {
         workload->was_sent = true;
-        workload->earlier_assertions = world->served->assertion_count;
     }
 }
 
@@ -141,11 +155,6 @@ static void add_count(struct sim_world *world, const char *prefix, const char *n
     check_tally(world->check, text, count);
 }
 
-static bool is_asserted(const struct sim_world *world, const struct served_workload *workload)
-{
-    return world->served->assertion_count > workload->earlier_assertions;
-}
-
 static bool has_failed_without_cause(const struct served_workload *workload)
 {
     return workload->outcomes.is_broken || workload->doubt_count >= DOUBT_COUNT_MAX;
@@ -167,7 +176,7 @@ static uint64_t count_workloads(struct sim_world *world, bool is_excused, bool i
                      world->served->writes.has_succeeded && !sim_has_fault(world) &&
                      !world->recorder.triggering.point;
         }
-        is_due = is_due && !is_excused && !is_asserted(world, workload);
+        is_due = is_due && !is_excused && !workload->is_asserted;
         if (workload->was_sent && (has_evidence || is_due)) {
             add_count(world, SIM_USED_WORKLOAD, kinds[kind].name, has_evidence);
         }
@@ -183,8 +192,7 @@ static uint64_t count_workloads(struct sim_world *world, bool is_excused, bool i
 static bool relies_on_checkers(const struct sim_world *world)
 {
     const struct served_workload *puts = &world->served->workloads[SERVED_PUT];
-    return !check_had_unobserved_client(world->check) ||
-           (puts->outcomes.has_succeeded && !is_asserted(world, puts));
+    return !check_had_unobserved_client(world->check) || (puts->outcomes.has_succeeded && !puts->is_asserted);
 }
 
 static void count_writes(struct sim_world *world, bool is_excused)

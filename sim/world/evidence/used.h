@@ -28,6 +28,10 @@ void sim_used_generating(struct sim_world *world);
 void sim_used_sent(struct sim_world *world, uint32_t client, const struct wire_request *request);
 void sim_used_returned(struct sim_world *world, uint32_t client, const struct wire_request *request,
                        const struct wire_response *response);
+/* Returns 0 if the request belongs to no workload. */
+uint32_t sim_used_workload_bit(const struct wire_request *request);
+/* An assertion has taken the outcomes of these workloads into account. */
+void sim_used_asserted(struct sim_world *world, uint32_t workloads);
 /* Adds the counts, for a run that has reached its end. A default fuzz campaign must test every guarantee, and
  * any other only those whose requests it sends. `is_random`: a fuzzer chose the requests, so refusals are no mistake. */
 void sim_used_conclude(struct sim_world *world, bool must_test_all, bool is_random);

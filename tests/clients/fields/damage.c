@@ -130,7 +130,7 @@ static void events(struct wire_watch *batch)
         number("compact_revision", &batch->compact_revision);
         return;
     }
-    if (is_due("canceled", "by a compaction that nobody asked for")) {
+    if (is_due("canceled", "by an unrequested compaction")) {
         batch->compact_revision = batch->revision + 1;
     }
     if (batch->fragment) {

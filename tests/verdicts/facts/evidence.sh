@@ -75,7 +75,8 @@ verdict 0 "$wipe; spawn(function() expect(not cli:put('k', 'w')) end); sleep(20)
 verdict 0 "spawn(function() sleep(1); $wipe; expect(not cli:put('k', 'w')) end); sleep(20)"
 
 test_case 'an option that would be dropped'
-verdict 2 '' --scenario other --scenario case
+verdict 0 '' --scenario other --scenario case
+says 'warning: --scenario has 2 values'
 verdict 2 '' --core-options x
 verdict 0 '' --scenario case --scenario case --seeds 2 --seeds 1
 
@@ -100,9 +101,12 @@ for call in 'c[1]:disk {}' 'c[1]:clock {}' 'c:link(c[1], c[2], {})' 'c:network {
 done
 
 test_case 'an administrative request that is always refused'
-verdict 3 'cli:put("k", "v"); c:promote(c[1])'
-lacks inputs
-verdict 0 'cli:put("k", "v"); expect(not c:promote(c[1]))'
+down='local m = c:followers()[1]; m:crash(); sleep(6)'
+for request in 'c:promote(c[1])' 'cli:compact(99)' 'c:add_member()' 'c:remove_member(c:leader())'; do
+    verdict 3 "cli:put('k', 'v'); $down; $request"
+    lacks inputs
+    verdict 0 "cli:put('k', 'v'); $down; expect(not $request)"
+done
 verdict 0 'cli:put("k", "v"); local m = c:add_member { learner = true }; sleep(2); c:promote(m)'
 
 test_case 'a server that never recovers, and guarantees no progress'
@@ -141,6 +145,9 @@ test_case 'a workload whose requests all fail'
 driver 'function d.delete() fail("no") end'
 verdict 3 'cli:put("k", "v"); cli:delete("k")' --server d.lua
 says 'no delete of the scenario'
+monitor='spawn(function() sleep(30); expect(cli:get("k")) end)'
+verdict 3 "cli:put('k', 'v'); $monitor; cli:delete('k'); sleep(31)" --server d.lua
+verdict 0 'cli:put("k", "v"); spawn(function() expect(not cli:delete("k")) end); sleep(30)' --server d.lua
 verdict 3 'c[1]:crash(); c[1]:restart(); c:await_healthy()
     for i = 1, 4 do cli:put("k", "v" .. i); cli:delete("k") end' --server d.lua
 verdict 0 'cli:put("k", "v"); c:isolate(c[1]); c:client { endpoints = c[1], timeout = 1 }:get("k")'
