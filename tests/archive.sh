@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# archive.sh BUILD: the archive runs from any folder with its own libraries, and so do its replay lines.
+# archive.sh BUILD: the archive runs from any folder with its own libraries, and so do its replay lines and the tutorials.
 set -eu
 source=$(realpath -e "$(dirname "$0")/..")
 # shellcheck source=tests/helpers.sh
@@ -31,4 +31,9 @@ mv first "second prefix"
 faultline="$work/second prefix/bin/faultline"
 eval "gives 1 'expected random' replay $arguments"
 gives 1 'expected random' replay "$work/first/share/faultline/scenarios/examples/fails.lua" --seed 1
+
+test_case "the tutorials work in an empty folder"
+pages=$source/scenarios/manual/getting-started.md
+[ "${FAULTLINE_DEEP:-}" != 1 ] || pages=--tutorials
+python3 "$source/tests/manual.py" "$faultline" "$pages" || fail "an example failed"
 finish

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Run the examples of the README and the manual: manual.py PROGRAM [PAGE...]
+"""Run the examples of the README and the manual: manual.py PROGRAM [PAGE... | --tutorials]
 
 Each page runs top to bottom in its own temporary directory, which has a copy of scenarios/
 without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. A tutorial
-starts in an empty directory instead, with an installation of PROGRAM's build folder on PATH.
+starts in an empty directory instead, with an installation on PATH: the one that PROGRAM belongs
+to, such as an unpacked archive, or else a new one of its build folder.
 The words after a code block's opening fence say what to do with it:
 
   sh               run with `sh -e`
@@ -39,8 +40,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 MANUAL = ROOT / "scenarios/manual"
 BLOCK = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.M | re.S)
-TUTORIALS = {"getting-started.md", "drivers.md", "applications.md", "adapters.md", "compose.md", "own-cluster.md",
-             "kubernetes.md", "results.md", "scenarios.md", "servers.md"}
 NUMBER = re.compile(r"\b[0-9a-f]{12,}\b|[0-9]+(?:\.[0-9]+)*")
 ATTRIBUTES = {"run", "file", "output", "excerpt", "from", "exit", "if", "deep", "skip"}
 
@@ -60,6 +59,12 @@ def check_excerpt(excerpt: str, output: str, is_loose: bool) -> None:
             raise Failure(f"this line is missing or out of order:\n{line}\nin the output:\n{output}")
 
 
+def list_tutorials(index: Path) -> list[Path]:
+    """The pages that the index names before its how-to guides. A link to a section names no page."""
+    text = index.read_text(encoding="utf-8")
+    return [MANUAL / name for name in re.findall(r"\]\(([a-z-]+\.md)\)", text[:text.index("## How-to guides")])]
+
+
 def imitate_source(program: Path, work: Path) -> Path:
     """Make `work` look like a built source directory. Returns the program's folder."""
     shutil.copytree(ROOT / "scenarios", work / "scenarios")
@@ -72,6 +77,8 @@ def imitate_source(program: Path, work: Path) -> Path:
 
 def install(program: Path, prefix: Path) -> Path:
     """Returns the installed program's folder."""
+    if (program.parent.parent / "share/faultline").is_dir():
+        return program.parent
     if not prefix.exists():
         subprocess.run(["cmake", "--install", program.parent, "--prefix", prefix], check=True,
                        stdout=subprocess.DEVNULL)
@@ -172,15 +179,17 @@ def check_page(page: Path, session: Session) -> list[str]:
 
 
 def main() -> int:
-    program, *pages = (Path(argument).resolve() for argument in sys.argv[1:])
+    program, arguments = Path(sys.argv[1]).resolve(), sys.argv[2:]
     index, errors = MANUAL / "README.md", []
+    tutorials = list_tutorials(index)
+    pages = tutorials if arguments == ["--tutorials"] else [Path(argument).resolve() for argument in arguments]
     with tempfile.TemporaryDirectory() as shared:
         for page in pages or [ROOT / "README.md", *sorted(MANUAL.glob("*.md"))]:
             if page.parent == MANUAL and page != index and f"]({page.name})" not in index.read_text(encoding="utf-8"):
                 errors.append(f"{index}: no link to {page.name}")
             with tempfile.TemporaryDirectory() as name:
                 work, prefix = Path(name), Path(shared) / "usr"
-                folder = install(program, prefix) if page.name in TUTORIALS else imitate_source(program, work)
+                folder = install(program, prefix) if page in tutorials else imitate_source(program, work)
                 session = Session(folder, work)
                 errors += check_page(page, session)
             print(f"{page.name}: {session.executed} examples passed, {session.skipped} not run")
