@@ -15,7 +15,7 @@ max_line_length = 120
 -- The second is wrong on purpose.
 exclude_files = { "**/faultline.d.lua", "**/doubtful.lua" }
 unused_args = false
--- Drivers have their own globals: scenarios/manual/drivers.md.
+-- Drivers have their own globals: scenarios/manual/driver-reference.md.
 files["**/*driver.lua"] = {
   read_globals = {
     "tcp", "http", "exec", "unix", "base64", "url_encode", "read_file", "write_file", "make_directory", "fail", "reject",

@@ -2,7 +2,7 @@
  *
  * A key is read, or ignored with a note, or refused because the run would test another deployment than the user's.
  * Where that depends on its value, it counts as read here.
- * scenarios/manual/compose.md has the same table for users. */
+ * scenarios/manual/compose-reference.md summarises it for users. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 

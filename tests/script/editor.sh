@@ -36,8 +36,8 @@ elif ! diff "$page" "$work/page"; then
     failed=1
 fi
 sed -n 's/^STATUS([A-Z_]*, "\(.*\)")$/\1/p' "$root/core/base/status.def" | while read -r code; do
-    [ "$code" = ok ] || grep -qF "\`$code\`" "$root/scenarios/manual/scenarios.md" ||
-        echo "scenarios/manual/scenarios.md: error code $code has no row"
+    [ "$code" = ok ] || grep -qF "\`$code\`" "$root/scenarios/manual/client.md" ||
+        echo "scenarios/manual/client.md: error code $code has no row"
 done >"$work/codes"
 [ ! -s "$work/codes" ] || { cat "$work/codes"; failed=1; }
 

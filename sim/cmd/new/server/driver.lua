@@ -1,7 +1,7 @@
 -- A Faultline driver. It runs the example server beside it: replace that with yours.
 --   faultline server FILE           tests the driver
 --   faultline fuzz --server FILE    tests the server
--- scenarios/manual/drivers.md describes every field and function.
+-- scenarios/manual/driver-reference.md describes every field and function.
 local PORT = 8080
 
 local driver = {
