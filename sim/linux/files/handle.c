@@ -516,6 +516,9 @@ int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *hand
 
 int64_t linux_sys_fsync(struct linux_thread *thread)
 {
+    if (thread->file->flags & O_PATH) {
+        return -EBADF;
+    }
     struct linux_handle *handle = linux_handle_of(thread->file);
     return handle ? linux_handle_sync(thread, handle) : linux_is_report_file(thread->file) ? 0 : -EINVAL;
 }

@@ -262,6 +262,15 @@ void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum di
 int64_t linux_sys_sync(struct linux_thread *thread)
 {
     struct linux_volume *volume = &thread->kernel->files->data;
+    if (thread->call == SYS_syncfs) {
+        const struct linux_handle *handle = linux_handle_of(thread->file);
+        if (thread->file->flags & O_PATH) {
+            return -EBADF;
+        }
+        if (!handle || (handle->volume->disk != volume->disk && !handle->volume->share)) {
+            return 0;
+        }
+    }
     if (!volume->disk) {
         return 0;
     }

@@ -67,6 +67,10 @@ CASE(contents)
     SHOW(pwritev2(fd, parts, 3, -1, RWF_DSYNC));
     SHOW(preadv2(fd, parts, 3, 2, 0));
     CALL(syncfs, 99);
+    int path_only = open(".", O_PATH);
+    SHOW(fsync(path_only));
+    CALL(syncfs, path_only);
+    SHOW(close(path_only));
     off_t offset = 1;
     SHOW(sendfile(CALL(creat, "b", 0600), reader, &offset, 100));
     SHOW(offset);
