@@ -50,14 +50,25 @@ void check_generations_disk_lost(struct check *check, uint32_t member, bool is_w
     }
 }
 
+static bool has_other_member(const struct check_generations *generations, uint32_t member)
+{
+    for (uint32_t other = 1; other <= RAFT_MEMBERS_MAX; other++) {
+        if (other != member && generations->of[other] == generations->newest &&
+            (generations->with_data & bit_of(other))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_generations_replaced(struct check *check, uint32_t member, bool is_restored)
 {
     struct check_generations *generations = check->generations;
     if (!generations) {
         return;
     }
-    bool joins_restore =
-        is_restored && generations->restored != 0 && !(generations->restored & bit_of(member));
+    bool joins_restore = is_restored && generations->restored != 0 &&
+                         !(generations->restored & bit_of(member)) && has_other_member(generations, member);
     if (!joins_restore) {
         generations->newest++;
         generations->restored = 0;
@@ -75,11 +86,42 @@ void check_generations_replaced(struct check *check, uint32_t member, bool is_re
     generations->lost_disk = 0;
 }
 
-void check_generations_backup(struct check *check, const struct check_restored *restored)
+void check_generations_backup_taken(struct check *check, uint32_t member, raft_index index, int64_t revision)
+{
+    struct check_generations *generations = check->generations;
+    if (generations && generations->backup_count++ < CHECK_BACKUPS_MAX) {
+        generations->backups[generations->backup_count - 1] =
+            (struct check_backup){index, revision, generations->of[member]};
+    }
+}
+
+static const struct check_backup *find_backup(const struct check_generations *generations,
+                                              const struct check_restored *restored)
+{
+    const struct check_backup *found = NULL;
+    for (uint32_t i = 0; generations->backup_count <= CHECK_BACKUPS_MAX && i < generations->backup_count;
+         i++) {
+        const struct check_backup *backup = &generations->backups[i];
+        if (backup->index == restored->index && backup->revision == restored->revision) {
+            if (found && found->generation != backup->generation) {
+                return NULL;
+            }
+            found = backup;
+        }
+    }
+    return found;
+}
+
+void check_generations_backup(struct check *check, uint32_t member, const struct check_restored *restored)
 {
     struct check_generations *generations = check->generations;
     if (!generations) {
         return;
+    }
+    generations->backup = find_backup(generations, restored);
+    /* The member seemed to join the last restore, but its backup is of that cluster. */
+    if (generations->backup && generations->backup->generation == generations->newest) {
+        check_generations_replaced(check, member, true);
     }
     int64_t revision = restored->revision;
     bool differs = generations->backup_revision != revision || generations->backup_bump != restored->bump;

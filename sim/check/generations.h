@@ -6,6 +6,14 @@
 
 #include "sim/check/check.h"
 
+enum { CHECK_BACKUPS_MAX = 64 };
+
+struct check_backup {
+    raft_index index;
+    int64_t revision;
+    uint32_t generation;
+};
+
 /* All zero at the start of a run. Member sets have bit n - 1 for member n. */
 struct check_generations {
     uint32_t of[RAFT_MEMBERS_MAX + 1];
@@ -15,6 +23,9 @@ struct check_generations {
     uint64_t restored;       /* Members restored into the newest generation. */
     int64_t backup_revision; /* Of their backup; 0 if unknown. */
     int64_t backup_bump;     /* What the restore has added to that. */
+    const struct check_backup *backup; /* Among `backups`; NULL if its generation is unknown. */
+    struct check_backup backups[CHECK_BACKUPS_MAX];
+    uint32_t backup_count; /* Also those that did not fit. */
     bool is_backup_compacted;
     bool is_backup_unknown; /* The scenario restored by hand, or from several backups. */
     uint32_t survivor;      /* The member whose forced restart began the newest generation, */
@@ -29,6 +40,8 @@ struct check_generations {
 void check_generations_started(struct check *check, uint32_t member);
 void check_generations_disk_lost(struct check *check, uint32_t member, bool is_wiped);
 void check_generations_replaced(struct check *check, uint32_t member, bool is_restored);
-void check_generations_backup(struct check *check, const struct check_restored *restored);
+/* A client has received a whole backup from the member. */
+void check_generations_backup_taken(struct check *check, uint32_t member, raft_index index, int64_t revision);
+void check_generations_backup(struct check *check, uint32_t member, const struct check_restored *restored);
 
 #endif

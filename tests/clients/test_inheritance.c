@@ -1,5 +1,6 @@
 /* A restored or forced cluster has what its parent had at some revision. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/generations.h"
 #include "tests/check/client_rig.h"
 
 #include <criterion/criterion.h>
@@ -145,5 +146,22 @@ Test(clients_inheritance, permitted_loss_excuses_only_a_later_backup)
     box_expect_silence();
     cr_assert(box_is_exempt("after a permitted loss"));
     lose_key_in_lossy_restore(false);
+    box_expect(CHECK_DURABILITY, "acknowledged write lost");
+}
+
+Test(clients_inheritance, a_second_restore_inherits_from_the_first)
+{
+    restore(0);
+    box_put("new", "1", 0, 5);
+    (void)box_send(1, (struct wire_request){.kind = WIRE_BACKUP});
+    check_generations_backup_taken(box.check, 1, 3, 5);
+    check_down(box.check, ++box.now, 1, false);
+    box_restart(2);
+    check_restoring(box.check, 2);
+    check_restored(box.check, box.now, 2, &(struct check_restored){.index = 3, .revision = 5});
+    box_get(2, "a", "saved", 0, 3, 5);
+    box_expect_silence();
+    cr_assert_not(box_is_exempt(""));
+    box_get(2, "new", NULL, 0, 0, 5);
     box_expect(CHECK_DURABILITY, "acknowledged write lost");
 }

@@ -205,6 +205,17 @@ Test(clients_leases, a_reused_id_is_a_new_lease)
     box_expect(CHECK_LEASE, "lease ended early");
 }
 
+Test(clients_leases, a_reused_id_has_none_of_the_old_keys)
+{
+    box_put("old", "1", LEASE, 2);
+    box_reply(ask(WIRE_LEASE_REVOKE), (struct wire_response){.revision = 3, .term = TERM});
+    grant_again(3);
+    list(NULL);
+    box_expect_silence();
+    list("old");
+    box_expect(CHECK_LEASE, "lease lists a wrong key");
+}
+
 Test(clients_leases, a_grant_of_unknown_outcome_may_have_reused_the_id)
 {
     revoke_lease();

@@ -127,3 +127,13 @@ Test(clients_stalls, a_watch_that_was_silent_before_that_is_not_judged)
     const char *why = box_why_unchecked();
     cr_assert(why && strstr(why, "the watch may have stalled"));
 }
+
+Test(clients_stalls, a_member_cancels_no_watch_without_a_reason)
+{
+    uint64_t id = create();
+    box_reply(id, (struct wire_response){.revision = 1});
+    box_reply(id, (struct wire_response){.status = BASE_CANCELED}); /* The stream has ended. */
+    box_expect_silence();
+    box_reply(id, (struct wire_response){.status = BASE_CANCELED, .revision = 1});
+    box_expect(CHECK_WATCH, "canceled without a request");
+}

@@ -61,7 +61,6 @@ void check_inheritance_review(struct check_clients *clients)
     if (clients->heir.generation != newest) {
         clients->heir.generation = newest;
         clients->heir.change_count = 0;
-        clients->service_calls.count = 0; /* The new cluster may lack the holders' keys. */
     }
     const char *doubt = find_doubt(clients);
     if (doubt) {
@@ -118,9 +117,10 @@ static struct seen_cluster *find_parent(const struct check_clients *clients,
     }
     bool is_restored =
         (generations->restored >> (request->member - 1) & 1) && generations->backup_revision > 0;
-    if (is_restored && clients->has_backup && !clients->has_mixed_backups &&
-        clients->backup_generation < request->generation) {
-        struct seen_cluster *parent = only_cluster(clients, clients->backup_generation);
+    bool is_known = generations->backup || (clients->has_backup && !clients->has_mixed_backups);
+    uint32_t source = generations->backup ? generations->backup->generation : clients->backup_generation;
+    if (is_restored && is_known && source < request->generation) {
+        struct seen_cluster *parent = only_cluster(clients, source);
         bool is_complete =
             parent && (parent->unchecked == 0 || parent->unchecked > generations->backup_revision);
         return is_complete ? parent : NULL;
@@ -154,7 +154,7 @@ static int64_t count_expiries(const struct check_clients *clients)
     return count;
 }
 
-static void inherit_lease(struct check_clients *clients, const struct seen_cluster *child, int64_t id)
+void check_inherit_lease(struct check_clients *clients, const struct seen_cluster *child, int64_t id)
 {
     uint32_t slot = check_table_find(&clients->lease_table, (uint64_t)id);
     struct seen_lease *lease = slot != CHECK_TABLE_NONE ? &clients->leases.at[slot] : NULL;
@@ -190,7 +190,7 @@ static void inherit_keys(struct check_clients *clients, struct seen_cluster *chi
         } else if (check_state_is_certain(&state)) {
             state.version.until = child->base;
             check_version_inherit(child, key, state.version);
-            inherit_lease(clients, child, state.version.lease);
+            check_inherit_lease(clients, child, state.version.lease);
         }
     }
 }
@@ -219,6 +219,7 @@ static void inherit(struct check_clients *clients, struct seen_cluster *child,
     }
     check_revision_seen(clients, child->parent, child->inherited, check_witness_of(request, SEEN_IN_READ));
     inherit_keys(clients, child, doubtful == 0);
+    check_services_inherit(clients, child);
     if (generations->is_backup_compacted) {
         check_compaction_requested(clients, child->base);
     }

@@ -167,7 +167,7 @@ static void check_keys(const struct lookup *lookup)
             check_finding_describe(finding, "listed %s twice", check_text_key(clients, key->name));
             check_clients_submit(clients, finding, 0);
         }
-        if (version.has_lease && version.lease != lease->id) {
+        if (version.has_lease && (version.lease != lease->id || version.revision <= lease->reused_revision)) {
             report_key(lookup, key, &version, true);
         }
     }
@@ -178,7 +178,7 @@ static void check_keys(const struct lookup *lookup)
     struct seen_range all = check_seen_all(clients);
     for (struct seen_key *key; must_last && (key = check_seen_next(&all));) {
         struct seen_version version = steady_version(lookup, key);
-        if (version.has_lease && version.lease == lease->id &&
+        if (version.has_lease && version.lease == lease->id && version.revision > lease->reused_revision &&
             check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
             report_key(lookup, key, &version, false);
         }

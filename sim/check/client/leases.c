@@ -187,7 +187,7 @@ static int64_t named_lease(const struct wire_request *request)
     return needs.has_several_leases ? 0 : needs.lease;
 }
 
-const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id)
+const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id, uint64_t stamp)
 {
     const struct seen_lease *lease = lease_of(clients, id);
     const struct check_generations *generations = clients->check->generations;
@@ -195,7 +195,7 @@ const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, 
     if (!lease->cluster || !check_lease_is_tracked(clients, lease->cluster, lease) ||
         lease->cluster->generation < generations->newest ||
         lease->cluster->generation < generations->intact_from || lease->revocations > 0 ||
-        lease->reused_stamp != 0 ||
+        lease->reused_stamp > stamp ||
         clients->now + allowance_ns >= check_lease_earliest_end(clients, lease->promise)) {
         return NULL;
     }

@@ -54,13 +54,15 @@ struct check_service_call {
     uint32_t member;
     struct base_bytes key; /* "NAME/LEASE" */
     struct base_bytes value;
-    int64_t lease; /* 0 only for Unlock. */
+    int64_t lease;   /* 0 only for Unlock. */
+    int64_t created; /* Proclaim and Resign act only on a key with this create_revision. */
 };
 
 /* Returns a number for check_service_returned. */
 uint64_t check_service_called(struct check *check, uint64_t now, const struct check_service_call *call);
-/* Call it once, also if the client has given up. */
-void check_service_returned(struct check *check, uint64_t now, uint64_t number, bool has_succeeded);
+/* Call it once, also if the client has given up. `header` is NULL unless the call succeeded. */
+void check_service_returned(struct check *check, uint64_t now, uint64_t number,
+                            const struct wire_response *header);
 
 /* Bytes have reached `member`'s server from another member, or from one of the simulator's own clients. */
 void check_member_received(struct check *check, uint32_t member, bool is_from_member);

@@ -160,6 +160,7 @@ struct seen_key {
     uint64_t unobserved_from; /* The stamp from which an unobserved client may write it; 0 if none may. */
     struct seen_intents intents;
     CHECK_LIST(struct seen_history) histories; /* By cluster slot. */
+    struct seen_service_call *service_call;    /* Owned: the latest that changed it; or NULL. */
     struct seen_register plain;
     CHECK_LIST(struct seen_copy) copies;
 };
@@ -412,6 +413,7 @@ void check_unobserved_mark(const struct check_clients *clients, struct seen_key 
 /* inheritance.c */
 /* Before each observation. */
 void check_inheritance_review(struct check_clients *clients);
+void check_inherit_lease(struct check_clients *clients, const struct seen_cluster *child, int64_t id);
 void check_inheritance_sent(struct check_clients *clients, const struct seen_request *request);
 /* The reply follows a permitted loss of data. `cluster` may be NULL. */
 void check_inheritance_unchecked(struct check_clients *clients, struct seen_cluster *cluster,
@@ -440,7 +442,13 @@ const char *check_text_client(struct check_clients *clients, uint32_t client);
 const char *check_text_place(struct check_clients *clients, uint32_t client, uint32_t member);
 
 /* services.c */
+void check_services_inherit(struct check_clients *clients, const struct seen_cluster *child);
 void check_services_see_write(struct check_clients *clients, const struct seen_write *write);
+/* The request has a `write`, whose outcome is now known. */
+void check_services_see_reply(struct check_clients *clients, const struct seen_request *request,
+                              const struct wire_response *response);
+void check_services_see_version(struct check_clients *clients, struct seen_cluster *cluster,
+                                struct seen_key *key, const struct seen_version *version);
 
 /* values.c */
 /* Like check_seen_value, and keeps a long value for messages while there is room. */
@@ -600,8 +608,8 @@ bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cl
 void check_leases_untrack(struct check_clients *clients, int64_t id);
 /* Whether the lease must still exist when the grace period of the final reads ends. */
 bool check_leases_outlasts(struct check_clients *clients, int64_t id);
-/* The cluster in which the lease must still exist; NULL if it may have ended. */
-const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id);
+/* The cluster in which the lease that had this id at `stamp` must still exist; NULL if it may have ended. */
+const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id, uint64_t stamp);
 void check_leases_renewal_sent(struct check_clients *clients, int64_t id);
 void check_leases_sent(struct check_clients *clients, struct seen_request *request);
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
@@ -623,6 +631,8 @@ struct check_final_reader;
 void check_watches_sent(struct check_clients *clients, const struct seen_request *request);
 void check_watches_replied(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, const struct wire_response *response);
+/* A member has canceled the watch that this request created, and gave no reason. */
+void check_watches_canceled(struct check_clients *clients, uint64_t request_key);
 /* A change became known only now, so no watch has delivered it. */
 void check_watches_changed(struct check_clients *clients, const struct seen_cluster *cluster,
                            const struct seen_key *key, const struct seen_version *version);

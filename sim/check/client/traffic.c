@@ -340,6 +340,9 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     }
     check_inheritance_replied(clients, cluster, request, response);
     check_header(clients, cluster, request, response);
+    if (request->write) {
+        check_services_see_reply(clients, request, response);
+    }
     check_leases_replied(clients, cluster, request, response);
     check_watches_replied(clients, cluster, request, response);
     settle_other(clients, kind);
@@ -369,6 +372,10 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     }
     uint32_t slot = check_table_find(&clients->pending, key);
     if (slot == CHECK_TABLE_NONE) {
+        /* The end of a whole stream has no header. */
+        if (message->response.status == BASE_CANCELED && message->response.revision > 0) {
+            check_watches_canceled(clients, key);
+        }
         return;
     }
     struct seen_request request = take_request(clients, slot);

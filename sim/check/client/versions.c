@@ -392,6 +392,7 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
     struct seen_version *known = count > 0 ? &history->versions.at[count - 1] : NULL;
     bool is_new_change = version.is_change;
     check_leases_key_present(clients, cluster, key, &version);
+    check_services_see_version(clients, cluster, key, &version);
     if (known && known->until >= version.revision) {
         if (known->witness.member != version.witness.member) {
             check_clients_arm(clients, CHECK_STORE);

@@ -17,6 +17,7 @@ struct seen_watch {
     uint32_t member;
     uint64_t connection;
     uint64_t create_stamp; /* Of its latest create request. */
+    uint64_t create_key;
     struct seen_cluster *cluster;
     struct base_bytes key; /* Both borrowed from the set of keys. */
     struct base_bytes range_end;
@@ -311,6 +312,7 @@ void check_watches_sent(struct check_clients *clients, const struct seen_request
     watch->connection = request->connection;
     watch->disconnected_ns = 0;
     watch->create_stamp = request->stamp;
+    watch->create_key = request->key;
     watch->is_created = false;
     watch->idle_through = 0;
 }
@@ -588,6 +590,19 @@ static void check_cancellation(struct check_clients *clients, const struct seen_
                check_text(clients,
                           "from revision %" PRId64 " was canceled by a compaction at %" PRId64 ", which %s",
                           watch->requested, compacted, fault));
+    }
+}
+
+void check_watches_canceled(struct check_clients *clients, uint64_t request_key)
+{
+    for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
+        const struct seen_watch *watch = &clients->watches.at[slot];
+        /* A proxy cancels its clients' watches when it loses its own. */
+        if (watch->create_key == request_key && !watch->is_closed && is_checked(clients, watch) &&
+            check_proxy_port(clients, watch->client, watch->member) == 0) {
+            report(clients, watch, "watch canceled early", (struct change){0},
+                   "was canceled without a request or a compaction");
+        }
     }
 }
 

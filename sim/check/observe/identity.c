@@ -67,7 +67,7 @@ static struct check_cluster *cluster_before(const struct check *check, const str
 void check_restored(struct check *check, uint64_t now, uint32_t number, const struct check_restored *restored)
 {
     check_last_pass(check);
-    check_generations_backup(check, restored);
+    check_generations_backup(check, number, restored);
     if (!sees(check, CHECK_SEES_APPLY)) {
         return;
     }

@@ -2,6 +2,7 @@
  * new clusters from them, and a new cluster from one survivor. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/backup.h"
+#include "sim/check/generations.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
@@ -91,7 +92,13 @@ static int piece_came(lua_State *lua, int status, lua_KContext context)
     luaL_pushresult(&all);
     size_t size = 0;
     const char *bytes = lua_tolstring(lua, -1, &size);
-    (void)push_backup(lua, (struct base_bytes){.data = (const uint8_t *)bytes, .size = size});
+    const struct base_bytes file = {.data = (const uint8_t *)bytes, .size = size};
+    struct member_backup_info info;
+    if (!script_target(lua)->hooks && read_backup(lua, file, &info) == BASE_OK) {
+        check_generations_backup_taken(sim_world_check(script_state_of(lua)->run->world),
+                                       script_check_member(lua, 2, "c:backup(m)"), info.index, info.revision);
+    }
+    (void)push_backup(lua, file);
     return 1;
 }
 

@@ -4,9 +4,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/reliance.h"
 
+#include "core/kv/store.h"
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
-#include "sim/check/service/store.h"
 
 #include <stdlib.h>
 
@@ -113,7 +113,7 @@ static bool overlaps(const struct use *a, const struct use *b)
 {
     return (a->lease != 0 && a->lease == b->lease) ||
            (a->key.size > 0 && b->key.size > 0 &&
-            (check_range_has(a->key, a->range_end, b->key) || check_range_has(b->key, b->range_end, a->key)));
+            (kv_in_range(b->key, a->key, a->range_end) || kv_in_range(a->key, b->key, b->range_end)));
 }
 
 static bool was_used(const struct script_reliance *reliance, const struct use *subject)

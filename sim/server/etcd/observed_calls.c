@@ -131,6 +131,7 @@ static bool decode_service(enum etcd_effect effect, struct base_bytes bytes, str
             out->key = etcd_bytes(request->place->key);
             out->value = etcd_bytes(request->value);
             out->lease = request->place->lease;
+            out->created = request->place->created;
         }
         return request != NULL;
     }
@@ -162,17 +163,29 @@ static bool follow_service(struct etcd_observed_call *call, struct base_bytes by
         call->service_call = check_service_called(world->check, world->now_ns, &service);
     } else if (service.key.size > 0) {
         check_unobserved_prefix(world->check, world->now_ns, service.key);
+        check_limit(
+            world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(LOCK),
+            "a call named no lease, so the rule against two holders is waived for \"%.*s\" from then on",
+            (int)service.key.size, (const char *)service.key.data);
     } else {
         check_unobserved_lease(world->check, world->now_ns, 0);
     }
     return true;
 }
 
-static void end_service(struct etcd_observed_call *call, bool has_succeeded)
+/* `bytes` is the reply, or NULL if the call failed. */
+static void end_service(struct etcd_observed_call *call, const struct base_bytes *bytes)
 {
     if (call->service_call != 0) {
+        const Pb__Reply *reply =
+            bytes ? etcd_unpack(&call->observer->arena, &pb__reply__descriptor, *bytes) : NULL;
+        struct wire_response header = {0};
+        if (reply && reply->header) {
+            header.cluster_id = reply->header->cluster;
+            header.revision = reply->header->revision;
+        }
         check_service_returned(world_of(call)->check, world_of(call)->now_ns, call->service_call,
-                               has_succeeded);
+                               bytes ? &header : NULL);
         call->service_call = 0;
     }
 }
@@ -226,7 +239,7 @@ static void on_reply(struct etcd_observed_call *call, struct base_bytes bytes, b
 {
     const struct etcd_method *method = call->method;
     struct wire_response response;
-    end_service(call, true);
+    end_service(call, is_compressed ? &(struct base_bytes){0} : &bytes);
     if (call->count == 0) {
         return;
     }
@@ -293,7 +306,7 @@ static void on_ended(void *context, int code, const char *text)
     } else if (call->count > 0) { /* The program gave up, or lost its connection. */
         count_request(call, SIM_REQUEST_UNKNOWN);
     }
-    end_service(call, false);
+    end_service(call, NULL);
     base_buffer_release(&call->fragments);
     free(call->requests);
     free(call);
