@@ -36,6 +36,9 @@ steps=${steps:- $default}
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY # What tests run is not this job's.
 sh scenarios/install.sh --tests
 sh scenarios/servers/download.sh etcd
+# Tests start Python thousands of times, and a version manager's shim costs five times as much as Python itself.
+python=$(python3 -c 'import sys; print(sys.executable)')
+[ "$python" = "$(command -v python3)" ] || PATH=$(dirname "$python"):$PATH
 logs=build-tests/run
 # shellcheck source=tests/tally.sh
 . tests/tally.sh
@@ -132,8 +135,8 @@ step_sanitizers() {
     slow='calibrate|claims|readme|links|resume|browser|shards|trend|shrink|sweep|teaching'
     # The tests step runs these long loops too, and shorter tests take the same code through the sanitizers.
     is_deep || slow="$slow|kv_random|program_fuzz|wal_crash"
-    is_deep || slow="$slow|txn_brute_force|models_(published|reference)|workloads_(drivers|ledger)|editor|ci|outside"
-    is_deep || slow="$slow|server_applications|verdicts_plants|compose_(campaigns|recovery)"
+    is_deep || slow="$slow|txn_brute_force|models_(published|reference|stores)|workloads_(drivers|ledger)|editor|ci|outside"
+    is_deep || slow="$slow|server_applications|verdicts_plants|compose_(campaigns|recovery)|server_hooks|reference_store"
     check sanitizers run_ctest build-sanitize -j "$jobs" -LE 'mutant|determinism|layering|unsanitized' \
         -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
 }

@@ -7,9 +7,13 @@ program=$(realpath -e "$1")
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 pictures=${2:-}
-browser=$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)
+browser=''
+for name in chromium chromium-browser google-chrome; do
+    # Without snapd, Ubuntu's package is only a stub.
+    if "$name" --version >/dev/null 2>&1; then browser=$name && break; fi
+done
 if [ -z "$browser" ]; then
-    echo "browser: skipped, there is no chromium"
+    echo "browser: skipped, there is no working chromium"
     exit 77
 fi
 work=$(mktemp -d)
