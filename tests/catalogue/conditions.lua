@@ -310,3 +310,39 @@ case("a compaction takes only the events of its revisions", function()
   expect(not causes.compaction_overtakes_watch(compacted(2, "")))
   expect(not causes.compaction_overtakes_watch(compacted(3, "", 3)))
 end)
+
+case("a lost rename brings back the snapshot's file and an older database", function()
+  local function is_explained(f)
+    return causes.lost_database_rename(run_of({ member = "m1", revision = 4, expected_revision = f.expected or 19 }, {
+      log(1, "m1", 'applying snapshot "incoming-leader-snapshot-index":29,'),
+      log(f.loaded or 90, "m1", 'kvstore restored "current-rev":19'),
+      event(91, "m1", f.fault or "power off"), event(92, "m1", "fault", { fault = f.tampering }),
+      event(92, "m1", "restart"), log(92, "m1", f.start or "recovered v2 store"),
+      log(92, "m1", f.line or "found unexpected non-snap file; skipping 000000000000001d.snap.db"),
+      log(92, "m1", 'kvstore restored "current-rev":' .. (f.revision or 4)),
+    }, 93))
+  end
+  local skipping = 'Skipping snapshot backend "snapshot-index":29}'
+  expect(is_explained {})
+  expect(is_explained { start = "constructed a snapshot from WAL record", line = skipping })
+  expect(not is_explained { line = skipping })
+  expect(not is_explained { line = "found unexpected non-snap file; skipping 000000000000001c.snap.db" })
+  expect(not is_explained { fault = "crash" })
+  expect(not is_explained { tampering = "directory put back" })
+  expect(not is_explained { loaded = 20 })
+  expect(not is_explained { revision = 19 })
+  expect(not is_explained { expected = 20 })
+end)
+
+case("a replayed update was rejected after any client had sent it", function()
+  local function is_explained(sent_at, id)
+    local finding = { member = "m1", listed_id = "ab", witness = { { returned_at = 10 }, { sent_at = sent_at } } }
+    return causes.rejected_update_replayed(run_of(finding, {
+      log(3, "m1", "Validation on configuration change failed"), event(5, "m1", "restart"),
+      log(6, "m1", "updated member " .. id),
+    }))
+  end
+  expect(is_explained(2, "ab"))
+  expect(not is_explained(4, "ab"))
+  expect(not is_explained(2, "cd"))
+end)

@@ -261,6 +261,14 @@ local bugs = {
     breaks = { "leader.lease-kept" },
   },
   {
+    -- The release is inferred: 3.5 saves its consistent index with every commit.
+    id = "lost-database-rename", title = "A member serves its old data after a power loss has undone a snapshot",
+    since = { "3.5.0" }, link = report "lost-database-rename", symptoms = { "durability: acknowledged write lost" },
+    consequences = { "history: stale read", "monotone: revision decreased" },
+    cause = causes.lost_database_rename, reproductions = { "lost-database-rename.lua" },
+    breaks = { "several.at-once" },
+  },
+  {
     id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
     since = SHORTCUT, link = report "promotion-after-demotion", symptoms = { EARLY },
     cause = causes.promotion_after_demotion, reproductions = { "promotion-after-demotion.lua" },

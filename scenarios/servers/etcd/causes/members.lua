@@ -24,13 +24,14 @@ function causes.retried_promotion(run)
   return is_recent(run, last(run:select("log", pattern)), 10)
 end
 
--- The member rejected this very update, and applied it when it restarted.
+-- The member rejected this very update, and applied it when it restarted. The request comes from the witness, because
+-- only a scenario's own clients have events.
 function causes.rejected_update_replayed(run)
   local finding = run.finding
   local restart = started(run, finding.member)
-  local call = last(run:select("invoke", { request_name = "MemberUpdate", target_id = finding.listed_id }), restart)
+  local sent_at = last(finding.witness).sent_at
   local rejection = last(run:select("log", "Validation on configuration change failed", finding.member), restart)
-  return call and rejection and rejection.time >= call.time
+  return sent_at and rejection and rejection.time >= sent_at
     and logged(run, finding.member, "updated member.*" .. finding.listed_id)
 end
 

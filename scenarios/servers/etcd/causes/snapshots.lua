@@ -62,6 +62,36 @@ function causes.lost_snapshot_file(run)
     and not evidence.is_tampered(run, run.machine, loss.time)
 end
 
+local LOADED = 'kvstore restored.*"current%-rev":(%d+)'
+local WRITE_BACK = 60 -- The kernel makes a rename durable within that time.
+
+---@param run table
+---@param member string
+---@param index integer of a snapshot
+---@return table? line in which its process found that snapshot's database under its former name. 3.7 does not list the
+---folder, and only says that it takes `db` for that database.
+local function skipped_database(run, member, index)
+  if logged(run, member, "constructed a snapshot from WAL record") then
+    return logged(run, member, 'Skipping snapshot backend.*"snapshot%-index":' .. index .. "%D")
+  end
+  return logged(run, member, ("unexpected non%%-snap file.*%016x%%.snap%%.db"):format(index))
+end
+
+-- The member loaded a snapshot's synced database from `db`. After the power loss, `db` is a file with fewer revisions,
+-- and the member lacks no more than those.
+function causes.lost_database_rename(run)
+  local member = run.finding.member
+  local loss = member and last(run:select("power off", nil, member))
+  local snapshot = loss and last(run:select("log", APPLYING, member))
+  if not snapshot or overwritten(run, member, loss.time) then return false end
+  local before, after = last(run:select("log", LOADED, member), loss.time), logged(run, member, LOADED)
+  if not (before and after) or before.time < math.max(snapshot.time, loss.time - WRITE_BACK) then return false end
+  local lost = tonumber(before.text:match(LOADED)) - tonumber(after.text:match(LOADED))
+  return lost > 0 and (evidence.revisions_behind(run.finding) or math.huge) <= lost
+    and skipped_database(run, member, tonumber(snapshot.text:match 'leader%-snapshot%-index":(%d+)'))
+    and evidence.is_first_sign(run, after.time) and not evidence.is_tampered(run, member, snapshot.time)
+end
+
 -- The member saved a snapshot of its own after it had accepted a newer one, and restarted from the older.
 function causes.snapshots_out_of_order(run)
   local start = logged(run, run.machine, "constructed a snapshot from WAL record")
