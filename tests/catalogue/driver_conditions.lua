@@ -66,6 +66,38 @@ condition("nats", "lost-commits", { loser = "m3", group = "kv", lost = 77, voted
     }, 89)
   end)
 
+condition("nats", "reset-replica, by its leader", { leader = "m3", group = "kv", lost = 71, replayed = 72, logged = 6 },
+  { leader = "m2", group = "other", lost = 20, replayed = 30, logged = 11 }, function(f)
+    return run_of({ member = "m1" }, {
+      event(71, "m3", "power off"), event(f.lost, "m3", "disk lost", { text = "/S-R3F-" .. f.group .. "/msgs/2.blk" }),
+      monitors(1, "m2"), monitors(72, "m3"), leads_stream(74, f.leader, "KV_main'"),
+      log(f.replayed, "m3", ("for '$G > KV_main' skipping message with sequence %d with last of 11"):format(f.logged)),
+      log(75, "m1", "Error applying stream entries to '$G > KV_main': last sequence mismatch"),
+    }, 75)
+  end)
+
+local function ignored_leader(f)
+  return run_of({ checker = "progress", member = "m1" }, {
+    monitors(1, "m1"), event(77, f.loser, "disk lost", { text = "/_js_/S-R3F-kv/msgs/1.blk" }),
+    log(87, "m2", "RAFT [S-R3F-kv] Switching to leader"),
+    log(199, "m1", "RAFT [S-R3F-kv] AppendEntry detected pindex less than/equal to ours: [3:12] vs [2:57]"),
+    log(f.ignored, "m1", "RAFT [S-R3F-kv] AppendEntry pindex 12 below commit 56, marking success"),
+  }, 200)
+end
+
+condition("nats", "lost-commits, without an assertion", { loser = "m2", ignored = 199 }, { loser = "m1", ignored = 90 },
+  ignored_leader)
+condition("nats", "kept-tail, unless it is committed", { ignored = 90 }, { ignored = 199 }, ignored_leader)
+
+condition("nats", "flipped-sequence", { damaged = "m3", stream = "logs", flipped = 165, restored = 50 },
+  { damaged = "m1", stream = "KV_main", flipped = 180, restored = 179 }, function(f)
+    return run_of({ member = "m3" }, {
+      event(f.flipped, f.damaged, "fault", { text = 'bits rot in files "/streams/' .. f.stream .. '/msgs/"' }),
+      log(179, "m3", "Starting restore for stream '$G > logs'"),
+      log(f.restored, "m3", "Restored 6 messages for stream '$G > logs' in 0s"),
+    }, 183)
+  end)
+
 condition("nats", "write-assertion", { member = "m1", time = 91, error = "input/output error" },
   { member = "m2", time = 80, error = "file already closed" }, function(f)
     return run_of({ member = "m1" }, { log(f.time, f.member, "Critical write error: sync: " .. f.error) }, 91)
@@ -204,6 +236,41 @@ condition("zookeeper", "unsynced-leader", { written = 20, failed = "m3", outage 
       log(20, f.failed, "Severe unrecoverable error, from thread : SyncThread:3"), event(f.outage, "m3", "power off"),
       log(f.truncated, "m2", "Truncating log to get in sync with the leader"), leads(26, f.leader, 3),
     }, 30)
+  end)
+
+condition("zookeeper", "first-snapshot", { synced = 1, outage = 24 }, { synced = 3.5, outage = 70 }, function(f)
+  return run_of({ member = "m2" }, {
+    log(f.synced, "m2", "$ sync"), log(3, "m2", "Snapshotting: 0x0 to snapshot.0"), follows(4, "m2"),
+    event(f.outage, "m2", "power off"),
+  }, 80)
+end)
+
+condition("zookeeper", "interrupted-diff", { key = "k", written = 11, diff = "0x81", adopter = "m1", kept = "0x5b" },
+  { key = "other", written = 3, diff = "0x5b", adopter = "m2", kept = "0x5" }, function(f)
+    return run_of({ key = "k" }, {
+      log(4, "m1", "received NEWLEADER"),
+      event(f.written, "c1", "invoke", { operations = { { kind = "put", key = f.key } } }),
+      log(15, "m1", "Getting a diff from the leader " .. f.diff), log(15, f.adopter, "received NEWLEADER"),
+      log(17, "m1", "New election. My id = 1, proposed zxid=0x5b"),
+      log(18, "m3", "Truncating log to get in sync with the leader " .. f.kept),
+    }, 56)
+  end)
+
+condition("zookeeper", "unsynced-leader, with a gap in its log", { stale = "m3", failed = 12, lost = "55" },
+  { stale = "m1", failed = 5, lost = "5" }, function(f)
+    return run_of({ member = f.stale, other_returned_at = 12.1 }, {
+      log(f.failed, "m3", "Severe unrecoverable error, from thread : SyncThread:3"),
+      log(13, "m3", "Snapshotting: 0x55 to /data/snapshot.55"),
+      event(14, "m3", "disk lost", { text = "/data/snapshot." .. f.lost .. " at 0" }),
+    }, 22)
+  end)
+
+condition("zookeeper", "unsaved-epoch", { zxid = "0x300000098", saved = 3, crashed = 19.2, member = "m2" },
+  { zxid = "0x200000098", saved = 19.1, crashed = 21, member = "m1" }, function(f)
+    return run_of({ member = f.member, message = "The current epoch, 2, is older than the last zxid, 12884902040" }, {
+      log(19, "m2", "Getting a snapshot from leader " .. f.zxid), log(f.saved, "m2", "Set the current epoch to 2"),
+      event(f.crashed, "m2", "crash"),
+    }, 23)
   end)
 
 condition("zookeeper", "torn-log-header", { file = "log.2", offset = 0, member = "m1" },

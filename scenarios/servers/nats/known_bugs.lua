@@ -144,12 +144,19 @@ local function raft_lines(run, member, pattern)
   return group and run:select("log", group .. "%] " .. pattern, member) or {}
 end
 
+---@param run table
+---@return string? group of the bucket, if the member has committed more entries than its leader has, and ignores it
+local function group_behind_member(run)
+  local line = table.remove(raft_lines(run, run.machine, "AppendEntry pindex %d+ below commit"))
+  return line and run.time - line.time <= 5 and line.text:match "(%w+)%] AppendEntry" or nil
+end
+
 ---The member still refuses its leader's entries, because its own log is longer and ends in an older term.
 ---@param run table
 ---@return boolean
 local function is_tail_kept(run)
   local refusal = table.remove(raft_lines(run, run.machine, SHORTER_LOG))
-  if not refusal or run.time - refusal.time > 5 then return false end
+  if not refusal or run.time - refusal.time > 5 or group_behind_member(run) then return false end
   local term, own_term = refusal.text:match(BOTH_TERMS)
   return tonumber(own_term) < tonumber(term)
 end
@@ -270,23 +277,54 @@ local function is_vote_empty(run)
   return false
 end
 
----The member's last power loss took messages of the stream, which it then misses as it applies its Raft log.
+---@param run table
+---@param member string
+---@param folder string pattern
+---@return table? outage the member's last power loss, if it took messages from that folder
+local function lossy_outage(run, member, folder)
+  local outage = table.remove(run:select("power off", nil, member))
+  local loss = table.remove(run:select("disk lost", folder .. "/msgs/", member))
+  return outage and loss and loss.time >= outage.time and outage or nil
+end
+
+---The stream's leader has lost Raft entries but kept their messages, so it numbers its next message after a gap.
+---@param run table
+---@param stream string
+---@return boolean
+local function is_leader_ahead_of_log(run, stream)
+  local name = "for '%$G > " .. stream .. "'"
+  local leader = (table.remove(run:select("log", "new stream leader " .. name)) or {}).machine
+  local monitor = leader and table.remove(run:select("log", "Starting stream monitor " .. name, leader))
+  local outage = monitor and lossy_outage(run, leader, monitor.text:match "%[S%-R%d+F%-(%w+)%]")
+  local replay = outage and table.remove(run:select("log", name .. " skipping message", leader))
+  if not replay or replay.time < outage.time then return false end
+  local logged, stored = replay.text:match "sequence (%d+) with last of (%d+)"
+  return tonumber(logged) < tonumber(stored)
+end
+
+---A Raft entry does not follow the member's last message, because of its own power loss or its leader's.
 ---@param run table
 ---@return boolean
 local function is_store_behind_log(run)
   local line = table.remove(run:select("log", "Error applying stream entries .* last sequence mismatch", run.machine))
-  local outage = table.remove(run:select("power off", nil, run.machine))
-  if not (line and outage) or run.time - line.time > 1 or is_syncing(run) then return false end
-  local loss = table.remove(run:select("disk lost", "/streams/" .. line.text:match "> (%S+)'" .. "/msgs/", run.machine))
-  return loss ~= nil and loss.time >= outage.time
+  if not line or run.time - line.time > 1 or is_syncing(run) then return false end
+  local stream = line.text:match "> (%S+)'"
+  return lossy_outage(run, run.machine, "/streams/" .. stream) ~= nil or is_leader_ahead_of_log(run, stream)
 end
 
----A power loss took entries of the assertion's Raft group from its present leader, or from one of its voters.
+---@param run table
+---@return string? group the Raft group whose leader contradicts what the member has committed
+local function contradicted_group(run)
+  if run.finding.checker == "progress" then return group_behind_member(run) end
+  local assertion = table.remove(run:select("log", '"n%.group":', run.machine))
+  return assertion and assertion.text:match '"n%.group":"[^"]-([%w_]+)"'
+end
+
+---A power loss took entries of that group from its present leader, or from one of its voters.
 ---@param run table
 ---@return boolean
 local function has_elector_lost_entries(run)
-  local assertion = table.remove(run:select("log", '"n%.group":', run.machine))
-  local group = assertion and assertion.text:match '"n%.group":"[^"]-([%w_]+)"'
+  local group = contradicted_group(run)
   local election = group and table.remove(run:select("log", group .. "%] Switching to leader"))
   if not election or is_syncing(run) then return false end
   local is_elector = { [election.machine] = true }
@@ -306,6 +344,19 @@ local function is_disk_failing(run)
   local line = table.remove(run:select("log", "Critical write error: ", run.machine))
   if not line or run.time - line.time > 1 then return false end
   return (line.text:find "input/output error" or line.text:find "no space left on device") ~= nil
+end
+
+---The member was still loading a stream for the first time since bits of its messages flipped.
+---@param run table
+---@return boolean
+local function is_loading_damaged_block(run)
+  local member, pattern = run.machine, "^bits rot in .*/streams/([%w_]+)/msgs/"
+  local flip = table.remove(run:select("fault", pattern, member))
+  if not flip then return false end
+  local name = "for stream '%$G > " .. flip.text:match(pattern) .. "'"
+  local start = table.remove(run:select("log", "Starting restore " .. name, member))
+  local finish = table.remove(run:select("log", "Restored .* " .. name, member))
+  return start ~= nil and start.time >= flip.time and not (finish and finish.time >= flip.time)
 end
 
 local NOT_FOLLOWING = "progress: *is not ready or does not follow the leader"
@@ -329,13 +380,14 @@ return {
     cause = is_vote_empty,
   },
   {
-    id = "reset-replica", title = "A replica resets itself after a power loss has taken its unsynced messages",
+    id = "reset-replica", title = "A replica resets itself after a power loss has taken unsynced messages",
     symptoms = { "expect: *never to reach: Reset clustered state" },
     cause = is_store_behind_log,
   },
   {
     id = "lost-commits", title = "A new leader lacks committed entries that a power loss took from its quorum",
     symptoms = { "expect: *never to reach: Truncate to earlier entry would lose commits" },
+    consequences = { NOT_FOLLOWING },
     cause = has_elector_lost_entries,
   },
   {
@@ -376,5 +428,10 @@ return {
     symptoms = { "log: lost-write" },
     consequences = { "log: replica-divergence", "store: members disagree" },
     cause = is_block_damaged,
+  },
+  {
+    id = "flipped-sequence", title = "A member runs out of memory after a bit of a sequence number has flipped",
+    symptoms = { "assertion: *out of memory*" },
+    cause = is_loading_damaged_block,
   },
 }

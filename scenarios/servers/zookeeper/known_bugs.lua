@@ -22,6 +22,93 @@ local function has_leader_lost_history(run)
   return false
 end
 
+---@param run table
+---@param member string
+---@param pattern string
+---@param time number
+---@return table? line the member's last one before that time
+local function line_before(run, member, pattern, time)
+  local found
+  for _, line in ipairs(run:select("log", pattern, member)) do
+    if line.time < time then found = line end
+  end
+  return found
+end
+
+---@param run table
+---@param from number
+---@param to number
+---@return boolean is_written a client sent a write of the finding's key in that period
+local function is_written(run, from, to)
+  for _, call in ipairs(run:select("invoke")) do
+    for _, op in ipairs(call.time >= from and call.time <= to and call.operations or {}) do
+      if (op.kind == "put" or op.kind == "delete") and op.key == run.finding.key then return true end
+    end
+  end
+  return false
+end
+
+---@param run table
+---@param election table the line in which a member proposes itself
+---@param zxid integer that it proposes
+---@return boolean is_omitted it has accepted an epoch with later transactions, among which the key's write can be
+local function is_diff_omitted(run, election, zxid)
+  local diff = line_before(run, election.machine, "Getting a diff from the leader", election.time)
+  local epoch = line_before(run, election.machine, "received NEWLEADER", election.time)
+  if not (diff and epoch) or epoch.time < diff.time or tonumber(diff.text:match "leader (0x%x+)") <= zxid then
+    return false
+  end
+  local previous = line_before(run, election.machine, "received NEWLEADER", diff.time)
+  return is_written(run, previous and previous.time or 0, diff.time)
+end
+
+---A member stood for election without the transactions of its last epoch, and another truncated its log to match.
+---@param run table
+---@return boolean
+local function has_follower_lost_history(run)
+  for _, truncation in ipairs(run:select("log", "Truncating log to get in sync with the leader")) do
+    local zxid = truncation.text:match "leader (0x%x+)"
+    for _, election in ipairs(run:select("log", "New election.* proposed zxid=" .. zxid .. "$")) do
+      if election.time < truncation.time and is_diff_omitted(run, election, tonumber(zxid)) then return true end
+    end
+  end
+  return false
+end
+
+---The stale member's log failed at about the time of the write. Only its next snapshot had the write, and a power loss
+---took that.
+---@param run table
+---@return boolean
+local function has_log_gap(run)
+  local member, acknowledged = run.finding.member, run.finding.other_returned_at
+  local failure = member and acknowledged and line_before(run, member, "Severe .* SyncThread", acknowledged + SYNC_TIME)
+  if not failure or acknowledged - failure.time > SYNC_TIME then return false end
+  for _, saved in ipairs(run:select("log", "Snapshotting: ", member)) do
+    if saved.time > acknowledged then
+      local loss = table.remove(run:select("disk lost", "/snapshot%." .. saved.text:match "%x+$" .. " ", member))
+      return loss ~= nil and loss.time >= saved.time
+    end
+  end
+  return false
+end
+
+---The member was killed after a leader had sent it the epoch of its last transaction, and before it had saved that.
+---@param run table
+---@return boolean
+local function is_epoch_unsaved(run)
+  local member, zxid = run.finding.member, tonumber(run.finding.message:match "last zxid, (%d+)")
+  local transfer = line_before(run, member, "Getting a .* leader 0x", run.time)
+  if not (transfer and zxid) or tonumber(transfer.text:match "leader (0x%x+)") >> 32 ~= zxid >> 32 then return false end
+  local saved = line_before(run, member, "Set the current epoch", run.time)
+  if saved and saved.time >= transfer.time then return false end
+  for _, kind in ipairs { "crash", "power off" } do
+    for _, death in ipairs(run:select(kind, nil, member)) do
+      if death.time >= transfer.time and death.time < transfer.time + SYNC_TIME then return true end
+    end
+  end
+  return false
+end
+
 ---A power loss took the header of the very log that the member refuses.
 ---@param run table
 ---@return boolean
@@ -49,14 +136,15 @@ return {
     id = "first-snapshot", title = "A new member cannot start after a power loss",
     reproductions = { "first-snapshot.lua" },
     symptoms = { "assertion: *No snapshot found, but there are log entries*" },
-    -- The member lost power before anything had synced its first snapshot.
+    -- The member lost power before anything had synced its first snapshot, which a new leader writes again.
     cause = function(run)
       local member = run.finding.member
       local saved = table.remove(run:select("log", "Snapshotting: 0x0 ", member))
+      local sync = table.remove(run:select("log", "^%$ sync", member))
       for _, event in ipairs(saved and run.events or {}) do
         if event.machine == member and event.time >= saved.time and event.time < saved.time + WRITE_BACK then
           if event.kind == "power off" then return true end
-          if event.kind == "role" and event.leader ~= 0 and run:select("log", "^%$ sync", member)[1] then break end
+          if event.kind == "role" and event.leader ~= 0 and sync and sync.time >= saved.time then break end
         end
       end
       return false
@@ -110,6 +198,16 @@ return {
     id = "unsynced-leader", title = "A failed sync and a power loss on the leader discard acknowledged writes",
     reproductions = { "unsynced-leader.lua" }, breaks = { "several.at-once" },
     symptoms = { "durability: acknowledged write lost", "history: not linearizable" },
-    cause = has_leader_lost_history,
+    cause = function(run) return has_leader_lost_history(run) or has_log_gap(run) end,
+  },
+  {
+    id = "unsaved-epoch", title = "A follower cannot start after a crash between saving a leader's data and its epoch",
+    symptoms = { "assertion: *is older than the last zxid*" },
+    cause = is_epoch_unsaved,
+  },
+  {
+    id = "interrupted-diff", title = "A follower adopts an epoch without its transactions, and discards them as leader",
+    symptoms = { "store: members disagree" }, consequences = { "durability: acknowledged write lost" },
+    cause = has_follower_lost_history,
   },
 }
