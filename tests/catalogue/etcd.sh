@@ -63,6 +63,10 @@ done
 after_bug "expect(client:get('a'))"
 is "new findings" "$found" "['expect']"
 
+test_case "a deposed leader renews a lease that its successor has revoked"
+sed -i 's/old:resume()/expect(lease:revoke()); &/' case.lua
+on_etcd 0 'lease renewed after its revocation' run case.lua --known shipped
+
 test_case "conditions"
 cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" "$here/made_up.lua" .
 gives 0 ' held, 0 did not' run conditions.lua

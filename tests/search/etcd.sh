@@ -37,9 +37,20 @@ fuzzer=
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     sed -n 's/^all\.\([a-z_]*\) = {$/\1/p' "$root"/scenarios/swarm/etcd/sequences/*.lua \
-        "$root/scenarios/swarm/programs/sequences.lua" | while read -r name; do
+        "$root/scenarios/swarm/programs/sequences.lua" >names
+    while read -r name; do
         test_case "$name"
-        sequence 0 ' 0 did not' "$name" --known shipped --param features=auth
-    done
+        case $name in
+        retention) feature=short_log ;;
+        over_quota) feature=quota ;;
+        automatic_compaction) feature=auto_compaction ;;
+        *) feature=auth ;;
+        esac
+        if [ $feature = short_log ] && "$etcd" --version | grep -q 'Version: 3\.4\.'; then
+            echo "skipped: the sequence $name needs etcd 3.5.14"
+            continue
+        fi
+        sequence 0 ' 0 did not' "$name" --known shipped --param features=$feature
+    done <names
 fi
 finish

@@ -7,6 +7,7 @@ local ADVISORIES = "https://github.com/etcd-io/etcd/security/advisories/"
 local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
 local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
 local TOO_SHORT, TOO_LONG = "lease: remaining time too short", "lease: remaining time too long"
+local REVIVED = "lease: lease renewed after its revocation in an old term"
 local UNPERMITTED = "permission: access without permission"
 local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
 
@@ -41,7 +42,7 @@ local bugs = {
   },
   {
     id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
-    symptoms = { EARLY, DENIED, TOO_SHORT }, cause = causes.no_leadership_check,
+    symptoms = { EARLY, DENIED, TOO_SHORT, REVIVED }, cause = causes.no_leadership_check,
     reproductions = { "15247-revoked-lease.lua" },
     breaks = { "leader.lease-kept" },
   },
@@ -300,7 +301,7 @@ local bugs = {
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
-    link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT }, consequences = { DENIED },
+    link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT, REVIVED }, consequences = { DENIED },
     cause = causes.renewal_by_deposed_leader,
     reproductions = { "renewal-by-deposed-leader.lua" },
     detection = "9.4 on 3.5.16",

@@ -130,10 +130,24 @@ function causes.revocation_after_reelection(run)
     and evidence.running_time(run, member, successor.time, proposal.time) <= request_timeout(run, member)
 end
 
+---@param run table
+---@return boolean? has_missed a leader that had just been deposed renewed a lease that was revoked under its successor
+local function has_missed_revocation(run)
+  local arrival = run.finding.sent_at + TRANSIT
+  local deposed = leaders.stale(run, run.finding.member, arrival)
+  local successor = deposed and leaders.just_deposed(run, deposed, arrival)
+  local is_missed = false
+  for _, call in ipairs(run:select("invoke", { request_name = "Revoke", lease_id = run.finding.lease })) do
+    is_missed = is_missed or successor and call.reply and call.reply.time >= successor.time
+  end
+  return is_missed and run.finding.other_member ~= deposed
+end
+
 -- A leader that had just been deposed acknowledged the renewal, perhaps after a pause. The real leader then revokes
 -- the lease, or reports its remaining time, correctly by the renewals that it has seen.
 function causes.renewal_by_deposed_leader(run)
   local finding = run.finding
+  if finding.rule == "lease renewed after its revocation in an old term" then return has_missed_revocation(run) end
   local deposed = leaders.stale(run, finding.renewal_member, finding.renewal_sent_at + TRANSIT)
   if not deposed then return false end
   if finding.rule == "remaining time too short" then

@@ -119,6 +119,7 @@ function causes.truncated_entries_return(run)
     -- The member that broke the rule has such a log itself: Raft started with entries that the WAL had truncated.
     local start = finding.truncated_after and last(run:select("log", "newRaft", finding.member), run.time)
     return start and tonumber(start.text:match "lastindex: (%d+)") > finding.truncated_after
+      and evidence.is_recent(run, start, evidence.DORMANT_MAX)
   end
   local ballots = run:select("receive", { message_name = "MsgVoteResp", term = finding.term }, finding.member)
   if not evidence.is_recent(run, ballots[1], evidence.DORMANT_MAX) then return false end
