@@ -3,6 +3,7 @@ faultline_sources(reports
     SOURCES
         github.c
         junit.c
+        reason.c
         tap.c
     HEADERS
         github.h

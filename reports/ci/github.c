@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/ci/github.h"
 
+#include "reports/ci/reason.h"
 #include "reports/text.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
@@ -24,29 +25,19 @@ static bool is_bad(const struct campaign_tally *tally)
            verdict == CAMPAIGN_VERDICT_NOT_JUDGED;
 }
 
-/* Skips expected hazards. Returns NULL if only a requirement across seeds is unmet. */
-static const struct campaign_failure *first_failure(const struct campaign_tally *tally)
-{
-    for (size_t i = 0; i < tally->failure_count; i++) {
-        if (tally->failures[i].kind != CAMPAIGN_SHOWN) {
-            return &tally->failures[i];
-        }
-    }
-    return NULL;
-}
-
 /* The reason for the failure, sanitised, for free(). */
 static char *failure_reason(const struct campaign_tally *tally)
 {
-    const struct campaign_failure *failure = first_failure(tally);
+    const struct campaign_failure *failure = report_main_failure(tally);
     struct campaign_demand demand = {0};
     for (size_t i = 0; !failure && i < campaign_demand_count(tally); i++) {
         campaign_demand_get(tally, i, &demand);
         if (demand.state == CAMPAIGN_UNMET) {
-            break;
+            return report_text_clean(demand.sentence);
         }
     }
-    return failure ? report_text_failure(failure) : report_text_clean(demand.sentence);
+    char text[SCRIPT_TEXT_MAX];
+    return failure ? report_text_failure(failure) : report_text_clean(report_why_empty(tally, text));
 }
 
 /* Escapes the delimiters of GitHub's workflow commands. */
@@ -63,7 +54,7 @@ static void put_escaped(const char *text, bool is_property, FILE *log)
 
 static void put_annotation(const struct campaign *campaign, const struct campaign_tally *tally, FILE *log)
 {
-    const struct campaign_failure *failure = first_failure(tally);
+    const struct campaign_failure *failure = report_main_failure(tally);
     char *reason = failure_reason(tally);
     char *name = report_text_clean(tally->scenario->name);
     char *file = report_text_clean(tally->scenario->file);
@@ -99,7 +90,7 @@ static void put_row(const struct campaign_tally *tally, FILE *out)
 
 static void put_timeline(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
 {
-    const struct campaign_failure *failure = first_failure(tally);
+    const struct campaign_failure *failure = report_main_failure(tally);
     if (!failure) {
         return;
     }

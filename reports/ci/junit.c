@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "reports/ci/reason.h"
 #include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/steps.h"
@@ -135,10 +136,7 @@ static const char *why_not_judged(const struct campaign_tally *tally, char text[
     if (is_cut_short(tally)) {
         return "the campaign ended before all seeds had run";
     }
-    if (tally->unused_input) {
-        return campaign_input_text(tally->unused_input, text);
-    }
-    return campaign_lacks_faults(tally) ? CAMPAIGN_NO_FAULT : "no failure could be planted";
+    return report_why_empty(tally, text);
 }
 
 static bool is_failed(const struct campaign_tally *tally)

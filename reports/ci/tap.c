@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/ci/reason.h"
 #include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/text.h"
@@ -42,10 +43,7 @@ static void print_string(FILE *out, const char *key, const char *text)
 
 static void print_failure(FILE *out, const struct campaign *campaign, const struct campaign_tally *tally)
 {
-    const struct campaign_failure *failure = NULL;
-    for (size_t i = 0; i < tally->failure_count && !failure; i++) {
-        failure = tally->failures[i].kind == CAMPAIGN_SHOWN ? NULL : &tally->failures[i];
-    }
+    const struct campaign_failure *failure = report_main_failure(tally);
     fprintf(out, "  ---\n");
     if (failure) {
         char *what = report_text_failure(failure);

@@ -12,20 +12,23 @@ server=etcd
 fuzz_seeds=${FAULTLINE_SEEDS:-120}
 reports=faultline-report
 
-case ${1:-} in '' | -*)
+usage() {
     echo "usage: sh $0 BINARY [BASE-BINARY] [OPTION…]" >&2
     exit 2
-    ;;
-esac
+}
+case ${1:-} in '' | -*) usage ;; esac
 changed=$1 base=''
 shift
-case ${1:--} in -*) ;; *) base=$1 && shift ;; esac
+case ${1--} in -*) ;; *) base=$1 && shift ;; esac
 
 known=shipped
 [ ! -f known.txt ] || known=known.txt
 fails_fast=''
 for option; do
-    [ "$option" != --fail-fast ] || fails_fast=yes
+    case $option in
+    --fail-fast) fails_fast=yes ;;
+    -h | --help) usage ;; # Each part would print its help, and pass.
+    esac
 done
 set -- --server "$server" ${known:+--known "$known"} -q "$@"
 mkdir -p "$reports"

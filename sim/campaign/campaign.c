@@ -328,7 +328,18 @@ static void look_around(void *context, uint64_t finished)
     campaign->options->progress(campaign->options->context, campaign);
 }
 
-/* Why the campaign ended early, or NULL. Using up --time is a normal end once a run has finished, unless
+/* Another shard may run what this one has not. */
+static bool has_run_everything(const struct campaign *campaign)
+{
+    for (size_t i = 0; campaign->options->plan.shard_count <= 1 && i < campaign->tally_count; i++) {
+        if (campaign->tallies[i].runs == 0) {
+            return false;
+        }
+    }
+    return campaign->tallied > 0;
+}
+
+/* Why the campaign ended early, or NULL. Using up --time is a normal end once each scenario has run, unless
  * the campaign is to try every step. */
 static const char *early_end(const struct campaign *campaign)
 {
@@ -345,7 +356,7 @@ static const char *early_end(const struct campaign *campaign)
         return "--fail-fast";
     }
     if (campaign->options->time_ns > 0) {
-        return campaign->tallied == 0 || campaign->plan.units[0].scenario->exhaust ? "--time" : NULL;
+        return !has_run_everything(campaign) || campaign->plan.units[0].scenario->exhaust ? "--time" : NULL;
     }
     return "a worker failure";
 }

@@ -97,6 +97,9 @@ ends 2 run budget.lua --db "$work/theirs.db"
 # Nothing judged is not held.
 ends 3 run budget.lua --seeds 2 --shard 3/3
 says "nothing was checked"
+echo 'scenario "short" { run = function() end }
+scenario "long" { limit = 1e6, run = function(c) c:load { rate = 100 }; sleep(9e5) end }' >unreached.lua
+ends 3 run unreached.lua --time 0.5s --jobs 1
 ends 3 run endless.lua --time 1ms --jobs 1
 says "nothing was checked"
 

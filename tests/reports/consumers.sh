@@ -53,6 +53,15 @@ grep -q '^| violated \\# TODO | violated | 0 of 1 | expect: ' page || { cat page
 GITHUB_STEP_SUMMARY=page "$program" run good.lua --seeds 1 --jobs 1 >/dev/null 2>marks
 [ ! -s marks ] || { cat marks; fail "found marks, expected none outside GitHub's actions"; }
 
+# Seeds that are not judged hide no violation, and an unused parameter is named.
+echo 'scenario "rare" { seeds = 100, run = function(c)
+  expect(random(40) > 1, "the violation"); c:await_leader(); c:client():put("k", ("x"):rep(2*MiB)) end }' >rare.lua
+GITHUB_ACTIONS=true "$program" run rare.lua --tap >rare.tap 2>marks || true
+grep -q '^::error.*the violation' marks || fail "the annotation hides the violation"
+grep -q 'message: .*the violation' rare.tap || fail "TAP hides the violation"
+GITHUB_ACTIONS=true "$program" run good.lua --seeds 1 --param typo=1 >/dev/null 2>marks || true
+grep -q '^::error.*typo' marks || fail "the annotation does not name the parameter"
+
 # What is missing of a campaign is an error there, too.
 "$program" run good.lua --seeds 2 --shard 1/2 --db 1.db >/dev/null
 "$program" merge 1.db -o all.db 2>/dev/null && fail "found status 0 of half a campaign, expected 3"

@@ -54,6 +54,11 @@ recipe 1 "$etcd" --server-args --unsafe-no-fsync --fail-fast
 has '^claims: failed'
 has '<failure' faultline-report/claims.xml
 
+test_case "--help passes nothing, and an empty base is none"
+recipe 2 "$etcd" --help
+recipe 2 missing ''
+has '^costs: skipped'
+
 test_case "the recipe fails in every part if the binary is missing"
 recipe 2 missing missing
 is "failed parts" 4 "$(grep -c ': failed with status 2' out)"

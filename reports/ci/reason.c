@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/ci/reason.h"
+
+#include "sim/campaign/counts.h"
+#include "sim/campaign/inputs.h"
+
+const struct campaign_failure *report_main_failure(const struct campaign_tally *tally)
+{
+    const struct campaign_failure *first = NULL;
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        const struct campaign_failure *failure = &tally->failures[i];
+        if (failure->kind == CAMPAIGN_VIOLATED) {
+            return failure;
+        }
+        if (!first && failure->kind != CAMPAIGN_SHOWN) {
+            first = failure;
+        }
+    }
+    return first;
+}
+
+const char *report_why_empty(const struct campaign_tally *tally, char text[SCRIPT_TEXT_MAX])
+{
+    if (tally->unused_input) {
+        return campaign_input_text(tally->unused_input, text);
+    }
+    if (campaign_lacks_faults(tally)) {
+        return CAMPAIGN_NO_FAULT;
+    }
+    return tally->scenario->exhaust ? "steps were left, or each cut the script short"
+                                    : "no failure could be planted";
+}
