@@ -73,19 +73,6 @@ static void name_address(const struct linux_thread *thread, uint64_t address, bo
     }
 }
 
-void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity)
-{
-    uint64_t frames[FRAME_COUNT_MAX];
-    size_t count = find_frames(thread, frames, FRAME_COUNT_MAX);
-    text[0] = '\0';
-    for (size_t i = 0; i < count; i++) {
-        char name[LINUX_SYMBOL_BYTES];
-        size_t size = strlen(text);
-        name_address(thread, frames[i], false, name, sizeof name);
-        (void)snprintf(text + size, capacity - size, "%s%s", i == 0 ? "" : " < ", name);
-    }
-}
-
 /* These raise the signal, or touch the bad address, on behalf of their caller. */
 static bool is_in_runtime(const struct linux_memory *memory, uint64_t address)
 {
@@ -100,6 +87,22 @@ static bool is_in_runtime(const struct linux_memory *memory, uint64_t address)
         }
     }
     return false;
+}
+
+void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity)
+{
+    uint64_t frames[2 * FRAME_COUNT_MAX];
+    size_t count = find_frames(thread, frames, sizeof frames / sizeof frames[0]);
+    bool has_own_frame =
+        false; /* A call such as puts can fill the usual depth with frames of the C library. */
+    text[0] = '\0';
+    for (size_t i = 0; i < count && (i < FRAME_COUNT_MAX || !has_own_frame); i++) {
+        has_own_frame |= !is_in_runtime(thread->process->memory, frames[i]);
+        char name[LINUX_SYMBOL_BYTES];
+        size_t size = strlen(text);
+        name_address(thread, frames[i], false, name, sizeof name);
+        (void)snprintf(text + size, capacity - size, "%s%s", i == 0 ? "" : " < ", name);
+    }
 }
 
 /* The innermost frame outside the runtime, or else the current instruction. */
