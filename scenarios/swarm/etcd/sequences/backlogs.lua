@@ -104,6 +104,7 @@ all.large_history = {
     on.c:await_healthy { within = 60*s }
     for revision = last - 6, last do own:range("backlog/", "backlog0", { rev = revision }) end
     api.drain(watch(own, { rev = last - 6 }), last)
+    eventually(function() return m.database > 0 end) -- It is unknown until the first poll after a restart.
     local size = m.database
     if not discard(own) then return false end
     eventually(function()
