@@ -67,6 +67,14 @@ static void add_form(const char *name, const char *text, size_t size)
     size_t capacity = strlen(name) + sizeof "${}";
     struct form form = {sim_allocate(capacity), memcpy(sim_allocate(size + 1), text, size), size};
     (void)snprintf(form.replacement, capacity, "${%s}", name);
+    /* Each pod and each reading of a manifest adds the same secrets, and filtering tries every form. */
+    for (uint32_t i = 0; i < form_count; i++) {
+        if (strcmp(forms[i].text, form.text) == 0 && strcmp(forms[i].replacement, form.replacement) == 0) {
+            free(form.replacement);
+            free(form.text);
+            return;
+        }
+    }
     forms = sim_grow(forms, &form_capacity, form_count + 1, sizeof *forms);
     forms[form_count++] = form;
 }
