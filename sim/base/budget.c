@@ -94,8 +94,11 @@ void sim_budget_charge(const void *machine)
         limit_ns = PROBE_NS;
     }
     if (budget.spent_ns >= limit_ns && !budget.overrun) {
-        (void)snprintf(budget.text, sizeof budget.text, "the %s exceeded %gs of CPU time",
-                       budget.is_probe ? "probe" : "run", (double)limit_ns / 1e9);
+        /* The watchdog may notice first, and writes a run's short limit in this way. */
+        bool is_in_ms = !budget.is_probe && limit_ns < UINT64_C(1000000000);
+        (void)snprintf(budget.text, sizeof budget.text, "the %s exceeded %g%s of CPU time",
+                       budget.is_probe ? "probe" : "run", (double)limit_ns / (is_in_ms ? 1e6 : 1e9),
+                       is_in_ms ? "ms" : "s");
         budget.overrun = budget.text;
     }
 }
