@@ -36,7 +36,7 @@ steps=${steps:- $default}
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY # What tests run is not this job's.
 sh scenarios/install.sh --tests
 sh scenarios/servers/download.sh etcd
-# Tests start Python thousands of times, and a version manager's shim costs five times as much as Python itself.
+# Many tests start Python for each check, and a version manager's shim costs five times as much as Python itself.
 python=$(python3 -c 'import sys; print(sys.executable)')
 [ "$python" = "$(command -v python3)" ] || PATH=$(dirname "$python"):$PATH
 logs=build-tests/run
