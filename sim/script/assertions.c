@@ -10,14 +10,18 @@
 #include "sim/world/evidence/used.h"
 #include "sim/world/fault_spans.h"
 
+static bool is_injecting(const struct script_run *run)
+{
+    return sim_fault_total(run->world) != run->faults_before_task;
+}
+
 uint64_t script_known_losses(const struct script_run *run)
 {
     const struct script_task *task = run->current;
     if (!task) {
         return 0;
     }
-    bool is_injecting = sim_fault_total(run->world) != run->faults_before_task;
-    return sim_served_lost_members(run->world) & (is_injecting ? UINT64_MAX : task->known_losses);
+    return sim_served_lost_members(run->world) & (is_injecting(run) ? UINT64_MAX : task->known_losses);
 }
 
 void script_request_used(lua_State *lua, const struct wire_request *request)
@@ -34,7 +38,8 @@ void script_assertion_begun(struct script_run *run)
     struct script_task *task = run->current;
     if (task) {
         task->uses.has_asserted = true;
-        sim_used_asserted(run->world, task->known_losses == UINT64_MAX ? UINT32_MAX : task->known_workloads);
+        bool is_in_control = task->known_losses == UINT64_MAX || is_injecting(run);
+        sim_used_asserted(run->world, is_in_control ? UINT32_MAX : task->known_workloads);
     }
     run->expects++;
     sim_served_asserted(run->world);

@@ -145,6 +145,8 @@ test_case 'a workload whose requests all fail'
 driver 'function d.delete() fail("no") end'
 verdict 3 'cli:put("k", "v"); cli:delete("k")' --server d.lua
 says 'no delete of the scenario'
+verdict 0 'cli:put("k", "v"); local result = cli:delete("k")
+    spawn(function() c[1]:crash(); expect(not result) end); sleep(1)' --server d.lua
 monitor='spawn(function() sleep(30); expect(cli:get("k")) end)'
 verdict 3 "cli:put('k', 'v'); $monitor; cli:delete('k'); sleep(31)" --server d.lua
 verdict 0 'cli:put("k", "v"); spawn(function() expect(not cli:delete("k")) end); sleep(30)' --server d.lua
