@@ -63,6 +63,11 @@ python3 "$root/scenarios/compose/make_image.py" fixed.tar fixed:1 --packages '' 
 printf 'services:\n  a: {image: "fixed:1", command: [/fixed]}\n  b: {image: "fixed:1", command: [/fixed]}\n' >compose.yaml
 record compose/all 4 fuzz compose.yaml --images fixed.tar --faults all --param duration=15
 
+test_case "the fuzzers of deployments and of pods"
+record deployment 2 fuzz compose.yaml --images fixed.tar --server driver.lua --param duration=8
+record pods 2 fuzz "$here/pods.yaml" --images fixed.tar --server driver.lua --param duration=8
+record manifest 2 fuzz "$here/pods.yaml" --images fixed.tar --faults all --param duration=15
+
 test_case "the fuzzer of etcd"
 write_case 'expect(false)'
 on_etcd 1 server-build run case.lua
