@@ -4,15 +4,19 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(name bootstrap prelude tape fuzz workloads measure)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${name}.lua)
-    file(READ script/${name}.lua hex HEX)
+foreach(path bootstrap faults/injector prelude tape fuzz workloads measure)
+    cmake_path(GET path FILENAME name)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${path}.lua)
+    file(READ script/${path}.lua hex HEX)
     string(REGEX REPLACE "(..)" "0x\\1," ${name}_bytes "${hex}")
 endforeach()
 file(CONFIGURE OUTPUT ${script_prelude} @ONLY CONTENT [=[
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/server_boot.h"
+#include "sim/script/faults/injector.h"
 #include "sim/script/prelude.h"
+const unsigned char script_injector_text[] = {@injector_bytes@};
+const size_t script_injector_text_size = sizeof script_injector_text;
 const unsigned char script_bootstrap_text[] = {@bootstrap_bytes@};
 const size_t script_bootstrap_text_size = sizeof script_bootstrap_text;
 const unsigned char script_prelude[] = {@prelude_bytes@};

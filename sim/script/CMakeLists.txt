@@ -47,6 +47,7 @@ faultline_sources(sim
         experiment/figure.c
         experiment/grid.c
         fault_kinds.c
+        faults/injector.c
         file.c
         fuzz.c
         globals.c

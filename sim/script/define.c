@@ -103,6 +103,8 @@ static const struct {
     {"cluster", "members", "member[]"},
     {"cluster", "leaders", "member[]"},
     {"cluster", "data_files", "string?"},
+    {"cluster", "inject", "table|false, string?"},
+    {"cluster", "tolerates", "boolean, string?"},
     {"cluster", "workload", "table"},
     {"cluster", "isolation_levels", "table<string, string>"},
     {"cluster", "followers", "member[]"},

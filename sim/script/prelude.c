@@ -10,6 +10,7 @@
 #include "sim/script/bindings/server_boot.h"
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
+#include "sim/script/faults/injector.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/inputs.h"
 #include "sim/script/bindings/lock.h"
@@ -22,7 +23,7 @@
 #include <stdlib.h>
 
 /* Compiled once in a process; never given back. */
-static struct base_buffer prelude_code, workloads_code, measure_code;
+static struct base_buffer prelude_code, injector_code, workloads_code, measure_code;
 
 static int write_code(lua_State *lua, const void *data, size_t size, void *context)
 {
@@ -330,6 +331,11 @@ void script_prelude_open(lua_State *lua)
     lua_pushvalue(lua, top + 1);
     lua_pushvalue(lua, top + 2);
     lua_call(lua, 3, 0);
+    load_module(lua, "=injector", (struct base_bytes){script_injector_text, script_injector_text_size},
+                &injector_code);
+    script_injector_push_natives(lua);
+    lua_pushvalue(lua, top + 2);
+    lua_call(lua, 2, 0);
     script_server_boot_open(lua, top + 2);
     add_methods(lua, top + 1, &script_client_class, client_names);
     add_methods(lua, top + 2, &script_cluster_class, cluster_names);

@@ -17,6 +17,7 @@ local polling = {} -- Coroutines in a poll: eventually, always.
 local watching = {} -- Coroutines that run a callback of a:on.
 local point -- Of the callback of `at` under way: how that is written.
 local origins = {} -- Coroutines that such a callback spawned: its point, and the time at which it fired.
+local injected_at = {} -- Faults of c:inject that such a callback injected: its point.
 
 local keywords = {}
 for word in ([[and break do else elseif end false for function goto if in local nil not or repeat return then
@@ -122,6 +123,7 @@ end
 
 local function name_result(act, method, value)
   local kind = method == "lock" and value and "lock" or type(value) == "userdata" and native.kind(value)
+  if method == "inject" then kind = "fault" end
   if kind and not names[value] then
     counts[kind] = (counts[kind] or 0) + 1
     names[value] = kind .. counts[kind]
@@ -145,8 +147,9 @@ end
 ---@param text string
 ---@return boolean
 local function is_timed_by_point(self, method, text)
+  if method == "undo" then return origins[running()] and origins[running()].point == injected_at[self] end
   local makes_object = method == "client" or method == "load" or method == "app" or method == "backup"
-    or method == "image"
+    or method == "image" or method == "inject"
   return not (makes_object or names[self] or text:find "%f[%a]%a%a+%d+%f[^%w_]")
 end
 
@@ -162,6 +165,7 @@ local function take_down(methods, method, mode, is_fault)
     local origin = not point and mode ~= "demand" and is_timed_by_point(self, method, text) and origins[task]
     local place, act_mode = origin and origin.point or point, origin and "call" or mode
     if origin and now() > origin.time then text = format("sleep(%.9f*s); %s", now() - origin.time, text) end
+    if place and place[3] and method == "inject" then place = nil end -- An `if` has no result to name.
     if place and place[3] then text = format("if m.id == %d then %s end", place[3], text) end
     local act = native.act(text, act_mode, place, polling[task], is_fault)
     doing[task] = true
@@ -201,9 +205,24 @@ for class, kinds in pairs(modes) do
   end
 end
 
+-- A fault of a machine is recorded as the calls that it consists of. One of links needs its owner for the repair.
+local cluster, kinds = native.classes.cluster, globals.fault_kinds()
+local original_inject = cluster.inject
+take_down(cluster, "inject", "act", true)
+local recorded_inject = cluster.inject
+
+function cluster.inject(c, kind, ...)
+  if not (kinds[kind] and kinds[kind].exclusion == "network") then return original_inject(c, kind, ...) end
+  local fault = recorded_inject(c, kind, ...)
+  if point and not point[3] then injected_at[fault] = point end
+  take_down(fault, "undo", "act")
+  local recorded_undo = fault.undo
+  function fault.undo() recorded_undo(fault) end -- It also works without its object.
+  return fault
+end
+
 -- --- applications ---
 
-local cluster = native.classes.cluster
 local original_endpoints = cluster.endpoints
 
 function cluster.endpoints(c, members)

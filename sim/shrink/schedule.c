@@ -109,7 +109,8 @@ void campaign_schedule_release(struct campaign_schedule *schedule)
 
 bool campaign_schedule_is_name(const char *text, size_t size)
 {
-    static const char *const kinds[] = {"cli", "lease", "watch", "load", "lock", "backup", "image", "app"};
+    static const char *const kinds[] = {"cli",    "lease", "watch", "load", "lock",
+                                        "backup", "image", "app",   "fault"};
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         size_t length = strlen(kinds[i]);
         if (size > length && strncmp(text, kinds[i], length) == 0) {

@@ -35,6 +35,9 @@ static bool is_alike(const char *text, const char *like)
 /* Does the call `text` undo the call `earlier`, if that injects this fault? */
 static bool undoes(const char *text, const char *earlier, const struct sim_fault_row *row)
 {
+    if (is_method(text, text, "heal") && is_method(earlier, text, "inject")) {
+        return row->undo == SIM_UNDO_HEAL;
+    }
     if (!row->method || !is_method(earlier, text, row->method)) {
         return false;
     }
@@ -50,7 +53,8 @@ bool campaign_setup_is_needed(const struct campaign_act *before, size_t count, c
 {
     /* The name of a test template's command says that the others may rely on it. */
     bool is_first_command = strstr(act->text, ":command(") && strstr(act->text, "/first_");
-    if (act->is_demand || act->is_setup || is_first_command) {
+    bool is_repair = is_method(act->text, act->text, "undo"); /* It goes when its fault does. */
+    if (act->is_demand || act->is_setup || is_first_command || is_repair) {
         return true;
     }
     while (count-- > 0 && strcmp(before[count].text, act->text) != 0) { /* Else it has ended already. */

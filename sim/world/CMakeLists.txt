@@ -38,6 +38,7 @@ faultline_sources(sim
         host.c
         impairments.c
         link_hold.c
+        link_owners.c
         machine.c
         member_options.c
         network.c

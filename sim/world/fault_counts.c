@@ -66,6 +66,9 @@ void sim_count_pattern(struct sim_world *world, enum sim_fault_kind kind)
     const struct sim_fault_row *row = sim_fault_row(kind);
     bool is_of_cuts = kind == SIM_KIND_PARTITION || kind == SIM_KIND_ISOLATE;
     enum sim_fault_kind part = is_of_cuts ? SIM_KIND_CUT : row->part;
+    if (kind == SIM_KIND_REDEPLOY) { /* Only the fuzzer of manifests has to report it. */
+        part = SIM_KIND_DELETE;
+    }
     if ((row->is_pattern || is_of_cuts) && record->injected[part] > 0 &&
         record->injected_ns[part] == world->now_ns) {
         record->injected[kind]++;

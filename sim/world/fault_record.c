@@ -19,6 +19,7 @@ struct sim_fault_record *sim_fault_record_new(const struct sim_link_options *net
 
 void sim_fault_record_free(struct sim_fault_record *record)
 {
+    sim_link_owners_release(&record->link_owners);
     free(record->entries);
     free(record->events);
     free(record->event_numbers);
@@ -99,6 +100,11 @@ static void share_majority(struct sim_fault_record *record, uint64_t now_ns)
 
 /* --- entries --- */
 
+static uint32_t owner_for(const struct sim_world *world, enum sim_fault_undo undo)
+{
+    return undo == SIM_UNDO_HEAL ? world->faults->link_owners.current : 0;
+}
+
 static void add(struct sim_world *world, struct sim_fault_entry entry)
 {
     struct sim_fault_record *record = world->faults;
@@ -106,6 +112,7 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
         return;
     }
     entry.from_ns = world->now_ns;
+    entry.owner = owner_for(world, sim_fault_row(entry.kind)->undo);
     assert(entry.to_ns >= entry.from_ns);
     sim_machine_set_add(&entry.machines, entry.machine);
     sim_machine_set_add(&entry.peers, entry.peer);
@@ -114,6 +121,9 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
         share_majority(record, world->now_ns);
     }
     record->injected[entry.kind] += !sim_fault_row(entry.kind)->is_reaction;
+    if (sim_fault_row(entry.kind)->damages) {
+        sim_machine_set_add(&record->damaged, entry.machine);
+    }
     record->injected_ns[entry.kind] = world->now_ns;
     if (record->count == SIM_FAULT_ENTRIES_MAX) {
         record->dropped_count++;
@@ -158,7 +168,7 @@ static struct sim_fault_entry *find_open(const struct sim_world *world, enum sim
     for (uint32_t slot = may_exist ? record->count : 0; slot-- > 0;) {
         struct sim_fault_entry *entry = &record->entries[slot];
         if (entry->kind == kind && entry->machine == machine && entry->peer == peer &&
-            entry->to_ns > world->now_ns) {
+            entry->to_ns > world->now_ns && entry->owner == owner_for(world, sim_fault_row(kind)->undo)) {
             return entry;
         }
     }
@@ -196,12 +206,23 @@ void sim_fault_begin_for(struct sim_machine *machine, enum sim_fault_kind kind, 
 
 void sim_fault_undo(struct sim_world *world, enum sim_fault_undo undo, uint32_t machine)
 {
+    uint32_t owner = owner_for(world, undo);
     struct sim_fault_record *record = world->faults;
     for (uint32_t slot = 0; slot < record->count; slot++) {
         struct sim_fault_entry *entry = &record->entries[slot];
         if (entry->to_ns > world->now_ns && (machine == 0 || entry->machine == machine) &&
-            sim_fault_row(entry->kind)->undo == undo) {
+            sim_fault_row(entry->kind)->undo == undo && (owner == 0 || entry->owner == owner)) {
             end(world, entry);
+        }
+    }
+}
+
+void sim_fault_end_link_settings(struct sim_world *world, uint32_t from, uint32_t to)
+{
+    assert(from != 0 && to != 0);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        if (sim_fault_row(kind)->undo == SIM_UNDO_SETTING) {
+            sim_fault_set(world, kind, from, to, false);
         }
     }
 }
@@ -361,4 +382,24 @@ bool sim_fault_has_failed_operation(const struct sim_world *world, enum sim_faul
         }
     }
     return record->has_failed_operation[kind];
+}
+
+bool sim_fault_has_damaged_another(const struct sim_world *world, uint32_t machine)
+{
+    struct sim_machine_set with_it = world->faults->damaged;
+    sim_machine_set_add(&with_it, machine);
+    return sim_machine_set_count(&with_it) > 1;
+}
+
+uint32_t sim_fault_incarnation(const struct sim_world *world, uint32_t machine)
+{
+    return sim_machine_at(world, machine)->life;
+}
+
+uint32_t sim_fault_slowdown(const struct sim_world *world, uint32_t machine, uint32_t stage)
+{
+    const struct sim_machine *victim = sim_machine_at(world, machine);
+    uint32_t thousandths = stage < HOST_STAGE_COUNT ? victim->as_member.stages[stage].slow_thousandths
+                                                    : victim->slow_thousandths;
+    return thousandths == 0 ? SIM_USUAL_PACE : thousandths;
 }

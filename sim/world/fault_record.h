@@ -6,6 +6,7 @@
 
 #include "sim/trace/record.h"
 #include "sim/world/fault_spans.h"
+#include "sim/world/link_owners.h"
 #include "sim/world/options.h"
 
 struct sim_machine;
@@ -19,6 +20,7 @@ struct sim_fault_entry {
     enum sim_failure_mode mode;
     uint32_t machine, peer; /* 0 for none; both are 0 for a partition and for the whole network. */
     struct sim_machine_set machines, peers;
+    uint32_t owner; /* Of a fault that healing ends, as in link_owners.h; otherwise 0. */
 };
 
 /* An event that may announce a fault. Some kinds announce repairs too, which only the spans tell apart. */
@@ -49,6 +51,8 @@ struct sim_fault_record {
     uint64_t injected_ns[SIM_KIND_COUNT]; /* When it last was. */
     bool has_failed_operation[SIM_KIND_COUNT]; /* For SIM_EVIDENCE_FAILED_OPERATION. */
     struct sim_link_options usual_network;     /* At the start of the run. */
+    struct sim_link_owners link_owners;
+    struct sim_machine_set damaged; /* By a fault whose row has `damages`. */
 };
 
 struct sim_fault_record *sim_fault_record_new(const struct sim_link_options *network);
@@ -64,10 +68,14 @@ void sim_fault_begin_for(struct sim_machine *machine, enum sim_fault_kind kind, 
  * network if both are. Does nothing if the fault is in that state already. */
 void sim_fault_set(struct sim_world *world, enum sim_fault_kind kind, uint32_t machine, uint32_t peer,
                    bool is_on);
-/* A partition replaces all earlier cuts. `groups` is as for sim_partition. */
+/* The scenario's own partition replaces all earlier cuts. `groups` is as for sim_partition. */
 void sim_fault_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count);
-/* Ends the faults that are undone in this way: those of one machine, or all if `machine` is 0. */
+/* Ends the faults that are undone in this way: those of one machine, or all if `machine` is 0. An owner of links
+ * heals only its own. */
 void sim_fault_undo(struct sim_world *world, enum sim_fault_undo undo, uint32_t machine);
+
+/* The link follows the network again, whose spans now describe it. */
+void sim_fault_end_link_settings(struct sim_world *world, uint32_t from, uint32_t to);
 
 /* These compare a setting with the usual one. Call them after it has changed. */
 
@@ -92,5 +100,13 @@ void sim_fault_note_event(struct sim_world *world, enum sim_event_kind kind, uin
 
 /* Has a disk operation failed during a fault of this kind? */
 bool sim_fault_has_failed_operation(const struct sim_world *world, enum sim_fault_kind kind);
+/* Has a fault damaged the data of a machine other than this one? */
+bool sim_fault_has_damaged_another(const struct sim_world *world, uint32_t machine);
+
+/* By these two, a repair tells whether its fault is still in effect. */
+
+uint32_t sim_fault_incarnation(const struct sim_world *world, uint32_t machine);
+/* In thousandths. `stage` is as for sim_member_slow. */
+uint32_t sim_fault_slowdown(const struct sim_world *world, uint32_t machine, uint32_t stage);
 
 #endif

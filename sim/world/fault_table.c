@@ -58,8 +58,8 @@ const char *sim_fault_undo_method(enum sim_fault_undo undo)
 
 const char *sim_fault_user_name(uint32_t user)
 {
-    static const char *const names[] = {"cores",        "etcd", "drivers", "deployments", "compose",
-                                        "applications", "pods", "nemesis", "exhaust"};
+    static const char *const names[] = {"cores",        "etcd", "drivers",   "deployments", "compose",
+                                        "applications", "pods", "manifests", "nemesis",     "exhaust"};
     assert(__builtin_popcount(user) == 1 && user <= SIM_BY_EXHAUST);
     return names[__builtin_ctz(user)];
 }

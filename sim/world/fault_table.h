@@ -71,11 +71,12 @@ enum sim_fault_user {
     SIM_BY_DEPLOYMENTS = 8,
     SIM_BY_COMPOSE = 16,
     SIM_BY_APPLICATIONS = 32, /* --faults with a scenario that starts applications. */
-    SIM_BY_PODS = 64,
-    SIM_BY_NEMESIS = 128,
-    SIM_BY_EXHAUST = 256,
+    SIM_BY_PODS = 64,         /* A manifest whose pods are the members of --server, */
+    SIM_BY_MANIFESTS = 128,   /* and one without a server. */
+    SIM_BY_NEMESIS = 256,
+    SIM_BY_EXHAUST = 512,
     SIM_BY_SERVERS = SIM_BY_ETCD | SIM_BY_DRIVERS | SIM_BY_DEPLOYMENTS | SIM_BY_PODS,
-    SIM_BY_FUZZERS = SIM_BY_CORES | SIM_BY_SERVERS | SIM_BY_COMPOSE | SIM_BY_APPLICATIONS
+    SIM_BY_FUZZERS = SIM_BY_CORES | SIM_BY_SERVERS | SIM_BY_COMPOSE | SIM_BY_APPLICATIONS | SIM_BY_MANIFESTS
 };
 
 /* Every text but the name and the effect may be NULL. */
@@ -111,6 +112,7 @@ struct sim_fault_row {
     const char *exclusion; /* The word by which a Compose service's label opts out. */
     const char *needs;     /* What a server must offer, as in offers(), for its members to get it unasked. */
     uint32_t members_min;
+    bool damages; /* The victim may lose data for good, so fuzzers confine such faults to one machine. */
 };
 
 const struct sim_fault_row *sim_fault_row(enum sim_fault_kind kind);

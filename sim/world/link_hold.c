@@ -51,6 +51,7 @@ void sim_dams_drop(struct sim_world *world)
 void sim_hold_link(struct sim_world *world, sim_machine_number a, sim_machine_number b)
 {
     struct sim_link *link = sim_link_of(world, a, b);
+    sim_link_claim(world, a, b, SIM_LINK_HOLD);
     if (link->is_held) {
         return;
     }
@@ -69,6 +70,7 @@ void sim_release_link(struct sim_world *world, sim_machine_number a, sim_machine
     }
     struct sim_held *held = link->held_first;
     link->is_held = false;
+    sim_link_drop_claims(world, a, b, SIM_LINK_HOLD);
     sim_fault_set(world, SIM_KIND_DELAY, a, b, false);
     link->held_first = NULL;
     link->held_last = NULL;

@@ -411,6 +411,7 @@ bool sim_frame_is_lost(const struct sim_world *world, const struct sim_frame *fr
 static void cut_one(struct sim_world *world, uint32_t a, uint32_t b)
 {
     struct sim_link *link = sim_link_of(world, a, b);
+    sim_link_claim(world, a, b, SIM_LINK_CUT);
     if (!link->is_cut) {
         link->is_cut = true;
         link->cuts++;
@@ -427,6 +428,7 @@ static void heal_one(struct sim_world *world, uint32_t a, uint32_t b)
     struct sim_link *link = sim_link_of(world, a, b);
     if (link->is_cut || link->cut_ports[0] != 0) {
         link->is_cut = false;
+        sim_link_drop_claims(world, a, b, SIM_LINK_CUT);
         memset(link->cut_ports, 0, sizeof link->cut_ports);
         sim_disturb(world->machines[a], world->now_ns);
         sim_disturb(world->machines[b], world->now_ns);
@@ -498,6 +500,7 @@ void sim_isolate(struct sim_world *world, sim_machine_number member)
 
 void sim_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count)
 {
+    bool replaces_cuts = world->faults->link_owners.current == 0;
     sim_fault_partition(world, groups, machine_count);
     for (const struct sim_machine *from = NULL; (from = sim_machine_next(world, from));) {
         for (const struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
@@ -510,7 +513,7 @@ void sim_partition(struct sim_world *world, const uint32_t *groups, uint32_t mac
             uint32_t group_b = b < machine_count ? groups[b] : 0;
             if (group_a != 0 && group_b != 0 && group_a != group_b) {
                 cut_one(world, a, b);
-            } else {
+            } else if (replaces_cuts) {
                 heal_one(world, a, b);
             }
         }

@@ -7,6 +7,7 @@
 #include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/link_owners.h"
 #include "sim/world/port_cut.h"
 
 /* Put the machines of the list (or the one machine) at `index` into a group. */
@@ -148,8 +149,19 @@ int script_cluster_release(lua_State *lua)
 int script_cluster_heal(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "heal");
-    sim_heal(run->world);
+    sim_link_owner_heal(run->world);
     return 0;
+}
+
+/* Which of the settings that c:inject can change does the table at `index` have? */
+static uint32_t named_aspects(lua_State *lua, int index)
+{
+    uint32_t aspects = 0;
+    aspects |= lua_getfield(lua, index, "latency") != LUA_TNIL ? SIM_LINK_LATENCY : 0;
+    aspects |= lua_getfield(lua, index, "loss") != LUA_TNIL ? SIM_LINK_LOSS : 0;
+    aspects |= lua_getfield(lua, index, "reorder") != LUA_TNIL ? SIM_LINK_REORDER : 0;
+    lua_pop(lua, 3);
+    return aspects;
 }
 
 int script_cluster_link(lua_State *lua)
@@ -166,10 +178,10 @@ int script_cluster_link(lua_State *lua)
     if (!sim_has_link(run->world, from, to)) {
         script_error(lua, "%s: found two clients, but clients have no link to each other", call);
     }
-    sim_link_options(run->world, from, to, &options);
+    sim_link_base_options(run->world, from, to, &options);
     script_link_read(lua, 4, &path, &options);
     script_count_settings(lua, 4, path.call);
-    sim_link(run->world, from, to, &options);
+    sim_link_configure(run->world, from, to, &options, named_aspects(lua, 4));
     return 0;
 }
 
@@ -181,9 +193,9 @@ int script_cluster_network(lua_State *lua)
     if (!lua_istable(lua, 2)) {
         script_argument_error(lua, 2, "c:network{…}", "a table");
     }
-    sim_link_options(run->world, 0, 0, &options);
+    sim_link_base_options(run->world, 0, 0, &options);
     script_link_read(lua, 2, &path, &options);
     script_count_settings(lua, 2, path.call);
-    sim_network(run->world, &options);
+    sim_link_configure(run->world, 0, 0, &options, named_aspects(lua, 2));
     return 0;
 }

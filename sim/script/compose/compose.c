@@ -222,7 +222,7 @@ static int note(lua_State *lua)
 static int count_pattern(lua_State *lua)
 {
     const char *name = luaL_checkstring(lua, 1);
-    enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), SIM_BY_COMPOSE);
+    enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), SIM_BY_COMPOSE | SIM_BY_MANIFESTS);
     if (kind == SIM_KIND_COUNT) {
         script_error(lua, "project.count_pattern: found \"%.40s\", expected a fault of the Compose fuzzer",
                      name);
@@ -327,6 +327,12 @@ static bool push_earlier_results(lua_State *lua)
     }
     (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[1]);
     return true;
+}
+
+int script_compose_push_project(lua_State *lua)
+{
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[1]);
+    return 1;
 }
 
 int script_cluster_compose(lua_State *lua)

@@ -11,6 +11,8 @@ extern const unsigned char script_compose_services_text[];
 /* Does the name end with .yaml, .yml or .json? A manifest counts too. */
 bool script_is_compose_file(const char *path);
 
+/* Pushes the project that c:compose has returned, or nil. */
+int script_compose_push_project(lua_State *lua);
 int script_app_command(lua_State *lua);
 int script_app_health(lua_State *lua);
 

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/faults/injector.h"
+
+#include "sim/script/arguments.h"
+#include "sim/script/bindings/member.h"
+#include "sim/script/compose/compose.h"
+#include "sim/script/object.h"
+#include "sim/world/fault_record.h"
+#include "sim/world/stage.h"
+
+static const char call[] = "c:inject";
+
+static struct sim_world *world_of(lua_State *lua)
+{
+    return script_run_check(lua, call)->world;
+}
+
+/* An application on a member's machine has incarnations of its own, so this does not look for its host. */
+static sim_machine_number number_of(lua_State *lua)
+{
+    const struct script_numbered *app = script_object_at(lua, 1, &script_app_class);
+    return app ? (sim_machine_number)app->number : script_check_member(lua, 1, call);
+}
+
+/* native.as_owner(owner, fn, ...): the faults of links that fn injects or heals are that owner's. */
+static int call_as_owner(lua_State *lua)
+{
+    struct sim_world *world = world_of(lua);
+    uint32_t previous = sim_link_owner_switch(world, (uint32_t)lua_tointeger(lua, 1));
+    int status = lua_pcall(lua, lua_gettop(lua) - 2, 0, 0);
+    (void)sim_link_owner_switch(world, previous);
+    return status == LUA_OK ? 0 : lua_error(lua);
+}
+
+/* native.machine(value, call): the application, or the member that a value names. */
+static int to_machine(lua_State *lua)
+{
+    if (script_object_at(lua, 1, &script_app_class)) {
+        lua_pushvalue(lua, 1);
+    } else {
+        script_push_member(lua, script_check_member(lua, 1, lua_tostring(lua, 2)));
+    }
+    return 1;
+}
+
+/* native.list(value): the list, or a list of this one value. */
+static int to_list(lua_State *lua)
+{
+    script_check_list(lua, 1, call);
+    if (!lua_istable(lua, 1)) {
+        lua_newtable(lua);
+        lua_insert(lua, 1);
+        lua_rawseti(lua, 1, 1);
+    }
+    return 1;
+}
+
+/* native.incarnation(machine) */
+static int get_incarnation(lua_State *lua)
+{
+    lua_pushinteger(lua, sim_fault_incarnation(world_of(lua), number_of(lua)));
+    return 1;
+}
+
+/* native.slowdown(machine, stage): the factor of m:slow that is in effect. */
+static int get_slowdown(lua_State *lua)
+{
+    static const struct script_key key = {.name = "stage", .type = SCRIPT_CHOICE, .choices = sim_stage_texts};
+    uint32_t stage = HOST_STAGE_COUNT;
+    if (!lua_isnoneornil(lua, 2)) {
+        script_read_value(lua, 2, &(struct script_path){.call = call}, &key, &stage);
+    }
+    lua_pushnumber(lua, sim_fault_slowdown(world_of(lua), number_of(lua), stage) / 1000.0);
+    return 1;
+}
+
+/* native.is_another_damaged(machine) */
+static int is_another_damaged(lua_State *lua)
+{
+    lua_pushboolean(lua, sim_fault_has_damaged_another(world_of(lua), number_of(lua)));
+    return 1;
+}
+
+/* native.refuse(message): an error at the scenario's line. */
+static int refuse(lua_State *lua)
+{
+    script_error(lua, "%.400s", lua_tostring(lua, 1));
+}
+
+/* native.wrong(value, call, expected) */
+static int refuse_value(lua_State *lua)
+{
+    script_argument_error(lua, 1, lua_tostring(lua, 2), lua_tostring(lua, 3));
+}
+
+void script_injector_push_natives(lua_State *lua)
+{
+    static const luaL_Reg native[] = {{"as_owner", call_as_owner},
+                                      {"machine", to_machine},
+                                      {"list", to_list},
+                                      {"incarnation", get_incarnation},
+                                      {"slowdown", get_slowdown},
+                                      {"is_another_damaged", is_another_damaged},
+                                      {"project", script_compose_push_project},
+                                      {"refuse", refuse},
+                                      {"wrong", refuse_value},
+                                      {NULL, NULL}};
+    lua_newtable(lua);
+    luaL_setfuncs(lua, native, 0);
+}
