@@ -208,6 +208,20 @@
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
+---@class faultline.inject_options
+---@field on? faultline.any_machine|table `on =`: the victim; for a fault of links, the senders or one side
+---@field to? faultline.any_machine|table `to =`: the receivers, or the other side
+---@field latency? faultline.delay `latency =`: for late and storm
+---@field loss? number `loss =`: for loss and storm: the share of lost packets
+---@field reorder? number `reorder = nil`: for storm: the share of packets that may overtake
+---@field factor? number `factor =`: for slow
+---@field stage? string `stage = nil`: for slow, as in m:slow
+
+---@class faultline.tolerates_options
+---@field on? faultline.any_machine `on = nil`: the victim; nil: it may be any member
+---@field bootstrap? boolean `bootstrap = false`: the fault would interrupt the first start
+---@field requested? boolean `requested = false`: the user has named the fault, so the server need not claim to tolerate it
+
 ---@class faultline.nemesis_options
 ---@field kinds? string[] `kinds = nil`: nil: crash power_off pause partition isolate cut stall disk slow clock; also available: stop, hold, move, member (add, remove or promote). disk_stall and skew mean disk and clock
 ---@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members and applications to hit; lists may nest, and c stands for all members
@@ -661,6 +675,16 @@ function cluster:http(method, url, options) end
 ---`c:lost()`: count the acknowledged revisions lost by restoring or forcing a cluster
 ---@return integer
 function cluster:lost() end
+
+---`c:inject(kind, {on=, to=, latency=, loss=, reorder=, factor=, stage=})`: inject a fault, and return it; fault:undo() ends it and no other. Return false and a reason if the victim is down or paused already
+---@param options? faultline.inject_options
+---@return table|false, string?
+function cluster:inject(kind, options) end
+
+---`c:tolerates(kind, {on=, bootstrap=, requested=})`: return whether labels, the server's guarantees and the limit on damage allow this fault; if not, also the reason
+---@param options? faultline.tolerates_options
+---@return boolean, string?
+function cluster:tolerates(kind, options) end
 
 ---`c:nemesis{kinds={…}, on={…}, every=dist, during=, heal_after=dist}`: inject random faults in the background, using the scenario's random stream
 ---@param options? faultline.nemesis_options

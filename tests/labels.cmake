@@ -70,7 +70,7 @@ faultline_label(extended server_shipped server_raft_defects workloads_shipped "d
 # the reproductions of etcd's bugs, and the pages in a browser,
 faultline_label(extended server_bugs server_rules browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
-faultline_label(extended faults_digests calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
+faultline_label(extended "faults_(digests|fuzzers)" calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
     "models_(published|stores)" debugger_walks_etcd "verdicts_(exit_matrix|plants|served)" "linux_(endless|marks|mistakes|preemption)"
     clients_others "server_(applications|bootstrap|config|hooks|operations)" verdicts_brief)
 

@@ -67,23 +67,24 @@ local function outage(project, method)
 end
 
 -- A container cannot be replaced in the middle of its own step, and healing restarts only members.
----@param fault fun(m: faultline.member?): function?
+---@param fault fun(c: faultline.cluster, m: faultline.member?): function?
 ---@return fun(swarm: swarm.state, m: faultline.member?, length: number)
 local function as_task(fault)
   return function(swarm, m, length)
     spawn(function()
-      local undo, ends_at = not swarm.is_over and fault(m), now() + length
+      local undo, ends_at = not swarm.is_over and fault(swarm.c, m), now() + length
       while undo and now() < ends_at and not swarm.is_over do sleep(50*ms) end
       if undo then undo() end
     end)
   end
 end
 
+---@param c faultline.cluster
 ---@param m faultline.member?
 ---@return function? undo
-local function recreate(m)
+local function recreate(c, m)
   if not (m and m.alive) then return nil end
-  return fault_kinds().recreate.inject(m)
+  return c:inject("recreate", { on = m }).undo
 end
 
 ---@type table<string, string> the method that each outage applies to all machines
@@ -97,22 +98,6 @@ local function add_kinds()
   faults.add_plain("deployments")
 end
 
--- A fault may hit any member, so one member's label turns it off.
----@param project faultline.project
----@param list string[]
----@return string[]
-local function allowed(project, list)
-  local all, kept = fault_kinds(), {}
-  for _, name in ipairs(list) do
-    local is_off = name == "blackout" and not offers("power_loss")
-    for _, service in ipairs(project.services) do
-      if service.is_member and all[name] and service.excluded[all[name].exclusion] then is_off = true end
-    end
-    if not is_off then kept[#kept + 1] = name end
-  end
-  return kept
-end
-
 -- As for other Compose files, --faults adds to the drawn kinds. `--param faults` replaces them.
 ---@param project faultline.project
 ---@param product swarm.product
@@ -122,11 +107,13 @@ end
 local function draw_faults(project, product)
   local requested = names.requested_faults(kinds) or {}
   if project.faults == "none" then return {}, {}, "none" end
-  local chosen, is_drawn = subset("faults", { "recreate", "blackout", table.unpack(product.faults) }, 7, kinds)
+  local c, by_name = project.c, { requested = true }
+  local usual = faults.tolerated(c, { "recreate", "blackout", table.unpack(product.faults) })
+  local chosen, is_drawn = subset("faults", usual, 7, kinds)
   table.move(requested, 1, #requested, #chosen + 1, chosen)
-  local endings = is_drawn and allowed(project, { "blackout", "redeploy" }) or {}
+  local endings = is_drawn and faults.tolerated(c, { "blackout", "redeploy" }) or {}
   local ending = param("ending", #endings > 0 and choose(endings) or "none")
-  return allowed(project, chosen), allowed(project, requested), ending
+  return faults.tolerated(c, chosen, by_name), faults.tolerated(c, requested, by_name), ending
 end
 
 ---@param c faultline.cluster
@@ -216,8 +203,6 @@ return function(product)
     names.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
     return scenario
   end
-  local shared = {
-    allowed = allowed, as_task = as_task, await_service = await_service, insert = insert, outage = outage,
-  }
+  local shared = { as_task = as_task, await_service = await_service, insert = insert, outage = outage }
   return require "pods" (product, shared, scenario)
 end

@@ -107,20 +107,22 @@ end
 function faults.kinds.stop(_, m, length) shut_down(m, length) end
 
 local WRITE_BACK = 65*s
-local damaged -- Only one member, so that a majority keeps its data.
 
 -- Only durable data can rot, so this waits for the write-back of what clients have written so far.
 ---@param swarm swarm.state
 ---@param m faultline.member?
 ---@param length number
 function faults.kinds.bit_flip(swarm, m, length)
-  damaged = damaged or m
-  if #swarm.c < 3 or not damaged then return end
+  if #swarm.c < 3 or not m then return end
   local file = random(4) > 1 and swarm.c:data_files() or nil -- Damage elsewhere mostly keeps it from starting.
-  local function flip() pcall(damaged.disk, damaged, { rot = 1, file = file }) end -- No such file may exist yet.
   operator.spawn(function()
     sleep(WRITE_BACK)
-    if damaged.alive and not damaged.paused then shut_down(damaged, length, flip) end
+    local victim = faults.damage_victim(swarm.c, "bit_flip", m)
+    if not (victim and victim.alive) or victim.paused then return end
+    shut_down(victim, length, function()
+      if faults.damage_victim(swarm.c, "bit_flip", victim) ~= victim then return end -- Another flip came first.
+      pcall(victim.disk, victim, { rot = 1, file = file }) -- No such file may exist yet.
+    end)
   end)
 end
 
@@ -166,9 +168,7 @@ local function start_workloads(swarm)
 end
 
 if deployment() then
-  local usual = shared.offered {
-    "crash", "stop", "pause", "disk_stall", "slow", "power_off", "partition", "isolate", "cut",
-  }
+  local usual = { "crash", "stop", "pause", "disk_stall", "slow", "power_off", "partition", "isolate", "cut" }
   local product = { points = POINTS, faults = usual, start_workloads = start_workloads }
   return scenario "deployment" (require "deployment" (product))
 end
@@ -209,10 +209,11 @@ scenario "swarm: server with a driver" {
   tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
   cluster = world.cluster, network = world.network,
   run = function(c)
-    bootstrap.run(c, are_pinned, offers("interrupted_bootstrap") and #c or 0, 60*E)
+    bootstrap.run(c, are_pinned, c:tolerates("crash", { bootstrap = true }) and #c or 0, 60*E)
     if offers("file_damage") then sleep(WRITE_BACK) end -- The first files become durable.
     c:end_boot()
-    world.kinds, world.has_pinned_faults = subset("faults", FAULTS, 7, faults.kinds, requested), are_pinned
+    world.kinds = subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
+    world.has_pinned_faults = are_pinned
     world.ambushes = evenly("triggered", { false, true })
     check_effective(#c, {
       membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,

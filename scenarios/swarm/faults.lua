@@ -68,15 +68,61 @@ local function restart(m)
   end
 end
 
+-- Injects a fault that faults.heal ends too, unless its repair has done so before.
+---@param swarm swarm.state
+---@param kind string
+---@param options table as for c:inject
+---@return function undo
+local function inject(swarm, kind, options)
+  local fault = swarm.c:inject(kind, options)
+  table.insert(swarm.injected, fault)
+  return fault.undo
+end
+faults.inject = inject
+
+---@param c faultline.cluster
+---@param list string[]
+---@param options? table as for c:tolerates
+---@return string[] # the kinds that may hit any member
+function faults.tolerated(c, list, options)
+  local rows, kept = fault_kinds(), {}
+  for _, name in ipairs(list) do
+    if not rows[name] or c:tolerates(name, options) then kept[#kept + 1] = name end
+  end
+  return kept
+end
+
+-- Lasting damage stays with one member, so that a majority keeps its data.
+---@param c faultline.cluster
+---@param kind string
+---@param preferred? faultline.member
+---@return faultline.member?
+function faults.damage_victim(c, kind, preferred)
+  if preferred and c:tolerates(kind, { on = preferred, requested = true }) then return preferred end
+  for _, m in ipairs(c:members()) do
+    if c:tolerates(kind, { on = m, requested = true }) then return m end
+  end
+end
+
+---@param undos function[]
+---@return function undo
+function faults.together(undos)
+  return function()
+    for _, undo in ipairs(undos) do undo() end
+  end
+end
+
 -- Adds the fuzzer's faults that only need a victim, which the table of faults injects.
 ---@param fuzzer string as in fault_kinds()
 function faults.add_plain(fuzzer)
   for name, kind in pairs(fault_kinds()) do
     if name == kind.name and kind.inject and kind.fuzzers[fuzzer] and not kinds[name] then
       needs_victim[name] = true
-      kinds[name] = function(_, m)
-        local undo = kind.inject(m)
-        return kind.undo == "restart" and restart(m) or undo
+      kinds[name] = function(swarm, m)
+        local fault = swarm.c:inject(name, { on = m })
+        return function()
+          if fault and (kind.undo ~= "restart" or comes_back(m)) then fault:undo() end
+        end
       end
     end
   end
@@ -115,20 +161,15 @@ function kinds.partition(swarm)
     local side = choose { left, right, {} }
     side[#side + 1] = cli
   end
-  c:partition(left, right)
-  return function() c:heal() end
+  return inject(swarm, "partition", { on = left, to = right })
 end
 
-function kinds.isolate(swarm, m)
-  swarm.c:isolate(m)
-  return function() swarm.c:heal() end
-end
+function kinds.isolate(swarm, m) return inject(swarm, "isolate", { on = m }) end
 
 function kinds.cut(swarm)
   local c = swarm.c
   local ends = shuffle(c:members())
-  if #ends > 1 then c:cut(ends[1], ends[2]) end
-  return function() c:heal() end
+  if #ends > 1 then return inject(swarm, "cut", { on = ends[1], to = ends[2] }) end
 end
 
 -- Held, not lost: it arrives in the middle of something else.
@@ -138,8 +179,7 @@ function kinds.hold(swarm, m)
   for _, other in ipairs(c:members()) do
     if other ~= m and random(2) == 1 then others[#others + 1] = other end
   end
-  c:hold(m, others)
-  return function() c:release(m, others) end
+  return inject(swarm, "delay", { on = m, to = others })
 end
 
 local function on_time(swarm)
@@ -154,11 +194,7 @@ function kinds.late(swarm, m)
   for _, other in ipairs(c:members()) do
     if other ~= m and random(2) == 1 then others[#others + 1] = other end
   end
-  for _, other in ipairs(others) do
-    c:link(m, other, { latency = { E, 3 * E } })
-    swarm.late[#swarm.late + 1] = { m, other }
-  end
-  return function() on_time(swarm) end
+  return inject(swarm, "late", { on = m, to = others, latency = { E, 3 * E } })
 end
 
 -- It comes back elsewhere, and an operator tells the others as soon as they listen. One at a
@@ -183,28 +219,21 @@ end
 
 -- What it receives is late, by another amount from each peer.
 function kinds.lag(swarm, m)
-  for _, other in ipairs(swarm.c:members()) do
-    if other ~= m then
-      swarm.c:link(other, m, { latency = random(1.0, 4.0) * swarm.world.cluster.election })
-      swarm.late[#swarm.late + 1] = { other, m }
-    end
+  local undos = {}
+  for i, other in ipairs(setup.others(swarm.c:members(), m)) do
+    undos[i] = inject(swarm, "late", { on = other, to = m, latency = random(1.0, 4.0) * swarm.world.cluster.election })
   end
-  return function() on_time(swarm) end
+  return faults.together(undos)
 end
 
 function kinds.stall(_, m, length) m:stall { timer = length } end
 
 function kinds.disk_stall(_, m, length) m:disk { stall = length } end
 
-function kinds.slow(_, m)
+function kinds.slow(swarm, m)
   local stage = (random(6) == 1 or #stages == 0) and "all" or choose(stages)
   local factor = choose { 3, 10, 100 }
-  if stage == "all" then
-    m:slow(factor)
-    return function() m:slow(1) end
-  end
-  m:slow(factor, stage)
-  return function() m:slow(1, stage) end
+  return inject(swarm, "slow", { on = m, factor = factor, stage = stage ~= "all" and stage or nil })
 end
 
 function kinds.skew(_, m) m:clock { jump = random(-100.0, 100.0) } end
@@ -222,11 +251,11 @@ end
 
 -- The network is bad for everybody for a while.
 function kinds.storm(swarm)
-  local c = swarm.c
   local much = choose { 10, 50, 200 }
   local E = swarm.world.cluster.election
-  c:network { latency = { 0, E / 200 * much }, loss = choose { 0, 0.1, 0.3 }, reorder = choose { 0, 0.5 } }
-  return function() c:network(swarm.world.network) end
+  return inject(swarm, "storm", {
+    latency = { 0, E / 200 * much }, loss = choose { 0, 0.1, 0.3 }, reorder = choose { 0, 0.5 },
+  })
 end
 
 function kinds.client(swarm, _, length)
@@ -243,8 +272,7 @@ function kinds.client(swarm, _, length)
       cli:resume()
     end
   elseif how == 3 then
-    swarm.c:cut(cli, choose(swarm.c:members()))
-    return function() swarm.c:heal() end
+    return inject(swarm, "cut", { on = cli, to = choose(swarm.c:members()) })
   else
     cli:clock { jump = length - 1*s }
   end
@@ -439,6 +467,7 @@ function faults.begin(c, world, doomed)
     clients_of = {},                         -- By member name: the clients that use only that member.
     round = 0,                               -- Quiet windows so far.
     moves = 0,                               -- To other addresses.
+    injected = {},                           -- Faults since the last quiet window.
     late = {},                               -- Links that are slow,
     bent = {},                               -- and those that have options of their own.
     played = {},                             -- Drills, since the run began.
@@ -511,6 +540,8 @@ function faults.heal(swarm)
   local c = swarm.c
   swarm.round = swarm.round + 1
   c:heal()
+  for _, fault in ipairs(swarm.injected) do fault:undo() end
+  swarm.injected = {}
   on_time(swarm)
   faults.answer(swarm)
   c:network(swarm.world.network)

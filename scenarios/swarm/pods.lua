@@ -18,8 +18,7 @@ local HOOK_TIME = 60*ms -- About what a hook needs to reach the cluster.
 local SETTLING_TIME = 6*s -- etcd refuses a hook's change of membership until its peers have been connected for 5 s.
 
 ---@class swarm.deployment what deployment.lua lends
----@field allowed fun(project: faultline.project, list: string[]): string[]
----@field as_task fun(fault: fun(m: faultline.member?): function?): function
+---@field as_task fun(fault: fun(c: faultline.cluster, m: faultline.member?): function?): function
 ---@field await_service fun(c: faultline.cluster)
 ---@field insert fun(c: faultline.cluster, prefix: string, duration: number): integer
 ---@field outage fun(project: faultline.project, method: string): fun(): function
@@ -29,10 +28,9 @@ local function restart(m)
   if not m.alive then m:restart() end
 end
 
+---@param c faultline.cluster
 ---@param m faultline.member
-local function take_down(m)
-  if offers("power_loss") then m:power_off() else m:crash() end
-end
+local function take_down(c, m) c:inject(c:tolerates("power_off") and "power_off" or "crash", { on = m }) end
 
 ---A hook that is interrupted leaves its work half done, so most deletions meet a second fault.
 ---@param c faultline.cluster
@@ -43,13 +41,8 @@ local function delete(c, m)
   m:delete()
   if second == "none" or (second == "isolate" and #c == 1) then return nil end
   sleep(delay)
-  if second == "isolate" then
-    c:isolate(m)
-    return function() c:heal() end
-  elseif m.alive and offers("power_loss") then
-    m:node_loss()
-    return function() restart(m) end
-  end
+  local fault = c:tolerates(second, { on = m }) and c:inject(second, { on = m })
+  if fault then return fault.undo end
 end
 
 ---@param c faultline.cluster
@@ -59,13 +52,10 @@ end
 
 ---@param shared swarm.deployment
 local function add_kinds(shared)
-  function kinds.delete(swarm, m, length)
-    shared.as_task(function() return m and delete(swarm.c, m) end)(swarm, m, length)
-  end
+  kinds.delete = shared.as_task(function(c, m) return m and delete(c, m) end)
   function kinds.volume_loss(swarm)
-    -- Always the same member, so that a majority keeps its data.
-    swarm.loser = swarm.loser or choose(swarm.c:members())
-    swarm.loser:volume_loss()
+    local victim = faults.damage_victim(swarm.c, "volume_loss", choose(swarm.c:members()))
+    if victim then victim:volume_loss() end
   end
   function kinds.rollout(swarm) swarm.c:rollout() end
   function kinds.evict(swarm) swarm.c:evict(shuffle(swarm.c:members())) end
@@ -83,17 +73,16 @@ local function bootstrap(c, kind)
   for i = late_count + 1, #c do c:start(members[i]) end
   local victim = members[#c]
   if kind ~= "none" then sleep(random() * 2 * E) end
-  if kind == "isolate" then
-    c:isolate(victim)
+  local fault
+  if kind == "isolate" or kind == "crash" then
+    fault = c:inject(kind, { on = victim })
   elseif kind == "delete" then
     victim:delete()
-  elseif kind == "crash" and victim.alive then
-    victim:crash()
-  elseif kind == "power_off" and victim.alive then
-    take_down(victim)
+  elseif kind == "power_off" then
+    take_down(c, victim)
   end
   if kind ~= "none" then sleep(length) end
-  if kind == "isolate" then c:heal() end
+  if fault then fault:undo() end
   for _, m in ipairs(members) do restart(m) end
 end
 
@@ -105,12 +94,13 @@ local function lose_quorum(project, kind)
   if length > LONGEST_OUTAGE then
     project.note(("outages of at most %d s were too short for the probes' thresholds"):format(LONGEST_OUTAGE))
   end
-  if kind == "partition" then c:isolate(members[1]) end
-  for i = 1, kind == "majority" and #c - #c // 2 or 0 do
-    if members[i].alive then take_down(members[i]) end
+  local isolation = kind == "partition" and c:inject("isolate", { on = members[1] })
+  if kind == "majority" then
+    local enough_to_lose_quorum = #c - #c // 2
+    for i = 1, enough_to_lose_quorum do take_down(c, members[i]) end
   end
   sleep(math.min(length, LONGEST_OUTAGE))
-  if kind == "partition" then c:heal() end
+  if isolation then isolation:undo() end
   for _, m in ipairs(members) do restart(m) end
 end
 
@@ -121,7 +111,7 @@ end
 ---@return string
 local function draw(name, choices, is_allowed)
   local choice = choose_evenly(name, choices)
-  return param(name, is_allowed(choice) and choice or "none")
+  return param(name, choice ~= "none" and is_allowed(choice) and choice or "none")
 end
 
 local PHASES = {
@@ -134,27 +124,27 @@ local KIND_OF = { late = "crash", majority = "crash", partition = "isolate" }
 
 ---@param project faultline.project
 ---@param product swarm.product
----@param shared swarm.deployment
 ---@return table plan
-local function draw_plan(project, product, shared)
+local function draw_plan(project, product)
+  local c, by_name = project.c, { requested = true }
   local requested = names.requested_faults(kinds) or {}
   local chosen, is_drawn = {}, false
   if project.faults ~= "none" then
-    local usual = { "blackout", offers("power_loss") and "node_loss" or "crash", table.unpack(product.faults) }
-    chosen, is_drawn = subset("faults", usual, 7, kinds)
+    local usual = { "blackout", c:tolerates("node_loss") and "node_loss" or "crash", table.unpack(product.faults) }
+    chosen, is_drawn = subset("faults", faults.tolerated(c, usual), 7, kinds)
   end
   if is_drawn then table.move({ "delete", "delete" }, 1, 2, #chosen + 1, chosen) end
   table.move(requested, 1, #requested, #chosen + 1, chosen)
-  local function is_allowed(choice)
+  local function is_allowed(choice, options)
     local kind = KIND_OF[choice] or choice
     local needs_peer = choice == "late" or choice == "majority" or kind == "isolate"
-    return is_drawn and #shared.allowed(project, { kind }) == 1 and not (needs_peer and #project.c == 1)
+    return is_drawn and c:tolerates(kind, options) and not (needs_peer and #c == 1)
   end
   local has_fault = choose_evenly("bootstrap fault", { true, false, false })
   return {
-    kinds = shared.allowed(project, chosen), requested = shared.allowed(project, requested),
+    kinds = faults.tolerated(c, chosen, by_name), requested = faults.tolerated(c, requested, by_name),
     bootstrap = draw("bootstrap", { table.unpack(PHASES.bootstrap, 2) }, function(choice)
-      return has_fault and is_allowed(choice)
+      return has_fault and is_allowed(choice, { bootstrap = choice ~= "late" })
     end),
     operation = draw("operation", { "none", table.unpack(PHASES.operation) }, is_allowed),
     outage = draw("outage", { "none", "none", "none", table.unpack(PHASES.outage) }, is_allowed),
@@ -174,7 +164,7 @@ return function(product, shared, scenario)
   scenario.cluster.start, scenario.limit = "none", 4*hour
   function scenario.run(c)
     local _, project = c:compose()
-    local plan = draw_plan(project, product, shared)
+    local plan = draw_plan(project, product)
     local function await_recovery()
       project.await_recovery(now(), 0)
       shared.await_service(c)

@@ -113,10 +113,11 @@ local function start(c)
 end
 
 -- The seeds of one boot share the configuration above, and differ in what this draws.
+---@param c faultline.cluster
 ---@return string[] workloads
-local function draw_activities()
+local function draw_activities(c)
   local drawn
-  world.kinds, drawn = subset("faults", FAULTS, 7, faults.kinds, requested)
+  world.kinds, drawn = subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
   world.has_pinned_faults = not drawn
   local members = param("members", 0)
   check_effective(members, {
@@ -167,7 +168,7 @@ end
 ---@param swarm swarm.state
 ---@return boolean may_revoke no client relies on a lease for a lock
 local function run_random_faults(swarm)
-  local c, chosen = swarm.c, draw_activities()
+  local c, chosen = swarm.c, draw_activities(swarm.c)
   -- If the reply is lost, the fuzzer never starts the new voter, and a small cluster loses its quorum.
   swarm.adds_only_learners = world.cluster.members <= 2
   local administers = param("administration", draw_administration())

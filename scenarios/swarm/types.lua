@@ -29,6 +29,7 @@
 ---@field doomed faultline.member[] members whose disks may fail permanently
 ---@field round integer number of heals; a pending fault is canceled when it changes
 ---@field moves integer initial endpoints that may no longer be valid
+---@field injected table[] results of c:inject to undo at the next heal
 ---@field late faultline.member[][] links to reset at the next heal
 ---@field bent table<string, faultline.member[]> links with overridden options
 ---@field played table<swarm.sequence, boolean> sequences used so far

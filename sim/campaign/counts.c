@@ -144,11 +144,30 @@ static char *new_line(struct campaign_count_lines *lines)
     return lines->items[lines->count++];
 }
 
+static size_t count_by_kind(const struct campaign_tally *tallies, size_t tally_count,
+                            struct campaign_fault_count out[SIM_KIND_COUNT])
+{
+    size_t count = 0;
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        char name[64];
+        (void)snprintf(name, sizeof name, SIM_KIND_PREFIX "%s", sim_fault_kind_name(kind));
+        uint64_t total = campaign_count(tallies, tally_count, name, NULL);
+        if (total > 0) {
+            out[count++] = (struct campaign_fault_count){sim_fault_kind_name(kind), total};
+        }
+    }
+    return count;
+}
+
 static void add_faults(const struct campaign_tally *tallies, size_t tally_count,
                        struct campaign_count_lines *lines)
 {
-    struct campaign_fault_count faults[CAMPAIGN_FAULT_KINDS_MAX];
-    size_t count = campaign_fault_counts(tallies, tally_count, faults);
+    struct campaign_fault_count faults[CAMPAIGN_FAULT_KINDS_MAX + SIM_KIND_COUNT];
+    size_t count = count_by_kind(tallies, tally_count, faults);
+    if (count ==
+        0) { /* Results files before 0.7.0 have only these, as has a network that is lossy throughout. */
+        count = campaign_fault_counts(tallies, tally_count, faults);
+    }
     uint64_t idle = campaign_count(tallies, tally_count, SIM_RUNS_WITHOUT_FAULT, NULL);
     if (count == 0 && idle == 0) {
         return;

@@ -90,17 +90,9 @@ static int is_running(lua_State *lua)
     return 1;
 }
 
-static int is_network_whole(lua_State *lua)
-{
-    lua_pushboolean(lua, sim_is_network_whole(script_state_of(lua)->run->world));
-    return 1;
-}
-
 void script_fuzz_open(lua_State *lua)
 {
-    static const luaL_Reg native[] = {{"is_running", is_running},
-                                      {"is_network_whole", is_network_whole},
-                                      {NULL, NULL}};
+    static const luaL_Reg native[] = {{"is_running", is_running}, {NULL, NULL}};
     const char *list = script_target(lua)->faults;
     if (!list || strcmp(list, "none") == 0) {
         lua_pop(lua, 1);

@@ -2,7 +2,7 @@
 -- Injects faults while the scenario's run function sleeps, and heals them before it wakes. Its set-up, its own
 -- faults and its final checks were written for a healthy system, and would otherwise raise false alarms.
 local faults, list, native = ...
-local choose, ipairs, now, offers, random, sleep, spawn = choose, ipairs, now, offers, random, sleep, spawn
+local choose, ipairs, now, random, sleep, spawn = choose, ipairs, now, random, sleep, spawn
 local min, move, shuffle = math.min, table.move, shuffle
 
 local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
@@ -29,12 +29,11 @@ local function machines() return move(apps, 1, #apps, #c + 1, c:members()) end
 local own_faults = {}
 
 ---@param pool fun(): table[]
----@return fun()? heal
+---@return table? fault
 function own_faults.loss(_, _, pool)
   local order, percent = shuffle(pool()), random(5, 50)
   if not order[2] then return nil end
-  c:link(order[1], order[2], { loss = percent / 100 })
-  return function() c:link(order[1], order[2], { loss = 0 }) end
+  return c:inject("loss", { on = order[1], to = order[2], loss = percent / 100 })
 end
 
 ---@param pool fun(): table[]
@@ -46,20 +45,18 @@ end
 ---One fault at a time, so that the members keep a quorum outside partitions.
 ---@param pool fun(): table[]
 ---@param duration number
----@param may_cut boolean
-local function inject(pool, duration, may_cut)
+local function inject(pool, duration)
   local stop, longest = now() + FAULTY_SHARE * duration, min(duration / 2, LONGEST_FAULT)
   while true do
     local pause, kind, share = random() * longest / 4, choose(kinds), random()
     if now() + pause + SHORTEST_FAULT >= stop then return end
     sleep(pause)
     local length = min(SHORTEST_FAULT + share * share * longest, stop - now())
-    local is_network, needs = KINDS[kind].exclusion == "network", KINDS[kind].needs
-    local is_claimed = pool ~= members or is_network or not needs or offers(needs)
-    if is_claimed and (may_cut or not is_network or kind == "loss") then
-      local heal = (own_faults[kind] or faults[kind])(c, length, BETWEEN_MACHINES[kind] and machines or pool)
-      if heal or kind == "disk_stall" then sleep(length) end
-      if heal then heal() end
+    -- A network fault also lies between a single member and its applications.
+    if pool ~= members or KINDS[kind].exclusion == "network" or c:tolerates(kind) then
+      local fault = (own_faults[kind] or faults[kind])(c, length, BETWEEN_MACHINES[kind] and machines or pool)
+      if fault or kind == "disk_stall" then sleep(length) end
+      if fault then fault:undo() end
     end
   end
 end
@@ -68,8 +65,7 @@ end
 function fuzzer.idle(duration)
   if duration < SHORTEST_IDLE or #apps == 0 then return end
   has_idled = true
-  local may_cut = native.is_network_whole() -- c:heal would end the scenario's own partition too.
-  for _, pool in ipairs { applications, members } do spawn(inject, pool, duration, may_cut) end
+  for _, pool in ipairs { applications, members } do spawn(inject, pool, duration) end
 end
 
 local function extend_if_never_idle()

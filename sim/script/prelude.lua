@@ -7,7 +7,6 @@ local client, cluster = {}, {}
 -- A scenario may give these names other meanings.
 local choose, ipairs, now, random, shuffle, sleep = choose, ipairs, now, random, shuffle, sleep
 local offers, spawn, table, type, uniform = offers, spawn, table, type, uniform
-local fault_kinds, rawget = fault_kinds, rawget
 local hex, max, min, number_type = string.format, math.max, math.min, math.type
 
 -- The key of a holder stands, but was its lease granted or renewed too long ago to be sure
@@ -331,7 +330,7 @@ function cluster.replace_member(c, member, options)
   return c:add_member {}
 end
 
--- Each takes the cluster, the duration and a function that lists the candidates, and may return the repair.
+-- Each takes the cluster, the duration and a function that lists the candidates, and may return a fault to undo.
 local faults = {}
 
 local function victim(pool)
@@ -342,27 +341,13 @@ local function victim(pool)
   return #live > 0 and choose(live) or nil
 end
 
--- The table of faults has the injection and undoing of those that only need a victim.
+-- All other kinds only need a victim.
 setmetatable(faults, { __index = function(_, name)
-  local inject = fault_kinds()[name].inject
-  faults[name] = inject and function(_, _, pool)
+  return function(c, _, pool)
     local m = victim(pool)
-    return m and inject(m)
+    return m and c:inject(name, { on = m })
   end
-  return rawget(faults, name)
 end })
-
--- Like a service manager, it kills a process that is slow to shut down.
-function faults.stop(_, _, pool)
-  local m = victim(pool)
-  if m then
-    m:stop()
-    return function()
-      if m.alive then m:crash() end
-      m:restart()
-    end
-  end
-end
 
 function faults.partition(c, _, pool)
   local order = shuffle(pool())
@@ -372,17 +357,12 @@ function faults.partition(c, _, pool)
     local side = i <= size and left or right
     side[#side + 1] = m
   end
-  c:partition(left, right)
-  return function() c:heal() end
+  return c:inject("partition", { on = left, to = right })
 end
 
 function faults.delay(c, _, pool)
   local order = shuffle(pool())
-  if order[2] then
-    local from, to = order[1], order[2]
-    c:hold(from, to)
-    return function() c:release(from, to) end
-  end
+  return order[2] and c:inject("delay", { on = order[1], to = order[2] })
 end
 
 -- One at a time, for two that have moved do not find each other; and the others are told
@@ -406,16 +386,12 @@ function faults.move(c, _, pool)
 end
 
 function faults.isolate(c, _, pool)
-  c:isolate(choose(pool()))
-  return function() c:heal() end
+  return c:inject("isolate", { on = choose(pool()) })
 end
 
 function faults.cut(c, _, pool)
   local order = shuffle(pool())
-  if order[2] then
-    c:cut(order[1], order[2])
-    return function() c:heal() end
-  end
+  return order[2] and c:inject("cut", { on = order[1], to = order[2] })
 end
 
 function faults.stall(_, length, pool)
@@ -428,12 +404,9 @@ function faults.disk_stall(_, length, pool)
   if m then m:disk { stall = length } end
 end
 
-function faults.slow(_, _, pool)
+function faults.slow(c, _, pool)
   local m = victim(pool)
-  if m then
-    m:slow(random(2, 100))
-    return function() if m.alive then m:slow(1) end end
-  end
+  return m and c:inject("slow", { on = m, factor = random(2, 100) })
 end
 
 function faults.skew(_, _, pool)
@@ -470,12 +443,12 @@ function cluster.nemesis(c, options)
       sleep(native.draw(options.every or uniform(1, 10)))
       if now() >= stop then return end
       local length = native.draw(options.heal_after or uniform(0.1, 5))
-      local heal = faults[choose(kinds)](c, length, pool)
+      local fault = faults[choose(kinds)](c, length, pool)
       native.count_injector("c:nemesis", true)
-      if heal then
+      if fault then
         spawn(function()
           sleep(length)
-          heal()
+          fault:undo()
         end)
       end
     end

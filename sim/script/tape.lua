@@ -216,8 +216,12 @@ function cluster.inject(c, kind, ...)
   local fault = recorded_inject(c, kind, ...)
   if point and not point[3] then injected_at[fault] = point end
   take_down(fault, "undo", "act")
-  local recorded_undo = fault.undo
-  function fault.undo() recorded_undo(fault) end -- It also works without its object.
+  local recorded_undo, is_undone = fault.undo, false
+  function fault.undo() -- Like the original, it needs no object, and acts once.
+    if is_undone then return end
+    is_undone = true
+    recorded_undo(fault)
+  end
   return fault
 end
 

@@ -21,6 +21,13 @@ void sim_count_fault(struct sim_world *world, const char *kind)
     }
 }
 
+void sim_count_kind(struct sim_world *world, enum sim_fault_kind kind)
+{
+    char name[64];
+    (void)snprintf(name, sizeof name, SIM_KIND_PREFIX "%s", sim_fault_kind_name(kind));
+    check_tally(world->check, name, 1);
+}
+
 /* A client retries its request, and each attempt arrives here. */
 static void record_operation(struct sim_world *world, enum sim_fault_kind kind)
 {

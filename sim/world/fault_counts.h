@@ -11,12 +11,15 @@ struct sim_machine;
 struct sim_world;
 
 #define SIM_FAULT_PREFIX "fault: "
+#define SIM_KIND_PREFIX "injected: " /* Followed by a name of the table of faults. */
 #define SIM_RUNS_WITHOUT_FAULT "fuzz runs without a fault"
 
 /* For the numbers of sim_coverage_name: is it a fault, rather than the consequence of one? */
 bool sim_is_injected(uint32_t number);
 /* For a kind that coverage.def lacks. The final healing counts nothing. */
 void sim_count_fault(struct sim_world *world, const char *kind);
+/* Counts one injection for the summary of the campaign. */
+void sim_count_kind(struct sim_world *world, enum sim_fault_kind kind);
 /* Counts a request that changes the membership, the leader or a member's files. */
 void sim_count_operation(struct sim_world *world, enum sim_ask ask);
 /* A client's request has reached a member. */

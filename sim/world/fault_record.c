@@ -105,6 +105,39 @@ static uint32_t owner_for(const struct sim_world *world, enum sim_fault_undo und
     return undo == SIM_UNDO_HEAL ? world->faults->link_owners.current : 0;
 }
 
+static struct sim_fault_entry *find_open(const struct sim_world *world, enum sim_fault_kind kind,
+                                         uint32_t machine, uint32_t peer)
+{
+    const struct sim_fault_record *record = world->faults;
+    bool may_exist = record->injected[kind] > 0 || sim_fault_row(kind)->is_reaction;
+    for (uint32_t slot = may_exist ? record->count : 0; slot-- > 0;) {
+        struct sim_fault_entry *entry = &record->entries[slot];
+        if (entry->kind == kind && entry->machine == machine && entry->peer == peer &&
+            entry->to_ns > world->now_ns && entry->owner == owner_for(world, sim_fault_row(kind)->undo)) {
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+/* A lost volume includes a wipe, and a lost node a power loss. */
+static bool is_part_of_another(const struct sim_world *world, const struct sim_fault_entry *part)
+{
+    if (part->kind != SIM_KIND_WIPE && part->kind != SIM_KIND_POWER_OFF) {
+        return false;
+    }
+    enum sim_fault_kind whole = part->kind == SIM_KIND_WIPE ? SIM_KIND_VOLUME_LOSS : SIM_KIND_NODE_LOSS;
+    return find_open(world, whole, part->machine, 0) != NULL;
+}
+
+/* Every start of a cluster passes through not_started. */
+static bool is_in_summary(const struct sim_world *world, const struct sim_fault_entry *entry)
+{
+    const struct sim_fault_row *row = sim_fault_row(entry->kind);
+    return !row->is_reaction && !row->is_pattern && entry->kind != SIM_KIND_NOT_STARTED &&
+           !is_part_of_another(world, entry);
+}
+
 static void add(struct sim_world *world, struct sim_fault_entry entry)
 {
     struct sim_fault_record *record = world->faults;
@@ -121,6 +154,9 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
         share_majority(record, world->now_ns);
     }
     record->injected[entry.kind] += !sim_fault_row(entry.kind)->is_reaction;
+    if (is_in_summary(world, &entry)) {
+        sim_count_kind(world, entry.kind);
+    }
     if (sim_fault_row(entry.kind)->damages) {
         sim_machine_set_add(&record->damaged, entry.machine);
     }
@@ -158,21 +194,6 @@ static void end(struct sim_world *world, struct sim_fault_entry *entry)
     if (sim_fault_row(entry->kind)->evidence == SIM_EVIDENCE_FAILED_OPERATION) {
         world->faults->has_failed_operation[entry->kind] |= has_seen_disk_error(world, entry);
     }
-}
-
-static struct sim_fault_entry *find_open(const struct sim_world *world, enum sim_fault_kind kind,
-                                         uint32_t machine, uint32_t peer)
-{
-    const struct sim_fault_record *record = world->faults;
-    bool may_exist = record->injected[kind] > 0 || sim_fault_row(kind)->is_reaction;
-    for (uint32_t slot = may_exist ? record->count : 0; slot-- > 0;) {
-        struct sim_fault_entry *entry = &record->entries[slot];
-        if (entry->kind == kind && entry->machine == machine && entry->peer == peer &&
-            entry->to_ns > world->now_ns && entry->owner == owner_for(world, sim_fault_row(kind)->undo)) {
-            return entry;
-        }
-    }
-    return NULL;
 }
 
 void sim_fault_set(struct sim_world *world, enum sim_fault_kind kind, uint32_t machine, uint32_t peer,

@@ -73,6 +73,25 @@ counts sick_host 0 'm:pause() c:isolate(m)'
 counts client 3 'm:crash()'
 counts client 0 'cli:disconnect()'
 
+test_case "each fault of c:inject has its own repair"
+ends 0 run "$root/tests/faults/injector.lua" --jobs 1
+
+test_case "c:inject refuses wrong arguments at the caller's line"
+runs 2 'case.lua:1: c:inject: found .*"cutt"' "$start c:inject('cutt', {})"
+runs 2 'expected one of crash, cut, delay' "$start c:inject('skew', { on = m })"
+runs 2 'expected a table of options' "$start c:inject('crash', m)"
+runs 2 'the option to is required' "$start c:inject('cut', { on = m })"
+runs 2 '"during".*expected one of the options on' "$start c:inject('pause', { on = m, during = 1 })"
+runs 2 'both on and to' "$start c:inject('loss', { on = m, loss = 0.1 })"
+runs 2 'case.lua:1: .*the same machine twice' "$start c:inject('cut', { on = m, to = m })"
+
+test_case "explain and shrink tell overlapping faults apart"
+cp "$root/tests/faults/overlap.lua" .
+ends_saying 1 '(line 8): 0 of' explain overlap.lua --seed 1 --jobs 1
+ends 1 shrink overlap.lua --seed 1 --jobs 1 -o small.lua
+is "faults left" 1 "$(grep -c ':inject(\|:undo(' small.lua)"
+ends 1 run small.lua --seed 1
+
 test_case "the fuzzer of cores has exactly the faults that the table gives it"
 cp -r "$root/scenarios/swarm" .
 cat >swarm/agrees.lua <<'END'

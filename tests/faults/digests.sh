@@ -37,15 +37,10 @@ for kinds in nil crash power_off stop pause slow stall skew clock isolate partit
     record "nemesis/$kinds" 2 run n.lua
 done
 
-"$cc" -c -o fixed.o "$root/tests/server/fixed_program.S"
-objcopy -O binary -j .text fixed.o fixed
-chmod +x fixed
+# shellcheck source=tests/faults/fixed.sh
+. "$here/fixed.sh"
 
 test_case "the fuzzer of drivers"
-cat >driver.lua <<'END'
-return { name = "fixed", programs = { "./fixed" }, guarantees = {}, ready = 80,
-  start = function() return { "fixed" } end, get = function() end, put = function() return true end }
-END
 for kinds in crash,power_off,crash_all,blackout,stop,pause,slow,skew,disk_stall,sync_error \
     isolate,partition,cut,delay,late,lag,loss,storm,reset,client; do
     record "driver/${kinds%%,*}" 2 fuzz --server driver.lua --faults $kinds --param members=3 --param duration=15
@@ -57,10 +52,6 @@ record applications/all 4 run apps.lua --program ./fixed --faults all
 record applications/stop 4 run apps.lua --program ./fixed --faults stop,delay,loss,reset
 
 test_case "the fuzzer of Compose files"
-mkdir -p image/data image/tmp
-cp fixed image
-python3 "$root/scenarios/compose/make_image.py" fixed.tar fixed:1 --packages '' --add image
-printf 'services:\n  a: {image: "fixed:1", command: [/fixed]}\n  b: {image: "fixed:1", command: [/fixed]}\n' >compose.yaml
 record compose/all 4 fuzz compose.yaml --images fixed.tar --faults all --param duration=15
 
 test_case "the fuzzers of deployments and of pods"

@@ -2,3 +2,4 @@
 faultline_test_script(faults_calls "script" faults/calls.sh $<TARGET_FILE:faultline>)
 faultline_test_script(faults_digests "server;unsanitized" faults/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(faults_idle "server;unsanitized" faults/idle.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(faults_fuzzers "server;unsanitized" faults/fuzzers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

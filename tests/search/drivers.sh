@@ -53,7 +53,7 @@ finds 'has the last write\|^durability: ' 'function d.start(m) if m.mode == "for
 
 set -- fuzz --server quorum_driver.lua --seeds 1 --jobs 1 --param triggered=false
 test_case '--faults takes a name or its alias, and adds nothing'
-for name in delay hold; do gives 0 '^faults injected: [0-9]* hold$' "$@" --faults $name; done
+for name in delay hold; do gives 0 '^faults injected: [0-9]* delay$' "$@" --faults $name; done
 test_case 'faults that cannot be injected are refused'
 gives 2 'this fuzzer has no fault dns' "$@" --faults dns
 gives 2 'faults: cut needs at least two members' "$@" --faults cut --param members=1

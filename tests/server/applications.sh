@@ -134,7 +134,7 @@ write_case 'c:app { "app", "tick" } sleep(20*s)'
 with_app 0 'disk stalled' replay case.lua --seed 1 --faults disk_stall,skew --trace now.trace
 with_app 0 'wall clock jumps' replay case.lua --seed 1 --faults disk,clock --trace earlier.trace
 gives 0 'identical' trace now.trace earlier.trace
-plays 0 'faults injected:.* clock' 'c:nemesis { kinds = { "disk_stall", "skew" }, every = 0.1, during = 2*s } sleep(8*s)'
+plays 0 'faults injected:.* skew' 'c:nemesis { kinds = { "disk_stall", "skew" }, every = 0.1, during = 2*s } sleep(8*s)'
 
 # Without a sleep, fuzz extends the run. It heals its faults before the scenario goes on.
 write_case 'c:app { "app", "tick" }:on("^tick 1 ", function() expect(now() < 1, "it restarted") end)'

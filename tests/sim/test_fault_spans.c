@@ -188,3 +188,23 @@ Test(sim_fault_spans, only_an_outage_of_all_members_counts_as_one, .init = boot)
     }
     cr_expect(sim_has_fault_kind(world, SIM_KIND_BLACKOUT));
 }
+
+Test(sim_fault_spans, an_owner_ends_only_its_own_span, .init = boot)
+{
+    (void)sim_link_owner_switch(world, 1);
+    sim_isolate(world, follower);
+    run_until(21);
+    (void)sim_link_owner_switch(world, 2);
+    sim_cut(world, follower, other);
+    run_until(22);
+    (void)sim_link_owner_switch(world, 1);
+    sim_link_owner_heal(world);
+
+    uint32_t count = 0;
+    const struct sim_fault_span *spans = sim_fault_spans(world, &count);
+    cr_assert_eq(count, 2);
+    cr_assert_eq(spans[0].to_ns, 22 * SECOND);
+    cr_assert_eq(spans[1].to_ns, UINT64_MAX);
+    cr_assert(sim_is_cut(world, follower, other));
+    cr_assert_not(sim_is_cut(world, other, follower));
+}

@@ -33,7 +33,7 @@ has 'found conflict at index' replays
 # Version 0.2.0 accepted any defined fault, also one that no seed draws.
 on_etcd 0 '1 held' fuzz --seeds 3 --jobs 1 --param faults=move --param members=3 --param workloads=registers \
     --param features=none --param duration=4
-has '^faults injected: .* new address'
+has '^faults injected: .* move'
 on_etcd 0 'segmented wal file\|created a new WAL segment' replay swarm/servers.lua --seed 1 -v --param features=wal_cut \
     --param members=1 --param faults=skew --param workloads=registers --param triggered=false --param ending=none --param duration=4
 on_etcd 2 'found "nonsense", expected one of' fuzz --seed 1 --param faults=crash,nonsense

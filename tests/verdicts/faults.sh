@@ -5,14 +5,14 @@ set -eu
 # shellcheck source=tests/verdicts/common.sh
 . "$(dirname "$0")/common.sh"
 
-on_kv 0 '^faults injected: 1 crash, 2 pause, 1 link change$' \
+on_kv 0 '^faults injected: 1 crash, 2 pause, 1 storm$' \
     'm:pause() m:resume() m:pause() m:crash() m:restart() c:network { latency = 5*ms }' --json r.json --html r.html --db r.db
 has '"link change": 1' r.json
 "$faultline" report r.db -o stored.html
-for page in r.html stored.html; do has '1 crash, 2 pause, 1 link change' $page; done
+for page in r.html stored.html; do has '1 crash, 2 pause, 1 storm' $page; done
 
 on_kv 3 'note: a disk was set to fail or be full, but no operation failed' 'm:disk { error = { write = 1 } } sleep(1) m:disk { error = { write = 0 } }'
-has '^faults injected: 1 disk fault$'
+has '^faults injected: 1 disk_error$'
 on_kv 0 '1 held' 'm:disk { error = { write = 1 } } cli:put("k", "v") m:disk { error = { write = 0 } } expect(cli:put("k", "v"))'
 ! grep -q note: out || fail "the disk fault had an effect"
 
@@ -41,7 +41,7 @@ gives 2 'faults: found no scenario that calls c:app' fuzz case.lua --server d.lu
 gives 2 'partition needs at least two members' fuzz --server d.lua --seed 1 --param faults=partition
 # Both options take the same names, also the earlier ones. An error offers only the current ones.
 for list in disk_stall,skew disk,clock; do
-    gives 0 'faults injected: .*clock.*disk\|faults injected: .*disk.*clock' fuzz --server d.lua --seed 1 --param faults=$list
+    gives 0 'faults injected: .*skew.*disk_stall' fuzz --server d.lua --seed 1 --param faults=$list
     mv out $list
 done
 is 'faults under their earlier names' "$(grep injected disk_stall,skew)" "$(grep injected disk,clock)"
@@ -61,10 +61,10 @@ fuzzer 2 'no script uses the parameter "feature"' --param feature=tls
 fuzzer 2 'found no --param upgrade' --param downgrade=true
 fuzzer 2 'disk_error needs at least three members' --param members=1 --param faults=disk_error,disk_full
 fuzzer 2 'ruin exists only in' --param members=3 --param faults=ruin,replace
-fuzzer 0 'faults injected: .*clock' --param members=1 --param faults=clock
+fuzzer 0 'faults injected: .*skew' --param members=1 --param faults=clock
 fuzzer 3 'faults injected: none' --param members=3 --param faults=crash --param duration=2
 # After etcd has exited on a disk error, its machine reboots.
 fuzzer 0 'excused exits*: its disk returned an error' --param members=3 --param faults=disk_full
 count() { sed -n "s/^faults injected:.* \([0-9]*\) $1.*/\1/p" out; }
-is 'power losses' "$(count 'disk fault')" "$(count 'power off')"
+is 'power losses' "$(count disk_full)" "$(count power_off)"
 finish

@@ -4,7 +4,8 @@ local generator = require "generator"
 local min = math.min
 
 local SHORTEST, LONGEST, LONGEST_GAP, USUAL_GRACE = 0.2, 10, 3, 10
-local REQUESTED_WEIGHT, LOSSY_PEERS_MAX, SPARED_NETWORK_SHARE = 3, 4, 1 / 3
+local REQUESTED_WEIGHT, FEW_PEERS, SPARED_NETWORK_SHARE = 3, 4, 1 / 3
+local LONGEST_LATENCY = 2
 
 local module = {}
 
@@ -36,6 +37,17 @@ local function end_and_restart(fault, method, recreates)
 end
 
 ---@param fault faultline.service_fault
+---@param kind string
+---@param options table as for c:inject; the victim is added
+---@param duration? number
+local function inject_and_undo(fault, kind, options, duration)
+  options.on = options.on or fault.victim.app
+  local injected = fault.c:inject(kind, options)
+  fault.wait(duration or fault.length)
+  if injected then injected:undo() end
+end
+
+---@param fault faultline.service_fault
 local function black_out(fault)
   for _, service in ipairs(fault.candidates) do
     service.is_held = true
@@ -49,57 +61,45 @@ local function black_out(fault)
   end
 end
 
----c:partition would also cut off the services that are excluded from network faults.
+---The services that are excluded from network faults are on neither side, and so reach both.
 ---@param fault faultline.service_fault
 ---@param size integer Of the victim's side.
 local function split(fault, size)
   local left, right = { fault.victim.app }, {}
   for i, app in ipairs(fault.others) do table.insert(i < size and left or right, app) end
-  if #left + #right == #fault.project.services then
-    fault.c:partition(left, right)
-  else
-    fault.c:cut(left, right)
-    fault.c:cut(right, left)
-    fault.project.count_pattern("partition")
-    if #left == 1 then fault.project.count_pattern("isolate") end
-  end
-  fault.wait(fault.length)
-  fault.c:heal()
+  inject_and_undo(fault, "partition", { on = left, to = right })
 end
 
----@type {name: string, exclusion: string?, is_default: boolean?, needs_pods: boolean?, is_only_named: boolean?,
----  inject: fun(fault: faultline.service_fault)?}[]
+---@param fault faultline.service_fault
+---@return faultline.application|faultline.application[]
+local function one_or_all_peers(fault) return fault.share < 0.5 and fault.others[1] or fault.others end
+
+---@param fault faultline.service_fault
+---@return faultline.application[]
+local function few_peers(fault) return { table.unpack(fault.others, 1, min(#fault.others, FEW_PEERS)) } end
+
+---@type {name: string, counts_as: string?, exclusion: string?, is_default: boolean?, is_only_named: boolean?,
+---  is_named: boolean?, inject: fun(fault: faultline.service_fault)?}[]
 local kinds = {
   { name = "isolate", is_default = true, inject = function(fault) split(fault, 1) end },
   { name = "partition", is_default = true, inject = function(fault)
     split(fault, 1 + math.floor(fault.share * #fault.others))
   end },
   { name = "cut", is_default = true, inject = function(fault)
-    fault.c:cut(fault.victim.app, fault.share < 0.5 and fault.others[1] or fault.others)
-    fault.wait(fault.length)
-    fault.c:heal()
+    inject_and_undo(fault, "cut", { to = one_or_all_peers(fault) })
   end },
   { name = "delay", is_default = true, inject = function(fault)
-    fault.c:hold(fault.victim.app, fault.share < 0.5 and fault.others[1] or fault.others)
-    fault.wait(fault.length / 2)
-    fault.c:heal()
+    inject_and_undo(fault, "delay", { to = one_or_all_peers(fault) }, fault.length / 2)
   end },
   { name = "loss", is_default = true, inject = function(fault)
-    local function set(loss)
-      for i = 1, min(#fault.others, LOSSY_PEERS_MAX) do
-        fault.c:link(fault.victim.app, fault.others[i], { loss = loss })
-      end
-    end
-    set(math.floor(5 + 45 * fault.share) / 100)
-    fault.wait(fault.length)
-    set(0)
+    inject_and_undo(fault, "loss", { to = few_peers(fault), loss = math.floor(5 + 45 * fault.share) / 100 })
+  end },
+  { name = "late", is_only_named = true, inject = function(fault)
+    inject_and_undo(fault, "late", { to = few_peers(fault), latency = SHORTEST + fault.share * LONGEST_LATENCY })
   end },
   { name = "pause", is_default = true },
   { name = "slow", is_default = true, inject = function(fault)
-    local service = fault.victim
-    service.app:slow(2 + math.floor(98 * fault.share))
-    fault.wait(fault.length)
-    if service.app.alive then service.app:slow(1) else service.is_slow = true end
+    inject_and_undo(fault, "slow", { factor = 2 + math.floor(98 * fault.share) })
   end },
   { name = "crash" },
   { name = "power_off" },
@@ -113,22 +113,27 @@ local kinds = {
   { name = "skew", inject = function(fault)
     for _, service in ipairs(fault.project.services) do service.app:clock { jump = 20 * fault.share - 10 } end
   end },
-  { name = "recreate", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop", true) end },
+  { name = "recreate", counts_as = "stop", inject = function(fault) end_and_restart(fault, "stop", true) end },
   { name = "blackout", inject = black_out },
-  { name = "delete", needs_pods = true, is_default = true, inject = function(fault)
+  { name = "delete", is_default = true, inject = function(fault)
     fault.victim.app:delete()
     fault.wait(fault.length)
   end },
-  { name = "evict", needs_pods = true, inject = function(fault)
+  { name = "evict", inject = function(fault)
     fault.c:evict { fault.victim.app, table.unpack(fault.others) }
     fault.wait(fault.length)
   end },
-  { name = "rollout", needs_pods = true, inject = function(fault)
+  { name = "rollout", inject = function(fault)
     fault.c:rollout()
     fault.wait(fault.length)
   end },
-  { name = "node_loss", needs_pods = true, is_default = true },
-  { name = "volume_loss", needs_pods = true, is_only_named = true, inject = function(fault)
+  { name = "redeploy", is_only_named = true, inject = function(fault)
+    for _, service in ipairs(fault.candidates) do service.app:delete() end
+    fault.project.count_pattern("redeploy")
+    fault.wait(fault.length)
+  end },
+  { name = "node_loss", is_default = true },
+  { name = "volume_loss", is_only_named = true, inject = function(fault)
     fault.victim.app:volume_loss()
     fault.wait(fault.length)
   end },
@@ -137,7 +142,7 @@ local kinds = {
 local known, is_defined = fault_kinds(), { all = true, none = true }
 for _, kind in ipairs(kinds) do is_defined[kind.name] = true end
 for name, row in pairs(known) do
-  if row.fuzzers.compose and name == row.name and not is_defined[name] then
+  if row.fuzzers.manifests and name == row.name and not is_defined[name] then
     kinds[#kinds + 1], is_defined[name] = { name = name }, true
   end
 end
@@ -145,22 +150,25 @@ end
 -- A kind without an injection of its own only needs a victim. The project restarts services, in their order.
 for _, kind in ipairs(kinds) do
   local row = known[kind.name]
-  kind.exclusion = kind.exclusion or row.exclusion
+  kind.exclusion = known[kind.counts_as or kind.name].exclusion
   kind.inject = kind.inject or function(fault)
     if row.undo == "restart" then return end_and_restart(fault, row.method) end
-    local undo = row.inject(fault.victim.app)
-    fault.wait(fault.length)
-    undo()
+    inject_and_undo(fault, kind.name, {})
   end
 end
 
 ---Test commands need their container, so nothing ends it.
+---@param project faultline.project
 ---@param service faultline.compose_service
----@param exclusion string?
+---@param kind table
 ---@return boolean
-local function is_eligible(service, exclusion)
-  local ends_it = exclusion == "kill" or exclusion == "stop"
-  return not (exclusion and service.excluded[exclusion]) and not (ends_it and #service.commands > 0)
+local function is_eligible(project, service, kind)
+  local ends_it = kind.exclusion == "kill" or kind.exclusion == "stop"
+  if ends_it and #service.commands > 0 then return false end
+
+  -- A network fault also lies between a single member and the other services.
+  local is_requested = kind.is_named or kind.exclusion == "network"
+  return (project.c:tolerates(kind.counts_as or kind.name, { on = service.app, requested = is_requested }))
 end
 
 ---Returns the kinds for the network and those for machines. A kind occurs as often as its weight.
@@ -173,10 +181,13 @@ function module.plan(project)
   end
   for _, kind in ipairs(list == "none" and {} or kinds) do
     local is_named, count = ("," .. list .. ","):find("," .. kind.name .. ",", 1, true), 0
-    for _, service in ipairs(project.services) do count = count + (is_eligible(service, kind.exclusion) and 1 or 0) end
+    kind.is_named = is_named ~= nil
+    for _, service in ipairs(project.services) do
+      if is_eligible(project, service, kind) then count = count + 1 end
+    end
     local is_network = kind.exclusion == "network"
     local can_occur = count >= (is_network and 2 or 1)
-    if kind.needs_pods and not project.has_pods then
+    if not (known[kind.name].fuzzers.compose or project.has_pods) then
       if is_named then project.refuse("--faults: " .. kind.name .. " needs a Kubernetes manifest") end
       can_occur = false
     end
@@ -211,7 +222,7 @@ local function run_lane(project, lane, draw, window)
     if await(gap, function() return now() + SHORTEST >= window.deadline end) then return end
     for _, service in ipairs(order) do
       local is_ready = kind.exclusion == "network" and not service.is_complete or service.app.alive
-      if is_ready and is_eligible(service, kind.exclusion) then candidates[#candidates + 1] = service end
+      if is_ready and is_eligible(project, service, kind) then candidates[#candidates + 1] = service end
     end
     local others = {}
     for i = 2, #candidates do others[i - 1] = candidates[i].app end

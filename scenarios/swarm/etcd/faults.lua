@@ -23,7 +23,7 @@ end
 ---@return function? undo
 function kinds.snapshot(swarm, m)
   if not m then return end
-  swarm.c:isolate(m)
+  local reconnect = faults.inject(swarm, "isolate", { on = m })
   spawn(write_past_snapshot, swarm, m)
   return function()
     for _, other in ipairs(swarm.c:members()) do
@@ -32,7 +32,7 @@ function kinds.snapshot(swarm, m)
         other:restart()
       end
     end
-    swarm.c:heal()
+    reconnect()
   end
 end
 
@@ -44,7 +44,7 @@ end
 ---@param length number
 ---@param fault faultline.member_disk_options
 local function fail_disk(swarm, m, length, fault)
-  m = swarm.doomed[1] or m
+  m = faults.damage_victim(swarm.c, "disk_error", m)
   if not (m and m.alive) or swarm.is_disk_failing then return end
   if swarm.world.cluster.members < 3 or swarm.newcomers > 0 then return record("skipped_disk_faults", 1) end
   swarm.doomed[1], swarm.is_ruined, swarm.is_disk_failing = m, true, true

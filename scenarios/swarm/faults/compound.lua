@@ -20,27 +20,41 @@ function compound.async_writes(c, m, count)
   for i = 1, count do cli:async("put", "lonely/" .. random(4), m.id .. " alone " .. i) end
 end
 
+-- The cuts of one compound fault, which it ends without ending those of other faults.
+---@param c faultline.cluster
+---@return fun(kind: string, on: faultline.member, to: faultline.member?) cut
+---@return fun() reconnect
+local function own_cuts(c)
+  local injected = {}
+  local function cut(kind, on, to) table.insert(injected, (c:inject(kind, { on = on, to = to }))) end
+  local function reconnect()
+    for _, fault in ipairs(injected) do fault:undo() end
+  end
+  return cut, reconnect
+end
+
 -- Isolate one or two successive leaders with uncommitted writes, so that the longest log is not the most up to
 -- date.
 ---@param swarm swarm.state
 ---@return fun()
 function compound.uncommitted_tail(swarm)
   local c, E = swarm.c, swarm.world.cluster.election
+  local cut, reconnect = own_cuts(c)
   local round = swarm.round
   spawn(function()
     for _ = 1, random(2) do
       local leader = c:leader()
       if not leader or swarm.round ~= round then return end
-      c:isolate(leader)
+      cut("isolate", leader)
       compound.async_writes(c, leader, random(12))
       sleep(random() * E / 2)
       if random(3) == 1 and leader.alive and swarm.round == round then leader:crash() end
       sleep(random(1.0, 4.0) * E)
-      if swarm.round == round and random(2) == 1 then c:heal() end
+      if swarm.round == round and random(2) == 1 then reconnect() end
     end
   end)
   return function()
-    c:heal()
+    reconnect()
     compound.revive(c:members())
   end
 end
@@ -51,24 +65,25 @@ end
 ---@return fun()|nil
 function compound.hidden_candidate(swarm, m)
   local c, E = swarm.c, swarm.world.cluster.election
+  local cut, reconnect = own_cuts(c)
   local round, leader = swarm.round, c:leader()
   if not leader or leader == m then return end
   at("role:candidate", { member = m, nth = 1 }, function()
-    if swarm.round == round then c:isolate(m) end
+    if swarm.round == round then cut("isolate", m) end
   end)
-  c:cut(leader, m)
+  cut("cut", leader, m)
   spawn(function()
     sleep(random(2.0, 5.0) * E)
     if swarm.round ~= round then return end
-    c:isolate(m)
+    cut("isolate", m)
     compound.async_writes(c, leader, random(5))
     sleep(E / 2)
     if swarm.round ~= round then return end
     if leader.alive then leader:crash() end
-    c:heal()
+    reconnect()
   end)
   return function()
-    c:heal()
+    reconnect()
     compound.revive { leader }
   end
 end
@@ -79,9 +94,10 @@ end
 ---@return fun()|nil
 function compound.crash_during_snapshot(swarm, m)
   local c, E = swarm.c, swarm.world.cluster.election
+  local cut, reconnect = own_cuts(c)
   local round, leader, crashed = swarm.round, c:leader(), {}
   if not leader or leader == m then return end
-  c:isolate(m)
+  cut("isolate", m)
   spawn(function()
     compound.async_writes(c, leader, random(20, 60))
     sleep(random(1.0, 3.0) * E)
@@ -96,10 +112,10 @@ function compound.crash_during_snapshot(swarm, m)
         end
       end
     end)
-    c:heal()
+    reconnect()
   end)
   return function()
-    c:heal()
+    reconnect()
     compound.revive(crashed)
   end
 end
@@ -110,6 +126,7 @@ end
 ---@return fun()
 function compound.apply_backlog(swarm, m)
   local c, round = swarm.c, swarm.round
+  local cut, reconnect = own_cuts(c)
   m:slow(choose { 1000, 100000 }, "apply")
   spawn(function()
     if random(2) == 1 and offers("change") then
@@ -121,12 +138,12 @@ function compound.apply_backlog(swarm, m)
       if m.member_id then c:move_leader(m) end
     else
       local leader = c:leader()
-      if leader and leader ~= m then c:isolate(leader) end
+      if leader and leader ~= m then cut("isolate", leader) end
     end
   end)
   return function()
     m:slow(1, "apply")
-    c:heal()
+    reconnect()
   end
 end
 

@@ -4,23 +4,15 @@ local setup = require "sequences.setup"
 
 local bootstrap = {}
 
----@type table<string, fun(c: faultline.cluster, m: faultline.member, length: number): function?>
-local kinds = {}
-
-for name, kind in pairs(fault_kinds()) do
-  kinds[name] = kind.inject and function(_, m) return kind.inject(m) end
-end
-
-function kinds.disk_stall(_, m, length) m:disk { stall = length } end
-
-function kinds.isolate(c, m)
-  c:isolate(m)
-  return function() c:heal() end
-end
-
-function kinds.hold(c, m)
-  c:hold(m, setup.others(c:members(), m))
-  return function() c:heal() end
+---@param c faultline.cluster
+---@param kind string
+---@param m faultline.member
+---@param length number
+---@return table|false|nil fault
+local function strike(c, kind, m, length)
+  if kind == "disk_stall" then return m:disk { stall = length } end
+  if kind == "hold" then return c:inject(kind, { on = m, to = setup.others(c:members(), m) }) end
+  return c:inject(kind, { on = m })
 end
 
 ---@param c faultline.cluster
@@ -55,19 +47,19 @@ end
 ---@param within number
 function bootstrap.disturb(c, kills, within)
   local is_armed, active = true, 0
-  local lethal = { "crash", offers("power_loss") and "power_off" or nil }
+  local lethal = { "crash", c:tolerates("power_off") and "power_off" or nil }
   local mild = #c > 1 and { "pause", "disk_stall", "isolate", "hold" } or { "pause", "disk_stall" }
   for i, victim in ipairs(shuffle(c:members())) do
     local is_lethal, has_fired = i <= kills and (i == 1 or random(2) == 1), false
     local function inject(m)
       if not is_armed or has_fired then return end
       local length = random(0.1, 2.0) * E
-      local undo = kinds[choose(is_lethal and lethal or mild)](c, m, length)
+      local fault = strike(c, choose(is_lethal and lethal or mild), m, length)
       has_fired, active = true, active + 1
       reached("a fault interrupted the bootstrap")
       spawn(function()
         sleep(length)
-        if undo then undo() end
+        if fault then fault:undo() end
         active = active - 1
       end)
     end

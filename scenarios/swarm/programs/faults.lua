@@ -19,9 +19,7 @@ local function on_all(kind)
     for _, m in ipairs(swarm.c:members()) do
       if m.alive then restarts[#restarts + 1] = kinds[kind](swarm, m) end
     end
-    return function()
-      for _, restart in ipairs(restarts) do restart() end
-    end
+    return faults.together(restarts)
   end
 end
 
@@ -32,20 +30,16 @@ kinds.blackout, kinds.crash_all = on_all("power_off"), on_all("crash")
 ---@param m faultline.member
 ---@return function undo
 function kinds.isolate(swarm, m)
-  local c = swarm.c
-  c:isolate(m)
+  local undos = { faults.inject(swarm, "isolate", { on = m }) }
   for _, client in ipairs(random(2) == 1 and swarm.clients_of[m.name] or {}) do
-    c:cut(client, setup.others(c:members(), m))
+    table.insert(undos, faults.inject(swarm, "cut", { on = client, to = setup.others(swarm.c:members(), m) }))
   end
-  return function() c:heal() end
+  return faults.together(undos)
 end
 
 ---@param swarm swarm.state
 ---@return function undo
-function kinds.loss(swarm)
-  swarm.c:network { loss = random(5, 30) / 100 }
-  return function() swarm.c:network(swarm.world.network) end
-end
+function kinds.loss(swarm) return faults.inject(swarm, "loss", { loss = random(5, 30) / 100 }) end
 
 ---@param swarm swarm.state
 ---@param m? faultline.member
@@ -53,19 +47,9 @@ function kinds.reset(swarm, m)
   if m then spawn(function() swarm.c:reset(m) end) end
 end
 
----@param list string[]
----@return string[] # those that the server is meant to tolerate
-function shared.offered(list)
-  local all, kept = fault_kinds(), {}
-  for _, name in ipairs(list) do
-    if not all[name].needs or offers(all[name].needs) then kept[#kept + 1] = name end
-  end
-  return kept
-end
-
 ---@param own string[] the fuzzer's further kinds
----@return string[] # what its seeds draw from
-function shared.with(own) return shared.offered(table.move(own, 1, #own, #USUAL + 1, { table.unpack(USUAL) })) end
+---@return string[] # what its seeds draw from, if the server tolerates it
+function shared.with(own) return table.move(own, 1, #own, #USUAL + 1, { table.unpack(USUAL) }) end
 
 -- Call it once all kinds are defined.
 ---@return string? requested the list from --faults, which is empty for `none`

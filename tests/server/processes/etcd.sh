@@ -6,7 +6,7 @@ set -eu
 . "$(dirname "$0")/../common.sh"
 
 on_etcd 0 '9 held' run "$here/etcd.lua" --jobs 1 --program date --program sh --program cat --program openssl
-has 'faults injected: .*2 connection reset'
+has 'faults injected: .* reset'
 has 'note: c:reset found no connection'
 
 for date in 2026-02-30 26-2-3 1969-12-31 2201-01-01 2026-02-28T24:00:00Z 2026-02-28T10:00:00 '2026-02-28 '; do

@@ -27,13 +27,13 @@ script field 'local settings = { app = "shop" } print(settings.app) sleep(10*s)'
 script computed 'for _ = 1, 2 do c["a" .. "pp"](c, { "sleep", "1000" }) end sleep(30*s)'
 gives 2 'faults: found no scenario that calls c:app' run field.lua "$@" --faults crash
 gives 0 '^faults injected: [1-9]' fuzz computed.lua "$@"
-gives 0 '^faults injected: [0-9]* hold' run computed.lua "$@" --faults delay
+gives 0 '^faults injected: [0-9]* delay' run computed.lua "$@" --faults delay
 # These programs send no packet that could be lost.
 gives 3 'faults loss: no such fault took effect' run computed.lua "$@" --faults crash,loss
 gives 3 'faults disk_stall: no such fault took effect' run computed.lua "$@" --faults disk_stall
 has 'a disk was stalled, but no operation had to wait'
 script syncs 'c:app { "sh", "-c", "while sleep 0.5; do echo >/data/f; sync /data/f; done" } sleep(30*s)'
-gives 0 '^faults injected: [0-9]* disk stall' run syncs.lua "$@" --program sh --program sync --faults disk_stall
+gives 0 '^faults injected: [0-9]* disk_stall' run syncs.lua "$@" --program sh --program sync --faults disk_stall
 
 # The Compose file, and its faults.
 image base base:1 --config '{"Cmd":["sleep","infinity"]}'
@@ -52,7 +52,7 @@ gives 2 'expected one Compose file' run chooses.lua other.lua "$@"
 gives 2 "outside.lua:1: .* in the scenario's folder" run outside.lua "$@"
 gives 2 'no run started a service' run field.lua --compose compose.yaml "$@"
 gives 2 'faults: found no scenario' run chooses.lua "$@" --faults crash
-gives 0 '^faults injected: .* hold.* loss' fuzz compose.yaml "$@" --faults loss,delay --seeds 4
+gives 0 '^faults injected: .* delay.* loss' fuzz compose.yaml "$@" --faults loss,delay --seeds 4
 test_case 'the Compose fuzzer has the same faults when it is named by its path'
 gives 0 '^faults injected' fuzz compose.yaml "$@" --seeds 2
 gives 0 "^$(grep '^faults injected' out)\$" fuzz "$root/scenarios/compose/fuzzer/fuzz.lua" --compose compose.yaml "$@" --seeds 2
