@@ -161,6 +161,9 @@
 ---@field bandwidth? faultline.size `bandwidth = nil`: bytes per second per link; nil: unlimited
 ---@field queue? integer `queue = 4096`: maximum frames in flight per link; more are dropped, except snapshot chunks and client traffic that is being read
 ---@field window? faultline.size `window = 64*KiB`: flow-control window for watch events and snapshot chunks
+---@field mtu? faultline.size `mtu = 1500`: larger IP packets are dropped, and their sender is not told
+---@field tcp? boolean `tcp = false`: a core's connections survive cuts and loss, and retransmit with Linux's back-off; fixed for the whole run. Real programs always use TCP
+---@field read_timeout? faultline.duration `read_timeout = nil`: with `tcp`, a core's peers reconnect after this much silence: 5 s in etcd 3.4, none in 3.5
 
 ---@class faultline.disk_options
 ---@field write? faultline.delay `write = 0`: write latency

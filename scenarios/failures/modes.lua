@@ -5,7 +5,7 @@ local common, guarantees = require "common", require "guarantees"
 local OUTAGE, SEEDS = 8*s, common.seeds(101, 11)
 
 scenario "a follower crashes, and restarts after 8 s" {
-  failure_mode = "follower", seeds = SEEDS, cluster = { members = 3 },
+  failure_mode = "follower", seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
   run = function(c)
     c:await_healthy()
     c:measure_failure(function()
@@ -18,7 +18,7 @@ scenario "a follower crashes, and restarts after 8 s" {
 }
 
 scenario "the leader loses power for 8 s" {
-  failure_mode = "leader", seeds = SEEDS, cluster = { members = 3 },
+  failure_mode = "leader", seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
   note = guarantees.causes.leader,
   run = function(c)
     c:await_healthy()
@@ -32,7 +32,7 @@ scenario "the leader loses power for 8 s" {
 }
 
 scenario "both followers lose power for 8 s" {
-  failure_mode = "majority", seeds = SEEDS, cluster = { members = 3 },
+  failure_mode = "majority", seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
   note = guarantees.causes.majority,
   run = function(c)
     c:await_healthy()
@@ -46,7 +46,7 @@ scenario "both followers lose power for 8 s" {
 }
 
 scenario "the leader is cut off for 8 s" {
-  failure_mode = "partition", seeds = SEEDS, cluster = { members = 3 },
+  failure_mode = "partition", seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
   note = guarantees.causes.partition,
   run = function(c)
     c:await_healthy()
@@ -59,7 +59,7 @@ scenario "the leader is cut off for 8 s" {
 }
 
 scenario "two of three members start 8 s late" {
-  failure_mode = "bootstrap", seeds = SEEDS, cluster = { members = 3, start = "none" },
+  failure_mode = "bootstrap", seeds = SEEDS, cluster = { members = 3, start = "none" }, network = { tcp = true },
   run = function(c)
     c:measure_failure(function()
       c:bootstrap { only = { c[1] } }

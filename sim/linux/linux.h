@@ -360,6 +360,8 @@ struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel);
 
 /* Both ports of a transmitted packet, which tell apart the connections between two machines. */
 uint32_t linux_packet_flow(struct base_bytes packet);
+/* Its size with real headers, before it is split into segments or fragments. */
+uint64_t linux_packet_ip_bytes(struct base_bytes packet);
 
 /* Forks this process with the programs of all its machines, while none of them runs. The original waits
  * until the copy has exited. Returns 0 in the copy, which must end with sim_children_exit; 1 in the

@@ -62,6 +62,9 @@ static const struct script_key link_keys[] = {
     FIELD("bandwidth", SCRIPT_BYTES, sim_link_options, bandwidth_bytes, 0, UINT64_C(1) << 40),
     FIELD("queue", SCRIPT_U32, sim_link_options, queue_frames, 1, 1000000),
     FIELD("window", SCRIPT_BYTES, sim_link_options, window_bytes, 1, UINT64_C(1) << 40),
+    FIELD("mtu", SCRIPT_BYTES, sim_link_options, mtu_bytes, 68, 65536), /* IPv4's least; loopback's */
+    FIELD("tcp", SCRIPT_BOOL, sim_link_options, is_tcp, 0, 0),
+    FIELD("read_timeout", SCRIPT_NS, sim_link_options, read_timeout_ns, 0, UINT64_C(86400000000000)),
 };
 
 static const struct script_key disk_keys[] = {
@@ -145,6 +148,9 @@ void script_restart_read(lua_State *lua, int index, const struct script_path *pa
 void script_link_read(lua_State *lua, int index, const struct script_path *path, struct sim_link_options *out)
 {
     script_read_table(lua, index, path, link_keys, COUNT(link_keys), out);
+    if (out->read_timeout_ns != 0 && !out->is_tcp) {
+        script_error(lua, "read_timeout: found a network without `tcp`, expected network = { tcp = true }");
+    }
 }
 
 /* `checks = {lease = false}` */

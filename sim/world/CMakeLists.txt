@@ -62,6 +62,7 @@ faultline_sources(sim
         processes.c
         queue.c
         registry.c
+        retransmission.c
         settle.c
         stage.c
         start.c

@@ -4,6 +4,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/retransmission.h"
 
 #include <string.h>
 
@@ -217,6 +218,17 @@ void sim_machine_arrive(struct sim_machine *machine, struct sim_frame *frame)
         sim_frame_free(world, frame);
         return;
     }
+    const struct sim_link *link = sim_link_of(world, frame->from, frame->to);
+    if (sim_retransmission_is_on(world) || link->stalls || sim_options_of(world, link)->mtu_bytes != 0) {
+        sim_retransmission_arrive(world, frame);
+    } else {
+        sim_machine_deliver(machine, frame);
+    }
+}
+
+void sim_machine_deliver(struct sim_machine *machine, struct sim_frame *frame)
+{
+    struct sim_world *world = machine->world;
     if (!machine->is_powered && !sim_frame_is_lost(world, frame) && maybe_retransmit(machine, frame)) {
         return;
     }

@@ -5,6 +5,7 @@
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_patterns.h"
 #include "sim/world/inside.h"
+#include "sim/world/retransmission.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -308,6 +309,7 @@ void sim_fault_note_link(struct sim_world *world, uint32_t from, uint32_t to)
                   is_slower(&link.latency, &usual->latency));
     sim_fault_set(world, SIM_KIND_LOSS, from, to, link.loss_ppm > usual->loss_ppm);
     sim_fault_set(world, SIM_KIND_BAD_LINK, from, to, is_degraded(&link, usual));
+    sim_fault_set(world, SIM_KIND_MTU, from, to, sim_link_mtu(&link) < sim_link_mtu(usual));
 }
 
 void sim_fault_note_disk(struct sim_machine *machine)
@@ -367,7 +369,8 @@ void sim_fault_note_healing(struct sim_world *world)
         }
         if (is_stall || entry->machines.applications != 0 || entry->peers.applications != 0) {
             end(world, entry); /* Applications end with the scenario. */
-        } else if (entry->kind == SIM_KIND_LOSS || entry->kind == SIM_KIND_BAD_LINK) {
+        } else if (entry->kind == SIM_KIND_LOSS || entry->kind == SIM_KIND_BAD_LINK ||
+                   entry->kind == SIM_KIND_MTU) {
             sim_fault_note_link(world, entry->machine, entry->peer);
         }
     }

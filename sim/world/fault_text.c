@@ -2,6 +2,7 @@
 #include "sim/world/fault_text.h"
 
 #include "sim/trace/call_text.h"
+#include "sim/world/retransmission.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -146,6 +147,9 @@ void sim_link_words(const struct sim_link_options *before, const struct sim_link
     add_rate(&list, "duplication", before->duplicate_ppm, after->duplicate_ppm);
     add_rate(&list, "reordering", before->reorder_ppm, after->reorder_ppm);
     add_rate(&list, "corruption", before->corrupt_ppm, after->corrupt_ppm);
+    if (sim_link_mtu(before) != sim_link_mtu(after)) {
+        add(&list, "MTU %" PRIu64, sim_link_mtu(after));
+    }
     if (before->bandwidth_bytes != after->bandwidth_bytes && after->bandwidth_bytes == 0) {
         add(&list, "no bandwidth limit");
     } else if (before->bandwidth_bytes != after->bandwidth_bytes) {

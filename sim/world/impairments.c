@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/inside.h"
+#include "sim/world/retransmission.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -95,6 +96,7 @@ static void scan_link(struct scan *scan, const struct sim_link_options *link)
     add_rate(scan, "packet reordering", link->reorder_ppm, usual->reorder_ppm);
     add_rate(scan, "packet corruption", link->corrupt_ppm, usual->corrupt_ppm);
     add_if(scan, is_narrow && link->bandwidth_bytes > 0, "bandwidth limit", "");
+    add_if(scan, sim_link_mtu(link) < sim_link_mtu(usual), "MTU black hole", "");
     add_if(scan, link->queue_frames < usual->queue_frames, "short queue", "");
     add_if(scan, link->window_bytes < usual->window_bytes, "small window", "");
 }

@@ -47,6 +47,7 @@ struct sim_frame {
     bool is_windowed;             /* and its bytes in its link's window. */
     uint8_t attempts;             /* Times it found a machine without power. */
     bool is_packet;               /* Opaque bytes follow in place of a message. */
+    bool met_cut;                 /* With `tcp`: its link was cut when it left. */
     struct wire_message *message; /* NULL for a reset. */
 };
 
@@ -72,11 +73,14 @@ struct sim_link {
     uint64_t bulk_flow; /* Of the last large packet. */
     uint64_t full_ns; /* When a watch last found the window full; 0 if never. */
     uint16_t cut_ports[4]; /* Packets from or to these are dropped; unused slots are 0, and come last. */
+    struct sim_stall *stalls; /* Connections that wait for a retransmission. */
+    uint64_t connected_ns;    /* While either direction is cut: since when, */
+    uint32_t connected_life;  /* and the sender's incarnation then; 0 if it was down. */
 };
 
 static inline bool sim_link_is_obstructed(const struct sim_link *link)
 {
-    return link->is_cut || link->is_held || link->cut_ports[0] != 0;
+    return link->is_cut || link->is_held || link->cut_ports[0] != 0 || link->stalls;
 }
 
 enum sim_work_kind { SIM_WORK_FRAME, SIM_WORK_TICK, SIM_WORK_DUE, SIM_WORK_DISK, SIM_WORK_STAGE };
@@ -381,6 +385,7 @@ struct sim_world {
     struct sim_steps *steps; /* NULL without --exhaust. */
     const struct sim_srv_set *srv_sets; /* Newest first. */
     struct sim_fault_record *faults;
+    struct sim_stall *stalls; /* Of all links, newest first. */
 };
 
 /* NULL if no machine has this number. */

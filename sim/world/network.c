@@ -19,7 +19,8 @@
  * what clients have sent to it comes again until it is back. Corruption flips one
  * to three bits of the encoded frame; the receiver's checksum refuses it, which loses
  * a datagram and breaks a stream, as does a full queue. What is kept: nothing is
- * delivered that was not sent, and nothing is altered.
+ * delivered that was not sent, and nothing is altered. With the option `tcp`, everything is a
+ * stream, and retransmission.c decides what cuts, loss and corruption do to it.
  *
  * Draws come from the sender's stream, two for each frame, whatever the
  * options: switching a fault off moves nothing else. Corruption has a stream of its
@@ -30,6 +31,7 @@
 #include "sim/world/fault_text.h"
 #include "sim/world/flow_control.h"
 #include "sim/world/port_cut.h"
+#include "sim/world/retransmission.h"
 
 #include <assert.h>
 
@@ -288,6 +290,14 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
         return;
     }
     uint64_t arrival_ns = left_ns + latency_ns;
+    if (sim_retransmission_is_on(world)) {
+        if (departure == SIM_DEPARTS_AHEAD) {
+            push_ahead(world, link, frame, arrival_ns);
+        } else {
+            push(world, link, frame, arrival_ns, false);
+        }
+        return;
+    }
     bool is_lost = ppm_of(draw, 0, options->loss_ppm);
     bool is_doubled = frame->is_datagram && ppm_of(draw, 20, options->duplicate_ppm);
     bool overtakes = frame->is_datagram && ppm_of(draw, 40, options->reorder_ppm);
@@ -347,7 +357,11 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame)
         link->stream = frame->connection;
         link->stream_cuts = stream_cuts(world, frame->from, frame->to);
     }
-    if (link->is_cut || sim_port_cut_drops(link, frame)) {
+    if (link->is_cut && sim_retransmission_is_on(world)) {
+        befall(world, SIM_FRAME_SEVER, frame);
+        frame->met_cut = true;
+    }
+    if ((link->is_cut && !frame->met_cut) || sim_port_cut_drops(link, frame)) {
         befall(world, SIM_FRAME_SEVER, frame);
         lose(world, frame);
     } else if (link->waiting + link->held_count >= options->queue_frames && is_counted(frame) &&
@@ -413,10 +427,14 @@ static void cut_one(struct sim_world *world, uint32_t a, uint32_t b)
     struct sim_link *link = sim_link_of(world, a, b);
     sim_link_claim(world, a, b, SIM_LINK_CUT);
     if (!link->is_cut) {
+        if (sim_retransmission_is_on(world)) {
+            sim_retransmission_note_cut(world, a, b);
+        } else {
+            link->cuts++;
+            link->last_arrival_ns = 0; /* What was under way is lost: nothing waits for it. */
+            link->control_arrival_ns = 0;
+        }
         link->is_cut = true;
-        link->cuts++;
-        link->last_arrival_ns = 0; /* What was under way is lost: nothing waits for it. */
-        link->control_arrival_ns = 0;
         sim_emit(world, SIM_EVENT_CUT, 0, (uint64_t[]){a, b});
         sim_cover(world->machines[a], SIM_FAULT_CUT);
         sim_disturb(world->machines[b], world->now_ns);
@@ -456,7 +474,7 @@ static void each_link(struct sim_world *world, void (*visit)(struct sim_world *w
 
 uint64_t sim_network_backlog_ns(const struct sim_world *world)
 {
-    uint64_t latest_ns = 0;
+    uint64_t latest_ns = sim_retransmission_latest_ns(world);
     for (uint32_t a = 1; a <= world->member_count; a++) {
         for (uint32_t b = 1; b <= world->member_count; b++) {
             if (a != b && sim_link_of(world, a, b)->last_arrival_ns > latest_ns) {

@@ -64,6 +64,9 @@ struct sim_link_options {
     uint64_t bandwidth_bytes; /* A second; 0 is no limit. */
     uint32_t queue_frames;
     uint64_t window_bytes; /* Under way to a client before watches wait. */
+    uint64_t mtu_bytes;    /* Larger IP packets are dropped; 0 is no limit. */
+    bool is_tcp;           /* Cores retransmit as TCP does. The same on all links, for the whole run. */
+    uint64_t read_timeout_ns; /* A core's peers then reconnect after this much silence; 0: never. */
 };
 
 struct sim_disk_options {

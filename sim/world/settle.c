@@ -73,11 +73,13 @@ void sim_world_heal_all(struct sim_world *world)
     world->options.network.duplicate_ppm = 0;
     world->options.network.reorder_ppm = 0;
     world->options.network.corrupt_ppm = 0;
+    world->options.network.mtu_bytes = 0;
     for (uint32_t i = 0; i < world->link_count; i++) {
         world->links[i].loss_ppm = 0;
         world->links[i].duplicate_ppm = 0;
         world->links[i].reorder_ppm = 0;
         world->links[i].corrupt_ppm = 0;
+        world->links[i].mtu_bytes = 0;
     }
     for (uint32_t number = 1; number <= world->machine_count; number++) {
         struct sim_machine *machine = world->machines[number];

@@ -15,6 +15,7 @@
 #include "sim/base/memory.h"
 #include "sim/world/application.h"
 #include "sim/world/fault_text.h"
+#include "sim/world/retransmission.h"
 #include "sim/world/steps/steps.h"
 
 #include <assert.h>
@@ -496,6 +497,7 @@ static void depopulate(struct sim_world *world)
         }
     }
     sim_dams_drop(world);
+    sim_retransmission_release(world);
     while (world->completions) {
         struct sim_completion *completion = world->completions;
         world->completions = completion->next;

@@ -40,7 +40,7 @@ test_case "the figures follow from the faults"
 reports "m['follower']['worst']['write_gap_s'] == 0 and m['follower']['balanced_failed_share'] < 0.05 < m['follower']['pinned_failed_share']"
 reports "all(0.9 <= m[id]['write_gap_s'] <= m[id]['worst']['write_gap_s'] < 4.5 for id in ('leader', 'partition'))"
 reports "all(8 <= m[id]['write_gap_s'] < 11 for id in ('majority', 'bootstrap'))"
-reports "all(mode['worst']['writes_lost'] == 0 and mode['fault_s'] == 8 and mode['recovery_s'] < 2 for mode in modes)"
+reports "all(mode['worst']['writes_lost'] == 0 and mode['fault_s'] == 8 and mode['recovery_s'] < (2 if mode['id'] in ('follower', 'bootstrap') else 8) for mode in modes)"
 reports "m['follower']['lease_overrun_s'] < 1 and m['majority']['lease_overrun_s'] > 8"
 
 test_case "the replay line gives the median run, whose history has the reported gap"

@@ -23,6 +23,7 @@ local function measure(mode, name, options)
     needs = common.needs(),
     seeds = common.is_etcd and 5 or common.SEEDS,
     cluster = common.cluster(),
+    network = { tcp = true },
     run = function(c)
       common.settle(c)
       c:measure_failure(function() options.fault(c) end)
@@ -76,6 +77,7 @@ scenario "one member starts long before the others" {
   seeds = common.is_etcd and 5 or common.SEEDS,
   tolerance = deployment() and not common.has_pods and "lossy" or nil,
   cluster = common.cluster { start = (can_bootstrap or common.has_pods) and "none" or nil },
+  network = { tcp = true },
   run = function(c)
     -- A Compose file has booted by now, so it starts again on empty volumes.
     if deployment() and not common.has_pods then common.wipe(c:members()) end

@@ -60,6 +60,10 @@ struct linux_packet {
     uint64_t acceptor_id;
     uint64_t sequence;
     uint64_t acknowledged;
+    uint64_t sack_from; /* With LINUX_GAP: one block of those bytes (RFC 2018). */
+    uint64_t sack_end;
+    uint32_t stamp_us; /* The sender's time, and the latest that it has from its peer (RFC 7323). */
+    uint32_t echo_us;
     uint64_t window_end;
     struct base_bytes data;
     uint8_t hops; /* The rest is only for UDP. */

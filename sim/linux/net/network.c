@@ -203,7 +203,7 @@ void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet
     }
 }
 
-static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
+static bool decode(struct base_bytes bytes, struct linux_packet *out)
 {
     struct base_reader reader;
     struct linux_packet packet = {0};
@@ -227,7 +227,26 @@ static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
         ip->high = base_get_u64(&reader);
         ip->low = (uint64_t)base_get_u32(&reader) << 32 | (uint32_t)ip->low;
     }
-    if (reader.failed || kernel->is_off ||
+    *out = packet;
+    return !reader.failed;
+}
+
+uint64_t linux_packet_ip_bytes(struct base_bytes packet)
+{
+    enum { IPV4_BYTES = 20, IPV6_BYTES = 40, UDP_BYTES = 8, TCP_BYTES = 32 /* With timestamps. */ };
+    struct linux_packet decoded;
+    (void)decode(packet, &decoded);
+    uint64_t network_bytes = linux_ip_is_v4(decoded.destination) ? IPV4_BYTES : IPV6_BYTES;
+    if (linux_is_echo_packet(&decoded)) {
+        return network_bytes + decoded.data.size; /* The data includes ICMP's header. */
+    }
+    return network_bytes + (decoded.flags & LINUX_UDP ? UDP_BYTES : TCP_BYTES) + decoded.data.size;
+}
+
+static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
+{
+    struct linux_packet packet;
+    if (!decode(bytes, &packet) || kernel->is_off ||
         linux_ip_is_v4(packet.source) != linux_ip_is_v4(packet.destination) ||
         !(linux_network_is_local(kernel, packet.destination) ||
           ((packet.flags & LINUX_UDP) && is_for_many(kernel, packet.destination)))) {

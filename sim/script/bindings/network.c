@@ -164,6 +164,18 @@ static uint32_t named_aspects(lua_State *lua, int index)
     return aspects;
 }
 
+/* Open connections cannot change their protocol. */
+static void read_link_change(lua_State *lua, int index, const struct script_path *path,
+                             struct sim_link_options *options)
+{
+    bool was_tcp = options->is_tcp;
+    script_link_read(lua, index, path, options);
+    if (options->is_tcp != was_tcp) {
+        script_error(lua, "%s: found a change of `tcp`, expected it in the scenario's `network` table",
+                     path->call);
+    }
+}
+
 int script_cluster_link(lua_State *lua)
 {
     static const char call[] = "c:link(a, b, {…})";
@@ -179,7 +191,7 @@ int script_cluster_link(lua_State *lua)
         script_error(lua, "%s: found two clients, but clients have no link to each other", call);
     }
     sim_link_base_options(run->world, from, to, &options);
-    script_link_read(lua, 4, &path, &options);
+    read_link_change(lua, 4, &path, &options);
     script_count_settings(lua, 4, path.call);
     sim_link_configure(run->world, from, to, &options, named_aspects(lua, 4));
     return 0;
@@ -194,7 +206,7 @@ int script_cluster_network(lua_State *lua)
         script_argument_error(lua, 2, "c:network{…}", "a table");
     }
     sim_link_base_options(run->world, 0, 0, &options);
-    script_link_read(lua, 2, &path, &options);
+    read_link_change(lua, 2, &path, &options);
     script_count_settings(lua, 2, path.call);
     sim_link_configure(run->world, 0, 0, &options, named_aspects(lua, 2));
     return 0;

@@ -31,6 +31,7 @@
 #include "sim/server/syncs/syncs.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/world/date.h"
+#include "sim/world/retransmission.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -96,7 +97,10 @@ static void send_to(const struct server_node *node, uint32_t to, struct base_byt
         if (node->world->steps && linux_kernel_is_in_call(node->kernel)) {
             sim_steps_note_output(node->machine, to, NULL);
         }
-        sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
+        const struct sim_link *link = sim_link_of(node->world, node->machine->number, to);
+        if (!sim_link_drops_size(node->world, link, linux_packet_ip_bytes(packet))) {
+            sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
+        }
     }
 }
 
