@@ -4,7 +4,7 @@ std = {
     "assert", "error", "getmetatable", "setmetatable", "ipairs", "pairs", "next", "pcall", "xpcall", "print", "rawequal",
     "rawget", "rawlen", "rawset", "require", "select", "tonumber", "tostring", "type", "load", "math", "string", "table",
     "utf8", "coroutine",
-    "scenario", "experiment", "E", "us", "ms", "s", "min", "hour", "KiB", "MiB", "ppm", "now", "sleep", "spawn", "expect",
+    "scenario", "experiment", "E", "us", "ms", "s", "min", "hour", "KiB", "MiB", "GiB", "ppm", "now", "sleep", "spawn", "expect",
     "eventually", "always", "sometimes", "record", "note", "offers", "checker_runs", "json", "claim",
     "choose_evenly", "reached", "fault_kinds", "param_used", "requested_faults",
     "E", "random", "choose", "shuffle", "param", "declare_param", "system_name", "deployment", "at", "when", "uniform",
@@ -12,8 +12,8 @@ std = {
   },
 }
 max_line_length = 120
--- The second is wrong on purpose.
-exclude_files = { "**/faultline.d.lua", "**/doubtful.lua" }
+-- All but the first are wrong on purpose.
+exclude_files = { "**/faultline.d.lua", "**/doubtful.lua", "tests/verdicts/strict/cases/**" }
 unused_args = false
 -- Drivers have their own globals: scenarios/manual/driver-reference.md.
 files["**/*driver.lua"] = {

@@ -40,6 +40,8 @@
 ---@field clock? faultline.clock_options|fun(p: table): faultline.clock_options `clock = {}`: clock model
 ---@field cpu? faultline.cpu_options|fun(p: table): faultline.cpu_options `cpu = {}`: CPU model
 ---@field tolerance? "exceeded"|"lossy" `tolerance = nil`: "exceeded": faults exceed the cluster's tolerance, so liveness is not checked; "lossy": synced data may be lost
+---@field strict? boolean `strict = false`: like --strict: likely mistakes are errors, and only `intends` and `tolerance` waive a check
+---@field intends? string[] `intends = {}`: outcomes that are no mistake: "no_quorum", "refused_start", "several_clusters", "failed_requests", "idle_fault", "idle_trigger", "skipped_assertion", "ignored_option"
 ---@field checks? table<string, boolean> `checks = {}`: checkers to disable: { lease = false }
 ---@field arms? string[] `arms = {}`: checkers and faults that some run must exercise
 ---@field shows? string[] `shows = {}`: checkers expected to report a violation; the campaign fails if no run does
@@ -240,7 +242,7 @@
 ---@field hold? faultline.duration `hold = 0`: with before:func on a Go server: how long the entering goroutine waits
 
 ---@class faultline.eventually_options
----@field within? faultline.duration `within = 30*E`: deadline
+---@field within? faultline.duration `within = 30*E`: deadline; if it is given, a later success fails too
 ---@field every? faultline.duration `every = 10*ms`: polling interval
 
 ---@class faultline.always_options
@@ -281,7 +283,7 @@
 ---@field learner? boolean `learner = false`: add as a learner
 ---@field on? faultline.any_member `on = nil`: a stopped, wiped machine to reuse; nil: a new one
 ---@field start? boolean `start = true`: false: add without starting
----@field within? faultline.duration `within = 30*E`: deadline for the member to serve
+---@field within? faultline.duration `within = 30*E`: deadline for the member to serve; if it is given and missed, the call returns "timeout"
 
 ---@class faultline.change_members_options
 ---@field add? integer `add = 0`: number of voters to add
@@ -290,7 +292,7 @@
 ---@field promote? faultline.any_member[] `promote = {}`: learners that become voters
 ---@field demote? faultline.any_member[] `demote = {}`: voters that become learners
 ---@field start? boolean `start = true`: false: add without starting
----@field within? faultline.duration `within = 30*E`: deadline for the new members to serve
+---@field within? faultline.duration `within = 30*E`: deadline for the new members to serve, as for c:add_member
 
 ---@class faultline.replace_member_options
 ---@field joint? boolean `joint = false`: use one joint change
@@ -326,10 +328,12 @@
 ---@field ignore_lease? boolean `ignore_lease = false`: keep the current lease
 
 ---@class faultline.get_options
+---@field prefix? boolean `prefix = false`: return the records of all keys that start with key, as cli:range does
 ---@field rev? integer `rev = nil`: revision to read; nil: the latest
 ---@field serializable? boolean `serializable = false`: read locally; the result may be stale
 
 ---@class faultline.range_options
+---@field prefix? boolean `prefix = false`: all keys that start with key; leave out end
 ---@field limit? integer `limit = 0`: maximum records; 0: all
 ---@field rev? integer `rev = nil`: revision to read; nil: the latest
 ---@field sort? string `sort = "key"`: key, version, create, mod or value; prefix - for descending, + for ascending
@@ -338,6 +342,7 @@
 ---@field serializable? boolean `serializable = false`: read locally; the result may be stale
 
 ---@class faultline.delete_options
+---@field prefix? boolean `prefix = false`: all keys that start with key; leave out end
 ---@field prev_kv? boolean `prev_kv = false`: also return the deleted records
 
 ---@class faultline.txn_options
@@ -347,6 +352,7 @@
 
 ---@class faultline.watch_options
 ---@field end? string `["end"] = nil`: exclusive end of the key range
+---@field prefix? boolean `prefix = false`: all keys that start with key
 ---@field rev? integer `rev = nil`: start revision; nil: now
 ---@field prev_kv? boolean `prev_kv = false`: include the previous record
 ---@field filter? "noput"|"nodelete" `filter = nil`: omit puts ("noput") or deletes ("nodelete")
@@ -361,6 +367,7 @@
 
 ---@class faultline.lock_options
 ---@field lease? faultline.lease|integer `lease = nil`: lease that holds the lock; nil: a new one
+---@field ttl? faultline.duration `ttl = 60*s`: of the new lease, in whole seconds
 ---@field within? faultline.duration `within = nil`: deadline, after which it returns "timeout"; nil: none
 
 ---@class faultline.lease_ttl_options
@@ -744,7 +751,7 @@ function member:crash() end
 ---`m:power_off()`: cut the power; unsynced data may be lost
 function member:power_off() end
 
----`m:restart{image=, binary=, args=, …}`: start the process again, or those of a running member that have ended; any per-member cluster option changes for this and later starts
+---`m:restart{image=, binary=, args=, …}`: start the process again, or those of a running member that have ended; any per-member cluster option changes for this and later starts. m:start is the same
 ---@param options? faultline.member_restart_options
 function member:restart(options) end
 
@@ -860,12 +867,12 @@ function client:put(key, value, options) end
 ---@return string|false|nil, faultline.record|faultline.error|nil
 function client:get(key, options) end
 
----`cli:range(key, end, {limit=, rev=, sort=, keys_only=, count_only=, serializable=})`: return the records in [key, end), with .count .more .revision
+---`cli:range(key, end, {prefix=, limit=, rev=, sort=, keys_only=, count_only=, serializable=})`: return the records in [key, end), with .count .more .revision
 ---@param options? faultline.range_options
 ---@return faultline.records|false, faultline.error?
 function client:range(key, end_, options) end
 
----`cli:delete(key, [end], {prev_kv=})`: delete keys; return the revision, the count and, with prev_kv, the records
+---`cli:delete(key, [end], {prefix=, prev_kv=})`: delete keys; return the revision, the count and, with prev_kv, the records
 ---@param options? faultline.delete_options
 ---@return integer|false, integer|faultline.error, faultline.records?
 function client:delete(key, end_, options) end
@@ -879,7 +886,7 @@ function client:txn(options) end
 ---@return integer|false, faultline.error?
 function client:compact(rev) end
 
----`cli:watch(key, {end=, rev=, prev_kv=, filter=, fragment=, progress=})`: return a watch once it is established, or after the client timeout while it keeps retrying
+---`cli:watch(key, {end=, prefix=, rev=, prev_kv=, filter=, fragment=, progress=})`: return a watch once it is established, or after the client timeout while it keeps retrying
 ---@param options? faultline.watch_options
 ---@return faultline.watch
 function client:watch(key, options) end
@@ -888,7 +895,7 @@ function client:watch(key, options) end
 ---@return faultline.lease|false, faultline.error?
 function client:grant(ttl) end
 
----`cli:lock(name, {lease=, within=})`: acquire a lock; return {key=, revision=, lease=}, where revision is the fencing token
+---`cli:lock(name, {lease=, ttl=, within=})`: acquire a lock; return {key=, revision=, lease=}, where revision is the fencing token
 ---@param options? faultline.lock_options
 ---@return table|false, faultline.error?
 function client:lock(name, options) end
@@ -1061,13 +1068,16 @@ function watch:cancel() end
 ---@field offered integer requests issued
 ---@field ok integer requests that succeeded
 ---@field failed integer requests that definitely failed
----@field unknown integer requests with an unknown outcome
+---@field unknown integer requests with an unknown outcome; includes all in flight once one has waited for 1 s
+---@field pending integer other requests in flight
+---@field p50 faultline.duration load:latency(0.5)
+---@field p99 faultline.duration load:latency(0.99)
 local load = {}
 
 ---`load:stop()`: stop issuing requests
 function load:stop() end
 
----`load:latency(q)`: return a latency quantile in seconds, or nil without responses
+---`load:latency(q)`: return a latency quantile in seconds, or nil without responses; an unanswered request counts with the time that it has waited
 ---@return faultline.duration?
 function load:latency(q) end
 
@@ -1247,6 +1257,10 @@ KiB = 0
 ---1024 KiB
 ---@type number
 MiB = 0
+
+---1024 MiB
+---@type number
+GiB = 0
 
 ---a millionth
 ---@type number

@@ -4,6 +4,7 @@
 
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
+#include "sim/script/progress.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -205,6 +206,8 @@ static void write_header(const struct report_run *run, FILE *out)
                    run->failure ? ": " : "", sentence);
     if (run->outcome->verdict == SCRIPT_INAPPLICABLE) {
         (void)snprintf(line, sizeof line, "does not apply");
+    } else if (!run->failure && script_stopped_early(run->outcome)) {
+        (void)snprintf(line, sizeof line, "stopped early");
     }
     write_text(out, run->failure ? "a-alarm" : "a-text", PADDING, 39, line,
                run->failure ? ROOM * 9 / 10 : ROOM);

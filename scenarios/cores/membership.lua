@@ -61,7 +61,7 @@ scenario "members come and go while others fail" {
         c:heal()
         restart { leader }
       end)
-      c:add_member { within = 60*s }
+      local _ = c:add_member { within = 60*s }
       sleep(random(0.0, 2.0))
     end
   end,
@@ -82,7 +82,7 @@ scenario "a newcomer follows a leader that came later" {
       if c:leader() ~= later then c:move_leader(later) end
       return c:leader() == later
     end, { within = 60*s, every = 500*ms })
-    c:add_member { within = 60*s }
+    local _ = c:add_member { within = 60*s }
   end,
 }
 
@@ -93,7 +93,7 @@ scenario "the only voter crashes, a learner goes on following" {
   checks = { persisted = false }, -- Let the learner's diverging log show the bug.
   run = function(c)
     c:await_leader()
-    c:add_member { learner = true, within = 60*s }
+    local _ = c:add_member { learner = true, within = 60*s }
     work(c)
     for _ = 1, 5 do
       c:await_leader()
@@ -122,7 +122,7 @@ scenario "a change of members is taken back" {
     local cli = c:client { endpoints = { old }, timeout = 2*s }
     for i = 1, 30 do cli:put("k" .. i % 5, tostring(i)) end
     for _, m in ipairs(c:followers()) do c:cut(old, m) end
-    spawn(function() c:add_member { start = false, within = 5*s } end)
+    spawn(function() local _ = c:add_member { start = false, within = 5*s } end)
     c:await_leader { other_than = old }
     sleep(random(0.0, 2.0))
     c:heal()

@@ -1,5 +1,6 @@
 -- The network has delays of any shape and may lose, double, overtake and corrupt.
 scenario "example: a bad network is slow, not wrong" {
+  strict = true,
   tags = { "example", "network" }, seeds = 20,
   cluster = { members = 3, heartbeat = 200*ms, election = 2*s },
   network = { latency = lognormal(10*ms, 0.5), loss = 0.02, duplicate = 0.02, reorder = 0.1, corrupt = 0.001 },

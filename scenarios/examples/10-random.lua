@@ -3,6 +3,7 @@
 local members = param("members", choose { 3, 5, 7 })
 
 scenario "example: a nemesis for a minute" {
+  strict = true,
   tags = { "example", "nemesis" }, seeds = 20,
   cluster = { members = members },
   run = function(c)

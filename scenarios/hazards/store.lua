@@ -10,7 +10,7 @@ local relations = { "=", "!=", "<", ">" }
 local function condition(seen)
   local key, about = choose(keys), choose { "value", "version", "create", "mod", "lease" }
   local known = seen[key]
-  local number = known and known[about .. "_revision"] or known and known[about] or 0
+  local number = known and rawget(known, about .. "_revision") or known and known[about] or 0
   if about == "value" then return { key, about, choose(relations), known and known.value or "1" } end
   return { key, about, choose(relations), math.max(0, math.tointeger(number) + random(-1, 1)) }
 end

@@ -11,7 +11,7 @@ scenario "the log rotates" {
     local client = common.begin(c)
     -- The comparison fails, so the value goes into the log and not into the store.
     local filler = { compare = { { "old1", "value", "=", "" } }, success = { { "put", "big", ("x"):rep(FILLER) } } }
-    for _ = 1, FILLERS_PER_SEGMENT - 1 do expect(client:txn(filler)) end
+    for _ = 1, FILLERS_PER_SEGMENT - 1 do expect(client:txn(filler) ~= false) end
     c:explore()
     for i = 1, 3 do
       client:txn(filler)

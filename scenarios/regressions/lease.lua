@@ -19,7 +19,7 @@ scenario "lease: what is not confirmed in time is not answered" {
     sleep(3*s)
     other:crash() -- From now on only the leader can be asked.
     local ttl = lease:ttl()
-    expect(ttl ~= nil, "a live lease is not reported as missing")
+    expect(ttl or ttl == false, "a live lease is not reported as missing")
     expect(ttl == false or ttl > 0, "the TTL is positive, or the request fails")
   end,
 }

@@ -12,7 +12,7 @@ scenario "lock: a try that gives up leaves the lock to the next one with its lea
   run = function(c)
     local x, y, z, lease, held = three(c)
     local again
-    spawn(function() y:lock("door", { lease = lease, within = 2*s }) end)
+    spawn(function() local _ = y:lock("door", { lease = lease, within = 2*s }) end)
     sleep(1*s)
     spawn(function() again = y:lock("door", { lease = lease, within = 20*s }) end)
     sleep(1*s - 60*ms + random() * 80*ms)
@@ -45,7 +45,7 @@ scenario "lock: who gives up leaves no key in the way of others" {
   run = function(c)
     local x, y, z, lease, held = three(c)
     for i = 1, 3 do
-      spawn(function() y:lock("door", { lease = lease, within = i * 400*ms }) end)
+      spawn(function() local _ = y:lock("door", { lease = lease, within = i * 400*ms }) end)
     end
     sleep(2*s)
     x:unlock(held)

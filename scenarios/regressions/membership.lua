@@ -79,7 +79,7 @@ scenario "membership: the second member of a cluster whose first died before it 
     local only = c:await_leader { within = 10*s }
     expect(c:client():put("k", "v"))
     local two
-    spawn(function() two = c:add_member { within = 30*s } end)
+    spawn(function() two = c:add_member {} end)
     at("after:sync", { member = only, nth = 1 }, function()
       only:crash()
       spawn(function()

@@ -11,8 +11,10 @@
 #include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
 
+#include <elf.h>
 #include <limits.h>
 #include <stdatomic.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +36,7 @@ struct output {
     enum sim_output_kind kind;
     bool exists;
     struct identity identity;
+    bool has_old_verdict; /* It is an earlier report, which this command has not replaced yet. */
 };
 
 struct inputs {
@@ -114,35 +117,51 @@ static bool is_database(const char *path)
     return is_one;
 }
 
-bool sim_guard_is_foreign(const char *path)
+/* Returns 0 for content that no command wrote, and every format if there is nothing to lose. */
+static uint32_t formats_of(const char *path)
 {
     static const struct {
+        enum sim_format format;
         const char *start;
         const char *later;
-    } formats[] = {{"{\n", "\n \"faultline\": \""},
-                   {"<!DOCTYPE html>", "<title>Faultline"},
-                   {"<?xml", "<testsuites name=\"faultline\""},
-                   {"{\"displayTimeUnit\"", "{\"faultline\":"},
-                   {"-- Violates \"", "\n-- Shrunk from "},
-                   {"FAULTTR", ""},
-                   {"<svg ", " class=\"activity\" "},
-                   {"TN:\nSF:", ""},
-                   {"number,time_s,machine,", ""},
-                   {"{:index 0, ", ""},
-                   {"sequenceDiagram\n    participant ", ""},
-                   {"{\"level\":\"debug\",", "\"tag\":\"trace\""},
-                   {"(?<host>", ""}};
+    } formats[] = {{SIM_FORMAT_JSON, "{\n", " \"faultline\": \""},
+                   {SIM_FORMAT_HTML, "<!DOCTYPE html>", "<title>Faultline"},
+                   {SIM_FORMAT_HTML, "<!doctype html>", "<title>faultline check"},
+                   {SIM_FORMAT_JUNIT, "<?xml", "<testsuites name=\"faultline\""},
+                   {SIM_FORMAT_PERFETTO, "{\"displayTimeUnit\"", "{\"faultline\":"},
+                   {SIM_FORMAT_SCENARIO, "-- Violates \"", "\n-- Shrunk from "},
+                   {SIM_FORMAT_TRACE, "FAULTTR", ""},
+                   {SIM_FORMAT_COVERAGE, "TN:\nSF:", ""},
+                   {SIM_FORMAT_ARCHIVE, "\x1f\x8b", ""},
+                   {SIM_FORMAT_CAPTURE, "\x0a\x0d\x0d\x0a", ""},
+                   {SIM_FORMAT_CAPTURE, "\x4d\x3c\xb2\xa1", ""},
+                   {SIM_FORMAT_EXPORT, "<svg ", " class=\"activity\" "},
+                   {SIM_FORMAT_EXPORT, "number,time_s,machine,", ""},
+                   {SIM_FORMAT_EXPORT, "{:index 0, ", ""},
+                   {SIM_FORMAT_EXPORT, "sequenceDiagram\n", ""},
+                   {SIM_FORMAT_EXPORT, "{\"level\":\"debug\",", "\"tag\":\"trace\""},
+                   {SIM_FORMAT_EXPORT, "(?<host>", ""}};
     struct stat facts;
     if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_size == 0) {
-        return false;
+        return UINT32_MAX;
     }
+
     char *head = read_head(path);
-    bool is_own = false;
+    uint32_t found =
+        starts_with(head, ELFMAG) && head[offsetof(Elf64_Ehdr, e_type)] == ET_CORE ? SIM_FORMAT_CORE : 0;
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
-        is_own |= starts_with(head, formats[i].start) && strstr(head, formats[i].later);
+        if (starts_with(head, formats[i].start) && strstr(head, formats[i].later)) {
+            found |= (uint32_t)formats[i].format;
+        }
     }
     free(head);
-    return !is_own;
+    return found;
+}
+
+/* Other programs write the remaining formats too. */
+bool sim_guard_is_foreign(const char *path)
+{
+    return (formats_of(path) & ~(uint32_t)(SIM_FORMAT_ARCHIVE | SIM_FORMAT_CAPTURE | SIM_FORMAT_CORE)) == 0;
 }
 
 /* --- outputs --- */
@@ -220,6 +239,41 @@ void sim_guard_output(const char *option, const char *path, enum sim_output_kind
     }
 }
 
+/* The user's shell has opened such a file, perhaps in order to append to it. */
+static bool is_stream(const char *path)
+{
+    return starts_with(path, "/dev/std") || starts_with(path, "/dev/fd/") ||
+           starts_with(path, "/proc/self/fd/");
+}
+
+void sim_guard_format(const char *path, uint32_t formats)
+{
+    for (uint32_t slot = 0; slot < guard.output_count; slot++) {
+        struct output *output = &guard.outputs[slot];
+        if (!output->exists || strcmp(output->path, path) != 0 || is_stream(path)) {
+            continue;
+        }
+        uint32_t found = formats_of(path) & formats;
+        if (found == 0) {
+            refuse(output, "would replace a file of another kind", "");
+        }
+        output->has_old_verdict = (found & SIM_FORMATS_OF_VERDICT) != 0;
+    }
+}
+
+void sim_guard_clear_old_verdicts(void)
+{
+    for (uint32_t slot = 0; slot < guard.output_count; slot++) {
+        struct output *output = &guard.outputs[slot];
+        struct stat facts;
+        if (output->has_old_verdict && stat(output->resolved, &facts) == 0 &&
+            is_same(output->identity, &facts) && !contains(&guard.shared->files, &facts)) {
+            (void)!truncate(output->resolved, 0);
+        }
+        output->has_old_verdict = false;
+    }
+}
+
 /* --- inputs --- */
 
 static bool lies_in(const char *resolved, const char *folder)
@@ -292,5 +346,9 @@ bool sim_guard_may_write(const char *path)
 
 FILE *sim_guard_open(const char *path, const char *mode)
 {
-    return sim_guard_may_write(path) ? fopen(path, mode) : NULL;
+    FILE *file = sim_guard_may_write(path) ? fopen(path, mode) : NULL;
+    for (uint32_t slot = 0; file && slot < guard.output_count; slot++) {
+        guard.outputs[slot].has_old_verdict &= strcmp(guard.outputs[slot].path, path) != 0;
+    }
+    return file;
 }

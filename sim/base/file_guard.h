@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 
 /* The errno value of a refused output. */
@@ -17,9 +18,28 @@ enum sim_output_kind {
     SIM_OUTPUT_COPY,    /* From a simulated machine: a file of any content, or a folder. */
 };
 
+enum sim_format {
+    SIM_FORMAT_JSON = 1 << 0,
+    SIM_FORMAT_HTML = 1 << 1,
+    SIM_FORMAT_JUNIT = 1 << 2,
+    SIM_FORMAT_PERFETTO = 1 << 3,
+    SIM_FORMAT_SCENARIO = 1 << 4,
+    SIM_FORMAT_TRACE = 1 << 5,
+    SIM_FORMAT_COVERAGE = 1 << 6,
+    SIM_FORMAT_ARCHIVE = 1 << 7,
+    SIM_FORMAT_CAPTURE = 1 << 8,
+    SIM_FORMAT_CORE = 1 << 9,
+    SIM_FORMAT_EXPORT = 1 << 10,
+    SIM_FORMATS_OF_VERDICT = SIM_FORMAT_JSON | SIM_FORMAT_HTML | SIM_FORMAT_JUNIT,
+};
+
 /* Announces an output. Call it for all outputs before any input is noted, and before workers start. */
 void sim_guard_output(const char *option, const char *path, enum sim_output_kind kind);
 
+/* An announced output is a conflict unless it is absent, empty, or in one of these formats. */
+void sim_guard_format(const char *path, uint32_t formats);
+/* Empties the earlier reports among those, which would otherwise pass for the result of a command that fails. */
+void sim_guard_clear_old_verdicts(void);
 /* Notes a file that the command reads, or a folder that it shows to the system under test. Keeps errno. */
 void sim_guard_input(const char *path);
 /* Notes a file that was found in such a folder. An earlier run's report there may still be replaced. */

@@ -49,6 +49,8 @@ faultline_sources(sim
         statistics/regression.c
         statistics/student.c
         statistics/tally.c
+        statistics/worst.c
+        stuck.c
         text.c
         timeline/calls.c
         timeline/causes.c

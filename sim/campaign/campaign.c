@@ -11,6 +11,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/statistics/regression.h"
+#include "sim/campaign/stuck.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/sharing.h"
@@ -126,6 +127,7 @@ static uint64_t share_boot(void *context)
     boot->number = campaign_sharing_fork(boot->campaign->options->plan.target,
                                          count_same_boot(boot->campaign, boot->number));
     (void)unit_of(boot->campaign, boot->number, &boot->seed);
+    (void)campaign_flight_begin(boot->number);
     return boot->seed;
 }
 
@@ -141,6 +143,8 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
                                          .param_count = plan->param_count,
                                          .steps = &campaign_worker_steps,
                                          .context = &boot};
+    struct campaign_flight *flight = campaign_flight_begin(number);
+    options.progress = flight ? &flight->progress : NULL;
     if (at->scenario->seeds_per_boot > 1 && shares_boots(campaign)) {
         campaign_confirm_prepare();
         options.at_boot_end = share_boot;
@@ -321,6 +325,35 @@ static void note_undone(void *context, uint64_t number)
     campaign->undone[campaign->undone_count++] = undone;
 }
 
+static void add_gap(struct campaign *campaign, const char *sentence)
+{
+    campaign->gaps = campaign_grow(campaign->gaps, campaign->gap_count, sizeof campaign->gaps[0]);
+    campaign->gaps[campaign->gap_count++] = campaign_text_copy(sentence);
+}
+
+/* A stuck run is not judged, as it would have been at the end of its own budget. */
+static void take_if_stuck(struct campaign *campaign, const struct campaign_undone *undone)
+{
+    const struct campaign_flight *flight = NULL;
+    for (uint32_t slot = 0; (flight = campaign_flight_at(slot)); slot++) {
+        uint64_t seed = 0;
+        size_t unit = (size_t)(unit_of(campaign, flight->number, &seed) - campaign->plan.units);
+        const struct campaign_tally *tally = &campaign->tallies[unit];
+        if (tally->scenario != undone->scenario || seed != undone->seed || !campaign_flight_is_stuck(flight, tally)) {
+            continue;
+        }
+
+        if (unit >= campaign->closed) {
+            (void)take_loss(campaign, flight->number, flight->progress.waits);
+        } else {
+            char sentence[SCRIPT_TEXT_MAX];
+            (void)snprintf(sentence, sizeof sentence, "seed %" PRIu64 ": %s", seed, flight->progress.waits);
+            add_gap(campaign, sentence);
+        }
+        return;
+    }
+}
+
 static void look_around(void *context, uint64_t finished)
 {
     struct campaign *campaign = context;
@@ -377,8 +410,7 @@ static void note_early_end(struct campaign *campaign)
     }
     (void)snprintf(sentence, sizeof sentence, "the campaign was stopped by %s after %" PRIu64 " run%s", cause,
                    campaign->tallied, campaign->tallied == 1 ? "" : "s");
-    campaign->gaps = campaign_grow(campaign->gaps, campaign->gap_count, sizeof campaign->gaps[0]);
-    campaign->gaps[campaign->gap_count++] = campaign_text_copy(sentence);
+    add_gap(campaign, sentence);
 }
 
 bool campaign_run(struct campaign *campaign, const struct campaign_options *options,
@@ -399,6 +431,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     for (size_t i = 0; i < campaign->tally_count; i++) {
         campaign_tally_init(&campaign->tallies[i], &campaign->plan.units[i]);
         campaign->tallies[i].accepted = options->plan.target ? options->plan.target->checks.known : NULL;
+        campaign->tallies[i].is_shard = options->plan.shard_count > 1;
         campaign->tallies[i].all = campaign->tallies;
         campaign->tallies[i].all_count = campaign->tally_count;
     }
@@ -419,9 +452,16 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     if (campaign->plan.units[0].scenario->exhaust && may_use_checkpoints(options)) {
         pool.together = count_same_run;
     }
+    if (options->time_ns > 0) {
+        campaign_flights_open();
+    }
     if (pool.workers > 0) {
         (void)campaign_pool_run(&pool);
     }
+    for (size_t i = 0; campaign->stopped == 0 && i < campaign->undone_count; i++) {
+        take_if_stuck(campaign, &campaign->undone[i]);
+    }
+    campaign_flights_close();
     if (!campaign->is_enough) {
         (void)recall(campaign, UINT64_MAX);
     }
@@ -470,7 +510,9 @@ int campaign_exit_status(const struct campaign *campaign)
     is_violated = is_violated || campaign_changes_status(campaign->changes) == 1;
     is_unjudged = is_unjudged || campaign_changes_status(campaign->changes) == 3;
     /* Nothing is no proof of anything. */
-    is_unjudged = is_unjudged || campaign->tallied == inapplicable ||
+    bool is_empty_shard = campaign->options->plan.shard_count > 1 && campaign->plan.unit_count > 0 &&
+                          campaign->plan.task_count == 0; /* `faultline merge` decides. */
+    is_unjudged = is_unjudged || (campaign->tallied == inapplicable && !is_empty_shard) ||
                   campaign_lacks_plants(campaign->tallies, campaign->tally_count);
     return is_violated ? 1 : is_wrong ? 2 : is_unjudged ? 3 : 0;
 }

@@ -133,8 +133,11 @@ void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
     for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
         const char *value;
         for (size_t i = 0; (value = campaign_run_option_value(option, plan, i)) != NULL; i++) {
-            fprintf(out, " %s ", option->name);
-            campaign_print_quoted(out, value);
+            fprintf(out, " %s", option->name);
+            if (option->kind != CAMPAIGN_OPTION_SWITCH) {
+                fputc(' ', out);
+                campaign_print_quoted(out, value);
+            }
         }
     }
 }

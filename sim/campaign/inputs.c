@@ -9,7 +9,8 @@
 bool campaign_input_is_mistake(const char *input)
 {
     const char *name = NULL;
-    return script_input_of(input, &name) < SCRIPT_INPUT_FAULT_KIND;
+    enum script_input kind = script_input_of(input, &name);
+    return kind < SCRIPT_INPUT_FAULT_KIND || kind == SCRIPT_INPUT_METRIC;
 }
 
 /* Does a scenario give it, rather than the command? Then it concerns no other scenario. */
@@ -72,7 +73,7 @@ static bool is_left_to_merge(const struct campaign *campaign, const char *input)
     for (size_t i = 0; i < campaign->tally_count; i++) {
         run_count += campaign->tallies[i].runs > 0;
     }
-    return run_count != declared_count || !campaign_input_is_mistake(input);
+    return run_count != declared_count || !campaign_input_is_mistake(input) || is_of_scenario(input);
 }
 
 /* A run draws only some of the test commands, so a few runs say little. Their report still names the command. */
@@ -87,13 +88,15 @@ static bool is_too_early(const struct campaign_tally *tally, const char *input)
 static const char *unused_by(const struct campaign *campaign, const struct campaign_tally *tally,
                              const char *of_command)
 {
+    const char *unused = of_command;
     for (size_t i = 0; i < tally->count_count && !of_command; i++) {
-        if (is_unused(campaign->tallies, campaign->tally_count, &tally->counts[i].limit) &&
-            !is_too_early(tally, tally->counts[i].limit.text)) {
-            return tally->counts[i].limit.text;
+        const struct check_limit *count = &tally->counts[i].limit;
+        if (is_unused(campaign->tallies, campaign->tally_count, count) && !is_too_early(tally, count->text) &&
+            (!unused || campaign_input_is_mistake(count->text))) {
+            unused = count->text;
         }
     }
-    return of_command;
+    return unused;
 }
 
 /* Another scenario's failure does not excuse one whose runs all reached their end. */
@@ -154,9 +157,9 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
             {"the driver guarantees \"",
              "\", but no run gave that checker anything to examine; replay with -v to see "
              "whether its requests fail, or run more seeds"},
-        [SCRIPT_INPUT_WORKLOAD] = {"no ",
-                                   " of the scenario had a result that could be checked, in any run; replay "
-                                   "with -v to see why. If that is intended, assert it with expect"},
+        [SCRIPT_INPUT_WORKLOAD] =
+            {"no ", " of the scenario had a result that could be checked, in any run; replay "
+                    "with -v to see why. If that is intended, declare intends = { \"failed_requests\" }"},
         [SCRIPT_INPUT_WRITES] =
             {"no write of the scenario was checked, because an unobserved client may have "
              "replaced each one. Write after that client has ended, declare its keys, or "
@@ -164,17 +167,28 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
              ""},
         [SCRIPT_INPUT_POINT] =
             {"",
-             ": the injection point never fired in any run; correct its point or options, or run more seeds"},
+             ": the injection point never fired in any run; correct its point or options, or run more seeds. "
+             "If that is intended, declare intends = { \"idle_trigger\" }"},
         [SCRIPT_INPUT_OWN_FAULT] =
             {"the fault ",
              " had nothing to act on in any run; let it last, add a workload that it can hit, keep "
-             "the program's data in /data, or run more seeds"},
+             "the program's data in /data, or run more seeds. If that is intended, declare "
+             "intends = { \"idle_fault\" }"},
         [SCRIPT_INPUT_INJECTOR] = {"", " injected no fault in any run; check its arguments or its timing"},
         [SCRIPT_INPUT_MODE] = {"\"", "\" has a failure_mode, but no run completed a measurement; inject the "
                                      "fault inside c:measure_failure"},
         [SCRIPT_INPUT_VALUE] =
             {"--param ",
              " was skipped in every run; it may need more members or other options, or run more seeds"},
+        [SCRIPT_INPUT_METRIC] = {"the metric ", " is never recorded"},
+        [SCRIPT_INPUT_OPTION] = {"the option ", " has no effect on this target. If that is intended, declare "
+                                                "intends = { \"ignored_option\" }"},
+        [SCRIPT_INPUT_SIZE] = {"--server-config describes ",
+                               " members, but no run had that many; set cluster.members, or "
+                               "state the size to test with --param members=N"},
+        [SCRIPT_INPUT_ASSERTION] = {"no run evaluated the assertion in ",
+                                    ". If that is intended, declare intends = { \"skipped_assertion\" }"},
+        [SCRIPT_INPUT_SOMETIMES] = {"the condition ", " was true in no run; correct it, or run more seeds"},
         [SCRIPT_INPUT_COMMAND] = {"the test command ", " never ran; run more seeds or longer ones"},
         [SCRIPT_INPUT_FAULT_KIND] = {"--faults ",
                                      ": no such fault took effect in any run; run more seeds or longer ones"},

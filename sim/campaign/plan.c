@@ -41,9 +41,13 @@ static bool is_kind_meant(const struct script_scenario *scenario, enum campaign_
 static bool is_meant(const struct script_scenario *scenario, const struct script_scenario *whole,
                      const struct campaign_plan_options *options)
 {
+    bool is_tagged = !options->tag || has_tag(scenario, options->tag);
+    for (size_t i = 0; i < sizeof options->more_tags / sizeof options->more_tags[0] && options->more_tags[i]; i++) {
+        is_tagged |= has_tag(scenario, options->more_tags[i]);
+    }
     return (!options->filter || strstr(scenario->name, options->filter)) &&
            (!options->scenario || has_name(scenario, whole, options->scenario)) &&
-           (!options->tag || has_tag(scenario, options->tag)) &&
+           is_tagged &&
            (!options->claim || campaign_claim_is_carried(scenario, options->claim));
 }
 

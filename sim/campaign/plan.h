@@ -67,6 +67,8 @@ struct campaign_plan_options {
     const char *variables[128];
     const char *exhaust; /* The argument of --exhaust, or NULL. */
     const char *server_config; /* The argument of --server-config, or NULL. */
+    const char *strict;        /* "" with --strict, else NULL. It takes effect through `target`. */
+    const char *more_tags[15]; /* Alternatives to `tag`; the list ends with NULL, unless it is full. */
 };
 
 /* One scenario and its seeds, both ends included. */

@@ -16,9 +16,11 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/states.h"
+#include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
+#include "sim/script/bounds.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
@@ -199,6 +201,34 @@ static void print_instead(const struct campaign_printer *printer, const struct c
     }
 }
 
+static void print_worst(FILE *out, const struct campaign_plan_options *plan, const struct campaign_tally *tally)
+{
+    for (uint32_t i = 0; i < tally->scenario->expect_count; i++) {
+        const struct script_expect *row = &tally->scenario->expects[i];
+        const struct campaign_point *worst = campaign_worst_of(tally, row);
+        if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
+            fprintf(out, "              replay the worst run with\n  ");
+            campaign_print_replay(out, plan, tally->scenario, worst->seed);
+            fputc('\n', out);
+            return;
+        }
+    }
+}
+
+static void suggest_figure_metrics(FILE *out, const struct campaign_tally *tally)
+{
+    const struct script_scenario *declared =
+        tally->file ? script_get(tally->file, tally->scenario->number) : tally->scenario;
+    for (uint32_t i = 0; campaign_lacks_metric(tally) && i < declared->figure_count; i++) {
+        const char *name = script_figure_metric(&declared->figures[i]);
+        const char *nearest = campaign_nearest_metric(tally, name);
+        if (nearest && !campaign_tally_metric(tally, name)) {
+            fprintf(out, "              %s:%u: figure: found \"%s\", did you mean \"%s\"?\n", declared->file,
+                    (unsigned)declared->line, name, nearest);
+        }
+    }
+}
+
 static void print_demands(const struct campaign_printer *printer, const struct campaign_tally *tally)
 {
     struct campaign_demand demand;
@@ -319,6 +349,8 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
     print_demands(printer, tally);
+    print_worst(out, &campaign->options->plan, tally);
+    suggest_figure_metrics(out, tally);
     if (printer->volume != CAMPAIGN_QUIET) {
         print_metrics(printer, tally);
     }

@@ -11,7 +11,8 @@ enum campaign_option_kind {
     /* Can make Faultline execute code, so `verify` takes it from the user and never from a bundle. */
     CAMPAIGN_OPTION_TRUSTED,
     /* The same, and it names a file or exec:COMMAND whose content is part of the campaign's identity. */
-    CAMPAIGN_OPTION_PROGRAM
+    CAMPAIGN_OPTION_PROGRAM,
+    CAMPAIGN_OPTION_SWITCH /* Its value is "". */
 };
 
 struct campaign_run_option {

@@ -4,6 +4,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/demand.h"
 #include "sim/campaign/exhaust/map.h"
+#include "sim/campaign/statistics/worst.h"
 
 enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
 {
@@ -13,7 +14,7 @@ enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
     if (tally->violated > 0 || campaign_demand_fails(tally)) {
         return CAMPAIGN_VERDICT_VIOLATED;
     }
-    if (tally->wrong > 0) {
+    if (tally->wrong > 0 || campaign_lacks_metric(tally)) {
         return CAMPAIGN_VERDICT_WRONG;
     }
     if (tally->unjudged > 0 || tally->parted > 0 || tally->unused_input || campaign_lacks_faults(tally)) {

@@ -42,6 +42,7 @@ faultline_sources(sim
         histories/contents.c
         histories/datum.c
         histories/etcd_report.c
+        histories/doubts.c
         histories/error_field.c
         histories/event.c
         histories/file.c

@@ -315,6 +315,7 @@ int cmd_explain(int argc, char **argv)
         cmd_find_words(&arguments);
         command.plan.options.paths = arguments.words;
         command.plan.options.path_count = arguments.word_count;
+        command.plan.is_single_run = true;
         status = cmd_plan_use_core(&command.plan, "explain") ? explain_plan(&command) : CMD_WRONG;
     }
     free(arguments.words);

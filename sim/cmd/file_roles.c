@@ -15,6 +15,7 @@
 enum role {
     ROLE_NONE,
     ROLE_INPUT,
+    ROLE_BASELINE,    /* A results file, which is read before the one of --db is replaced. */
     ROLE_NAMED_INPUT, /* [NAME=]PATH */
     ROLE_IMAGE,       /* PATH[:TAG] */
     ROLE_CORE,        /* FILE|exec:COMMAND */
@@ -30,54 +31,58 @@ enum role {
 static const struct {
     const char *option;
     enum role role;
+    uint32_t formats;    /* Of the files that it may replace; 0 if its writer decides. */
     const char *command; /* NULL: any. */
 } roles[] = {
-    {"-o", ROLE_RESULTS, "merge"},
-    {"-o", ROLE_SWEEP_FOLDER, "sweep"},
-    {"-o", ROLE_REPORT, NULL},
-    {"--json", ROLE_REPORT, NULL},
-    {"--html", ROLE_REPORT, NULL},
-    {"--junit", ROLE_REPORT, NULL},
-    {"--coverage", ROLE_REPORT, NULL},
-    {"--trace", ROLE_REPORT, NULL},
-    {"--perfetto", ROLE_REPORT, NULL},
-    {"--export", ROLE_REPORT, NULL},
-    {"--db", ROLE_RESULTS, NULL},
-    {"--pcap", ROLE_CAPTURE, NULL},
-    {"--copy", ROLE_COPY, NULL},
-    {"--core-file", ROLE_DUMP, NULL},
-    {"--disks", ROLE_DUMP, NULL},
-    {"--against", ROLE_INPUT, NULL},
-    {"--compare", ROLE_INPUT, NULL},
-    {"--costs", ROLE_INPUT, NULL},
-    {"--known", ROLE_INPUT, NULL},
-    {"--server-config", ROLE_INPUT, NULL},
-    {"--compose", ROLE_INPUT, NULL},
-    {"--deployment", ROLE_INPUT, NULL},
-    {"--images", ROLE_INPUT, NULL},
-    {"--server-binary", ROLE_NAMED_INPUT, NULL},
-    {"--program", ROLE_NAMED_INPUT, NULL},
-    {"--mount", ROLE_NAMED_INPUT, NULL},
-    {"--image", ROLE_IMAGE, NULL},
-    {"--app-image", ROLE_IMAGE, NULL},
-    {"--core", ROLE_CORE, NULL},
+    {"-o", ROLE_RESULTS, 0, "merge"},
+    {"-o", ROLE_SWEEP_FOLDER, 0, "sweep"},
+    {"-o", ROLE_REPORT, SIM_FORMAT_SCENARIO, "shrink"},
+    {"-o", ROLE_REPORT, SIM_FORMAT_ARCHIVE, "bundle"},
+    {"-o", ROLE_REPORT, SIM_FORMATS_OF_VERDICT, NULL},
+    {"--json", ROLE_REPORT, SIM_FORMAT_JSON, NULL},
+    {"--html", ROLE_REPORT, SIM_FORMAT_HTML, NULL},
+    {"--junit", ROLE_REPORT, SIM_FORMAT_JUNIT, NULL},
+    {"--coverage", ROLE_REPORT, SIM_FORMAT_COVERAGE, NULL},
+    {"--trace", ROLE_REPORT, SIM_FORMAT_TRACE, NULL},
+    {"--perfetto", ROLE_REPORT, SIM_FORMAT_PERFETTO, NULL},
+    {"--export", ROLE_REPORT, SIM_FORMAT_EXPORT, NULL},
+    {"--db", ROLE_RESULTS, 0, NULL},
+    {"--pcap", ROLE_CAPTURE, SIM_FORMAT_CAPTURE, NULL},
+    {"--copy", ROLE_COPY, 0, NULL},
+    {"--core-file", ROLE_DUMP, SIM_FORMAT_CORE, NULL},
+    {"--disks", ROLE_DUMP, 0, NULL},
+    {"--against", ROLE_BASELINE, 0, NULL},
+    {"--compare", ROLE_INPUT, 0, NULL},
+    {"--costs", ROLE_INPUT, 0, NULL},
+    {"--known", ROLE_INPUT, 0, NULL},
+    {"--server-config", ROLE_INPUT, 0, NULL},
+    {"--compose", ROLE_INPUT, 0, NULL},
+    {"--deployment", ROLE_INPUT, 0, NULL},
+    {"--images", ROLE_INPUT, 0, NULL},
+    {"--server-binary", ROLE_NAMED_INPUT, 0, NULL},
+    {"--program", ROLE_NAMED_INPUT, 0, NULL},
+    {"--mount", ROLE_NAMED_INPUT, 0, NULL},
+    {"--image", ROLE_IMAGE, 0, NULL},
+    {"--app-image", ROLE_IMAGE, 0, NULL},
+    {"--core", ROLE_CORE, 0, NULL},
 };
 
 struct use {
     const char *option;
     const char *value;
     enum role role;
+    uint32_t formats;
 };
 
-static enum role role_of(const char *command, const char *option)
+static struct use use_of(const char *command, const char *option, const char *value)
 {
     for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
         if (strcmp(roles[i].option, option) == 0 &&
             (!roles[i].command || strcmp(roles[i].command, command) == 0)) {
-            return roles[i].role;
+            return (struct use){option, value, roles[i].role, roles[i].formats};
         }
     }
-    return ROLE_NONE;
+    return (struct use){option, value, ROLE_NONE, 0};
 }
 
 static bool is_repeated(const struct use *uses, size_t count, struct use use)
@@ -100,8 +105,11 @@ static size_t find_uses(const struct campaign_arguments *arguments, int count, c
         for (uint32_t slot = 0; slot < arguments->known_count; slot++) {
             const struct campaign_argument *known = &arguments->known[slot];
             if (known->takes && strlen(known->name) == size && strncmp(known->name, word, size) == 0) {
-                struct use use = {known->name, word[size] == '=' ? word + size + 1 : given[++i],
-                                  role_of(arguments->command, known->name)};
+                if (word[size] != '=' && ++i == count) {
+                    return found;
+                }
+                struct use use =
+                    use_of(arguments->command, known->name, word[size] == '=' ? word + size + 1 : given[i]);
                 if (!is_repeated(uses, found, use)) {
                     uses[found++] = use;
                 }
@@ -171,6 +179,22 @@ static void note_input(const struct use *use)
     }
 }
 
+static bool is_rolling_baseline(const struct use *baseline, const struct use *uses, size_t count)
+{
+    struct stat read;
+    struct stat written;
+    if (baseline->role != ROLE_BASELINE || stat(baseline->value, &read) != 0) {
+        return false;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(uses[i].option, "--db") == 0 && stat(uses[i].value, &written) == 0 &&
+            read.st_dev == written.st_dev && read.st_ino == written.st_ino) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Of a folder of scenarios, only the scripts are read. */
 static void note_word(const char *word)
 {
@@ -186,7 +210,7 @@ static void note_word(const char *word)
  * user may have meant both. */
 static void warn_of_repetitions(const char *command, const struct use *uses, size_t count)
 {
-    static const char *const single[] = {"--server-args", "--core-options", "--scenario", "--filter", "--tag",
+    static const char *const single[] = {"--server-args", "--core-options", "--scenario", "--filter",
                                          "--claim",       "--exhaust",      "--model",    NULL};
     for (const char *const *option = single; *option; option++) {
         size_t found = 0;
@@ -213,10 +237,17 @@ bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count,
         announce_output(&uses[i], has_db);
     }
     for (size_t i = 0; i < use_count; i++) {
-        note_input(&uses[i]);
+        if (!is_rolling_baseline(&uses[i], uses, use_count)) {
+            note_input(&uses[i]);
+        }
     }
     for (uint32_t i = 0; i < arguments->word_count; i++) {
         note_word(arguments->words[i]);
+    }
+    for (size_t i = 0; i < use_count; i++) {
+        if (uses[i].formats != 0) {
+            sim_guard_format(uses[i].value, uses[i].formats);
+        }
     }
     free(uses);
     const char *conflict = sim_guard_conflict();
@@ -224,4 +255,17 @@ bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count,
         fprintf(stderr, "faultline %s: %s\n", arguments->command, conflict);
     }
     return !conflict;
+}
+
+void cmd_file_roles_note_reports(const struct campaign_arguments *arguments, int count, char *const *given)
+{
+    struct use *uses = campaign_alloc(((size_t)count + 1) * sizeof *uses);
+    size_t use_count = find_uses(arguments, count, given, uses);
+    for (size_t i = 0; i < use_count; i++) {
+        if (uses[i].formats & SIM_FORMATS_OF_VERDICT) {
+            sim_guard_output(uses[i].option, uses[i].value, SIM_OUTPUT_REPORT);
+            sim_guard_format(uses[i].value, uses[i].formats);
+        }
+    }
+    free(uses);
 }

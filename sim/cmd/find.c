@@ -10,6 +10,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum { PATH_BYTES_MAX = 4096 };
@@ -50,15 +51,14 @@ static const char *join(const char *folder, const char *between, const char *nam
     return size > 0 && (size_t)size < sizeof path && access(path, R_OK) == 0 ? keep(path) : NULL;
 }
 
-/* Returns NULL if no location has them. */
-static const char *find(const char *name)
+/* Looks in the program's checkout or installation. Returns NULL if neither has it. */
+static const char *find_shipped(const char *name)
 {
     char program[PATH_BYTES_MAX];
-    const char *path = join("scenarios", "", name);
-    if (path || !find_program(program)) {
-        return path;
+    if (!find_program(program)) {
+        return NULL;
     }
-    path = join(program, "/../scenarios", name);
+    const char *path = join(program, "/../scenarios", name);
     char *slash = path ? NULL : strrchr(program, '/');
     if (slash) {
         *slash = '\0'; /* From PREFIX/bin to PREFIX. */
@@ -67,9 +67,29 @@ static const char *find(const char *name)
     return path;
 }
 
+/* For a name that the user gave. */
+static const char *find(const char *name)
+{
+    const char *path = join("scenarios", "", name);
+    return path ? path : find_shipped(name);
+}
+
+static bool is_same_file(const char *path, const char *other)
+{
+    struct stat first;
+    struct stat second;
+    return stat(path, &first) == 0 && stat(other, &second) == 0 && first.st_dev == second.st_dev &&
+           first.st_ino == second.st_ino;
+}
+
 const char *cmd_find_scenarios(const char *name)
 {
+    /* The current folder may be a checkout of another release. Only "", all scenarios, means the user's own. */
     const char *path = find(name);
+    const char *shipped = name[0] != '\0' ? find_shipped(name) : NULL;
+    if (path && shipped && !is_same_file(path, shipped)) {
+        return shipped;
+    }
     if (path) {
         return path;
     }

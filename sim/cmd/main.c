@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/base/file_guard.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/text.h"
@@ -125,5 +126,9 @@ int main(int argc, char **argv)
         return cmd_version(1, argv + 1);
     }
     const struct cmd *command = cmd_named(name);
-    return command ? check_output(command->run(argc - 1, argv + 1)) : complain_unknown(name);
+    int status = command ? check_output(command->run(argc - 1, argv + 1)) : complain_unknown(name);
+    if (status != CMD_HELD) {
+        sim_guard_clear_old_verdicts();
+    }
+    return status;
 }

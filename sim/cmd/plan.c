@@ -18,8 +18,18 @@ bool cmd_plan_set_filter(void *target, const char *value)
 bool cmd_plan_set_tag(void *target, const char *value)
 {
     struct cmd_plan *plan = target;
-    plan->options.tag = value;
-    return true;
+    struct campaign_plan_options *options = &plan->options;
+    if (!options->tag || strcmp(options->tag, value) == 0) {
+        options->tag = value;
+        return true;
+    }
+    for (size_t i = 0; i < sizeof options->more_tags / sizeof options->more_tags[0]; i++) {
+        if (!options->more_tags[i] || strcmp(options->more_tags[i], value) == 0) {
+            options->more_tags[i] = value;
+            return true;
+        }
+    }
+    return false;
 }
 
 bool cmd_plan_set_claim(void *target, const char *value)

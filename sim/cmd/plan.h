@@ -24,6 +24,7 @@ struct cmd_plan {
     const char *recorded_inputs;
     struct sim_marks marks; /* --preempt */
     bool is_fuzzing;
+    bool is_single_run;
     struct report_costs costs;
     struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
@@ -78,6 +79,7 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
     CMD_PLAN_SERVER,                                                                                         \
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
          cmd_plan_set_checks, "one comma-separated list"},                                                   \
+        {"--strict", NULL, "make likely mistakes errors, and infer no waiver", cmd_plan_set_strict, NULL},   \
         {"--known", "FILE", CMD_KNOWN_HELP, cmd_plan_set_known, "one file name"},                            \
         {"--core", "FILE|exec:COMMAND", "test an external core (scenarios/manual/adapters.md)",              \
          cmd_plan_set_core, "a shared object or exec:COMMAND"},                                              \
@@ -117,6 +119,7 @@ bool cmd_plan_set_param(void *target, const char *value);
 bool cmd_plan_set_seed(void *target, const char *value);
 bool cmd_plan_set_seeds(void *target, const char *value);
 bool cmd_plan_set_checks(void *target, const char *value);
+bool cmd_plan_set_strict(void *target, const char *value);
 bool cmd_plan_set_known(void *target, const char *value);
 bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);

@@ -32,6 +32,7 @@
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/last_check.h"
+#include "sim/script/progress.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -305,12 +306,6 @@ static char *parameters(const struct campaign_plan_options *plan)
 /* false: the file cannot be written. */
 static bool write_trace(struct replay *replay, const struct campaign_unit *unit)
 {
-    if (sim_guard_is_foreign(
-            replay->trace)) { /* Only a run shows which modules it requires by computed names. */
-        struct script_outcome first;
-        run(replay, unit, NULL, &first);
-        script_outcome_release(&first);
-    }
     FILE *file = sim_guard_open(replay->trace, "wb");
     if (!file) {
         return false;
@@ -577,8 +572,8 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
         campaign_operations_print(out, "", tally);
     }
     campaign_limits_print(out, tally, 1);
-    fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, overview->total,
-            outcome->digest);
+    fprintf(out, "%s: %s of simulated time, %" PRIu64 " events, digest %s\n",
+            script_stopped_early(outcome) ? "stopped early" : "held", time, overview->total, outcome->digest);
 }
 
 /* The run as a bug report; what led to a failure is known by now. */
@@ -776,6 +771,7 @@ int cmd_replay(int argc, char **argv)
         replay->plan.options.kind = CAMPAIGN_BOTH;
         replay->printer =
             (struct campaign_printer){.out = stdout, .has_colour = campaign_wants_colour(stdout)};
+        replay->plan.is_single_run = true;
         status = cmd_plan_use_core(&replay->plan, "replay") ? replay_all(replay) : CMD_WRONG;
         status = cmd_inspect_close(status);
     }

@@ -38,6 +38,9 @@ void cmd_request_words(const char *command, const struct campaign_options *optio
     }
     add_if(out, "--filter", plan->filter);
     add_if(out, "--tag", plan->tag);
+    for (size_t i = 0; i < sizeof plan->more_tags / sizeof plan->more_tags[0]; i++) {
+        add_if(out, "--tag", plan->more_tags[i]);
+    }
     add_if(out, "--claim", plan->claim);
     add_if(out, "--scenario", plan->scenario);
     for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {

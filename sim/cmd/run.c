@@ -4,6 +4,7 @@
 
 #include "reports/origin.h"
 #include "reports/write_error.h"
+#include "sim/base/file_guard.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/memory.h"
@@ -110,6 +111,7 @@ static bool on_plan(void *context, const struct campaign_plan *plan, char error[
         warn_without_gnuplot(plan);
     }
     run->has_planned = true;
+    sim_guard_clear_old_verdicts(); /* A campaign may be killed before it can do so. */
     if (run->db_path && !open_db(run, plan, error)) {
         return false;
     }

@@ -267,6 +267,7 @@ static int shrink(struct shrinking *shrinking)
 {
     struct campaign_plan plan;
     char error[SCRIPT_TEXT_MAX];
+    shrinking->plan.options.strict = NULL; /* The scenarios that it generates discard results. */
     if (!cmd_plan_use_core(&shrinking->plan, "shrink")) {
         return CMD_WRONG;
     }

@@ -421,6 +421,13 @@ static bool select_trial(struct cmd_plan *plan, const char *command)
     return true;
 }
 
+bool cmd_plan_set_strict(void *target, const char *value)
+{
+    (void)value;
+    ((struct cmd_plan *)target)->options.strict = "";
+    return true;
+}
+
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
     if (!open_target(plan, command)) {
@@ -429,6 +436,12 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
     struct sim_preemption *preemption = sim_target_or_default(plan->options.target)->preemption;
     if (preemption) {
         preemption->given = plan->marks;
+    }
+    if (plan->options.strict || plan->is_single_run) {
+        plan->checked_target = *sim_target_or_default(plan->options.target);
+        plan->checked_target.is_strict = plan->options.strict != NULL;
+        plan->checked_target.is_single_run = plan->is_single_run;
+        plan->options.target = &plan->checked_target;
     }
     return (!plan->options.checks || select_checks(plan, command)) &&
            (!plan->options.known || accept_known(plan, command)) &&

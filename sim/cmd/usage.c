@@ -28,7 +28,7 @@ static const struct task tasks[] = {
     {"Target a Compose file or a manifest", "--deployment --compose --images --env --allow-bind ",
      .is_target = true},
     {"Target an external core", "--core --core-options ", .is_target = true},
-    {"Choose faults and checks", .options = "--faults --exhaust --plant --checks --known --verify "},
+    {"Choose faults and checks", .options = "--faults --exhaust --plant --checks --known --strict --verify "},
     {"Set budgets and workers",
      .options = "--time --seed-time --runs --sample --fail-fast --jobs --no-checkpoints "},
     {"Store, resume and split a campaign", .options = "--db --resume --resume-or-start --shard --costs "},
@@ -244,6 +244,8 @@ bool cmd_usage_read(struct campaign_arguments *arguments, int argc, char **argv,
     if (arguments->wants_help) {
         campaign_arguments_help(arguments, stdout);
         (void)fputs(notes ? notes : "", stdout);
+    } else if (!is_read) {
+        cmd_file_roles_note_reports(arguments, argc - 1, argv + 1);
     }
     return is_read && !arguments->wants_help && cmd_file_roles_check(arguments, argc - 1, argv + 1);
 }

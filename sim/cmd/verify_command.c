@@ -128,7 +128,10 @@ bool cmd_verify_command(const struct report_command *stored, const struct campai
         const char *name = stored->words[at];
         const char *value = at + 1 < stored->count ? stored->words[at + 1] : "";
         const struct campaign_run_option *option = campaign_run_option_named(name);
-        if (is_safe(name) || (strcmp(name, "--server") == 0 && strcmp(value, SERVER_NONE) == 0)) {
+        if (option && option->kind == CAMPAIGN_OPTION_SWITCH) {
+            cmd_verify_add_word(out, name);
+            at -= value[0] != '\0'; /* That was the next option. */
+        } else if (is_safe(name) || (strcmp(name, "--server") == 0 && strcmp(value, SERVER_NONE) == 0)) {
             cmd_verify_add_word(out, name);
             cmd_verify_add_word(out, value);
         } else if (!option) {

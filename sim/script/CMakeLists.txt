@@ -31,6 +31,7 @@ faultline_sources(sim
         bindings/server_boot.c
         bindings/srv.c
         bindings/watch.c
+        bounds.c
         claim_counts.c
         claims.c
         define.c
@@ -63,6 +64,7 @@ faultline_sources(sim
         params.c
         planted_run.c
         prelude.c
+        progress.c
         random.c
         record.c
         reference.c
@@ -78,6 +80,15 @@ faultline_sources(sim
         search.c
         shared_boot.c
         state.c
+        strict/calls.c
+        strict/conditions.c
+        strict/evaluated.c
+        strict/lint.c
+        strict/mistakes.c
+        strict/probe_places.c
+        strict/probes.c
+        strict/replies.c
+        strict/settings.c
         tape.c
         tape_function.c
         text.c

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/arguments.h"
 
-#include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/diagnostics/source.h"
 #include "sim/script/fault_kinds.h"
 #include "sim/script/object.h"
+#include "sim/script/strict/mistakes.h"
 #include "sim/script/value.h"
 
 #include <assert.h>
@@ -112,6 +113,30 @@ static void advise(const struct sim_fault_row *fault, const struct function *fun
     }
 }
 
+/* In `c:isolate(f())`, f may return more than its machine. That changes the fault only if it is a machine too. */
+static bool is_other_result(lua_State *lua, const struct function *function, int index)
+{
+    struct script_place place;
+    struct base_bytes first;
+    if (function->count_max == 0 || script_object_at(lua, index, &script_member_class) ||
+        script_object_at(lua, index, &script_app_class) || !script_where(lua, &place, NULL)) {
+        return false;
+    }
+    struct script_scanner scanner = {.text = base_buffer_view(&place.source->text), .line = 1};
+    if (!script_argument(scanner.text, place.line, function->name, &first)) {
+        return false;
+    }
+
+    scanner.at = (size_t)(first.data - scanner.text.data);
+    for (int written = 1; written <= function->count_max; written++) {
+        (void)script_scan_argument(&scanner);
+        if (scanner.text.data[scanner.at - 1] != ',') {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void report_surplus(lua_State *lua, const struct function *function, int first)
 {
     struct script_place place;
@@ -125,6 +150,9 @@ static void report_surplus(lua_State *lua, const struct function *function, int 
     int number = first - (function->class != NULL);
     const struct sim_fault_row *fault = script_fault_of_call(lua, function->class, function->name);
     char text[MESSAGE_BYTES];
+    if (is_other_result(lua, function, first)) {
+        return;
+    }
     if (fault) {
         char found[96];
         script_describe(lua, first, found);
@@ -134,7 +162,7 @@ static void report_surplus(lua_State *lua, const struct function *function, int 
     }
     (void)snprintf(text, sizeof text, "argument %d is ignored: the call is %.200s", number,
                    function->written);
-    script_warn(lua, text);
+    script_mistake(lua, "%s", text);
 }
 
 /* --- the wrapper; its upvalues are the original and its struct function --- */
@@ -249,6 +277,6 @@ void script_doubt_list(lua_State *lua, int index, lua_Integer count_max, const c
     if (lua_istable(lua, index) && find_stray_key(lua, index, count < count_max ? count : count_max, key)) {
         char text[MESSAGE_BYTES];
         (void)snprintf(text, sizeof text, "%.100s: the key %s of a list is ignored", call, key);
-        script_warn(lua, text);
+        script_mistake(lua, "%s", text);
     }
 }

@@ -13,5 +13,7 @@ void script_assertion_fulfilled(const struct script_run *run);
 uint64_t script_known_losses(const struct script_run *run);
 /* The script makes this request, or looks at its results. NULL stands for any requests. */
 void script_request_used(lua_State *lua, const struct wire_request *request);
+/* The same for requests of any kind that concern only these keys, which may be none, and this lease, unless it is 0. */
+void script_keys_used(lua_State *lua, struct base_bytes key, struct base_bytes range_end, int64_t lease);
 
 #endif

@@ -6,5 +6,9 @@ struct lua_State;
 
 /* Refuses a function or a request in flight, which Lua would take for true whatever their result. */
 void script_check_condition(struct lua_State *lua, int index, const char *call);
+/* Lua's assert, which is its upvalue, as an assertion of the scenario. */
+int script_call_assert(lua_State *lua);
+/* native.is_assertion(): would a failed assert end the run here? */
+int script_call_is_assertion(lua_State *lua);
 
 #endif

@@ -64,7 +64,7 @@ static const char *field_type(const char *name)
     static const char *const texts[] = {"name", "member_id",  "cluster_id", "role",
                                         "exit", "store_hash", "hash", "address", NULL};
     static const char *const flags[] = {"alive", "paused", "done", NULL};
-    static const char *const times[] = {"now", "wall", NULL};
+    static const char *const times[] = {"now", "wall", "p50", "p99", NULL};
     static const char *const members[] = {"leader", "vote", NULL};
     return is_one_of(name, texts)       ? "string?"
            : is_one_of(name, flags)     ? "boolean"

@@ -11,6 +11,10 @@
 #include "sim/script/fuzz.h"
 #include "sim/script/object.h"
 #include "sim/script/run.h"
+#include "sim/script/sandbox/sandbox.h"
+#include "sim/script/strict/conditions.h"
+#include "sim/script/strict/evaluated.h"
+#include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
 #include "sim/world/member_options.h"
@@ -74,21 +78,8 @@ void script_check_condition(lua_State *lua, int index, const char *call)
     }
 }
 
-int script_call_expect(lua_State *lua)
+static _Noreturn void fail_assertion(lua_State *lua, const char *call)
 {
-    struct script_run *run = script_run_check(lua, "expect(cond, text)");
-    script_assertion_begun(run);
-    if (lua_isnone(lua, 1)) {
-        script_argument_error(lua, 1, "expect(cond, text)", "a condition");
-    }
-    script_check_condition(lua, 1, "expect(cond, text)");
-    if (lua_type(lua, 1) == LUA_TSTRING && lua_isboolean(lua, 2)) { /* It would always hold. */
-        script_error(lua, "expect(cond, text): the condition must come before the message");
-    }
-    if (lua_toboolean(lua, 1)) {
-        script_found_forget(lua);
-        return 0;
-    }
     struct script_place place;
     lua_Debug record;
     struct base_bytes expression;
@@ -97,7 +88,7 @@ int script_call_expect(lua_State *lua)
     char values[300] = "";
     const char *text = demand_text(lua, error);
     if (script_where(lua, &place, &record) &&
-        script_argument(base_buffer_view(&place.source->text), place.line, "expect", &expression)) {
+        script_argument(base_buffer_view(&place.source->text), place.line, call, &expression)) {
         script_found_expression(expression, written, sizeof written);
         const struct script_found found = {
             .place = &place, .expression = expression, .record = &record, .is_said = error[0] != '\0'};
@@ -106,12 +97,71 @@ int script_call_expect(lua_State *lua)
     fail_expectation(lua, written[0] ? written : "a true condition", text, values);
 }
 
+int script_call_expect(lua_State *lua)
+{
+    struct script_run *run = script_run_check(lua, "expect(cond, text)");
+    script_assertion_begun(run);
+    script_evaluated_note(lua);
+    if (lua_isnone(lua, 1)) {
+        script_argument_error(lua, 1, "expect(cond, text)", "a condition");
+    }
+    script_check_condition(lua, 1, "expect(cond, text)");
+    if (lua_type(lua, 1) == LUA_TSTRING && lua_isboolean(lua, 2)) { /* It would always hold. */
+        script_error(lua, "expect(cond, text): the condition must come before the message");
+    }
+    if (lua_toboolean(lua, 1)) {
+        script_doubt_condition(lua, 1, "expect");
+        script_found_forget(lua);
+        return 0;
+    }
+    fail_assertion(lua, "expect");
+}
+
+/* Inside pcall, xpcall or a coroutine of its own, a script uses assert to raise an error that it handles. */
+static bool may_be_caught(lua_State *lua, const struct script_run *run)
+{
+    lua_Debug frame;
+    for (int level = 1; lua_getstack(lua, level, &frame) == 1; level++) {
+        (void)lua_getinfo(lua, "f", &frame);
+        bool is_protected = script_is_protected_call(lua_tocfunction(lua, -1));
+        lua_pop(lua, 1);
+        if (is_protected) {
+            return true;
+        }
+    }
+    return lua != run->state->lua && !script_run_is_task(run, lua);
+}
+
+int script_call_is_assertion(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    lua_pushboolean(lua, run && !may_be_caught(lua, run));
+    return 1;
+}
+
+int script_call_assert(lua_State *lua)
+{
+    struct script_run *run = script_state_of(lua)->run;
+    if (run && !lua_isnone(lua, 1)) {
+        script_assertion_begun(run);
+        script_evaluated_note(lua);
+        if (!lua_toboolean(lua, 1) && !may_be_caught(lua, run)) {
+            fail_assertion(lua, "assert");
+        }
+        if (lua_iscfunction(lua, 1)) {
+            script_mistake(lua, "assert: found a method, which is always true; call it");
+        }
+    }
+    return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+}
+
 /* --- eventually, always --- */
 
 struct poll {
     uint64_t deadline_ns;
     uint64_t every_ns;
     bool is_always;
+    bool has_deadline; /* A success after it is a failure. */
     uint64_t limit_ns;
 };
 
@@ -158,11 +208,20 @@ static int asked(lua_State *lua, int status, lua_KContext context)
     uint64_t now_ns = sim_world_now(run->world);
     (void)status;
     script_check_condition(lua, -1, poll->is_always ? "always: the result of fn" : "eventually: the result of fn");
+    script_doubt_condition(lua, -1, poll->is_always ? "always" : "eventually");
     lua_settop(lua, 3);
     if (poll->is_always && !is_true) {
         fail_poll(lua, poll);
     }
     if (is_true && !poll->is_always) {
+        if (poll->has_deadline && now_ns > poll->deadline_ns) {
+            char limit[32];
+            char took[32];
+            script_text_duration(poll->limit_ns, limit);
+            script_text_duration(now_ns - poll->deadline_ns + poll->limit_ns, took);
+            script_fail(lua, "eventually: the condition did not become true within %s (found it true after %s)",
+                        limit, took);
+        }
         script_assertion_fulfilled(run);
         return 0;
     }
@@ -217,10 +276,12 @@ static int begin_poll(lua_State *lua, bool is_always)
         script_fuzz_idle(lua, options.limit_ns);
     }
     script_assertion_begun(run);
+    script_evaluated_note(lua);
     struct poll *poll = lua_newuserdatauv(lua, sizeof *poll, 0);
     *poll = (struct poll){.deadline_ns = sim_world_now(run->world) + options.limit_ns,
                           .every_ns = options.every_ns,
                           .limit_ns = options.limit_ns,
+                          .has_deadline = script_has_deadline(lua, 2),
                           .is_always = is_always};
     return go_on(lua, LUA_OK, 0);
 }

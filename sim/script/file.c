@@ -4,9 +4,10 @@
 
 #include "core/base/hash.h"
 #include "sim/script/api.h"
-#include "sim/script/experiment/figure.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
+#include "sim/script/strict/lint.h"
+#include "sim/script/strict/replies.h"
 #include "sim/target/target.h"
 
 #include <assert.h>
@@ -98,7 +99,7 @@ static struct script_file *read_scenarios(struct script_file *file, struct scrip
     }
     if (is_good) {
         script_require_ahead(file->sources);
-        is_good = script_figures_check(file, error);
+        is_good = script_lint_strict(file, error);
     }
     if (!is_good) {
         script_close(file);
@@ -180,6 +181,7 @@ static void push_point(lua_State *lua, const struct script_scenario *scenario, u
         return;
     }
     lua_createtable(lua, 0, (int)scenario->axis_count);
+    script_reply_mark(lua, SCRIPT_REPLY_GRID);
     for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
         const struct script_value *value = script_point_value(scenario, point, axis);
         bool is_text = value->number != value->number;

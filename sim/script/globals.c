@@ -14,6 +14,7 @@
 #include "sim/script/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/search.h"
+#include "sim/script/strict/conditions.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
 
@@ -122,6 +123,7 @@ static int call_sometimes(lua_State *lua)
     const char *name = script_check_text(lua, 1, "sometimes(name, cond)");
     script_check_condition(lua, 2, "sometimes(name, cond)");
     bool is_true = lua_toboolean(lua, 2) != 0;
+    script_doubt_condition(lua, 2, "sometimes");
     for (uint32_t i = 0; i < run->sometimes_count; i++) {
         if (strcmp(run->sometimes[i].name, name) == 0) {
             run->sometimes[i].was_true = run->sometimes[i].was_true || is_true;
@@ -309,12 +311,15 @@ void script_globals_open(lua_State *lua)
         {NULL, NULL}};
     lua_pushglobaltable(lua);
     luaL_setfuncs(lua, functions, 0);
+    (void)lua_getfield(lua, -1, "assert");
+    lua_pushcclosure(lua, script_call_assert, 1);
+    lua_setfield(lua, -2, "assert");
 #define VALUE(name, number, text)                                                                            \
     lua_pushnumber(lua, number);                                                                             \
     lua_setfield(lua, -2, #name);
 #include "sim/script/api.def"
-    static const char *const wholes[] = {"KiB", "MiB"};
-    for (size_t i = 0; i < 2; i++) {
+    static const char *const wholes[] = {"KiB", "MiB", "GiB"};
+    for (size_t i = 0; i < 3; i++) {
         (void)lua_getfield(lua, -1, wholes[i]);
         lua_pushinteger(lua, (lua_Integer)lua_tonumber(lua, -1));
         lua_setfield(lua, -3, wholes[i]);

@@ -10,6 +10,7 @@
 struct handle_object {
     int results;
     bool is_done;
+    struct base_bytes key; /* Of a put or get, in the run's arena; otherwise empty. */
 };
 
 enum handle_field {
@@ -52,12 +53,17 @@ int script_client_async(lua_State *lua)
     if (!script_class_method(lua, &script_client_class, name)) {
         script_class_refuse(lua, &script_client_class, name);
     }
+    bool is_get = strcmp(name, "get") == 0 && lua_gettop(lua) == 4;
+    struct base_bytes key = {0};
+    if (run->reliance && (is_get || strcmp(name, "put") == 0) && lua_type(lua, 3) == LUA_TSTRING) {
+        key = base_arena_copy(run->arena, script_check_bytes(lua, 3, "cli:async"));
+    }
     lua_replace(lua, 2); /* client, method, arguments */
     lua_pushvalue(lua, 2);
     lua_insert(lua, 1);
     lua_remove(lua, 3); /* method, client, arguments */
     struct handle_object *handle = script_object_new(lua, &script_handle_class, sizeof *handle);
-    (void)handle;
+    handle->key = key;
     lua_insert(lua, 1);
     int count = lua_gettop(lua);
     lua_pushvalue(lua, 1);
@@ -93,7 +99,11 @@ static int call_await(lua_State *lua)
 {
     const struct handle_object *handle = script_object_self(lua, &script_handle_class, "await");
     struct script_wait *wait = script_wait_begin(lua, "handle:await");
-    script_request_used(lua, NULL);
+    if (handle->key.size > 0) {
+        script_keys_used(lua, handle->key, (struct base_bytes){0}, 0);
+    } else {
+        script_request_used(lua, NULL);
+    }
     wait->is_true = is_done;
     wait->object = handle;
     return script_wait(lua, wait, UINT64_MAX, end_await);

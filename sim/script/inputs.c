@@ -5,8 +5,11 @@
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/script/run.h"
+#include "sim/script/strict/evaluated.h"
+#include "sim/script/strict/settings.h"
 #include "sim/script/value.h"
 #include "sim/world/application.h"
+#include "sim/world/evidence/intent.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/evidence/used.h"
 #include "sim/world/fault_counts.h"
@@ -23,7 +26,12 @@ static void add_count(const struct script_run *run, const char *prefix, const ch
 
 void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used)
 {
-    add_count(run, script_input_prefix(input), name, is_used);
+    /* A script that was cut short says nothing about what its rest would have used. */
+    bool is_of_script =
+        input == SCRIPT_INPUT_METRIC || input == SCRIPT_INPUT_ASSERTION || input == SCRIPT_INPUT_SOMETIMES;
+    if (is_used || !is_of_script || !(run->tasks || run->abandoned)) {
+        add_count(run, script_input_prefix(input), name, is_used);
+    }
 }
 
 void script_input_wanted(lua_State *lua, const char *count, const char *name)
@@ -58,7 +66,12 @@ static bool draws_workloads(const struct script_run *run, const struct sim_targe
 
 bool script_is_fuzzer(const struct script_run *run)
 {
-    for (const char *const *tag = run->scenario->tags; tag && *tag; tag++) {
+    return script_scenario_is_fuzzer(run->scenario);
+}
+
+bool script_scenario_is_fuzzer(const struct script_scenario *scenario)
+{
+    for (const char *const *tag = scenario->tags; tag && *tag; tag++) {
         if (strcmp(*tag, "swarm") == 0) {
             return true;
         }
@@ -75,7 +88,7 @@ static bool has_own_faults(const struct script_run *run, const struct sim_target
 static void count_injector(lua_State *lua, const char *call, bool has_injected)
 {
     const struct script_run *run = script_run_check(lua, call);
-    if (has_own_faults(run, script_target(lua))) {
+    if (has_own_faults(run, script_target(lua)) && !sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
         char name[CHECK_LIMIT_TEXT_MAX];
         (void)snprintf(name, sizeof name, "%.40s of \"%.150s\"", call, run->scenario->name);
         script_input_count(run, SCRIPT_INPUT_INJECTOR, name, has_injected);
@@ -112,12 +125,16 @@ static void count_mode(const struct script_run *run)
 
 static void count_own_faults(const struct script_run *run, const struct sim_target *target)
 {
-    if (!has_own_faults(run, target)) {
+    if (!has_own_faults(run, target) || sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
         return;
     }
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
-        if (sim_fault_kind_is_due(run->world, kind)) {
+        bool is_of_disk = row->method && strcmp(row->method, "disk") == 0;
+        bool is_asserted_harmless = is_of_disk && !sim_has_fault_kind(run->world, kind) &&
+                                    sim_intent_is_inferred(run->world) &&
+                                    sim_served_is_fault_asserted(run->world, kind);
+        if (sim_fault_kind_is_due(run->world, kind) && !is_asserted_harmless) {
             char name[CHECK_LIMIT_TEXT_MAX];
             (void)snprintf(name, sizeof name, "%s of \"%.150s\"", row->name, run->scenario->name);
             script_input_count(run, SCRIPT_INPUT_OWN_FAULT, name, sim_has_fault_kind(run->world, kind));
@@ -156,6 +173,8 @@ void script_inputs_conclude(const struct script_run *run)
     script_fuzz_count_inputs(run, target->faults);
     count_own_faults(run, target);
     count_mode(run);
+    script_settings_count(run);
+    script_evaluated_count(run);
     script_points_count(run);
     sim_used_conclude(run->world, draws_workloads(run, target), !has_own_faults(run, target));
     check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);

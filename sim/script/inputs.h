@@ -13,6 +13,7 @@
 
 struct lua_State;
 struct script_run;
+struct script_scenario;
 
 enum script_input {
     SCRIPT_INPUT_PARAM,      /* One --param. */
@@ -28,6 +29,11 @@ enum script_input {
     SCRIPT_INPUT_INJECTOR,   /* Its c:nemesis or c:measure_failure, which must inject a fault. */
     SCRIPT_INPUT_MODE,       /* Its failure_mode, which it must measure. */
     SCRIPT_INPUT_VALUE,      /* A value of a --param that a fuzzer may have to skip. */
+    SCRIPT_INPUT_METRIC,     /* One that a bound or a figure names. */
+    SCRIPT_INPUT_OPTION,     /* One of the scenario's, which the target may ignore. */
+    SCRIPT_INPUT_SIZE,       /* The number of members in the file of --server-config. */
+    SCRIPT_INPUT_ASSERTION,  /* One of a strict scenario, which some run must evaluate. */
+    SCRIPT_INPUT_SOMETIMES,  /* Likewise, a condition that must be true in some run. */
     SCRIPT_INPUT_COMMAND,    /* A test command of a service. */
     SCRIPT_INPUT_COUNT
 };
@@ -35,6 +41,8 @@ enum script_input {
 /* The names of a trial run's counts. The first is followed by the file's name. */
 #define SCRIPT_WANTS_COMPOSE "wants compose: "
 #define SCRIPT_WANTS_FAULTS "wants faults"
+/* Counts the strict runs of a scenario with bounds, so that results files know them. */
+#define SCRIPT_STRICT_BOUNDS "strict bounds"
 /* Before the name of a point that has not fired, and need not. */
 #define SCRIPT_IDLE_POINT "idle point: "
 
@@ -45,6 +53,7 @@ void script_input_count(const struct script_run *run, enum script_input input, c
 void script_input_wanted(struct lua_State *lua, const char *count, const char *name);
 /* A fuzzer makes its choices at random, and counts on only some of them having an effect. */
 bool script_is_fuzzer(const struct script_run *run);
+bool script_scenario_is_fuzzer(const struct script_scenario *scenario);
 int script_call_param_used(struct lua_State *lua);
 /* native.count_injector(call, has_injected) */
 int script_call_count_injector(struct lua_State *lua);

@@ -76,6 +76,9 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
     const char *nearest = is_among(own, names, count) ? own : NULL;
     const char *elsewhere = nearest ? NULL : written_elsewhere(own);
     const char *article = class == &script_app_class ? "an" : "a";
+    if (strcmp(name, "slow_disk") == 0) {
+        elsewhere = "m:disk{sync = d}";
+    }
     if (elsewhere) {
         script_error(lua, "unknown field \"%.60s\" of %s %s, did you mean %s?", name, article, class->name,
                      elsewhere);
@@ -110,6 +113,11 @@ static int on_index(lua_State *lua)
     const void *object = lua_touserdata(lua, 1);
     lua_pushvalue(lua, 2);
     int type = lua_rawget(lua, lua_upvalueindex(2));
+    if (type == LUA_TNIL && class == &script_member_class && lua_type(lua, 2) == LUA_TSTRING &&
+        strcmp(lua_tostring(lua, 2), "start") == 0) {
+        (void)lua_getfield(lua, 1, "restart");
+        return 1;
+    }
     if (type != LUA_TNIL && !sim_target_can(script_target(lua), SIM_CAN_MODEL)) {
         script_need_method(lua, class->name, lua_tostring(lua, 2));
     }

@@ -8,6 +8,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/server_boot.h"
+#include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
 #include "sim/script/faults/injector.h"
@@ -16,6 +17,8 @@
 #include "sim/script/bindings/lock.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/reconfigure.h"
+#include "sim/script/strict/mistakes.h"
+#include "sim/script/strict/replies.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/fault_counts.h"
 
@@ -47,23 +50,27 @@ static void load_module(lua_State *lua, const char *name, struct base_bytes text
     }
 }
 
-#define LOCK_CALL "cli:lock(name, {lease=, within=})"
+#define LOCK_CALL "cli:lock(name, {lease=, ttl=, within=})"
 
 /* native.check(name, options): the arguments of cli:lock; answers a table. */
 static int check_lock(lua_State *lua)
 {
     static const struct script_key keys[] = {{"lease", SCRIPT_ANY, 0, 0, 0, NULL},
+                                             {"ttl", SCRIPT_NS, 0, 0, 0, NULL},
                                              {"within", SCRIPT_NS, 0, 0, 0, NULL}};
     const struct script_path path = {.call = "cli:lock"};
     uint64_t within_ns = 0;
     (void)script_check_text(lua, 1, LOCK_CALL);
-    script_read_table(lua, 2, &path, keys, 2, &within_ns);
+    script_read_table(lua, 2, &path, keys, 3, &within_ns);
     if (!lua_istable(lua, 2)) {
         lua_newtable(lua);
         return 1;
     }
     if (lua_getfield(lua, 2, "lease") != LUA_TNIL) {
         (void)script_check_lease(lua, -1, LOCK_CALL);
+        if (lua_getfield(lua, 2, "ttl") != LUA_TNIL) {
+            script_error(lua, "cli:lock: found lease and ttl, expected one of them");
+        }
     }
     lua_settop(lua, 2);
     return 1;
@@ -198,6 +205,27 @@ static int check_remove(lua_State *lua)
     return 1;
 }
 
+/* native.has_deadline(options) */
+static int has_deadline(lua_State *lua)
+{
+    lua_pushboolean(lua, script_has_deadline(lua, 1));
+    return 1;
+}
+
+/* native.is_strict() */
+static int is_strict(lua_State *lua)
+{
+    lua_pushboolean(lua, script_is_strict(script_state_of(lua)));
+    return 1;
+}
+
+/* native.warn(text) */
+static int add_warning(lua_State *lua)
+{
+    script_warn(lua, lua_tostring(lua, 1));
+    return 0;
+}
+
 /* native.is_member(value) */
 static int is_member(lua_State *lua)
 {
@@ -307,6 +335,10 @@ void script_prelude_open(lua_State *lua)
                                       {"lock", script_lock_wait},
                                       {"release", script_lock_release},
                                       {"wrong", wrong},
+                                      {"is_strict", is_strict},
+                                      {"warn", add_warning},
+                                      {"has_deadline", has_deadline},
+                                      {"reply", script_call_reply},
                                       {"fault_spans", fault_spans},
                                       {"count_injector", script_call_count_injector},
                                       {"load_measure", load_measure},

@@ -9,6 +9,22 @@ local choose, ipairs, now, random, shuffle, sleep = choose, ipairs, now, random,
 local offers, spawn, table, type, uniform = offers, spawn, table, type, uniform
 local hex, max, min, number_type = string.format, math.max, math.min, math.type
 
+---@type fun(options: table?): number?
+local function deadline_of(options)
+  if native.has_deadline(options) then return now() + options.within end
+end
+
+---@type fun(deadline: number?): boolean
+local function is_past(deadline)
+  return deadline ~= nil and now() > deadline + 1e-9
+end
+
+---@type fun(deadline: number?, otherwise: number?): number?
+local function time_left(deadline, otherwise)
+  if deadline then return max(0, deadline - now()) end
+  return otherwise
+end
+
 -- The key of a holder stands, but was its lease granted or renewed too long ago to be sure
 -- of it? Not so after a renewal, unless that finds it gone. Answers the revision.
 local function hold(cli, name, lease, revision)
@@ -19,25 +35,34 @@ local function hold(cli, name, lease, revision)
   return false, native.failure("lease not found")
 end
 
+---@type table<string, integer> Attempts and holders with the same lease share a key.
+local key_users = {}
+
 -- The client itself waits for the lock (core/client/lock.c); what is left here is the
 -- lease, when the scenario gave none.
 function client.lock(cli, name, options)
   options = native.check(name, options)
-  local lease = options.lease
+  local lease, deadline = options.lease, deadline_of(options)
   if not lease then
-    local granted, err = cli:grant(60)
+    local granted, err = cli:grant(options.ttl or 60)
     if not granted then return false, err end
     granted:auto(true)
     lease = granted
   end
-  local revision, err = native.lock(cli, name, lease, options.within)
+  local key = name .. hex("/%x", number_type(lease) and lease or lease.id)
+  key_users[key] = (key_users[key] or 0) + 1
+  local revision, err = native.lock(cli, name, lease, time_left(deadline, options.within))
+  if revision and is_past(deadline) then
+    if key_users[key] == 1 then cli:delete(key) end
+    revision, err = false, native.failure("timeout")
+  end
   if revision then revision, err = hold(cli, name, lease, revision) end
   if not revision then
+    key_users[key] = key_users[key] - 1
     if not options.lease then lease:auto(false) end
     return false, err
   end
-  local id = number_type(lease) and lease or lease.id
-  return { key = name .. hex("/%x", id), name = name, revision = revision, lease = lease, owns_lease = not options.lease }
+  return native.reply { key = key, name = name, revision = revision, lease = lease, owns_lease = not options.lease }
 end
 
 function client.unlock(cli, lock)
@@ -45,6 +70,7 @@ function client.unlock(cli, lock)
     native.wrong("cli:unlock(lock)", lock, "a lock from cli:lock")
   end
   native.release(cli, lock.name)
+  key_users[lock.key] = max(0, (key_users[lock.key] or 0) - 1)
   local revision, err = cli:delete(lock.key)
   if not revision then return false, err end
   if lock.owns_lease then lock.lease:revoke() end
@@ -109,7 +135,8 @@ function client.elect(cli, name, options)
     leads, err = await_turn(cli, name, revision, function() return ends and max(0, ends - now()) end)
   end
   if leads then leads, err = hold(cli, name, lease, revision) end
-  if leads then return election end
+  if leads and is_past(ends) and native.has_deadline(options) then leads, err = false, native.failure("timeout") end
+  if leads then return native.reply(election) end
   if revision then cli:resign(election) -- Its key must not stand in the way of others.
   elseif not options.lease then lease:auto(false) end
   return false, err
@@ -219,16 +246,39 @@ local function retry_hook(c, call, hook, m, limit)
   end
 end
 
----@type fun(c: faultline.cluster, m: faultline.member, start: boolean, within: number): faultline.member|false, table?
-local function add_by_hook(c, m, start, within)
+---@alias faultline.joining { call: string, start: boolean, within: number, deadline: number? }
+
+---Waits for members that were added. They stay members even if they are late.
+---Released scenarios count `within` from the moment at which the cluster accepts the change.
+---@type fun(c: faultline.cluster, members: faultline.member[], joining: faultline.joining, result: any): any, table?
+local function await_joined(c, members, joining, result)
+  local deadline, is_done = joining.deadline, true
+  if deadline and not native.is_strict() then deadline = now() + joining.within end
+  if joining.start and #members > 0 then
+    is_done = native.arrived(c, joining.call, members, time_left(deadline, joining.within))
+  end
+  if not deadline or (is_done and not is_past(deadline)) then
+    if is_past(joining.deadline) then
+      native.warn(joining.call .. " exceeded within, counted from the call; in a strict run that is a timeout")
+    end
+    return result
+  end
+
+  local err = native.failure("timeout")
+  err.unknown, err.member = true, members[1]
+  return false, err
+end
+
+---@type fun(c: faultline.cluster, m: faultline.member, joining: faultline.joining): faultline.member|false, table?
+local function add_by_hook(c, m, joining)
+  local start = joining.start
   local call, _, adds_first = "c:add_member", native.hooks(c)
   native.prepare_join(c, m)
   if start and not adds_first then native.start(c, call, m) end
   local done, err = retry_hook(c, call, "add_member", m)
   if not done then return false, err end
   if start and adds_first and not m.alive then native.start(c, call, m) end
-  if start then native.arrived(c, call, { m }, within) end
-  return m
+  return await_joined(c, { m }, joining, m)
 end
 
 ---@type fun(m: faultline.member, patience: number)
@@ -267,18 +317,16 @@ end
 function cluster.add_member(c, options)
   local call = "c:add_member"
   local learner, start, within, on = native.check_add(c, options)
+  local joining = { call = call, start = start, within = within, deadline = deadline_of(options) }
   local m = machine(c, call, on)
-  if native.hooks(c) and not learner then return add_by_hook(c, m, start, within) end
+  if native.hooks(c) and not learner then return add_by_hook(c, m, joining) end
   local done, err = change(c, call, learner and "l" or "a", { m }, false)
   if not done then
     if on == nil and not err.unknown then idle[#idle + 1] = m end
     return false, err
   end
-  if start then
-    native.start(c, call, m)
-    native.arrived(c, call, { m }, within)
-  end
-  return m
+  if start then native.start(c, call, m) end
+  return await_joined(c, { m }, joining, m)
 end
 
 function cluster.promote(c, m)
@@ -294,6 +342,7 @@ end
 function cluster.change_members(c, options)
   local call = "c:change_members"
   local add, learners, start, within, remove, promote, demote = native.check_many(c, options)
+  local joining = { call = call, start = start, within = within, deadline = deadline_of(options) }
   local fresh, members, kinds = {}, {}, ""
   for i = 1, add + learners do
     fresh[i] = machine(c, call, nil)
@@ -314,9 +363,8 @@ function cluster.change_members(c, options)
   end
   if start and #fresh > 0 then
     for _, m in ipairs(fresh) do native.start(c, call, m) end
-    native.arrived(c, call, fresh, within)
   end
-  return fresh
+  return await_joined(c, fresh, joining, fresh)
 end
 
 function cluster.replace_member(c, member, options)
@@ -327,7 +375,17 @@ function cluster.replace_member(c, member, options)
   end
   local gone, err = c:remove_member(member)
   if not gone then return false, err end
-  return c:add_member {}
+
+  -- A removed leader drops proposals until it steps down, and its successor needs an election.
+  local give_up = now() + 120
+  local fresh
+  repeat
+    fresh, err = c:add_member {}
+    if fresh then return fresh end
+    local may_retry = err.code == "raft proposal dropped" and not err.unknown and now() < give_up
+    if may_retry then sleep(0.5) end
+  until not may_retry
+  return false, err
 end
 
 -- Each takes the cluster, the duration and a function that lists the candidates, and may return a fault to undo.

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/client.h"
 #include "sim/script/arguments.h"
+#include "sim/script/strict/replies.h"
 
 #include <assert.h>
 
@@ -28,6 +29,7 @@ void script_push_record(lua_State *lua, const struct kv_record *record)
     set_whole(lua, "mod_revision", record->mod_revision);
     set_whole(lua, "version", record->version);
     set_whole(lua, "lease", record->lease);
+    script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
 }
 
 void script_push_range(lua_State *lua, const struct kv_result *result, int64_t revision)
@@ -40,12 +42,14 @@ void script_push_range(lua_State *lua, const struct kv_result *result, int64_t r
     set_whole(lua, "count", result->count);
     lua_pushboolean(lua, result->more);
     lua_setfield(lua, -2, "more");
+    script_reply_mark(lua, SCRIPT_REPLY_RANGE);
     set_whole(lua, "revision", revision);
 }
 
 /* --- options --- */
 
 struct flags {
+    bool prefix;
     bool prev_kv;
     bool ignore_value;
     bool ignore_lease;
@@ -68,6 +72,26 @@ static uint32_t flags_of(const struct flags *flags)
     bits |= flags->count_only ? KV_COUNT_ONLY : 0;
     bits |= flags->serializable ? KV_SERIALIZABLE : 0;
     return bits;
+}
+
+void script_op_prefix(lua_State *lua, const struct script_path *path, struct kv_op *op)
+{
+    if (op->range_end.size > 0) {
+        script_path_error(lua, path, "found an end and prefix, expected one of them");
+    }
+    size_t size = op->key.size;
+    while (size > 0 && op->key.data[size - 1] == UINT8_MAX) {
+        size--;
+    }
+
+    if (size == 0) { /* As in etcd, a zero byte stands for the first key and for no end. */
+        op->range_end = (struct base_bytes){(const uint8_t *)"", 1};
+        op->key = op->key.size > 0 ? op->key : op->range_end;
+        return;
+    }
+    uint8_t *end = memcpy(lua_newuserdatauv(lua, size, 0), op->key.data, size);
+    end[size - 1]++;
+    op->range_end = (struct base_bytes){end, size};
 }
 
 void script_op_put(lua_State *lua, int index, const struct script_path *path, struct kv_op *op)
@@ -93,9 +117,13 @@ void script_op_range(lua_State *lua, int index, const struct script_path *path, 
         {"sort", SCRIPT_CHOICE, offsetof(struct flags, sort), 0, 0, orders},
         FLAG(keys_only),
         FLAG(count_only),
-        FLAG(serializable)};
+        FLAG(serializable),
+        FLAG(prefix)};
     struct flags flags = {.sort = UINT32_MAX};
-    script_read_table(lua, index, path, keys, 6, &flags);
+    script_read_table(lua, index, path, keys, 7, &flags);
+    if (flags.prefix) {
+        script_op_prefix(lua, path, op);
+    }
     op->flags = flags_of(&flags);
     op->limit = (int64_t)flags.limit;
     if (flags.sort != UINT32_MAX) {
@@ -109,9 +137,12 @@ void script_op_range(lua_State *lua, int index, const struct script_path *path, 
 
 void script_op_delete(lua_State *lua, int index, const struct script_path *path, struct kv_op *op)
 {
-    static const struct script_key keys[] = {FLAG(prev_kv)};
+    static const struct script_key keys[] = {FLAG(prev_kv), FLAG(prefix)};
     struct flags flags = {.prev_kv = false};
-    script_read_table(lua, index, path, keys, 1, &flags);
+    script_read_table(lua, index, path, keys, 2, &flags);
+    if (flags.prefix) {
+        script_op_prefix(lua, path, op);
+    }
     op->flags = flags_of(&flags);
 }
 
@@ -204,6 +235,9 @@ static void read_op(lua_State *lua, const struct script_path *path, uint32_t dep
     } else {
         script_op_range(lua, options, path, out);
     }
+    if (verb == 1 && out->range_end.size > 0) {
+        script_path_error(lua, path, "found prefix with \"get\", expected it with \"range\"");
+    }
 }
 
 /* The operations under a key of the table at `index`. */
@@ -243,6 +277,7 @@ static const struct kv_txn *read_txn(lua_State *lua, int index, uint32_t depth)
     (void)lua_getfield(lua, index, "compare");
     int list = lua_gettop(lua);
     size_t count = lua_istable(lua, list) ? (size_t)lua_rawlen(lua, list) : 0;
+    script_doubt_list(lua, list, LUA_MAXINTEGER, txn_written);
     struct kv_compare *compares = block(lua, count, sizeof *compares);
     for (size_t i = 0; i < count; i++) {
         (void)lua_rawgeti(lua, list, (lua_Integer)i + 1);
@@ -322,10 +357,12 @@ void script_txn_push(lua_State *lua, int index, const struct kv_result *result, 
     lua_setfield(lua, -2, "succeeded");
     set_whole(lua, "revision", revision);
     lua_createtable(lua, (int)result->result_count, 0);
+    script_reply_mark(lua, SCRIPT_REPLY_LIST);
     for (uint32_t i = 0; i < result->result_count; i++) {
         push_asked(lua, index, result->succeeded ? "success" : "failure", (lua_Integer)i + 1);
         push_result(lua, &result->results[i], revision);
         lua_rawseti(lua, -2, (lua_Integer)i + 1);
     }
     lua_setfield(lua, -2, "results");
+    script_reply_mark(lua, SCRIPT_REPLY_TXN);
 }

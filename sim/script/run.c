@@ -3,16 +3,19 @@
 
 #include "sim/base/budget.h"
 #include "sim/check/finding/finding.h"
+#include "sim/check/signature.h"
 #include "sim/check/verdict.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/server_boot.h"
+#include "sim/script/bounds.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/evidence.h"
 #include "sim/script/catalogue/unmask.h"
 #include "sim/script/claims.h"
 #include "sim/script/compose/compose.h"
+#include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/inputs.h"
 #include "sim/script/last_check.h"
 #include "sim/script/log_tail.h"
@@ -23,6 +26,11 @@
 #include "sim/script/object.h"
 #include "sim/script/params.h"
 #include "sim/script/planted_run.h"
+#include "sim/script/progress.h"
+#include "sim/script/strict/evaluated.h"
+#include "sim/script/strict/mistakes.h"
+#include "sim/script/strict/replies.h"
+#include "sim/script/strict/settings.h"
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
@@ -33,6 +41,7 @@
 #include "sim/world/activity/activity.h"
 #include "sim/world/application.h"
 #include "sim/world/evidence/grace.h"
+#include "sim/world/evidence/intent.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/fault_spans.h"
@@ -236,7 +245,10 @@ int script_wait_lock(lua_State *lua, const char *what, sim_machine_number client
 {
     struct script_wait *wait = script_wait_begin(lua, what);
     wait->is_waiting = true;
-    script_request_used(lua, NULL);
+    uint8_t *end = base_arena_alloc(script_state_of(lua)->run->arena, name.size + 1);
+    memcpy(end, name.data, name.size);
+    end[name.size] = '/' + 1; /* The lock's keys are "NAME/LEASE". */
+    script_keys_used(lua, name, (struct base_bytes){end, name.size + 1}, lease);
     (void)sim_client_lock(script_state_of(lua)->run->world, client, name, lease, within_ns, on_locked, wait);
     script_state_of(lua)->has_waited = true;
     return lua_yieldk(lua, 0, (lua_KContext)wait, then);
@@ -246,12 +258,6 @@ const struct wire_response *script_wait_response(const struct script_wait *wait)
 {
     assert(wait->answer && wait->answer->kind == WIRE_RESPONSE);
     return &wait->answer->response;
-}
-
-static int print_error(lua_State *lua)
-{
-    (void)lua_getfield(lua, 1, "code");
-    return 1;
 }
 
 static void note_refusal(struct script_run *run, const char *code, bool is_unknown)
@@ -272,11 +278,7 @@ int script_push_failure(lua_State *lua, const char *code, bool is_unknown)
     lua_setfield(lua, -2, "code");
     lua_pushboolean(lua, is_unknown);
     lua_setfield(lua, -2, "unknown");
-    if (luaL_newmetatable(lua, "error") != 0) {
-        lua_pushcfunction(lua, print_error);
-        lua_setfield(lua, -2, "__tostring");
-    }
-    (void)lua_setmetatable(lua, -2);
+    script_reply_mark(lua, SCRIPT_REPLY_ERROR);
     return 2;
 }
 
@@ -307,7 +309,18 @@ static struct check_finding *finding_of_text(const struct script_run *run, const
 
 static void violate(struct script_run *run, struct check_finding *take_finding)
 {
-    check_report(sim_world_check(run->world), take_finding);
+    struct check *check = sim_world_check(run->world);
+    char signature[CHECK_SIGNATURE_MAX];
+    bool follows_known = check_first_known(check) != NULL;
+    check_finding_hide_environment(take_finding);
+    check_finding_signature(take_finding, signature);
+    check_report(check, take_finding);
+    if (follows_known && !check_first(check)) {
+        char text[CHECK_LIMIT_TEXT_MAX];
+        (void)snprintf(text, sizeof text, "a known finding excused this failure: %.200s", signature);
+        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
+        script_warn_at(&run->start, text);
+    }
     if (!(check_plan_of(sim_world_check(run->world)).running & CHECK_BIT(EXPECT))) {
         check_facts_waived(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
     }
@@ -343,10 +356,28 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
     return false;
 }
 
+/* Returns false if a strict scenario's own function has returned a false condition. */
+static bool accept_result(const struct script_run *run, const struct script_task *task, struct script_outcome *out)
+{
+    static const char text[] = "run returned false, but its result is ignored; pass the condition to expect";
+    if (task->number != 1 || !lua_isboolean(task->thread, 1) || lua_toboolean(task->thread, 1)) {
+        return true;
+    }
+    if (!script_is_strict(run->state)) {
+        script_warn(task->thread, text);
+        return true;
+    }
+    out->verdict = SCRIPT_WRONG;
+    (void)snprintf(out->error, sizeof out->error, "%.700s:%u: %s", run->start.source->path,
+                   (unsigned)run->start.line, text);
+    return false;
+}
+
 /* Let one task go on until it waits or ends. false: the run is over. */
 static bool resume_task(struct script_run *run, struct script_task *task, struct script_outcome *out)
 {
     run->current = task;
+    run->resumed_ns = sim_world_now(run->world);
     run->faults_before_task = sim_fault_total(run->world);
     int status = script_state_resume(run->state, task->thread, task->arguments);
     if (sim_fault_total(run->world) != run->faults_before_task) {
@@ -363,9 +394,10 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         return true;
     }
     if (status == LUA_OK) {
+        bool may_continue = accept_result(run, task, out);
         run->current = NULL;
         end_task(run, task);
-        return true;
+        return may_continue;
     }
     script_error_text(task->thread, &task->place, run->failure);
     run->current = NULL;
@@ -440,6 +472,24 @@ static void tell_waits(const struct script_run *run, const char *why, char text[
     }
 }
 
+static void publish_progress(const struct script_run *run, struct script_progress *progress)
+{
+    static const uint64_t interval_ns = UINT64_C(10000000000);
+    uint64_t now_ns = sim_world_now(run->world);
+    if (now_ns - progress->time_ns < interval_ns) {
+        return;
+    }
+
+    progress->time_ns = now_ns;
+    progress->idle_ns = now_ns - run->resumed_ns;
+    bool has_deadline = !run->tasks;
+    for (const struct script_task *task = run->tasks; task; task = task->next) {
+        has_deadline |= task->wait.timer != 0;
+    }
+    progress->has_deadline = has_deadline;
+    tell_waits(run, "the run was stuck when --time ended", progress->waits);
+}
+
 /* That is a finding. */
 static void give_up(struct script_run *run, const char *why)
 {
@@ -474,6 +524,7 @@ static void loop(struct script_run *run, const struct script_run_options *option
             if (out->verdict != SCRIPT_HELD) {
                 return;
             }
+            script_settings_check_faults(run);
             sim_loads_stop_all(run->world);
             sim_world_heal_all(run->world);
             if (run->impairments) {
@@ -496,6 +547,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
             out->verdict = SCRIPT_UNJUDGED;
             tell_waits(run, script_interruption(), out->error);
             return;
+        }
+        if (options->progress) {
+            publish_progress(run, options->progress);
         }
         if (options->steps) {
             (*options->steps)++;
@@ -579,6 +633,7 @@ static int set_up(lua_State *lua)
     struct script_reading *reading = setup->reading;
     run->start = reading->place;
     script_need_world(lua, &worlds->options, reading->needs);
+    script_settings_check_size(lua, &worlds->options);
     worlds->options.target = script_target(lua);
     if (setup->options->variation) {
         script_intercept_options(run->intercept, &run->start, &worlds->options);
@@ -603,7 +658,7 @@ static int set_up(lua_State *lua)
     if (setup->evidence) {
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
         run->reliance = script_reliance_new();
-        setup->continuation = script_continuation_new(sim_world_check(run->world), setup->evidence,
+        setup->continuation = script_continuation_new(run->world, setup->evidence,
                                                       script_catalogue_bugs(script_target(lua)), run->reliance);
     }
     const struct script_scenario *scenario = run->scenario;
@@ -614,6 +669,10 @@ static int set_up(lua_State *lua)
     run->boots = base_arena_alloc(run->arena, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
     memset(run->boots, 0, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
     run->state->run = run;
+    /* A fuzzer cannot know what its random choices will do, nor a claim what an unknown system will. */
+    bool is_generic = script_is_fuzzer(run) || scenario->claims[0];
+    bool must_declare = scenario->is_strict || (script_is_strict(run->state) && !is_generic);
+    sim_intent_declare(run->world, scenario->intents, must_declare);
     if (setup->options->tape) {
         setup->options->tape->members = sim_member_count(run->world);
     }
@@ -629,6 +688,9 @@ static int set_up(lua_State *lua)
     give_election(lua, &worlds->options);
     script_branch_point_open(lua, run);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->run_reference);
+    if (must_declare && !run->is_trial && !sim_intends(run->world, SIM_INTENT_SKIPPED_ASSERTION)) {
+        script_evaluated_begin(lua);
+    }
     if (is_deployment) {
         script_deployment_wrap(lua);
     }
@@ -655,12 +717,40 @@ static void take_halt(const struct script_run *run, struct script_outcome *out)
     }
 }
 
+/* A campaign checks the bounds over all of its runs. A replay is a campaign of one. */
+static void check_bounds(const struct script_run *run)
+{
+    const struct script_scenario *scenario = run->scenario;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct script_expect *row = &scenario->expects[i];
+        double value = script_bound_value(row, run->metrics, run->metric_count);
+        if (!script_bound_binds(scenario, row, script_is_strict(run->state)) || !script_bound_is_broken(row, value) ||
+            !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
+            continue;
+        }
+
+        double low;
+        double high;
+        script_bound_limits(row, &low, &high);
+        struct check_finding *finding = check_finding_new(CHECK_EXPECT, sim_world_now(run->world), 0, NULL);
+        finding->location = check_finding_text(finding, "%s:%u", scenario->file, (unsigned)row->line);
+        finding->rule = check_finding_text(finding, "expected %s of %.100s to be at %s %.12g", row->stat, row->of,
+                                           value > high ? "most" : "least", value > high ? high : low);
+        finding->detail = check_finding_text(finding, " (found %.12g)", value);
+        check_report(sim_world_check(run->world), finding);
+        return;
+    }
+}
+
 /* For a run that neither the script nor the target has cut short with an error. */
 static void take_verdict(const struct script_run *run, struct script_outcome *out)
 {
     struct check *check = sim_world_check(run->world);
     if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns && !check_first(check)) {
         check_facts_waived(check, "the run was asked to stop early");
+        check_tally(check, SCRIPT_STOPPED_EARLY, 1);
+    } else if (sim_world_options(run->world)->target->is_single_run && !run->is_trial && !check_first(check)) {
+        check_bounds(run);
     }
     struct check_decision verdict = check_verdict_give(check);
     if (verdict.violation) {

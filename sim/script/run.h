@@ -111,6 +111,8 @@ struct script_run {
     struct script_claim_block *claim_blocks; /* The newest first. */
     uint64_t faults_before_task;             /* Their total when the current task was resumed. */
     struct script_reliance *reliance;        /* NULL unless the target has a catalogue. */
+    uint64_t resumed_ns;                     /* When a task last ran. */
+    struct script_evaluated *evaluated;      /* NULL unless its assertions are inputs. */
 };
 
 /* The run under way; an error when a file is only read. */

@@ -3,6 +3,7 @@
 
 #include "sim/script/needs.h"
 #include "sim/script/text.h"
+#include "sim/world/evidence/intent.h"
 #include "sim/world/fault_table.h"
 
 #include <assert.h>
@@ -24,6 +25,7 @@ struct reading {
     const char *source;
     const char *note;
     uint32_t failure_mode;
+    bool is_strict;
 };
 
 #define FAILURE_MODES (&sim_failure_mode_names[SIM_MODE_FOLLOWER])
@@ -39,6 +41,8 @@ static const struct script_key scenario_keys[] = {
     LATER("clock", SCRIPT_ANY),
     LATER("cpu", SCRIPT_ANY),
     LATER("tolerance", SCRIPT_ANY),
+    {"strict", SCRIPT_BOOL, offsetof(struct reading, is_strict), 0, 0, NULL},
+    LATER("intends", SCRIPT_TABLE),
     LATER("checks", SCRIPT_TABLE),
     LATER("arms", SCRIPT_TABLE),
     LATER("shows", SCRIPT_TABLE),
@@ -120,6 +124,23 @@ static const char *const *read_names(lua_State *lua, const struct script_path *p
     names[count] = NULL;
     lua_pop(lua, 1);
     return names;
+}
+
+static uint32_t read_intents(lua_State *lua, const struct script_path *path)
+{
+    static const struct script_key key = {.name = "intends", .type = SCRIPT_CHOICE, .choices = sim_intent_names};
+    struct script_path inner = script_path_in(path, key.name);
+    size_t count = lua_getfield(lua, 2, key.name) == LUA_TNIL ? 0 : script_list_size(lua, &inner);
+    uint32_t intents = 0;
+    for (size_t i = 1; i <= count; i++) {
+        uint32_t intent = 0;
+        (void)lua_rawgeti(lua, -1, (lua_Integer)i);
+        script_read_value(lua, -1, &inner, &key, &intent);
+        lua_pop(lua, 1);
+        intents |= UINT32_C(1) << intent;
+    }
+    lua_pop(lua, 1);
+    return intents;
 }
 
 /* `measures = {claim = {"metric", …}}` as "claim metric", by claim and in the order of
@@ -469,6 +490,8 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
         script_path_error(lua, &path, "found no run, expected run = function(c) … end");
     }
     lua_pop(lua, 1);
+    out->is_strict = reading.is_strict;
+    out->intents = read_intents(lua, &path);
     out->tags = read_names(lua, &path, "tags", NAMES_ANY, arena);
     out->claims = read_names(lua, &path, "claims", NAMES_ANY, arena);
     out->arms = read_names(lua, &path, "arms", NAMES_ARMED, arena);

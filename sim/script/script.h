@@ -117,6 +117,8 @@ struct script_scenario {
     /* Set by a plan with --exhaust. The campaign's "seeds" of this scenario are then the numbers of its trials. */
     const struct exhaust_plan *exhaust;
     const char *failure_mode; /* The one of the five that it measures, such as "leader"; or NULL. */
+    bool is_strict;           /* By its own option; see also sim_target.is_strict. */
+    uint32_t intents;         /* A bit for each enum sim_intent. */
 };
 
 /* The seed that determines a run until c:end_boot(). */
@@ -272,6 +274,7 @@ struct script_run_options {
     const char *trial;
     const char *marks; /* In place of --preempt. */
     struct sim_step_log *step_log;
+    struct script_progress *progress; /* Kept up to date for another process; may be NULL. */
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

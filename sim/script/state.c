@@ -10,6 +10,7 @@
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/params.h"
 #include "sim/script/sandbox/sandbox.h"
+#include "sim/script/strict/probes.h"
 #include "sim/script/text.h"
 
 #include <assert.h>
@@ -384,12 +385,12 @@ static const char watcher[] = "operand__";
  * have too many variables already), it stays. */
 static void watch_demands(lua_State *lua, struct base_bytes text, size_t from, const char *chunk)
 {
-    static const char head[] = "local operand__ return function(...) ";
+    static const char head[] = "local operand__, " SCRIPT_PROBE " return function(...) ";
     static const char tail[] = "\nend";
     struct base_buffer watched = {0};
     base_buffer_init(&watched, &script_memory);
     memcpy(base_buffer_extend(&watched, sizeof head - 1), head, sizeof head - 1);
-    bool is_watched = script_operands_watch(text, from, watcher, &watched);
+    bool is_watched = script_operands_probe(text, from, watcher, &watched);
     memcpy(base_buffer_extend(&watched, sizeof tail - 1), tail, sizeof tail - 1);
     if (is_watched) {
         bool is_good = luaL_loadbufferx(lua, (const char *)watched.data, watched.size, chunk, "t") == LUA_OK;
@@ -412,6 +413,8 @@ static void give_upvalues(lua_State *lua)
         lua_pop(lua, 1);
         if (is_watcher) {
             lua_pushcfunction(lua, script_found_keep);
+        } else if (strcmp(name, SCRIPT_PROBE) == 0) {
+            script_probe_push(lua);
         } else {
             lua_pushglobaltable(lua); /* "_ENV" */
         }

@@ -2,6 +2,7 @@
 #include "sim/script/tape.h"
 
 #include "sim/script/bindings/client.h"
+#include "sim/script/condition.h"
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
 #include "sim/script/prelude.h"
@@ -317,6 +318,7 @@ static int is_supervisor(lua_State *lua)
 static int open_tape(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"act", take_act},       {"mark", take_mark}, {"name", take_name},
+                                      {"is_assertion", script_call_is_assertion},
                                       {"void", take_void},     {"fail", take_fail}, {"option", take_option},
                                       {"kind", kind_of},       {"quote", quote},    {"written", written},
                                       {"members", members_of}, {"source", script_tape_function},

@@ -83,7 +83,8 @@ local function write_function(x, depth)
   local copies, values = {}, {}
   for i = 1, #upvalues do
     local name, value, id = upvalues[i].name, upvalues[i].value, upvalues[i].id
-    local is_known = name == "_ENV" or name == "operand__" or shared[id] or (value and globals[name] == value)
+    local is_provided = name == "_ENV" or name == "operand__" or name == "probe__"
+    local is_known = is_provided or shared[id] or (value and globals[name] == value)
     if not is_known then
       local is_global = not is_taken[name] and globals[name] == nil
       shared[id], is_taken[name] = is_global, true
@@ -131,12 +132,17 @@ local function name_result(act, method, value)
   end
 end
 
+---@type { act: integer, method: string, time: number }? The latest call, if it failed.
+local failed_call
+
 local function finish(task, act, method, mode, is_good, ...)
   doing[task] = nil
   if not is_good then
     native.void(act)
     error((...), 0)
   end
+  failed_call = nil
+  if (...) == false then failed_call = { act = act, method = method, time = now() } end
   if mode == "demand" then native.void(act) else name_result(act, method, (...)) end
   return ...
 end
@@ -324,11 +330,19 @@ local function quote(call, ...)
   return head .. call .. "(" .. expression .. concat(rest) .. ")"
 end
 
-local original_expect = globals.expect
-
-function globals.expect(cond, ...)
-  if not cond and not watching[running()] then native.act(quote("expect", ...), "demand") end
-  return original_expect(cond, ...)
+for _, call in ipairs { "expect", "assert" } do
+  local original = globals[call]
+  globals[call] = function(cond, ...)
+    if not cond and not watching[running()] and (call == "expect" or native.is_assertion()) then
+      local text = quote(call, ...)
+      -- The demand makes its own requests. A second attempt would go to another member, and might succeed.
+      if failed_call and failed_call.time == now() and text:find(":" .. failed_call.method .. "%f[%W]") then
+        native.void(failed_call.act)
+      end
+      native.act(text, "demand")
+    end
+    return original(cond, ...)
+  end
 end
 
 local function come_true(act, task, outer, ...)

@@ -290,6 +290,16 @@ void script_read_value(lua_State *lua, int index, const struct script_path *path
     }
 }
 
+static bool has_name(const char *const *names, size_t count, const char *name)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(names[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static _Noreturn void refuse_key(lua_State *lua, int index, const struct script_path *path,
                                  const struct script_key *keys, size_t key_count)
 {
@@ -314,6 +324,15 @@ static _Noreturn void refuse_key(lua_State *lua, int index, const struct script_
     if (script_where(lua, &place, NULL)) {
         struct base_bytes source = base_buffer_view(&place.source->text);
         place.line = script_key_line(source, place.line, inner.keys, inner.count);
+    }
+    bool is_etcd_timing = strcmp(word, "election_timeout") == 0 || strcmp(word, "heartbeat_interval") == 0;
+    if (is_etcd_timing && has_name(names, key_count, "election")) {
+        script_error_at(lua, &place,
+                        "%s: found \"%s\"; election_timeout and heartbeat_interval are written election = 1000*ms and "
+                        "heartbeat = 100*ms", name, word);
+    }
+    if (strcmp(word, "timeout") == 0 && has_name(names, key_count, "within")) {
+        nearest = "within";
     }
     if (nearest) {
         script_error_at(lua, &place, "%s: found \"%.60s\", did you mean \"%s\"? Expected one of: %s", name,

@@ -272,5 +272,5 @@ function cluster.workload(c, name, options)
   function workload.await()
     while running > 0 do sleep(0.01) end
   end
-  return workload
+  return native.reply(workload)
 end

@@ -149,6 +149,9 @@ struct sim_target {
     /* A JSON object, or NULL. It replaces the defaults of cluster options, and of parameters with their names. */
     const char *cluster_defaults;
     const struct sim_hooks *hooks; /* NULL unless a Lua driver runs the server: see hooks.h. */
+    bool is_strict;                /* The user's --strict. */
+    bool is_single_run; /* No campaign follows, so the run itself checks the bounds on its metrics. */
+    uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

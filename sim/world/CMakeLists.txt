@@ -23,6 +23,7 @@ faultline_sources(sim
         disaster.c
         evidence/clusters.c
         evidence/grace.c
+        evidence/intent.c
         evidence/outage.c
         evidence/served.c
         evidence/used.c

@@ -2,6 +2,7 @@
 #include "sim/world/fault_counts.h"
 
 #include "sim/disk/stall.h"
+#include "sim/world/evidence/intent.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
 
@@ -232,7 +233,7 @@ bool sim_fault_kind_is_due(const struct sim_world *world, enum sim_fault_kind ki
     const struct sim_fault_row *row = sim_fault_row(kind);
     /* Beside other faults, this is only a note: released scenarios may replace one fault by another at once. */
     if (never_lasted(record, kind)) {
-        return !has_lasting_kind(record);
+        return !has_lasting_kind(record) || !sim_intent_is_inferred(world);
     }
     /* A loss rate acts on every packet, even if chance spares them all. */
     if (!row->method || row->evidence == SIM_EVIDENCE_LOST_MESSAGE) {

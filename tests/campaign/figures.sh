@@ -41,7 +41,6 @@ mistaken() {
     ends_saying 2 "$3" sweep typo.lua -o none
     [ ! -e none/lags.csv ] || fail "found runs"
 }
-mistaken 'y = "median of wait"' 'y = "median of wiat"' 'typo.lua:11: experiment.figure.y: the metric "wiat" is never recorded; did you mean "wait"?'
 mistaken 'panels = "mode"' 'panels = "mood"' 'figure.panels: found "mood", expected the name of a grid axis'
 mistaken 'panels = "mode"' 'panels = "mode", where = { mode = "a" }' 'which where restricts to one value'
 mistaken 'name = "by lag"' 'name = ""' 'two figures are named "", expected unique names'
@@ -62,6 +61,6 @@ experiment "never" {
   figure = { kind = "cdf", x = param("what", "late"), log_x = true },
 }
 LUA
-ends_saying 3 'never.gp: was not drawn: found no run that recorded "late"' sweep empty.lua -o empty
+ends_saying 2 'never.gp: was not drawn: found no run that recorded "late"' sweep empty.lua -o empty
 ends_saying 3 'never.gp: was not drawn: found no value above 0 for a logarithmic axis' sweep empty.lua -o empty --param what=zero
 finish

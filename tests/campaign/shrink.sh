@@ -64,10 +64,10 @@ status 3 shrink counted.lua --seed 1 --param writes=1 --param members=1
 status 1 run "$work/out.lua" --seed 4
 
 # Nothing is shrunk, and nothing is written over.
-echo kept >"$work/small.lua"
+cp "$work/small.lua" "$work/kept.lua"
 status 0 shrink held.lua --seed 1 -o "$work/small.lua"
 grep -q 'holds' "$work/said" || complain "found no word of a seed that holds"
-[ "$(cat "$work/small.lua")" = kept ] || complain "found the file written over by a seed that holds"
+cmp -s "$work/small.lua" "$work/kept.lua" || complain "found the file written over by a seed that holds"
 status 2 shrink
 status 2 shrink held.lua
 status 2 shrink held.lua --seed x

@@ -57,7 +57,7 @@ keeps history.edn check history.edn --model kv --html history.edn
 keeps history.edn check - --model kv --html history.edn <history.edn
 
 test_case "a module that only a worker reads is kept"
-ends_saying 3 'is both an output and the input' run computed.lua --json late.lua
+ends_saying 2 'of another kind' run computed.lua --json late.lua
 is "late.lua" 'return 1' "$(cat late.lua)"
 
 test_case "results files are inputs"
@@ -65,7 +65,6 @@ keeps held.db report held.db -o held.db
 keeps held.db report held.db --coverage ./held.db
 keeps held.db merge held.db -o ./held.db
 keeps held.db merge held.db -o all.db --html held.db
-keeps held.db run held.lua --against held.db --db held.db
 keeps held.db run held.lua --shard 1/1 --costs held.db --db held.db
 keeps held.db run held.lua --json held.db
 cp held.db all.db.new

@@ -30,7 +30,7 @@ write_case 'c:await_healthy()
 configured 0 'did not simulate Type, Restart, EnvironmentFile' etcd.service --program cat
 configured 0 'passed the settings as flags' etcd.conf.yml --program cat --server-args --max-wals=3
 { printf '\357\273\277' && sed 's/$/\r/' etcd.env; } >windows.env
-configured 0 'applied heartbeat-interval (line 7), election-timeout (line 8)' windows.env --program cat
+configured 0 'applied heartbeat-interval (line 7), election-timeout (line 8)' windows.env --param members=1 --program cat
 has 'did not simulate ETCDCTL_API'
 has 'etcd ignores snapshot-cuont (line 15)'
 ! grep overrode out || fail "the scenario sets no option"
@@ -82,11 +82,11 @@ initial-cluster-state: existing
 peer-transport-security: {cert-file: /pki/b.crt, key-file: /pki/b.key, trusted-ca-file: /pki/ca.crt}
 log-outputs: [/var/log/etcd/etcd.log]
 END
-configured 0 '1 held' other.yml
+configured 0 '1 held' other.yml --param members=1
 
 echo "case: a scenario's own option wins, with a note"
 write_case 'c:await_healthy() expect(E == 2)' 'election = 2'
-configured 0 'the scenario overrode election-timeout' etcd.env
+configured 0 'the scenario overrode election-timeout' etcd.env --param members=1
 
 echo "case: errors have a line and a cause"
 refuses '2: snapshot-cuont: etcd .* not defined' 'ETCD_NAME=a\nETCD_OPTS=--snapshot-cuont=5\nETCD_MAX_WALS=3'
@@ -94,7 +94,7 @@ refuses '1: backend-batch-interval: .*cannot unmarshal' 'backend-batch-interval:
 refuses '1: auto-compaction-retention: .*cannot unmarshal' 'auto-compaction-retention: 1'
 refuses '[12]: .*local name .*one' 'name: one\ninitial-cluster: two=http://10.0.0.1:2380'
 refuses '3: listen-peer-urls: .*TLS' 'peer-cert-file: a.crt\npeer-key-file: a.key\nlisten-peer-urls: https://10.0.0.1:2380'
-refuses '2: ExecStart: expected etcd itself' '[Service]\nExecStart=/bin/sh -c etcd'
+refuses '2: ExecStart: expected etcd itself' '[Service]\nExecStart=/bin/sh start.sh'
 refuses '1: found too many or too deeply' 'a: &a [*a]'
 refuses '1: election-timeout: etcd .* invalid value "1s"' 'ETCD_ELECTION_TIMEOUT=1s'
 refuses '2: election-timeout: .* 5 times' 'heartbeat-interval: 100\nelection-timeout: 200'
@@ -116,14 +116,14 @@ gives 2 'without --server' run case.lua --server-config etcd.env
 
 echo "case: kubeadm's pod survives a power loss, but not without syncs"
 set -- run "$root/scenarios/servers/claims" --claim several.at-once --jobs 1
-on_etcd 0 'did not simulate image, livenessProbe' "$@" --seeds 1 --server-config pod.yaml
+on_etcd 0 'did not simulate image, livenessProbe' "$@" --seeds 1 --server-config pod.yaml --param members=3
 sed 's/- etcd$/&\n    - --unsafe-no-fsync/' pod.yaml >unsafe.yaml
-on_etcd 1 'applied unsafe-no-fsync (line 12)' "$@" --seeds 3 --fail-fast --server-config unsafe.yaml
+on_etcd 1 'applied unsafe-no-fsync (line 12)' "$@" --seeds 3 --fail-fast --server-config unsafe.yaml --param members=3
 has 'faults injected:.* power'
 has 'replay .* --server-config unsafe.yaml .*,config+'
 
 echo "case: a campaign resumes after a new comment, but not with other settings"
-configured 0 '1 held' etcd.env --db results.db
+configured 0 '1 held' etcd.env --param members=1 --db results.db
 echo '# Comment' >>etcd.env
 gives 0 '1 held' run --db results.db --resume
 echo ETCD_MAX_WALS=3 >>etcd.env
@@ -132,7 +132,7 @@ gives 2 'config' run --db results.db --resume
 echo "case: a bundle reads the file only if its reader names it"
 mkdir study
 echo 'experiment "e" { trials = 1, cluster = { members = 1 }, run = function(c) c:await_healthy() record("E", E) end }' >study/e.lua
-on_etcd 0 '1 held' sweep study/e.lua --server-config etcd.env -o figures --jobs 1
+on_etcd 0 '1 held' sweep study/e.lua --server-config etcd.env --param members=1 --strict -o figures --jobs 1
 gives 0 '' bundle figures -o bundle.tar.gz
 on_etcd 2 'the bundle was made with --server-config' verify bundle.tar.gz
 on_etcd 0 '1 matched' verify bundle.tar.gz --server-config etcd.env --jobs 1

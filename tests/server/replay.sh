@@ -37,7 +37,7 @@ replays() {
 replays 1 'replay it with'
 ! grep -q 'differs\|warning' out || fail "a complaint about the same run"
 grep -qF -- "$line" out || fail "the replay prints another line"
-replays 0 '^held' --until 1ms
+replays 0 '^stopped early' --until 1ms
 for command in explain shrink; do
     eval "gives 1 '' $command ${line# replay} --jobs 1"
 done

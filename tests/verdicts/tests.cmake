@@ -24,3 +24,6 @@ foreach(name brief etcd first_run limits restore_by_hand runtimes)
     faultline_test_script(verdicts_${name} "server;unsanitized" verdicts/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
+faultline_test_script(verdicts_strict_scenarios "campaign" verdicts/strict/scenarios.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_strict_commands "campaign;unsanitized" verdicts/strict/commands.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_strict_servers "server;unsanitized" verdicts/strict/servers.sh $<TARGET_FILE:faultline>)

@@ -2,6 +2,8 @@
 #include "sim/campaign/statistics/expect.h"
 
 #include "sim/campaign/statistics/interval.h"
+#include "sim/campaign/statistics/worst.h"
+#include "sim/script/bounds.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -154,17 +156,6 @@ static bool find_interval(const struct campaign_tally *tally, const struct scrip
 
 /* --- verdicts --- */
 
-/* The inclusive bounds. An unset bound is NAN, which fails every comparison and so has no effect. */
-static void bounds(const struct script_expect *expect, double *low, double *high)
-{
-    double slack = expect->near * expect->within;
-    slack = slack < 0 ? -slack : slack;
-    *low = expect->min > (double)-INFINITY ? expect->min : (double)-INFINITY;
-    *high = expect->max < (double)INFINITY ? expect->max : (double)INFINITY;
-    *low = expect->near - slack > *low ? expect->near - slack : *low;
-    *high = expect->near + slack < *high ? expect->near + slack : *high;
-}
-
 /* Does the confidence interval also allow the opposite verdict? */
 static bool may_be_chance(const struct campaign_tally *tally, const struct script_expect *expect,
                           bool is_right)
@@ -172,7 +163,7 @@ static bool may_be_chance(const struct campaign_tally *tally, const struct scrip
     struct campaign_interval interval;
     double low;
     double high;
-    bounds(expect, &low, &high);
+    script_bound_limits(expect, &low, &high);
     if (!find_interval(tally, expect, &interval)) {
         return false;
     }
@@ -187,16 +178,37 @@ static bool is_whole(const struct campaign_tally *tally, const struct script_exp
            (!expect->other || (pair.bottom && campaign_tally_is_whole(pair.bottom)));
 }
 
+/* Six values on one side of a limit put the median there with over 95 % confidence. */
+static bool is_broken_throughout(const struct campaign_tally *tally, const struct script_expect *expect,
+                                 double low, double high)
+{
+    enum { RUNS_MIN = 6 };
+    const struct campaign_metric *metric = campaign_tally_metric(tally, expect->of);
+    return metric && metric->runs.count >= RUNS_MIN && campaign_worst_of(tally, expect) &&
+           (metric->values[0] > high || metric->values[metric->count - 1] < low);
+}
+
 /* With more runs, max and count never fall and min never rises, so one run can decide them. Other
- * statistics need all trials, or a confidence interval entirely outside the bounds. */
+ * estimates need all trials, or a confidence interval entirely outside the bounds. */
 enum campaign_demand_state campaign_expect_state(const struct campaign_tally *tally,
                                                  const struct script_expect *expect)
 {
     double value = campaign_expect_found(tally, expect);
     double low;
     double high;
-    bounds(expect, &low, &high);
-    bool is_all = is_whole(tally, expect);
+    script_bound_limits(expect, &low, &high);
+    if (campaign_lacks_metric(tally) && !campaign_tally_metric(tally, expect->of)) {
+        return CAMPAIGN_OPEN; /* The mistake is the scenario's. */
+    }
+    if (script_bound_is_broken(expect, value) &&
+        (campaign_bound_binds(tally, expect) ||
+         (!tally->scenario->is_experiment && is_broken_throughout(tally, expect, low, high)))) {
+        return CAMPAIGN_UNMET;
+    }
+
+    bool is_all =
+        is_whole(tally, expect) || (campaign_has_strict_bounds(tally) &&
+                                    campaign_bound_binds(tally, expect) && !tally->scenario->is_experiment);
     bool only_rises =
         !expect->other && (strcmp(expect->stat, "max") == 0 || strcmp(expect->stat, "count") == 0);
     bool only_falls = !expect->other && strcmp(expect->stat, "min") == 0;
@@ -227,7 +239,7 @@ bool campaign_expect_is_sure(const struct campaign_tally *tally, const struct sc
     double value = campaign_expect_found(tally, expect);
     double low;
     double high;
-    bounds(expect, &low, &high);
+    script_bound_limits(expect, &low, &high);
     return campaign_expect_state(tally, expect) != CAMPAIGN_OPEN &&
            !may_be_chance(tally, expect, value >= low && value <= high);
 }
@@ -320,9 +332,18 @@ void campaign_expect_say(const struct campaign_tally *tally, const struct script
         if (expect->parts) {
             add(&sentence, "; because %s", expect->parts);
         }
+        const struct campaign_point *worst = campaign_worst_of(tally, expect);
+        if (worst && campaign_expect_state(tally, expect) == CAMPAIGN_UNMET) {
+            add(&sentence, "; worst: seed %" PRIu64, worst->seed);
+        }
     } else if (expect->other && !other_of(tally, expect)) {
         add(&sentence, "no such run, expected both points in the campaign");
     } else {
         add(&sentence, "no value");
+    }
+    const char *nearest =
+        campaign_tally_metric(tally, expect->of) ? NULL : campaign_nearest_metric(tally, expect->of);
+    if (nearest && campaign_lacks_metric(tally)) {
+        add(&sentence, "; did you mean \"%s\"?", nearest);
     }
 }

@@ -8,6 +8,7 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
+#include "sim/campaign/statistics/worst.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
@@ -69,6 +70,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     free(tally->counts);
     free(tally->needs);
     free(tally->trials);
+    free(tally->worst);
     campaign_pictures_free(tally->pictures);
     free(tally->held_times.values);
     free(tally->metrics);
@@ -347,6 +349,7 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
     exhaust_note_result(tally, seed, (struct exhaust_result){.status = EXHAUST_NOT_JUDGED});
     if (!tally->scenario->exhaust) { /* A scenario's figures are about runs without an added fault. */
         add_lists(tally, seed, outcome);
+        campaign_worst_add(tally, seed, outcome);
         campaign_pictures_add(tally, seed, outcome);
     }
     add_figures(tally, seed, outcome);

@@ -176,6 +176,8 @@ struct campaign_tally {
     struct exhaust_result *trials; /* With --exhaust: by the number of the trial. */
     struct campaign_run_means held_times; /* Simulated seconds. */
     struct campaign_pictures *pictures; /* Of a scenario that measures a failure mode; may be NULL. */
+    struct campaign_point *worst; /* For each row of `expect`, the run that exceeds it most, and by how much. */
+    bool is_shard;                /* Other shards have the remaining seeds. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

@@ -2,12 +2,13 @@
 #include "sim/campaign/timeline/calls.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/cluster_state.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { ERROR_COUNT = 64, ERROR_BYTES = 120 };
+enum { ERROR_COUNT = 64, ERROR_BYTES = 120, REQUEST_COUNT = 256 };
 
 struct campaign_calls {
     struct driver_error {
@@ -16,6 +17,11 @@ struct campaign_calls {
         char text[ERROR_BYTES]; /* "m1: REASON" */
     } errors[ERROR_COUNT];      /* A ring. */
     uint64_t error_count;
+    struct sent_request {
+        uint64_t time_ns;
+        uint32_t client, member;
+    } requests[REQUEST_COUNT]; /* A ring. */
+    uint64_t request_count;
 };
 
 struct campaign_calls *campaign_calls_new(void)
@@ -38,6 +44,15 @@ void campaign_calls_learn(struct campaign_calls *calls, const struct sim_event *
         struct driver_error *error = &calls->errors[calls->error_count++ % ERROR_COUNT];
         *error = (struct driver_error){.time_ns = log_line->time_ns, .client = log_line->machine};
         (void)snprintf(error->text, sizeof error->text, "%s", line + start);
+    }
+}
+
+void campaign_calls_see_stream(struct campaign_calls *calls, const struct sim_event *event)
+{
+    if (event->kind == SIM_EVENT_SEND_STREAM && event->fields[1] == WIRE_REQUEST &&
+        event->fields[0] <= SIM_MEMBERS_MAX) {
+        calls->requests[calls->request_count++ % REQUEST_COUNT] =
+            (struct sent_request){event->time_ns, event->machine, (uint32_t)event->fields[0]};
     }
 }
 
@@ -174,4 +189,35 @@ uint32_t campaign_call_add_source(const struct campaign_story *timeline, const s
         (void)snprintf(text + used, size - used, ", from m%" PRIu32, member);
     }
     return 0;
+}
+
+/* Returns 0 unless all of the client's requests since then went to one member. */
+static uint32_t only_recipient(const struct campaign_calls *calls, uint32_t client, uint64_t since_ns)
+{
+    uint32_t member = 0;
+    for (const struct sent_request *sent = calls->requests; sent < calls->requests + REQUEST_COUNT; sent++) {
+        if (sent->client == client && sent->time_ns >= since_ns) {
+            if (member != 0 && member != sent->member) {
+                return 0;
+            }
+            member = sent->member;
+        }
+    }
+    return member;
+}
+
+void campaign_call_add_recipient(const struct campaign_story *timeline, const struct sim_event *event,
+                                 char *text, size_t size)
+{
+    const struct sim_recorder *recorder = timeline->sink.recorder;
+    if (recorder->answer->status != BASE_TIMEOUT) {
+        return;
+    }
+    uint32_t member = only_recipient(timeline->calls, event->machine, event->time_ns - recorder->took_ns);
+    bool is_down = timeline->standing->members[member].is_down;
+    if (member != 0 && (is_down || timeline->standing->members[member].is_paused)) {
+        size_t used = strlen(text);
+        (void)snprintf(text + used, size - used, ", sent to m%" PRIu32 ", which is %s", member,
+                       is_down ? "down" : "paused");
+    }
 }

@@ -230,6 +230,7 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     }
     (void)snprintf(text, sizeof text, "%s ← %s", call, answer);
     size_t source_at = strlen(text);
+    campaign_call_add_recipient(timeline, event, text, sizeof text);
     uint32_t suspicion = 0;
     if (timeline->has_log) {
         suspicion = campaign_call_suspicion(&timeline->subject, recorder->asked, recorder->answer,
@@ -445,6 +446,7 @@ static void take(void *context, const struct sim_event *event)
     }
     bool is_stream = event->kind == SIM_EVENT_SEND_STREAM || event->kind == SIM_EVENT_RECEIVE_STREAM;
     if (is_stream && event->machine > SIM_MEMBERS_MAX) {
+        campaign_calls_see_stream(timeline->calls, event);
         remember_message(timeline, &timeline->heard, event);
     } else if (event->kind == SIM_EVENT_LOG) {
         timeline->has_log = true;

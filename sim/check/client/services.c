@@ -183,6 +183,7 @@ static void report(struct check_clients *clients, const struct seen_service_call
     const char *name = check_text_key(clients, name_of(winner));
     check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, holder->key->name);
     check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, holder->lease);
+    check_finding_number(finding, "winner_lease", CHECK_OPERAND_LEASE, winner->lease);
     check_add_reply(clients, finding, holder->witness, check_text(clients, "acquire %s ← ok", name));
     check_add_reply(clients, finding, winner->witness, check_text(clients, "acquire %s ← ok", name));
     check_finding_describe(finding,

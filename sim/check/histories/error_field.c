@@ -24,15 +24,21 @@ static void normalise(struct base_bytes text, char out[LETTERS_MAX + 1])
 /* Is the text a word for success, amid qualifiers as in "codes.OK", "ERROR_SUCCESS" or "code = OK desc = "? */
 static bool is_success(const char *text, bool has_word)
 {
-    static const char *const words[] = {"ok",   "false", "0",    "200",     "success", "succeeded",
-                                        "none", "nil",   "null", "noerror", "noerr",   NULL};
+    static const char *const words[] = {"ok",        "false",    "0",   "200",         "success",
+                                        "succeeded", "none",     "nil", "null",        "noerror",
+                                        "noerr",     "noerrors", "0x0", "failedfalse", NULL};
     static const char *const qualifiers[] = {"err",  "error", "code", "codes",   "status", "result",
                                              "grpc", "rpc",   "http", "message", "desc",   NULL};
     if (text[0] == '\0') {
         return has_word;
     }
     for (const char *const *word = words; *word; word++) {
-        if (strncmp(text, *word, strlen(*word)) == 0 && is_success(text + strlen(*word), true)) {
+        size_t size = strlen(*word);
+        if (strncmp(text, *word, size) != 0) {
+            continue;
+        }
+        bool splits_number = strcmp(*word, "200") == 0 && isdigit((unsigned char)text[size]);
+        if (!splits_number && is_success(text + size, true)) {
             return true;
         }
     }
@@ -74,7 +80,10 @@ enum check_error_meaning check_error_field_meaning(const struct check_datum *dat
     }
     char text[LETTERS_MAX + 1] = "";
     normalise(datum->text, text);
-    if (is_success(text, false)) {
+    char *end = NULL;
+    long code = strtol(text, &end, strncmp(text, "0x", 2) == 0 ? 16 : 10);
+    bool is_number = end != text && *end == '\0';
+    if (is_number ? code == 0 || code == 200 : is_success(text, false)) {
         return CHECK_ERROR_NONE;
     }
     return is_failure(text) ? CHECK_ERROR_FAILURE : CHECK_ERROR_UNCLEAR;

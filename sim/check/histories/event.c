@@ -312,6 +312,7 @@ struct whole {
     const struct check_datum *type;
     const struct check_datum *kind; /* An unrecognised type. */
     const struct check_datum *input;
+    const struct check_datum *error;
     const struct check_datum *unclear_error;
     bool is_undone;
     bool is_unknown;
@@ -328,7 +329,10 @@ static void set_error(struct whole *whole, const struct check_datum *error)
     enum check_error_meaning meaning = check_error_field_meaning(error);
     if (check_event_is_absence(error)) {
         whole->is_not_found = true;
-    } else if (meaning == CHECK_ERROR_UNCLEAR) {
+        return;
+    }
+    whole->error = error;
+    if (meaning == CHECK_ERROR_UNCLEAR) {
         whole->unclear_error = error;
     } else if (meaning == CHECK_ERROR_FAILURE) {
         whole->is_unknown = true;
@@ -571,6 +575,9 @@ static bool has_content(const struct check_datum *value)
 static bool settle_unclear_error(struct check_events *events, struct check_event *event,
                                  const struct whole *whole)
 {
+    bool is_stated = whole->type && (type_of(whole->type->text) != CHECK_EVENT_OK ||
+                                     (check_event_is(whole->type, "ok") && !event->is_whole));
+    event->error = is_stated || whole->is_undone ? NULL : whole->error;
     if (event->type != CHECK_EVENT_OK) {
         return true;
     }

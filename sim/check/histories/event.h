@@ -43,6 +43,7 @@ struct check_event {
     int64_t revision;
     int64_t modified;
     bool is_nothing_deleted;
+    const struct check_datum *error; /* The field from which its outcome was inferred, or NULL. */
 };
 
 struct check_events {

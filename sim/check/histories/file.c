@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/file.h"
 
+#include "sim/check/histories/doubts.h"
 #include "sim/check/histories/import.h"
 #include "sim/check/histories/output.h"
 #include "sim/check/histories/page.h"
@@ -240,6 +241,9 @@ static int judge(const struct check_request *request, struct check_import *impor
             check_complain(request->paths[0], 0, "warning: no operation succeeded, so the history proves nothing");
         } else {
             warn_without_reads(request, &recording);
+        }
+        for (uint32_t i = 0; i < import->text_count; i++) {
+            check_doubts_print(request->paths[i], &import->texts[i]);
         }
         if (verdict.show.count > 0) {
             check_show_read(&verdict.show, import);

@@ -2,6 +2,7 @@
  * given up, with the scenario, at their deadline. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
 #include "sim/world/client/operation.h"
@@ -245,6 +246,7 @@ struct healthy {
     uint64_t served; /* Members that have answered, bits. */
     sim_machine_number asked;
     bool needs_login;
+    bool has_deadline;
 };
 
 static bool follows_one_leader(struct script_run *run, struct script_wait *wait)
@@ -288,6 +290,9 @@ static int answered(lua_State *lua, int status, lua_KContext context)
     struct script_run *run = script_state_of(lua)->run;
     (void)status;
     wait->within_ns = healthy->within_ns;
+    if (healthy->has_deadline && sim_world_now(run->world) > healthy->deadline_ns) {
+        fail_late(lua, wait, "all live members to serve reads");
+    }
     if (script_wait_response(wait)->status == BASE_OK) {
         healthy->served |= script_member_bit(healthy->asked);
         return wait_for_leader(lua);
@@ -345,5 +350,6 @@ int script_cluster_await_healthy(lua_State *lua)
     script_read_table(lua, 2, &path, keys, 1, &options);
     struct healthy *healthy = lua_newuserdatauv(lua, sizeof *healthy, 0);
     *healthy = (struct healthy){.deadline_ns = deadline_of(run, &options), .within_ns = options.within_ns};
+    healthy->has_deadline = script_has_deadline(lua, 2);
     return wait_for_leader(lua);
 }

@@ -7,6 +7,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
+#include "sim/script/strict/replies.h"
 #include "sim/world/client/capacity.h"
 
 #include <inttypes.h>
@@ -312,16 +313,6 @@ static int end_get(lua_State *lua, int status, lua_KContext context)
     return 2;
 }
 
-int script_client_get(lua_State *lua)
-{
-    const struct script_path path = {.call = "cli:get"};
-    sim_machine_number client = script_client_self(lua, "get");
-    struct wire_request request = {.kind = WIRE_KV, .op = {.kind = KV_RANGE}};
-    request.op.key = script_check_bytes(lua, 2, "cli:get(key)");
-    script_op_range(lua, 3, &path, &request.op);
-    return call(lua, "cli:get", client, &request, end_get);
-}
-
 static int end_range(lua_State *lua, int status, lua_KContext context)
 {
     const struct script_wait *wait = (const struct script_wait *)context;
@@ -333,6 +324,16 @@ static int end_range(lua_State *lua, int status, lua_KContext context)
     const struct wire_response *response = script_wait_response(wait);
     script_push_range(lua, &response->result, response->revision);
     return 1;
+}
+
+int script_client_get(lua_State *lua)
+{
+    const struct script_path path = {.call = "cli:get"};
+    sim_machine_number client = script_client_self(lua, "get");
+    struct wire_request request = {.kind = WIRE_KV, .op = {.kind = KV_RANGE}};
+    request.op.key = script_check_bytes(lua, 2, "cli:get(key)");
+    script_op_range(lua, 3, &path, &request.op);
+    return call(lua, "cli:get", client, &request, request.op.range_end.size > 0 ? end_range : end_get);
 }
 
 /* The end of a range at 3, which may be left out; answers where options stand. */
@@ -470,6 +471,7 @@ static int end_leases(lua_State *lua, int status, lua_KContext context)
     }
     const struct wire_response *response = script_wait_response(wait);
     lua_createtable(lua, (int)response->lease_count, 0);
+    script_reply_mark(lua, SCRIPT_REPLY_LIST);
     for (uint32_t i = 0; i < response->lease_count; i++) {
         lua_pushinteger(lua, response->leases[i]);
         lua_rawseti(lua, -2, (lua_Integer)i + 1);
@@ -518,6 +520,7 @@ static int end_members(lua_State *lua, int status, lua_KContext context)
     }
     const struct wire_response *response = script_wait_response(wait);
     lua_createtable(lua, (int)response->member_count, 0);
+    script_reply_mark(lua, SCRIPT_REPLY_LIST);
     for (uint32_t i = 0; i < response->member_count; i++) {
         const struct wire_member *member = &response->members[i];
         lua_createtable(lua, 0, 3);
@@ -530,6 +533,7 @@ static int end_members(lua_State *lua, int status, lua_KContext context)
         lua_setfield(lua, -2, "url");
         lua_pushboolean(lua, member->is_learner);
         lua_setfield(lua, -2, "learner");
+        script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
         lua_rawseti(lua, -2, (lua_Integer)i + 1);
     }
     return 1;
@@ -585,12 +589,14 @@ static int end_alarms(lua_State *lua, int status, lua_KContext context)
     }
     const struct wire_response *response = script_wait_response(wait);
     lua_createtable(lua, (int)response->member_count, 0);
+    script_reply_mark(lua, SCRIPT_REPLY_LIST);
     for (uint32_t i = 0; i < response->member_count; i++) {
         const struct base_bytes word = response->members[i].name;
         lua_createtable(lua, 0, 2);
         set_hex(lua, "id", response->members[i].id);
         (void)lua_pushlstring(lua, (const char *)word.data, word.size);
         lua_setfield(lua, -2, "alarm");
+        script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
         lua_rawseti(lua, -2, (lua_Integer)i + 1);
     }
     return 1;
@@ -640,6 +646,7 @@ static int end_status(lua_State *lua, int status, lua_KContext context)
     set_whole(lua, "revision", (uint64_t)response->revision);
     set_whole(lua, "term", response->term);
     set_whole(lua, "applied", response->applied);
+    script_reply_mark(lua, SCRIPT_REPLY_STATUS);
     return 1;
 }
 

@@ -41,6 +41,8 @@ const struct kv_txn *script_txn_read(lua_State *lua, int index);
 /* Push what it answered; the table that asked is at `index`. */
 void script_txn_push(lua_State *lua, int index, const struct kv_result *result, int64_t revision);
 /* Options of put, range and delete, the table at `index`. */
+/* Makes the operation cover all keys that start with its key. The end of that range stays on the stack. */
+void script_op_prefix(lua_State *lua, const struct script_path *path, struct kv_op *op);
 void script_op_put(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);
 void script_op_range(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);
 void script_op_delete(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);

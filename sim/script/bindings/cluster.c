@@ -5,6 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
+#include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
 #include "sim/target/target.h"
 #include "sim/world/member_options.h"
@@ -191,6 +192,7 @@ int script_cluster_cost(lua_State *lua)
                   {"disk_bytes", cost.disk_bytes},
                   {"syncs", cost.syncs}};
     lua_createtable(lua, 0, 6);
+    script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
     for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
         lua_pushinteger(lua, (lua_Integer)counts[i].value);
         lua_setfield(lua, -2, counts[i].name);

@@ -3,6 +3,9 @@
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
+#include "sim/script/strict/replies.h"
+
+#include <stdlib.h>
 
 enum { ARGUMENTS_MAX = 256 };
 
@@ -31,6 +34,7 @@ static int push_result(lua_State *lua, int status, lua_KContext context)
     const struct script_wait *wait = (const struct script_wait *)context;
     (void)status;
     lua_createtable(lua, 0, 3);
+    script_reply_mark(lua, SCRIPT_REPLY_EXEC);
     lua_pushinteger(lua, (lua_Integer)wait->number);
     lua_setfield(lua, -2, "status");
     for (int i = 0; i < 2; i++) {
@@ -84,7 +88,9 @@ int script_cluster_exec(lua_State *lua)
     }
     read_arguments(lua, arguments);
     struct script_wait *wait = script_wait_begin(lua, path.call);
-    script_request_used(lua, NULL);
+    for (const char *const *word = arguments; *word; word++) { /* Any may be a key, or a lease in hex. */
+        script_keys_used(lua, base_bytes_of(*word), (struct base_bytes){0}, strtoll(*word, NULL, 16));
+    }
     command.context = wait;
     script_check_done(lua, path.call, script_target(lua)->execute(run->world, &command));
     return script_wait(lua, wait, UINT64_MAX, push_result);

@@ -4,6 +4,7 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
+#include "sim/script/strict/replies.h"
 #include "sim/world/activity/activity.h"
 
 #include <stdlib.h>
@@ -62,6 +63,7 @@ static int push_response(lua_State *lua, int status, lua_KContext context)
         return script_push_failure(lua, code, wait->is_unknown);
     }
     lua_createtable(lua, 0, 4);
+    script_reply_mark(lua, SCRIPT_REPLY_HTTP);
     lua_pushinteger(lua, (lua_Integer)wait->number);
     lua_setfield(lua, -2, "status");
     push_headers(lua, parts[PART_HEADERS]);
@@ -151,7 +153,7 @@ int script_cluster_http(lua_State *lua)
         request.headers = read_headers(lua, is_json);
     }
     struct script_wait *wait = script_wait_begin(lua, path.call);
-    script_request_used(lua, NULL);
+    script_keys_used(lua, (struct base_bytes){0}, (struct base_bytes){0}, 0);
     request.context = wait;
     wait->sent_ns = sim_world_now(run->world);
     wait->is_write = strcmp(request.method, "GET") != 0 && strcmp(request.method, "HEAD") != 0;

@@ -122,6 +122,23 @@ static int call_stop(lua_State *lua)
     return 0;
 }
 
+/* A load's keys are "k0", "k1" and so on. */
+static void note_use(lua_State *lua)
+{
+    script_keys_used(lua, base_bytes_of("k0"), base_bytes_of("k:"), 0);
+}
+
+static void push_latency(lua_State *lua, struct sim_load *load, double quantile)
+{
+    note_use(lua);
+    uint64_t latency_ns = sim_load_latency(load, (uint32_t)(quantile * 1e6 + 0.5));
+    if (latency_ns == 0) {
+        lua_pushnil(lua);
+    } else {
+        script_push_ns(lua, latency_ns);
+    }
+}
+
 static int call_latency(lua_State *lua)
 {
     struct sim_load *load = self(lua, "latency");
@@ -129,12 +146,7 @@ static int call_latency(lua_State *lua)
     if (!(quantile >= 0 && quantile <= 1)) {
         script_argument_error(lua, 2, "load:latency(q)", "a quantile from 0 to 1");
     }
-    uint64_t latency_ns = sim_load_latency(load, (uint32_t)(quantile * 1e6 + 0.5));
-    if (latency_ns == 0) {
-        lua_pushnil(lua);
-    } else {
-        script_push_ns(lua, latency_ns);
-    }
+    push_latency(lua, load, quantile);
     return 1;
 }
 
@@ -142,7 +154,7 @@ static void get_load(lua_State *lua, const void *object, size_t field)
 {
     const struct load_object *load = object;
     struct sim_load_counts counts;
-    script_request_used(lua, NULL);
+    note_use(lua);
     sim_load_counts(load->load, &counts);
     uint64_t value = 0;
     switch ((enum load_field)field) {
@@ -150,6 +162,9 @@ static void get_load(lua_State *lua, const void *object, size_t field)
     case FIELD_ok: value = counts.ok; break;
     case FIELD_failed: value = counts.failed; break;
     case FIELD_unknown: value = counts.unknown; break;
+    case FIELD_pending: value = counts.pending; break;
+    case FIELD_p50: push_latency(lua, load->load, 0.5); return;
+    case FIELD_p99: push_latency(lua, load->load, 0.99); return;
     case FIELD_COUNT: break;
     }
     lua_pushinteger(lua, (lua_Integer)value);

@@ -52,7 +52,8 @@ int script_lock_hold(lua_State *lua)
                  .name = base_arena_copy(run->arena, script_check_bytes(lua, 2, "cli:lock")),
                  .deadline_ns = lease_deadline,
                  .ttl_ns = lease ? script_lease_ttl_ns(lease) : 0,
-                 .context = lease},
+                 .context = lease,
+                 .lease = script_check_lease(lua, 3, "cli:lock")},
     };
     if (lease) {
         lua_pushvalue(lua, 3);

@@ -13,6 +13,7 @@
 #include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
+#include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
 #include "sim/world/application.h"
 #include "sim/world/deployment.h"
@@ -60,6 +61,7 @@ void script_push_members(lua_State *lua, uint64_t members)
 {
     lua_Integer count = 0;
     lua_newtable(lua);
+    script_reply_mark(lua, SCRIPT_REPLY_LIST);
     for (sim_machine_number member = 1; member <= SIM_MEMBERS_MAX; member++) {
         if (members & script_member_bit(member)) {
             script_push_member(lua, member);

@@ -5,6 +5,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
+#include "sim/script/strict/replies.h"
 #include "sim/world/evidence/used.h"
 
 #include <stdio.h>
@@ -157,6 +158,7 @@ void script_operation_push_natives(lua_State *lua)
                                        {"check_transact", check_transact},
                                        {"check_workload", check_workload},
                                        {"wrong", wrong},
+                                       {"reply", script_call_reply},
                                        {NULL, NULL}};
     luaL_newlib(lua, natives);
 }

@@ -6,6 +6,8 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/inputs.h"
 #include "sim/script/needs.h"
+#include "sim/script/strict/replies.h"
+#include "sim/world/evidence/intent.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -61,6 +63,7 @@ static int call_at_point(lua_State *lua)
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, occasion->trigger->function);
     script_push_member(lua, occasion->member);
     lua_createtable(lua, 0, 4);
+    script_reply_mark(lua, SCRIPT_REPLY_POINT);
     lua_pushinteger(lua, (lua_Integer)point->term);
     lua_setfield(lua, -2, "term");
     lua_pushinteger(lua, (lua_Integer)point->index);
@@ -237,6 +240,8 @@ static void count_point(const struct script_run *run, struct script_place place,
     const char *slash = strrchr(place.source->path, '/');
     char name[256];
     (void)snprintf(name, sizeof name, "%.200s:%u", slash ? slash + 1 : place.source->path, (unsigned)place.line);
+    may_be_idle = (may_be_idle && sim_intent_is_inferred(run->world)) ||
+                  sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
     if (has_fired || !may_be_idle) {
         script_input_count(run, SCRIPT_INPUT_POINT, name, has_fired);
     } else {

@@ -262,13 +262,20 @@ static bool has_arrived(struct script_run *run, struct script_wait *wait)
 
 static int end_arrived(lua_State *lua, int status, lua_KContext context)
 {
-    (void)lua;
+    const struct script_wait *wait = (const struct script_wait *)context;
+    struct sim_world *world = script_state_of(lua)->run->world;
+    bool do_all_serve = true;
     (void)status;
-    (void)context;
-    return 0;
+    for (sim_machine_number member = 1; member <= sim_member_count(world); member++) {
+        struct sim_member_view view;
+        sim_member_view(world, member, false, &view);
+        do_all_serve &= !(wait->members & script_member_bit(member)) || (view.alive && view.ready);
+    }
+    lua_pushboolean(lua, do_all_serve);
+    return 1;
 }
 
-/* native.arrived(c, call, members, within): wait until they serve, or not any longer. */
+/* native.arrived(c, call, members, within): wait until they serve, or not any longer. Returns whether they do. */
 int script_reconfigure_arrived(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "arrived");

@@ -5,6 +5,7 @@
 #include "sim/script/assertions.h"
 #include "sim/script/needs.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/strict/replies.h"
 
 #include <stdio.h>
 
@@ -100,16 +101,17 @@ int script_client_watch(lua_State *lua)
                                              {"filter", SCRIPT_ANY, 0, 0, 0, NULL},
                                              {"fragment", SCRIPT_BOOL, sizeof(bool), 0, 0, NULL},
                                              {"progress", SCRIPT_BOOL, 2 * sizeof(bool), 0, 0, NULL},
-                                             {"require_leader", SCRIPT_BOOL, 3 * sizeof(bool), 0, 0, NULL}};
+                                             {"require_leader", SCRIPT_BOOL, 3 * sizeof(bool), 0, 0, NULL},
+                                             {"prefix", SCRIPT_BOOL, 4 * sizeof(bool), 0, 0, NULL}};
     const struct script_path path = {.call = "cli:watch"};
     struct script_path inner = script_path_in(&path, "filter");
     sim_machine_number client = script_client_self(lua, "watch");
     struct script_run *run = script_state_of(lua)->run;
     struct wire_request request = {.kind = WIRE_WATCH_CREATE, .op = {.kind = KV_RANGE}};
-    bool flags[4] = {false, false, false, false}; /* prev_kv, fragment, progress, require_leader */
+    bool flags[5] = {false}; /* prev_kv, fragment, progress, require_leader, prefix */
     uint32_t filter = UINT32_MAX;
     request.op.key = script_check_bytes(lua, 2, "cli:watch(key)");
-    script_read_table(lua, 3, &path, keys, 7, flags);
+    script_read_table(lua, 3, &path, keys, 8, flags);
     request.require_leader = flags[3];
     if (lua_istable(lua, 3)) {
         if (lua_getfield(lua, 3, "end") != LUA_TNIL) {
@@ -123,6 +125,9 @@ int script_client_watch(lua_State *lua)
         if (lua_getfield(lua, 3, "filter") != LUA_TNIL) {
             script_read_value(lua, -1, &inner, &filter_key, &filter);
         }
+    }
+    if (flags[4]) {
+        script_op_prefix(lua, &path, &request.op);
     }
     request.op.flags = (flags[0] ? KV_WATCH_PREV_KV : 0u) | (flags[1] ? KV_WATCH_FRAGMENT : 0u) |
                        (flags[2] ? KV_WATCH_PROGRESS : 0u) | (filter == 0 ? KV_WATCH_NO_PUT : 0u) |
@@ -166,6 +171,7 @@ static void push_event(lua_State *lua, const struct kv_event *event)
     script_push_record(lua, &event->record);
     (void)lua_pushstring(lua, event->is_delete ? "delete" : "put");
     lua_setfield(lua, -2, "type");
+    script_reply_mark(lua, SCRIPT_REPLY_EVENT);
     if (event->is_delete) {
         lua_pushnil(lua);
         lua_setfield(lua, -2, "value");

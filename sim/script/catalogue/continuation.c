@@ -8,11 +8,13 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/signature.h"
+#include "sim/world/client/hold.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 struct script_continuation {
+    struct sim_world *world;
     struct check *check;
     const struct script_evidence *evidence;
     const struct script_bugs *bugs;
@@ -33,8 +35,24 @@ static bool omits_lease(const struct check_finding *finding)
     return finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;
 }
 
-static bool follows_from(const struct check_finding *finding, const struct check_finding *earlier)
+/* The findings about etcd's lock service name the leases, and the world knows those of built-in clients. */
+static bool lock_involves(const struct sim_world *world, const struct check_finding *finding, int64_t lease)
 {
+    const struct check_operand *holder = check_finding_operand(finding, "lease");
+    const struct check_operand *winner = check_finding_operand(finding, "winner_lease");
+    if (holder && winner) {
+        return holder->number == lease || winner->number == lease;
+    }
+    return sim_hold_involves(world, lease);
+}
+
+static bool follows_from(const struct sim_world *world, const struct check_finding *finding,
+                         const struct check_finding *earlier)
+{
+    if (finding->checker == CHECK_LOCK && earlier->checker == CHECK_LEASE) {
+        const struct check_operand *lease = check_finding_operand(earlier, "lease");
+        return lease && lock_involves(world, finding, lease->number);
+    }
     if (finding->checker != earlier->checker) {
         return false;
     }
@@ -49,8 +67,8 @@ static bool follows_from(const struct check_finding *finding, const struct check
 
 static uint64_t disabled_by(const struct check_finding *finding, enum check_judge checker)
 {
-    if (checker == CHECK_LEASE) {
-        return CHECK_BIT(LOCK) | CHECK_ASKS_AGAIN;
+    if (checker == CHECK_LEASE || checker == CHECK_LOCK) {
+        return CHECK_ASKS_AGAIN;
     }
     /* A waiter for a lock reads the queue again after each event, so no watch can make it a second holder. */
     if (checker == CHECK_WATCH || checker == CHECK_PERMISSION || omits_lease(finding)) {
@@ -81,7 +99,7 @@ static const struct check_finding *find_origin(struct script_continuation *conti
                                                const struct check_finding *finding)
 {
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
-        if (follows_from(finding, continuation->accepted[slot])) {
+        if (follows_from(continuation->world, finding, continuation->accepted[slot])) {
             return continuation->accepted[slot];
         }
     }
@@ -131,16 +149,15 @@ static uint64_t identify(void *context, struct check_finding *finding)
     return disabled_by_bug(continuation->bugs, origin);
 }
 
-struct script_continuation *script_continuation_new(struct check *check,
+struct script_continuation *script_continuation_new(struct sim_world *world,
                                                     const struct script_evidence *evidence,
                                                     const struct script_bugs *bugs,
                                                     struct script_reliance *take_reliance)
 {
+    struct check *check = sim_world_check(world);
     struct script_continuation *continuation = sim_allocate(sizeof *continuation);
-    *continuation = (struct script_continuation){.check = check,
-                                                 .evidence = evidence,
-                                                 .bugs = bugs,
-                                                 .reliance = take_reliance};
+    *continuation = (struct script_continuation){
+        .world = world, .check = check, .evidence = evidence, .bugs = bugs, .reliance = take_reliance};
     check_set_identifier(check, identify, continuation);
     return continuation;
 }

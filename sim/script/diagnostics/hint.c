@@ -4,6 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/run.h"
+#include "sim/script/strict/calls.h"
 
 #include <stdio.h>
 
@@ -201,6 +202,25 @@ static bool find(const struct script_run *run, const struct script_place *place,
     return find_on_line(source, place->line, run, out);
 }
 
+/* For "c.members" in place of "c:members()". */
+static void hint_at_call(const struct script_place *place, char *out, size_t size)
+{
+    static const char *const methods[] = {"members",  "leader",   "leaders", "followers",
+                                          "minority", "majority", NULL};
+    struct script_scanner scanner;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    script_scanner_init(&scanner, base_buffer_view(&place->source->text));
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         before = token, token = script_scan(&scanner)) {
+        if (token.line == place->line && script_token_is(&before, ".") &&
+            script_token_is_among(&token, methods)) {
+            (void)snprintf(out, size, ": did you mean c:%.*s()?", (int)token.text.size,
+                           (const char *)token.text.data);
+            return;
+        }
+    }
+}
+
 void script_hint(const struct script_state *state, const struct script_place *place, const char *text,
                  char *out, size_t size)
 {
@@ -209,6 +229,9 @@ void script_hint(const struct script_state *state, const struct script_place *pl
                   (strstr(text, ": found nothing, expected ") && !strstr(text, "with a colon"));
     struct suspect suspect = {.is_used = false};
     size_t used = strlen(out);
+    if (place->source && (strstr(text, "a function value") || strstr(text, "got function"))) {
+        hint_at_call(place, out + used, size - used);
+    }
     if (!place->source || !(is_false || is_nil) || !find(state->run, place, text, is_false, &suspect)) {
         return;
     }

@@ -2,6 +2,7 @@
 #include "sim/script/diagnostics/operand.h"
 
 #include "sim/base/memory.h"
+#include "sim/script/strict/probes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -157,6 +158,8 @@ size_t script_operands(struct base_bytes text, size_t start, size_t end,
 struct insertion {
     size_t at;
     size_t operand; /* The operand's offset to open "watcher(offset, ", or SIZE_MAX to close it. */
+    char probe[32]; /* If not empty, this is inserted instead. */
+    size_t number;
 };
 
 struct insertions {
@@ -171,7 +174,17 @@ static void insert(struct insertions *insertions, size_t at, size_t operand)
         insertions->capacity = insertions->capacity == 0 ? 64 : insertions->capacity * 2;
         insertions->items = sim_resize(insertions->items, insertions->capacity * sizeof insertions->items[0]);
     }
-    insertions->items[insertions->count++] = (struct insertion){.at = at, .operand = operand};
+    insertions->items[insertions->count] =
+        (struct insertion){.at = at, .operand = operand, .number = insertions->count};
+    insertions->count++;
+}
+
+static void insert_probe(void *context, size_t at, bool is_opening, const char *text)
+{
+    struct insertions *insertions = context;
+    insert(insertions, at, is_opening ? at : SIZE_MAX);
+    struct insertion *last = &insertions->items[insertions->count - 1];
+    (void)snprintf(last->probe, sizeof last->probe, "%s", text);
 }
 
 static void watch(struct insertions *insertions, struct base_bytes text, size_t start, size_t end)
@@ -265,7 +278,7 @@ static void append(struct base_buffer *out, const void *data, size_t size)
     }
 }
 
-/* Ties are harmless: openings have distinct offsets, and closings are identical. */
+/* At one offset, closings come first, and what was inserted later encloses what was inserted earlier. */
 static int compare(const void *a, const void *b)
 {
     const struct insertion *left = a;
@@ -273,10 +286,16 @@ static int compare(const void *a, const void *b)
     if (left->at != right->at) {
         return left->at < right->at ? -1 : 1;
     }
-    return (left->operand != SIZE_MAX) - (right->operand != SIZE_MAX);
+    bool is_opening = left->operand != SIZE_MAX;
+    if (is_opening != (right->operand != SIZE_MAX)) {
+        return is_opening ? 1 : -1;
+    }
+    int order = (left->number > right->number) - (left->number < right->number);
+    return is_opening ? -order : order;
 }
 
-bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out)
+static bool instrument(struct base_bytes text, size_t from, const char *watcher, bool with_probes,
+                       struct base_buffer *out)
 {
     struct insertions insertions = {0};
     struct script_scanner scanner = scanner_at(text, from, text.size);
@@ -290,7 +309,7 @@ bool script_operands_watch(struct base_bytes text, size_t from, const char *watc
         if (token.kind != SCRIPT_TOKEN_NAME || !script_token_is(&next, "(")) {
             continue;
         }
-        if (script_token_is(&token, "expect")) {
+        if (script_token_is(&token, "expect") || script_token_is(&token, "assert")) {
             struct base_bytes expression = script_scan_argument(&ahead);
             size_t start = (size_t)(expression.data - text.data);
             watch(&insertions, text, start, start + expression.size);
@@ -301,13 +320,18 @@ bool script_operands_watch(struct base_bytes text, size_t from, const char *watc
             watch_returns(&insertions, text, argument);
         }
     }
+    if (with_probes) {
+        script_probes_place(text, from, insert_probe, &insertions);
+    }
     if (insertions.count > 0) {
         qsort(insertions.items, insertions.count, sizeof insertions.items[0], compare);
     }
     for (size_t i = 0; !is_taken && i < insertions.count; i++) {
         const struct insertion *insertion = &insertions.items[i];
         char call[64] = ")";
-        if (insertion->operand != SIZE_MAX) {
+        if (insertion->probe[0] != '\0') {
+            memcpy(call, insertion->probe, sizeof insertion->probe);
+        } else if (insertion->operand != SIZE_MAX) {
             (void)snprintf(call, sizeof call, "%.32s(%zu, ", watcher, insertion->operand);
         }
         append(out, text.data + from, insertion->at - from);
@@ -317,4 +341,14 @@ bool script_operands_watch(struct base_bytes text, size_t from, const char *watc
     append(out, text.data + from, text.size - from);
     free(insertions.items);
     return !is_taken && insertions.count > 0;
+}
+
+bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out)
+{
+    return instrument(text, from, watcher, false, out);
+}
+
+bool script_operands_probe(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out)
+{
+    return instrument(text, from, watcher, true, out);
 }

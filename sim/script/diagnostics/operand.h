@@ -31,6 +31,8 @@ size_t script_operands(struct base_bytes text, size_t start, size_t end,
  * always: "f()" at offset 1234 becomes "watcher(1234, f())". Line numbers are preserved. Returns false
  * if there is nothing to instrument or the text already uses the name `watcher`. */
 bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out);
+/* The same, with the probes of sim/script/strict/probes.h. */
+bool script_operands_probe(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out);
 /* Find a function's final return expression; false if there is none. */
 bool script_operands_returned(struct base_bytes function, struct base_bytes *out);
 

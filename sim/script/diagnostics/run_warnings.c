@@ -58,12 +58,18 @@ void script_warn(lua_State *lua, const char *text)
     /* A method that is spawned directly has no line of its own, so its task's first one stands in. */
     const struct script_run *run = script_state_of(lua)->run;
     struct script_place place = run && run->current ? run->current->place : (struct script_place){0};
-    if (!shared || line_count() == WARNINGS_MAX || (!script_where(lua, &place, NULL) && !place.source)) {
+    (void)script_where(lua, &place, NULL);
+    script_warn_at(&place, text);
+}
+
+void script_warn_at(const struct script_place *place, const char *text)
+{
+    if (!shared || line_count() == WARNINGS_MAX || !place->source) {
         return;
     }
     char line[SCRIPT_TEXT_MAX];
-    (void)snprintf(line, sizeof line, "%.700s:%u: warning: %.250s\n", place.source->path,
-                   (unsigned)place.line, text);
+    (void)snprintf(line, sizeof line, "%.700s:%u: warning: %.250s\n", place->source->path,
+                   (unsigned)place->line, text);
     for (size_t i = 0; i < line_count(); i++) {
         if (strcmp(shared->lines[i], line) == 0) {
             return;

@@ -6,9 +6,12 @@
 
 #include <lua.h>
 
+struct script_place;
+
 /* Collect the warnings of this process and of those it forks later; print them to stderr at exit. */
 void script_warnings_collect(void);
 /* Warn about the scenario's current line. Has no effect unless warnings are collected. */
 void script_warn(lua_State *lua, const char *text);
+void script_warn_at(const struct script_place *place, const char *text);
 
 #endif

@@ -6,6 +6,9 @@
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/file.h"
+#include "sim/script/strict/lint.h"
+#include "sim/script/strict/mistakes.h"
+#include "sim/target/target.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,19 +27,29 @@ struct names {
     size_t count;
 };
 
+/* Lua's own function, rather than c:load or a variable for its result. */
+static bool calls_load(const struct script_token *before, const struct script_token *token,
+                       struct script_scanner after)
+{
+    if (!script_token_is(token, "load") || script_token_is(before, ":") || script_token_is(before, ".")) {
+        return false;
+    }
+    struct script_token next = script_scan(&after);
+    return script_token_is(&next, "(") || next.kind == SCRIPT_TOKEN_STRING;
+}
+
 /* True if the sources can define globals dynamically. */
 static bool is_dynamic(const struct script_sources *sources)
 {
-    static const char *const signs[] = {"_G", "_ENV", "load"};
     for (uint32_t i = 0; i < sources->count; i++) {
         struct script_scanner scanner;
+        struct script_token before = {.kind = SCRIPT_TOKEN_END};
         script_scanner_init(&scanner, base_buffer_view(&sources->items[i].text));
         for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
-             token = script_scan(&scanner)) {
-            for (size_t sign = 0; sign < sizeof signs / sizeof signs[0]; sign++) {
-                if (script_token_is(&token, signs[sign])) {
-                    return true;
-                }
+             before = token, token = script_scan(&scanner)) {
+            if (script_token_is(&token, "_G") || script_token_is(&token, "_ENV") ||
+                calls_load(&before, &token, scanner)) {
+                return true;
             }
             bool is_required = false;
             if (!script_token_is(&token, "require")) {
@@ -136,7 +149,24 @@ static bool is_assigned(lua_State *lua, const struct script_sources *sources, co
     return false;
 }
 
-static void doubt_names(const struct script_file *file, FILE *out)
+/* A misspelt assignment, or an option that has slipped out of its table, creates such a global. */
+static bool is_never_read(const struct script_sources *sources, const struct name *name)
+{
+    for (uint32_t i = 0; i < sources->count; i++) {
+        struct script_scanner scanner;
+        script_scanner_init(&scanner, base_buffer_view(&sources->items[i].text));
+        for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;) {
+            bool is_name = token.kind == SCRIPT_TOKEN_NAME && base_bytes_equal(token.text, name->text);
+            token = script_scan(&scanner);
+            if (is_name && !script_token_is(&token, "=")) {
+                return false;
+            }
+        }
+    }
+    return name->text.data[0] != '_';
+}
+
+static void doubt_names(const struct script_file *file, struct script_lint *lint)
 {
     struct script_state *state = script_state_new(file->sources, NULL, 0, 0);
     lua_pushnumber(state->lua, 1);
@@ -149,14 +179,22 @@ static void doubt_names(const struct script_file *file, FILE *out)
         find_free(state->lua, base_buffer_view(&source->text), names);
         for (size_t name = 0; name < names->count && doubts < DOUBTS_MAX; name++) {
             const struct name *one = &names->items[name];
-            if (!one->is_free || is_assigned(state->lua, file->sources, one)) {
+            if (!one->is_free) {
+                continue;
+            }
+            if (is_assigned(state->lua, file->sources, one)) {
+                if (i == 0 && is_never_read(file->sources, one)) {
+                    script_lint_report(lint, source->path, one->line,
+                                       "the global \"%.*s\" is assigned, but never read", (int)one->text.size,
+                                       (const char *)one->text.data);
+                }
                 continue;
             }
             (void)lua_pushlstring(state->lua, (const char *)one->text.data, one->text.size);
             char hint[128];
             script_api_hint_global(lua_tostring(state->lua, -1), hint, sizeof hint);
-            fprintf(out, "%s:%" PRIu32 ": warning: \"%s\" is not defined%s\n", source->path, one->line,
-                    lua_tostring(state->lua, -1), hint);
+            script_lint_report(lint, source->path, one->line, "\"%s\" is not defined%s",
+                               lua_tostring(state->lua, -1), hint);
             lua_pop(state->lua, 1);
             doubts++;
         }
@@ -171,8 +209,8 @@ static double usual_max(const struct script_token *key)
     static const struct {
         const char *name;
         double seconds;
-    } keys[] = {{"heartbeat", 5}, {"tick", 5},      {"latency", 5},
-                {"sync", 5},      {"election", 50}, {"election_spread", 50}};
+    } keys[] = {{"heartbeat", 5},        {"tick", 5},     {"latency", 5},   {"sync", 5},   {"election", 50},
+                {"election_spread", 50}, {"within", 500}, {"timeout", 500}, {"stall", 500}};
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (key->kind == SCRIPT_TOKEN_NAME && script_token_is(key, keys[i].name)) {
             return keys[i].seconds;
@@ -182,7 +220,7 @@ static double usual_max(const struct script_token *key)
 }
 
 /* Warn about durations without a unit: "heartbeat = 100", "latency = { 5, 20 }". */
-static void doubt_durations(const struct script_source *source, FILE *out)
+static void doubt_durations(const struct script_source *source, struct script_lint *lint)
 {
     struct script_scanner scanner;
     size_t doubts = 0;
@@ -204,39 +242,61 @@ static void doubt_durations(const struct script_source *source, FILE *out)
         bool is_bare =
             script_token_is(&next, ",") || script_token_is(&next, "}") || script_token_is(&next, ";");
         if (token.kind == SCRIPT_TOKEN_NUMBER && is_bare && strtod(number, NULL) >= max) {
-            fprintf(out, "%s:%" PRIu32 ": warning: %.*s = %s is %s seconds: did you mean %s*ms?\n",
-                    source->path, key.line, (int)key.text.size, (const char *)key.text.data, number, number,
-                    number);
+            script_lint_report(lint, source->path, key.line, "%.*s = %s is %s seconds: did you mean %s*ms?",
+                               (int)key.text.size, (const char *)key.text.data, number, number, number);
             doubts++;
         }
     }
 }
 
-static void doubt_scenarios(const struct script_file *file, FILE *out)
+static void doubt_scenarios(const struct script_file *file, struct script_lint *lint)
 {
     for (uint32_t i = 1; i < file->count; i++) {
         for (uint32_t before = 0; before < i; before++) {
             if (strcmp(file->scenarios[i].name, file->scenarios[before].name) == 0) {
-                fprintf(out,
-                        "%s:%" PRIu32 ": warning: duplicate scenario name \"%s\" (also on line %" PRIu32
-                        "): --scenario cannot distinguish them\n",
-                        file->scenarios[i].file, file->scenarios[i].line, file->scenarios[i].name,
-                        file->scenarios[before].line);
+                script_lint_report(lint, file->scenarios[i].file, file->scenarios[i].line,
+                                   "duplicate scenario name \"%s\" (also on line %" PRIu32
+                                   "): --scenario cannot distinguish them",
+                                   file->scenarios[i].name, file->scenarios[before].line);
                 break;
             }
         }
     }
 }
 
-void script_doubt(const struct script_file *file, FILE *out)
+static void doubt_all(const struct script_file *file, struct script_lint *lint)
 {
     void *before = script_locale_enter();
-    doubt_names(file, out);
+    doubt_names(file, lint);
     for (uint32_t i = 0; i < file->sources->count; i++) {
-        doubt_durations(&file->sources->items[i], out);
+        doubt_durations(&file->sources->items[i], lint);
+        script_lint_assertions(lint, &file->sources->items[i]);
+        if (file->count > 0 && script_deadlines_bind(&file->scenarios[0])) {
+            script_lint_deadlines(lint, &file->sources->items[i]);
+        }
     }
-    doubt_scenarios(file, out);
+    doubt_scenarios(file, lint);
     script_locale_leave(before);
+}
+
+void script_doubt(const struct script_file *file, FILE *out)
+{
+    doubt_all(file, &(struct script_lint){.out = out});
+}
+
+bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_MAX])
+{
+    bool is_strict = false;
+    for (uint32_t i = 0; i < file->count; i++) {
+        is_strict |= file->scenarios[i].is_strict || script_file_target(file)->is_strict;
+    }
+
+    struct script_lint lint = {.out = NULL};
+    if (is_strict) {
+        doubt_all(file, &lint);
+    }
+    memcpy(error, lint.error, sizeof lint.error);
+    return lint.error[0] == '\0';
 }
 
 static bool has_end(struct base_bytes text, struct base_bytes part, bool is_front)

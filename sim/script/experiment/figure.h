@@ -5,7 +5,7 @@
 
 #include "sim/script/script.h"
 
-/* Returns false and sets `error` if a figure uses a metric that is never recorded. */
+/* Deprecated, and always true: only runs show which metrics are recorded. */
 bool script_figures_check(const struct script_file *file, char error[SCRIPT_TEXT_MAX]);
 
 #endif

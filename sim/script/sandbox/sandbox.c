@@ -78,6 +78,11 @@ static int call_xpcall(lua_State *lua)
     return end_pcall(lua, status, 2);
 }
 
+bool script_is_protected_call(lua_CFunction function)
+{
+    return function == call_pcall || function == call_xpcall;
+}
+
 /* The last bits of these come from the machine's own mathematics: leave them out. */
 static int call_rounded(lua_State *lua)
 {

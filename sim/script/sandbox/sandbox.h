@@ -5,6 +5,7 @@
 #define SIM_SCRIPT_SANDBOX_SANDBOX_H
 
 #include <lua.h>
+#include <stdbool.h>
 
 void script_sandbox_open(lua_State *lua);
 /* In the registry: all metatables that were ever set and are still there. */
@@ -19,5 +20,7 @@ void script_require_open(lua_State *lua);
 
 /* tostring() without addresses; pushes it. */
 void script_push_tostring(lua_State *lua, int index);
+/* Is it pcall or xpcall? */
+bool script_is_protected_call(lua_CFunction function);
 
 #endif

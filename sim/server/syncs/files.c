@@ -4,6 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/debug/debug.h"
+#include "sim/disk/chosen_files.h"
 #include "sim/disk/posix.h"
 #include "sim/server/members/members.h"
 
@@ -197,13 +198,18 @@ static void see_rename(const struct server_node *node, const struct linux_file_e
     }
 }
 
-static void see_storage(struct server_syncs *syncs, const struct linux_file_event *event)
+static void see_storage(struct server_syncs *syncs, const struct linux_file_event *event, bool is_starting)
 {
     if (!event->is_volatile) {
-        bool has_begun = syncs->pending_count > 0 || syncs->acknowledged_count > 0;
+        /* What a server writes while it starts, such as a pid file, is not its clients' data. */
+        bool has_begun = (syncs->pending_count > 0 || syncs->acknowledged_count > 0) && !is_starting;
         syncs->has_used_disk |= has_begun && !event->is_for_all; /* sync() covers even an unused disk. */
-    } else if (event->kind == LINUX_FILE_WRITTEN) {
-        syncs->has_stored_elsewhere |= syncs->pending_count > 0;
+    } else if (event->kind == LINUX_FILE_WRITTEN && syncs->pending_count > 0 &&
+               !syncs->has_stored_elsewhere) {
+        const char *name = event->file != 0 ? sim_disk_name_of(event->disk, event->file) : NULL;
+        (void)snprintf(syncs->spared_file, sizeof syncs->spared_file, "%s%.120s", name ? "/" : "",
+                       name ? name : "a file");
+        syncs->has_stored_elsewhere = true;
     }
 }
 
@@ -220,7 +226,8 @@ void server_syncs_see_file(void *context, const struct linux_file_event *event)
         node->server->driver->file(node, event);
     }
     if (is_server) {
-        see_storage(server_syncs_of(node->world), event);
+        see_storage(server_syncs_of(node->world), event,
+                    node->machine->role == SIM_ROLE_MEMBER && node->machine->as_member.is_booting);
     }
     if (event->kind == LINUX_FILE_SYNC_BEGUN) {
         *sync_of(node->dirty, event->tid) =

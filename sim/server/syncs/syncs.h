@@ -38,6 +38,7 @@ struct server_syncs {
     /* Since the first write of a client, a member has written or synced a file on its disk; */
     bool has_used_disk;
     bool has_stored_elsewhere; /* and while one was in flight, it has written one that power losses spare. */
+    char spared_file[128];     /* The first such file. */
     struct server_pending_write early; /* One that was acknowledged too early, if `client` is set. */
 };
 

@@ -6,8 +6,10 @@
 #include "sim/server/syncs/syncs.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/verdict.h"
 #include "sim/check/workloads/writes.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/steps/steps.h"
 
 #include <stdlib.h>
 
@@ -144,6 +146,12 @@ void server_syncs_conclude(struct sim_world *world)
     const char *lead = write->caller[0] != '\0' ? ", in " : "";
     const struct server_syncs *syncs = server_syncs_of(world);
     if (syncs->acknowledged_count > 0 && syncs->has_stored_elsewhere && !syncs->has_used_disk) {
+        if (sim_steps_have_fault(world) && sim_has_fault_kind(world, SIM_KIND_POWER_OFF)) {
+            check_fact_missing(world->check, CHECK_FACT_INPUTS,
+                               "the server stored its clients' writes in %s, which no power loss can reach; "
+                               "keep its data in " LINUX_DISK_PATH,
+                               syncs->spared_file);
+        }
         sim_count_void_power_loss(world, UINT64_MAX);
     }
     if (write->client == 0) {

@@ -61,3 +61,13 @@ bool sim_hold_begin(struct sim_hold *hold, int64_t revision)
     check_lock_acquired(world->check, world->now_ns, hold->client, hold->name, revision);
     return true;
 }
+
+bool sim_hold_involves(const struct sim_world *world, int64_t lease)
+{
+    for (const struct sim_hold *hold = world->holds; hold; hold = hold->next) {
+        if (hold->lease == lease && base_bytes_equal(hold->name, world->holds->name)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -19,11 +19,15 @@ struct sim_hold {
     uint64_t ttl_ns;       /* Of the lease; 0: not known. */
     struct sim_hold *next; /* Of those that are not over. */
     bool is_over;
+    int64_t lease; /* Set by the caller; 0 if it is not known. */
 };
 
 /* The lock was given with a fencing token (0: not known). false: its time is over
  * already, so the client does not have it. The fields above `next` are set. */
 bool sim_hold_begin(struct sim_hold *hold, int64_t revision);
 void sim_hold_end(struct sim_hold *hold);
+
+/* Does the lease back the newest hold, or an earlier one of the same lock? */
+bool sim_hold_involves(const struct sim_world *world, int64_t lease);
 
 #endif

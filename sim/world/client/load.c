@@ -17,6 +17,7 @@
 __extension__ typedef unsigned __int128 load_wide;
 
 enum { VALUE_BYTES_MAX = 1 << 20, LATENCY_STEPS = 64, LATENCY_PARTS = 16 };
+enum { OVERDUE_NS = 1000000000 };
 enum { ZIPF_RANKS = 65536, ZIPF_ROWS = ZIPF_RANKS + 16, LOCKS_MAX = 4, KEYS_A_LOCK = 25 };
 
 /* Latencies by size: 16 parts of each power of two, so a quantile is right to 6 %. */
@@ -32,6 +33,7 @@ struct load_call {
     struct sim_load *load;
     uint64_t began_ns;
     uint32_t slot; /* Of the client. */
+    bool awaits_reply; /* It is in flight, and waits neither for a lock nor for an event. */
 };
 
 struct sim_load {
@@ -177,20 +179,26 @@ static struct base_bytes next_value(struct sim_load *load)
 
 static void issue(struct sim_load *load, uint32_t slot);
 
+static void add_latency(struct load_histogram *histogram, uint64_t latency_ns)
+{
+    histogram->count++;
+    histogram->buckets[bucket_of(latency_ns)]++;
+}
+
 static void on_step(void *context, enum sim_outcome outcome, bool is_call)
 {
     struct load_call *call = context;
     struct sim_load *load = call->load;
     uint64_t latency_ns = load->world->now_ns - call->began_ns;
     load->under_way--;
+    call->awaits_reply = false;
     call->next = load->free_calls;
     load->free_calls = call;
     switch (outcome) {
     case SIM_OUTCOME_OK:
         load->counts.ok++;
         if (is_call) {
-            load->latency.count++;
-            load->latency.buckets[bucket_of(latency_ns)]++;
+            add_latency(&load->latency, latency_ns);
         }
         break;
     case SIM_OUTCOME_UNKNOWN:
@@ -210,6 +218,13 @@ static void on_done(void *context, const struct wire_response *response, bool is
     enum sim_outcome outcome = SIM_OUTCOME_OK;
     if (response->status != BASE_OK) {
         outcome = is_unknown ? SIM_OUTCOME_UNKNOWN : SIM_OUTCOME_FAILED;
+    }
+    const struct load_call *call = context;
+    uint64_t waited_ns = call->load->world->now_ns - call->began_ns;
+    uint64_t timeout_ns = sim_client_timeout(call->load->world, call->load->clients[call->slot]);
+    bool has_timed_out = response->status == BASE_TIMEOUT || waited_ns >= timeout_ns;
+    if (outcome != SIM_OUTCOME_OK && (has_timed_out || waited_ns >= OVERDUE_NS)) {
+        add_latency(&call->load->latency, waited_ns);
     }
     on_step(context, outcome, true);
 }
@@ -298,6 +313,7 @@ static void issue(struct sim_load *load, uint32_t slot)
     struct load_call *call = call_take(load);
     call->began_ns = load->world->now_ns;
     call->slot = slot;
+    call->awaits_reply = kind != SIM_LOAD_LOCK && kind != SIM_LOAD_WATCH;
     load->counts.offered++;
     load->under_way++;
     wal_text_reset(&text);
@@ -413,23 +429,48 @@ bool sim_load_is_idle(const struct sim_load *load)
     return load->is_stopped && load->under_way == 0;
 }
 
+/* A healthy cluster has requests in flight too, so they count as unanswered only once one of them is overdue. */
 void sim_load_counts(const struct sim_load *load, struct sim_load_counts *out)
 {
+    uint64_t unanswered = 0;
+    bool is_overdue = false;
+    for (const struct load_call *call = load->all_calls; call; call = call->all) {
+        unanswered += call->awaits_reply;
+        is_overdue |= call->awaits_reply && load->world->now_ns - call->began_ns >= OVERDUE_NS;
+    }
+
     *out = load->counts;
+    out->unknown += is_overdue ? unanswered : 0;
+    out->pending = out->offered - out->ok - out->failed - out->unknown;
+    assert(out->pending <= load->under_way);
 }
 
-uint64_t sim_load_latency(struct sim_load *load, uint32_t quantile_ppm)
+static uint64_t quantile_ns(const struct load_histogram *histogram, uint32_t quantile_ppm)
 {
-    uint64_t rank = load->latency.count * quantile_ppm / 1000000;
-    rank -= rank > 0 && rank == load->latency.count; /* The quantile 1 is the last. */
+    uint64_t rank = histogram->count * quantile_ppm / 1000000;
+    rank -= rank > 0 && rank == histogram->count; /* The quantile 1 is the last. */
     uint64_t seen = 0;
     for (uint32_t bucket = 0; bucket < LATENCY_STEPS * LATENCY_PARTS; bucket++) {
-        seen += load->latency.buckets[bucket];
+        seen += histogram->buckets[bucket];
         if (seen > rank) {
             return bucket_ns(bucket);
         }
     }
     return 0;
+}
+
+/* The wait of a request in flight is only a lower bound, so it may raise the quantile but not lower it. */
+uint64_t sim_load_latency(struct sim_load *load, uint32_t quantile_ppm)
+{
+    uint64_t completed_ns = quantile_ns(&load->latency, quantile_ppm);
+    struct load_histogram all = load->latency;
+    for (const struct load_call *call = load->all_calls; call; call = call->all) {
+        uint64_t waited_ns = load->world->now_ns - call->began_ns;
+        if (call->awaits_reply && waited_ns > completed_ns) {
+            add_latency(&all, waited_ns);
+        }
+    }
+    return quantile_ns(&all, quantile_ppm);
 }
 
 void sim_loads_stop_all(struct sim_world *world)
@@ -447,6 +488,17 @@ bool sim_loads_are_idle(const struct sim_world *world)
         }
     }
     return true;
+}
+
+bool sim_loads_counts(const struct sim_world *world, uint32_t slot, struct sim_load_counts *out)
+{
+    for (const struct sim_load *load = world->loads; load; load = load->next) {
+        if (slot-- == 0) {
+            sim_load_counts(load, out);
+            return true;
+        }
+    }
+    return false;
 }
 
 void sim_loads_drop(struct sim_world *world)

@@ -36,7 +36,8 @@ struct sim_load_counts {
     uint64_t offered;
     uint64_t ok;
     uint64_t failed;  /* Refused for sure. */
-    uint64_t unknown; /* May have happened. */
+    uint64_t unknown; /* May have happened, or is overdue. */
+    uint64_t pending; /* In flight, and not counted above. */
 };
 
 struct sim_load;
@@ -46,9 +47,11 @@ struct sim_load *sim_load_start(struct sim_world *world, const struct sim_load_o
 void sim_load_stop(struct sim_load *load);
 bool sim_load_is_idle(const struct sim_load *load); /* Stopped, and nothing under way. */
 void sim_load_counts(const struct sim_load *load, struct sim_load_counts *out);
-/* The latency at a quantile in millionths, ns; 0 without answers. */
+/* The latency at a quantile in millionths, ns; 0 without answers. An unanswered request counts with its wait. */
 uint64_t sim_load_latency(struct sim_load *load, uint32_t quantile_ppm);
 void sim_loads_stop_all(struct sim_world *world);
 bool sim_loads_are_idle(const struct sim_world *world);
+/* For load number `slot`, from the newest; false if there is none. */
+bool sim_loads_counts(const struct sim_world *world, uint32_t slot, struct sim_load_counts *out);
 
 #endif

@@ -367,7 +367,8 @@ static void on_locked(void *context, enum base_status status, int64_t revision, 
                                    .name = base_bytes_of(lock->name),
                                    .deadline_ns = hold_deadline,
                                    .ttl_ns = (uint64_t)lock->ttl_s * SECOND_NS,
-                                   .context = lock};
+                                   .context = lock,
+                                   .lease = lock->lease};
     lock->hold.is_over = true;
     if (status != BASE_OK) {
         outcome = is_unknown ? SIM_OUTCOME_UNKNOWN : SIM_OUTCOME_FAILED;

@@ -1,14 +1,12 @@
 /* Decides whether a run may end with a cluster that no longer serves, or with a member that has refused to start.
  *
- * A scenario may mean either. It shows that by an assertion that it evaluates once the members are lost: an earlier
- * one says nothing about this outcome. A member that the final healing restarts is not lost, and neither is one
- * that has only just begun to start. */
+ * A scenario may mean either. It declares that or, unless it is strict, makes an assertion once the members are lost.
+ * An earlier one says nothing about this outcome. A member that the final healing restarts is not lost, and neither
+ * is one that has only just begun to start. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/verdict.h"
 #include "sim/world/evidence/state.h"
 #include "sim/world/steps/steps.h"
-
-#include <inttypes.h>
 
 enum { START_ELECTIONS = 2 };
 
@@ -61,12 +59,11 @@ void served_check_outage(struct sim_world *world)
     if (world->options.tolerance_lossy) {
         check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits",
                           what);
-    } else if (!served_maybe_waive(world, is_outage_asserted(world), what)) {
-        check_fact_missing(
-            world->check, CHECK_FACT_SERVED,
-            "%s, so recovery and the final state are unchecked. If that is intended, assert it "
-            "with expect in run once the members are down, or set tolerance = \"exceeded\"",
-            what);
+    } else if (!served_maybe_waive(world, SIM_INTENT_NO_QUORUM, is_outage_asserted(world), what)) {
+        check_fact_missing(world->check, CHECK_FACT_SERVED,
+                           "%s, so recovery and the final state are unchecked. If that is intended, declare "
+                           "intends = { \"no_quorum\" }",
+                           what);
     }
 }
 
@@ -87,13 +84,19 @@ void served_check_refusals(struct sim_world *world)
         const struct sim_machine *machine = world->machines[number];
         bool has_refused = machine->has_started && !machine->is_alive && !machine->is_wiped &&
                            (machine->end == MEMBER_END_BOOTSTRAP || machine->end == MEMBER_END_OPTIONS);
-        if (has_refused && !is_scripted(machine) && is_lost(machine) &&
-            !(world->served->asserted_lost >> (number - 1) & 1)) {
-            check_fact_missing(
-                world->check, CHECK_FACT_PROCESSES,
-                "%s refused to start and stays down (%s). If that is intended, assert it, as with "
-                "eventually(function() return not c[%" PRIu32 "].alive end)",
-                machine->name, machine->exit, number);
+        if (!has_refused || !is_lost(machine)) {
+            continue;
+        }
+
+        bool seems_intended = is_scripted(machine) || (world->served->asserted_lost >> (number - 1) & 1);
+        if (sim_intends(world, SIM_INTENT_REFUSED_START)) {
+            check_fact_waived(world->check, CHECK_FACT_PROCESSES,
+                              "a member refused to start, which the scenario intends");
+        } else if (!seems_intended || !sim_intent_is_inferred(world)) {
+            check_fact_missing(world->check, CHECK_FACT_PROCESSES,
+                               "%s refused to start and stays down (%s). If that is intended, declare "
+                               "intends = { \"refused_start\" }",
+                               machine->name, machine->exit);
         }
     }
 }

@@ -3,8 +3,8 @@
  * The evidence is a successful write of the scenario's workload, or a successful read if no write failed. Faultline's
  * final write shows only that the cluster works, so it counts only if no request of the scenario had an outcome.
  *
- * A scenario may break its cluster on purpose. It says so with tolerance = "exceeded", or by asserting the outcome:
- * an expectation that follows the bootstrap and the first request. */
+ * A scenario may break its cluster on purpose. It says so with `intends` or `tolerance`. Unless it is strict, it may
+ * instead assert the outcome, with an expectation that follows the bootstrap and the first request. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/evidence/served.h"
 
@@ -13,11 +13,12 @@
 #include "sim/check/workloads/writes.h"
 #include "sim/world/evidence/state.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/fault_record.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define REMEDY "If that is intended, assert it with expect, or set tolerance = \"exceeded\""
+#define REMEDY "If that is intended, declare intends = { \"%s\" }"
 
 struct sim_served *sim_served_new(void)
 {
@@ -166,6 +167,12 @@ void sim_served_asserted(struct sim_world *world)
 {
     world->served->is_start_asserted = true;
     world->served->is_request_asserted = world->served->has_sent;
+    world->served->asserted_ns = world->now_ns;
+}
+
+bool sim_served_is_fault_asserted(const struct sim_world *world, enum sim_fault_kind kind)
+{
+    return world->faults->injected[kind] > 0 && world->served->asserted_ns > world->faults->injected_ns[kind];
 }
 
 void sim_served_lost_quorum(struct sim_world *world)
@@ -178,22 +185,30 @@ bool sim_served_has_workload(const struct sim_world *world)
     return world->served->has_sent || world->served->was_contacted;
 }
 
-bool served_maybe_waive(struct sim_world *world, bool is_asserted, const char *what)
+bool served_maybe_waive(struct sim_world *world, enum sim_intent intent, bool is_asserted, const char *what)
 {
+    const char *reason = NULL;
     if (world->options.tolerance_exceeded) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits",
-                          what);
-    } else if (is_asserted) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the scenario asserts the outcome", what);
+        reason = "which the scenario's tolerance permits";
+    } else if (sim_intends(world, intent)) {
+        reason = "which the scenario intends";
+    } else if (is_asserted && sim_intent_is_inferred(world)) {
+        reason = "and the scenario asserts the outcome";
+    } else {
+        return false;
     }
-    return world->options.tolerance_exceeded || is_asserted;
+    check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, %s", what, reason);
+    return true;
 }
 
 static void conclude_unserved(struct sim_world *world, const char *what)
 {
     const struct sim_served *served = world->served;
-    if (served_maybe_waive(world, served->has_sent ? served->is_request_asserted : served->is_start_asserted,
-                           what)) {
+    bool is_asserted = served->has_sent ? served->is_request_asserted : served->is_start_asserted;
+    /* Without a quorum no request succeeds, so that intent implies the other. */
+    bool is_about_quorum = !served->has_sent || sim_intends(world, SIM_INTENT_NO_QUORUM);
+    enum sim_intent intent = is_about_quorum ? SIM_INTENT_NO_QUORUM : SIM_INTENT_FAILED_REQUESTS;
+    if (served_maybe_waive(world, intent, is_asserted, what)) {
         return;
     }
     const struct served_outcomes *failed = served->writes.has_failed ? &served->writes : &served->reads;
@@ -202,13 +217,15 @@ static void conclude_unserved(struct sim_world *world, const char *what)
     /* Only that checker's own finding is waived: a quorum that lives, and does not serve. */
     if (is_progress_disabled && served->has_stalled) {
         check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the progress checker is disabled", what);
-    } else if (failed->was_hindered && !failed->is_broken && world->has_probed_write) {
+    } else if (failed->was_hindered && !failed->is_broken && world->has_probed_write &&
+               sim_intent_is_inferred(world)) {
         check_fact_waived(world->check, CHECK_FACT_SERVED,
                           "%s under the scenario's faults and limits, only Faultline's own final write",
                           what);
     } else {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
-                           "%s, so nothing was checked; replay with -v to see why. " REMEDY, what);
+                           "%s, so nothing was checked; replay with -v to see why. " REMEDY, what,
+                           sim_intent_names[intent]);
     }
 }
 
@@ -257,15 +274,18 @@ void sim_served_conclude(struct sim_world *world)
         return;
     }
     if (served_find_split(world, split) &&
-        !served_maybe_waive(world, world->served->is_start_asserted, "the members formed several clusters")) {
+        !served_maybe_waive(world, SIM_INTENT_SEVERAL_CLUSTERS, world->served->is_start_asserted,
+                            "the members formed several clusters")) {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
                            "the members formed several clusters: m%" PRIu32 " leads %" PRIx64
                            ", and m%" PRIu32 " leads %" PRIx64 ". " REMEDY,
-                           split[0].member, split[0].id, split[1].member, split[1].id);
+                           split[0].member, split[0].id, split[1].member, split[1].id,
+                           sim_intent_names[SIM_INTENT_SEVERAL_CLUSTERS]);
     }
     uint32_t rivals[2];
     if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) &&
-        !served_maybe_waive(world, world->served->is_start_asserted && world->options.cluster.start_none,
+        !served_maybe_waive(world, SIM_INTENT_SEVERAL_CLUSTERS,
+                            world->served->is_start_asserted && world->options.cluster.start_none,
                             "the members formed several clusters")) {
         check_fact_missing(
             world->check, CHECK_FACT_SERVED,

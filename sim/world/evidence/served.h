@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_EVIDENCE_SERVED_H
 #define SIM_WORLD_EVIDENCE_SERVED_H
 
+#include "sim/world/fault_table.h"
 #include "sim/world/world.h"
 
 struct sim_machine;
@@ -41,6 +42,8 @@ void sim_served_contacted(struct sim_world *world);
 void sim_served_stalled(struct sim_world *world);
 /* The scenario has evaluated an assertion of its own. */
 void sim_served_asserted(struct sim_world *world);
+/* Has one followed the last injection of this kind of fault? */
+bool sim_served_is_fault_asserted(const struct sim_world *world, enum sim_fault_kind kind);
 /* The members that the final healing would not bring back, as bits by number, from bit 0. */
 uint64_t sim_served_lost_members(const struct sim_world *world);
 /* An assertion has taken the loss of these members into account. */

@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_EVIDENCE_STATE_H
 #define SIM_WORLD_EVIDENCE_STATE_H
 
+#include "sim/world/evidence/intent.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/inside.h"
 
@@ -85,13 +86,16 @@ struct sim_served {
     struct served_workload workloads[SERVED_WORKLOAD_COUNT];
     bool has_generator;  /* c:load or c:workload was called, */
     bool has_sent_since; /* and some request was sent afterwards. */
+    uint32_t intents;
+    bool is_strict;
+    uint64_t asserted_ns; /* Of the last assertion. */
 };
 
 /* served.c */
 void served_note_failure(const struct sim_world *world, struct served_outcomes *outcomes,
                          enum base_status status);
 /* Returns false if the scenario has not said that it expects this. */
-bool served_maybe_waive(struct sim_world *world, bool is_asserted, const char *what);
+bool served_maybe_waive(struct sim_world *world, enum sim_intent intent, bool is_asserted, const char *what);
 bool served_guarantees_service(const struct sim_world *world);
 
 /* outage.c */

@@ -2,7 +2,7 @@
  * which is due once the scenario has written something, unless it tests that a fault or an injection point causes
  * no event.
  *
- * A workload without evidence is excused if the scenario asserts the outcome, or if its faults explain the failures.
+ * A workload without evidence is excused if the scenario intends that, or if its faults explain the failures.
  * They do not if the same clients keep writing successfully between those failures. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/evidence/used.h"
@@ -176,7 +176,9 @@ static uint64_t count_workloads(struct sim_world *world, bool is_excused, bool i
                      world->served->writes.has_succeeded && !sim_has_fault(world) &&
                      !world->recorder.triggering.point;
         }
-        is_due = is_due && !is_excused && !workload->is_asserted;
+        bool is_intended = sim_intends(world, SIM_INTENT_FAILED_REQUESTS) ||
+                           (workload->is_asserted && sim_intent_is_inferred(world));
+        is_due = is_due && !is_excused && !is_intended;
         if (workload->was_sent && (has_evidence || is_due)) {
             add_count(world, SIM_USED_WORKLOAD, kinds[kind].name, has_evidence);
         }

@@ -176,6 +176,22 @@ static bool load(struct etcd_config *config, const struct server *server)
     return etcd_trial_start(server->binaries.initial, &config->file);
 }
 
+/* The distinct names in "a=URL,a=URL,b=URL". */
+static uint32_t count_members(const char *list)
+{
+    json_t *names = json_object();
+    while (*(list += strspn(list, ", \n")) != '\0') {
+        size_t size = strcspn(list, "=,");
+        if (list[size] == '=') {
+            (void)json_object_setn_nocheck(names, list, size, json_true());
+        }
+        list += strcspn(list, ",");
+    }
+    uint32_t count = (uint32_t)json_object_size(names);
+    json_decref(names);
+    return count;
+}
+
 bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
     if (!server->options.config) {
@@ -192,6 +208,8 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
                        config->file.error);
         return false;
     }
+    server->target.configured_members =
+        count_members(etcd_file_find(&config->file, "initial-cluster")->value);
     remove_replaced(&config->file);
     config->options_text = json_dumps(config->options, JSON_SORT_KEYS);
     server->target.cluster_defaults = config->options_text;

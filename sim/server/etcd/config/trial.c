@@ -305,11 +305,13 @@ static void try_settings(const struct server_binary *binary, const struct etcd_f
 }
 
 /* Finds the last setting without which the error changes: first among those that the error names, and then by dropping
- * settings from the end. From the front, one that needs a later one would be blamed. */
+ * settings from the end. From the front, one that needs a later one would be blamed. Dropping one may cause an
+ * error that hides the first, so the search goes on until etcd starts. */
 static const struct etcd_setting *find_culprit(const struct server_binary *binary,
                                                const struct etcd_file *file, const char *cause)
 {
     char without[CAUSE_MAX];
+    const struct etcd_setting *culprit = NULL;
     for (int pass = 0; pass < 2; pass++) {
         for (uint32_t slot = file->count; slot-- > 0;) {
             const struct etcd_setting *setting = &file->settings[slot];
@@ -317,12 +319,17 @@ static const struct etcd_setting *find_culprit(const struct server_binary *binar
                 continue;
             }
             try_settings(binary, file, slot, pass == 0 ? slot + 1 : file->count, without);
-            if (strcmp(cause, without) != 0) {
-                return setting;
+            if (strcmp(cause, without) == 0) {
+                culprit = NULL;
+            } else if (!culprit) {
+                culprit = setting;
+            }
+            if (culprit && (pass == 0 || without[0] == '\0')) {
+                return culprit;
             }
         }
     }
-    return NULL;
+    return culprit;
 }
 
 bool etcd_trial_start(const struct server_binary *binary, struct etcd_file *file)

@@ -162,6 +162,20 @@ static bool read_environment(struct unit *unit, const json_t *item)
     return is_good;
 }
 
+/* /etc/default/etcd has the same name as etcd's binary, and often as a folder. */
+static bool is_text_file(const char *path)
+{
+    char head[64];
+    FILE *file = fopen(path, "rbe");
+    if (!file) {
+        return false;
+    }
+    size_t size = fread(head, 1, sizeof head, file);
+    bool is_text = ferror(file) == 0 && !memchr(head, '\0', size);
+    (void)fclose(file);
+    return is_text;
+}
+
 /* A unit that was copied from its host has its file beside it. */
 static bool read_environment_file(struct unit *unit, const json_t *item)
 {
@@ -171,7 +185,7 @@ static bool read_environment_file(struct unit *unit, const json_t *item)
     const char *own = file->path ? file->path : "";
     char path[PATH_MAX];
     (void)snprintf(path, sizeof path, "%.*s%s", (int)(basename(own) - own), own, basename(named));
-    if (access(path, R_OK) != 0 || strcmp(path, own) == 0 || access(path, X_OK) == 0) {
+    if (strcmp(path, own) == 0 || !is_text_file(path)) {
         (void)snprintf(path, sizeof path, "%s", named);
     }
     if (!file->path || access(path, F_OK) != 0) {
@@ -220,29 +234,55 @@ static bool expand_word(struct unit *unit, uint32_t line, const char *word, stru
     return true;
 }
 
-static bool read_command(struct unit *unit, const json_t *item)
+/* A shell also expands "$NAME" within a word, which systemd writes as "${NAME}". */
+static void add_shell_word(struct server_arguments *words, const char *word)
 {
-    static const char *const programs[] = {"etcd", "*/etcd", "*/etcd-[0-9v]*", NULL};
-    struct server_arguments written = {0};
-    struct server_arguments words = {0};
-    uint32_t line = line_of(item);
-    size_t prefix_size = strspn(text_of(item), "-@:+!");
-    bool is_good = split(unit, line, text_of(item) + prefix_size, &written);
-    if (is_good && (written.count == 0 || !etcd_name_matches(written.items[0], programs))) {
-        is_good = etcd_file_fail(unit->file, line,
-                                 "ExecStart: expected etcd itself as the program; a script or a container "
-                                 "needs --compose");
+    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+    char *out = sim_allocate(TEXT_BYTES);
+    for (const char *at = word; *at != '\0'; at++) {
+        size_t size = *at == '$' && at > word ? strspn(at + 1, letters) : 0;
+        append(out, at, 1);
+        if (size > 0) {
+            append(out, "{", 1);
+            append(out, at + 1, size);
+            append(out, "}", 1);
+            at += size;
+        }
     }
-    bool has_own_name = memchr(text_of(item), '@', prefix_size) != NULL;
-    for (uint32_t i = 1 + has_own_name; is_good && i < written.count; i++) {
-        is_good = expand_word(unit, line, written.items[i], &words);
+    server_arguments_add(words, "%s", out);
+    free(out);
+}
+
+/* Replaces `sh -c "NAME=VALUE exec etcd FLAG"` by the words of that one command, and takes its variables. */
+static bool unwrap_shell(struct unit *unit, uint32_t line, struct server_arguments *words)
+{
+    static const char *const shells[] = {"sh", "*/sh", "bash", "*/bash", "*/dash", NULL};
+    if (words->count != 3 || !etcd_name_matches(words->items[0], shells) ||
+        strcmp(words->items[1], "-c") != 0) {
+        return true;
     }
-    for (uint32_t i = 0; is_good && i < words.count; i++) {
-        is_good = etcd_file_add_word(unit->file, line, i > 0 ? words.items[i - 1] : "", words.items[i]);
+
+    struct server_arguments inner = {0};
+    bool is_simple = !strpbrk(words->items[2], ";&|<>");
+    bool is_good = split(unit, line, words->items[2], &inner);
+    server_arguments_release(words);
+    for (uint32_t i = 0; is_good && is_simple && i < inner.count; i++) {
+        char *word = inner.items[i];
+        char *equals = words->count == 0 ? strchr(word, '=') : NULL;
+        if (equals) {
+            *equals = '\0';
+            is_simple = strncmp(word, "ETCD_", strlen("ETCD_")) != 0 || !strpbrk(equals + 1, "$`");
+            (void)json_object_set_new_nocheck(unit->variables, word, new_item(equals + 1, line));
+        } else if (words->count > 0 || strcmp(word, "exec") != 0) {
+            is_simple = !strchr(word, '`') && !strstr(word, "$(");
+            add_shell_word(words, word);
+        }
     }
-    server_arguments_release(&written);
-    server_arguments_release(&words);
-    return is_good;
+    server_arguments_release(&inner);
+    return is_good &&
+           (is_simple ||
+            etcd_file_fail(unit->file, line,
+                           "ExecStart: expected one simple command in the shell; a script needs --compose"));
 }
 
 /* A variable that only supplies words to the command line is no setting of its own. */
@@ -258,6 +298,32 @@ static bool add_variables(struct unit *unit, const json_t *command)
             is_good = etcd_file_add_variable(unit->file, line_of(item), name, text_of(item));
         }
     }
+    return is_good;
+}
+
+static bool read_command(struct unit *unit, const json_t *item)
+{
+    static const char *const programs[] = {"etcd", "*/etcd", "*/etcd-[0-9v]*", NULL};
+    struct server_arguments written = {0};
+    struct server_arguments words = {0};
+    uint32_t line = line_of(item);
+    size_t prefix_size = strspn(text_of(item), "-@:+!");
+    bool is_good = split(unit, line, text_of(item) + prefix_size, &written) &&
+                   unwrap_shell(unit, line, &written) && add_variables(unit, item);
+    if (is_good && (written.count == 0 || !etcd_name_matches(written.items[0], programs))) {
+        is_good = etcd_file_fail(unit->file, line,
+                                 "ExecStart: expected etcd itself as the program; a script or a container "
+                                 "needs --compose");
+    }
+    bool has_own_name = memchr(text_of(item), '@', prefix_size) != NULL;
+    for (uint32_t i = 1 + has_own_name; is_good && i < written.count; i++) {
+        is_good = expand_word(unit, line, written.items[i], &words);
+    }
+    for (uint32_t i = 0; is_good && i < words.count; i++) {
+        is_good = etcd_file_add_word(unit->file, line, i > 0 ? words.items[i - 1] : "", words.items[i]);
+    }
+    server_arguments_release(&written);
+    server_arguments_release(&words);
     return is_good;
 }
 
@@ -278,7 +344,7 @@ static bool apply(struct unit *unit)
                               count);
     }
     const json_t *command = json_array_get(unit->commands, 0);
-    return is_good && add_variables(unit, command) && read_command(unit, command);
+    return is_good && read_command(unit, command);
 }
 
 bool etcd_file_parse_unit(struct etcd_file *file, const char *text)

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/statistics/worst.h"
+
+#include "sim/base/nearest.h"
+#include "sim/campaign/counts.h"
+#include "sim/campaign/memory.h"
+#include "sim/script/bounds.h"
+#include "sim/script/inputs.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+bool campaign_has_strict_bounds(const struct campaign_tally *tally)
+{
+    return campaign_count(tally, 1, SCRIPT_STRICT_BOUNDS, NULL) > 0;
+}
+
+bool campaign_bound_binds(const struct campaign_tally *tally, const struct script_expect *row)
+{
+    return !tally->is_shard && script_bound_binds(tally->scenario, row, campaign_has_strict_bounds(tally));
+}
+
+void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
+{
+    for (uint32_t slot = 0; slot < tally->scenario->expect_count; slot++) {
+        const struct script_expect *row = &tally->scenario->expects[slot];
+        double value = script_bound_value(row, outcome->metrics, outcome->metric_count);
+        if (!script_bound_binds(tally->scenario, row, true) || !script_bound_is_broken(row, value)) {
+            continue;
+        }
+
+        if (!tally->worst) {
+            tally->worst = campaign_alloc(tally->scenario->expect_count * sizeof tally->worst[0]);
+        }
+        double low;
+        double high;
+        script_bound_limits(row, &low, &high);
+        double excess = fmax(low - value, value - high);
+        if (excess > tally->worst[slot].value) {
+            tally->worst[slot] = (struct campaign_point){.seed = seed, .value = excess};
+        }
+    }
+}
+
+const struct campaign_point *campaign_worst_of(const struct campaign_tally *tally,
+                                               const struct script_expect *row)
+{
+    for (uint32_t slot = 0; tally->worst && slot < tally->scenario->expect_count; slot++) {
+        if (&tally->scenario->expects[slot] == row && tally->worst[slot].value > 0) {
+            return &tally->worst[slot];
+        }
+    }
+    return NULL;
+}
+
+bool campaign_lacks_metric(const struct campaign_tally *tally)
+{
+    const char *name = NULL;
+    return tally->unused_input && script_input_of(tally->unused_input, &name) == SCRIPT_INPUT_METRIC;
+}
+
+const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name)
+{
+    const char **names = campaign_alloc((tally->metric_count + 1) * sizeof *names);
+    for (size_t i = 0; i < tally->metric_count; i++) {
+        names[i] = tally->metrics[i].name;
+    }
+    const char *nearest = sim_nearest(name, names, tally->metric_count);
+    free(names);
+    return nearest;
+}

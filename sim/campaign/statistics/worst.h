@@ -1,0 +1,20 @@
+/* For a scenario's bounds: the runs that break them most, and metrics that no run has recorded. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_STATISTICS_WORST_H
+#define SIM_CAMPAIGN_STATISTICS_WORST_H
+
+#include "sim/campaign/statistics/tally.h"
+
+bool campaign_has_strict_bounds(const struct campaign_tally *tally);
+/* Does the row apply to however many runs the tally has? */
+bool campaign_bound_binds(const struct campaign_tally *tally, const struct script_expect *row);
+void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome);
+/* Returns NULL if no single run breaks the row. */
+const struct campaign_point *campaign_worst_of(const struct campaign_tally *tally,
+                                               const struct script_expect *row);
+/* Is the tally's unused input a metric? */
+bool campaign_lacks_metric(const struct campaign_tally *tally);
+/* The recorded metric whose name is closest, or NULL. */
+const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name);
+
+#endif

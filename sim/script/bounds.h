@@ -1,0 +1,20 @@
+/* The rows of a scenario's `expect`, as they apply to a single run. Needs no interpreter. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_BOUNDS_H
+#define SIM_SCRIPT_BOUNDS_H
+
+#include "sim/script/script.h"
+
+/* The inclusive limits; infinite where the row has none. */
+void script_bound_limits(const struct script_expect *row, double *low, double *high);
+/* Is this value outside the limits, and not merely short of one that further runs may reach? */
+bool script_bound_is_broken(const struct script_expect *row, double value);
+/* Does the row apply to any number of runs? Otherwise it is an estimate, which a small sample may miss by chance. */
+bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row,
+                        bool is_strict);
+/* The row's statistic over these values; NAN if none is of its metric. */
+double script_bound_value(const struct script_expect *row, const struct script_metric *metrics,
+                          uint32_t count);
+const char *script_figure_metric(const struct script_figure *figure);
+
+#endif

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/strict/calls.h"
+
+#include "sim/script/diagnostics/operand.h"
+
+bool script_token_is_among(const struct script_token *token, const char *const *names)
+{
+    for (; *names; names++) {
+        if (script_token_is(token, *names)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct base_bytes only_result(struct base_bytes function)
+{
+    static const char *const head[] = {"function", "(", ")", "return"};
+    struct base_bytes result = {.data = function.data};
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, function);
+    for (size_t i = 0; i < sizeof head / sizeof head[0]; i++) {
+        struct script_token token = script_scan(&scanner);
+        if (!script_token_is(&token, head[i])) {
+            return result;
+        }
+    }
+    (void)script_operands_returned(function, &result);
+    return result;
+}
+
+bool script_assertion_call_read(const struct script_token *before, const struct script_token *token,
+                                struct script_scanner after, struct script_assertion_call *out)
+{
+    static const char *const immediate[] = {"expect", "assert", NULL};
+    static const char *const polls[] = {"eventually", "always", NULL};
+    static const char *const of_other_function[] = {".", ":", "function", NULL};
+    bool is_poll = script_token_is_among(token, polls);
+    if (!(is_poll || script_token_is_among(token, immediate)) ||
+        script_token_is_among(before, of_other_function)) {
+        return false;
+    }
+    struct script_token bracket = script_scan(&after);
+    if (!script_token_is(&bracket, "(")) {
+        return false;
+    }
+
+    struct base_bytes first = script_scan_argument(&after);
+    *out = (struct script_assertion_call){.name = *token,
+                                          .is_poll = is_poll,
+                                          .condition = first,
+                                          .end = after.at};
+    if (is_poll) {
+        out->condition = only_result(first);
+    } else if (after.text.data[after.at - 1] == ',') {
+        out->message = script_scan_argument(&after);
+    }
+    return true;
+}
+
+struct script_suffix script_suffix_of(struct base_bytes expression)
+{
+    static const char *const links[] = {".", ":", "(", "{", "[", NULL};
+    const struct script_suffix none = {.field.kind = SCRIPT_TOKEN_END, .method.kind = SCRIPT_TOKEN_END};
+    struct script_suffix suffix = none;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    struct script_scanner scanner;
+    int depth = 0;
+    script_scanner_init(&scanner, expression);
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         depth += script_token_nests(&token), before = token, token = script_scan(&scanner)) {
+        if (depth > 0) {
+            continue;
+        }
+        if (script_token_is_keyword(&token) ||
+            (token.kind == SCRIPT_TOKEN_MARK && !script_token_is_among(&token, links))) {
+            return none;
+        }
+
+        bool is_arguments = suffix.method.kind == SCRIPT_TOKEN_NAME && suffix.method.start == before.start;
+        if (!is_arguments) {
+            suffix = none;
+        }
+        if (script_token_is(&before, ".")) {
+            suffix.field = token;
+        } else if (script_token_is(&before, ":")) {
+            suffix.method = token;
+        }
+    }
+    return suffix;
+}

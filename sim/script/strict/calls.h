@@ -1,0 +1,30 @@
+/* Finds the assertions in a scenario's source. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_STRICT_CALLS_H
+#define SIM_SCRIPT_STRICT_CALLS_H
+
+#include "sim/script/diagnostics/source.h"
+
+struct script_assertion_call {
+    struct script_token name;
+    bool is_poll; /* eventually or always. */
+    /* Parts of the source. That of a poll is empty unless its function consists of one `return`. */
+    struct base_bytes condition;
+    struct base_bytes message; /* Empty if there is none. */
+    size_t end;                /* The offset after the first argument. */
+};
+
+/* Does `token` begin one? `before` precedes it, and `after` stands behind it. */
+bool script_assertion_call_read(const struct script_token *before, const struct script_token *token,
+                                struct script_scanner after, struct script_assertion_call *out);
+/* `names` ends with NULL. */
+bool script_token_is_among(const struct script_token *token, const char *const *names);
+
+/* What an expression like `a.b:c(…)` ends with. Both are SCRIPT_TOKEN_END if it has an operator. */
+struct script_suffix {
+    struct script_token field;
+    struct script_token method;
+};
+struct script_suffix script_suffix_of(struct base_bytes expression);
+
+#endif

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/strict/evaluated.h"
+
+#include "sim/script/inputs.h"
+#include "sim/script/strict/calls.h"
+
+#include <stdio.h>
+
+/* In the run's arena. */
+struct script_evaluated {
+    const struct script_source *source;
+    uint32_t first_line, last_line;
+    bool lines[]; /* By line. */
+};
+
+void script_evaluated_begin(lua_State *lua)
+{
+    struct script_run *run = script_state_of(lua)->run;
+    lua_Debug function;
+    lua_pushvalue(lua, -1);
+    (void)lua_getinfo(lua, ">S", &function);
+    const struct script_source *source = script_source_named(run->state->sources, function.source);
+    if (!source) {
+        return;
+    }
+
+    size_t size = sizeof *run->evaluated + (size_t)function.lastlinedefined + 1;
+    run->evaluated = memset(base_arena_alloc(run->arena, size), 0, size);
+    run->evaluated->source = source;
+    run->evaluated->first_line = (uint32_t)function.linedefined;
+    run->evaluated->last_line = (uint32_t)function.lastlinedefined;
+}
+
+void script_evaluated_note(lua_State *lua)
+{
+    struct script_evaluated *evaluated = script_state_of(lua)->run->evaluated;
+    lua_Debug frame;
+    /* The callers count too, since a scenario may wrap expect in a function of that name. */
+    for (int level = 1; evaluated && lua_getstack(lua, level, &frame) == 1; level++) {
+        (void)lua_getinfo(lua, "Sl", &frame);
+        if (script_source_named(script_state_of(lua)->sources, frame.source) == evaluated->source &&
+            (uint32_t)frame.currentline <= evaluated->last_line) {
+            evaluated->lines[frame.currentline] = true;
+        }
+    }
+}
+
+/* Triggers and claims have their own accounts of whether they ran. */
+static bool opens_conditional(const struct script_token *before, const struct script_token *token)
+{
+    static const char *const with_callback[] = {"at", "when", "claim", NULL};
+    return script_token_is(token, "if") ||
+           (script_token_is(token, "(") && script_token_is_among(before, with_callback));
+}
+
+void script_evaluated_count(const struct script_run *run)
+{
+    const struct script_evaluated *evaluated = run->evaluated;
+    if (!evaluated) {
+        return;
+    }
+
+    struct script_scanner scanner;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    int conditional_depth = 0;
+    script_scanner_init(&scanner, base_buffer_view(&evaluated->source->text));
+    for (struct script_token token = script_scan(&scanner);
+         token.kind != SCRIPT_TOKEN_END && token.line <= evaluated->last_line;
+         before = token, token = script_scan(&scanner)) {
+        struct script_assertion_call call;
+        if (token.line < evaluated->first_line) {
+            continue;
+        }
+        if (conditional_depth > 0 || opens_conditional(&before, &token)) {
+            conditional_depth += script_token_nests(&token);
+        } else if (script_assertion_call_read(&before, &token, scanner, &call) &&
+                   !base_bytes_equal(call.condition, base_bytes_of("false"))) {
+            char name[256];
+            (void)snprintf(name, sizeof name, "line %u of \"%.150s\"", (unsigned)token.line,
+                           run->scenario->name);
+            script_input_count(run, SCRIPT_INPUT_ASSERTION, name, evaluated->lines[token.line]);
+        }
+    }
+}

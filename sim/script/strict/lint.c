@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/strict/lint.h"
+
+#include "sim/script/diagnostics/operand.h"
+#include "sim/script/strict/calls.h"
+
+#include <ctype.h>
+#include <stdarg.h>
+
+void script_lint_report(struct script_lint *lint, const char *path, uint32_t line, const char *format, ...)
+{
+    char text[400];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+
+    if (lint->out) {
+        fprintf(lint->out, "%s:%u: warning: %s\n", path, (unsigned)line, text);
+    } else if (lint->error[0] == '\0') {
+        (void)snprintf(lint->error, sizeof lint->error, "%.600s:%u: %s", path, (unsigned)line, text);
+    }
+}
+
+static struct script_token token_at(struct base_bytes text, size_t at)
+{
+    return script_scan(&(struct script_scanner){.text = text, .at = at, .line = 1});
+}
+
+static struct base_bytes text_of(struct base_bytes term, const struct script_operand *operand)
+{
+    return (struct base_bytes){term.data + operand->start, operand->end - operand->start};
+}
+
+/* Arithmetic and concatenation give numbers and strings. */
+static bool is_computed(struct base_bytes value)
+{
+    static const char *const operators[] = {"#", "+", "-", "*", "/", "//", "%", "..", NULL};
+    int depth = 0;
+    for (struct script_token token = token_at(value, 0); token.kind != SCRIPT_TOKEN_END;
+         token = token_at(value, token.end)) {
+        if (depth == 0 && script_token_is_among(&token, operators)) {
+            return true;
+        }
+        depth += script_token_nests(&token);
+    }
+    return false;
+}
+
+static bool is_true_value(struct base_bytes value)
+{
+    struct script_token first = token_at(value, 0);
+    return first.kind == SCRIPT_TOKEN_NUMBER || first.kind == SCRIPT_TOKEN_STRING ||
+           script_token_is(&first, "true") || script_token_is(&first, "{") || is_computed(value);
+}
+
+static bool is_true_comparison(struct base_bytes left, const struct script_token *mark,
+                               struct base_bytes right)
+{
+    static const char *const reflexive[] = {"==", "<=", ">=", NULL};
+    static const char *const counts[] = {"count", "ok", "failed", "unknown", "offered", NULL};
+    struct script_suffix suffix = script_suffix_of(left);
+    bool is_variable = suffix.field.kind == SCRIPT_TOKEN_NAME || token_at(left, 0).end == left.size;
+    if (is_variable && !memchr(left.data, '(', left.size) && base_bytes_equal(left, right)) {
+        return script_token_is_among(mark, reflexive);
+    }
+
+    bool is_length = left.data[0] == '#' && !is_computed((struct base_bytes){left.data + 1, left.size - 1});
+    return (is_length || script_token_is_among(&suffix.field, counts)) && script_token_is(mark, ">=") &&
+           base_bytes_equal(right, base_bytes_of("0"));
+}
+
+static bool is_true_term(struct base_bytes term)
+{
+    struct script_operand operands[SCRIPT_OPERANDS_MAX];
+    size_t count = script_operands(term, 0, term.size, operands);
+    if (count == 0 || operands[0].start != token_at(term, 0).start) { /* It may be negated. */
+        return false;
+    }
+    if (count == 2 && operands[0].is_left) {
+        struct script_token mark = token_at(term, operands[0].end);
+        return is_true_comparison(text_of(term, &operands[0]), &mark, text_of(term, &operands[1]));
+    }
+    return count == 1 && !operands[0].is_left && is_true_value(text_of(term, &operands[0]));
+}
+
+/* One true alternative is enough, as in `role == "leader" or "follower"`. */
+static bool cannot_fail(struct base_bytes condition)
+{
+    size_t start = 0;
+    int depth = 0;
+    for (struct script_token token = token_at(condition, 0); token.kind != SCRIPT_TOKEN_END;
+         token = token_at(condition, token.end)) {
+        if (depth == 0 && script_token_is(&token, "or")) {
+            if (is_true_term((struct base_bytes){condition.data + start, token.start - start})) {
+                return true;
+            }
+            start = token.end;
+        }
+        depth += script_token_nests(&token);
+    }
+    return is_true_term((struct base_bytes){condition.data + start, condition.size - start});
+}
+
+static bool names_duration(const struct script_token *token)
+{
+    static const char *const endings[] = {"_gap", "_time", "latency"};
+    static const char *const names[] = {"now", "p50", "p99", NULL};
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        size_t size = strlen(endings[i]);
+        if (token->text.size >= size &&
+            memcmp(token->text.data + token->text.size - size, endings[i], size) == 0) {
+            return true;
+        }
+    }
+    return script_token_is_among(token, names);
+}
+
+/* For `now() - began < 3000` and `of = "write_gap", max = 3000`. `text` is the condition, or the rest of the source. */
+static void lint_limit(struct script_lint *lint, const char *path, uint32_t line, struct base_bytes text)
+{
+    enum { SUSPICIOUS_DIGITS = 3 };
+    static const char *const resets[] = {"and", "or", "*", "/", "//", NULL};
+    static const char *const ends[] = {",", "}", "and", "or", NULL};
+    bool is_duration = false;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    for (struct script_token token = token_at(text, 0);
+         token.kind != SCRIPT_TOKEN_END && !script_token_is(&token, "}");
+         before = token, token = token_at(text, token.end)) {
+        bool is_count = base_bytes_equal(token.text, base_bytes_of("count"));
+        is_duration =
+            (is_duration || names_duration(&token)) && !script_token_is_among(&token, resets) && !is_count;
+        bool is_limit = script_token_is(&token, "<") || script_token_is(&token, "<=") ||
+                        (script_token_is(&before, "max") && script_token_is(&token, "="));
+        if (!is_duration || !is_limit) {
+            continue;
+        }
+
+        struct script_token number = token_at(text, token.end);
+        struct script_token next = token_at(text, number.end);
+        size_t digits = 0;
+        while (digits < number.text.size && isdigit(number.text.data[digits])) {
+            digits++;
+        }
+        if (digits >= SUSPICIOUS_DIGITS &&
+            (next.kind == SCRIPT_TOKEN_END || script_token_is_among(&next, ends))) {
+            script_lint_report(lint, path, line,
+                               "the limit %.*s has no unit, and so is in seconds; write *ms or *s",
+                               (int)number.text.size, (const char *)number.text.data);
+        }
+    }
+}
+
+void script_lint_assertions(struct script_lint *lint, const struct script_source *source)
+{
+    struct script_scanner scanner;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    script_scanner_init(&scanner, base_buffer_view(&source->text));
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         before = token, token = script_scan(&scanner)) {
+        struct script_assertion_call call;
+        bool is_assertion = script_assertion_call_read(&before, &token, scanner, &call);
+        if (is_assertion) {
+            lint_limit(lint, source->path, token.line, call.condition);
+        } else if (script_token_is(&before, "of") && script_token_is(&token, "=")) {
+            lint_limit(lint, source->path, token.line,
+                       (struct base_bytes){scanner.text.data + token.end, scanner.text.size - token.end});
+        }
+
+        if (is_assertion && cannot_fail(call.condition)) {
+            script_lint_report(lint, source->path, token.line,
+                               "the assertion cannot fail: its condition is true for any values");
+        } else if (script_token_is(&before, "expect") &&
+                   (script_token_is(&token, "{") || token.kind == SCRIPT_TOKEN_STRING)) {
+            script_lint_report(lint, source->path, token.line,
+                               "the assertion cannot fail: write expect(condition), or expect = { {…} } "
+                               "beside run for a bound");
+        }
+    }
+}
+
+/* A name after one of these tokens cannot continue an expression. */
+static bool ends_statement(const struct script_token *token)
+{
+    static const char *const endings[] = {")",    "}",      "]",    ";",     "end", "do", "then",
+                                          "else", "repeat", "true", "false", "nil", NULL};
+    return script_token_is_among(token, endings) ||
+           (token->kind != SCRIPT_TOKEN_MARK && !script_token_is_keyword(token));
+}
+
+/* The scanner stands before the arguments. */
+static bool discards_deadline(struct script_scanner scanner)
+{
+    bool has_within = false;
+    int depth = 0;
+    struct script_token token;
+    do {
+        token = script_scan(&scanner);
+        has_within |= script_token_is(&token, "within");
+        depth += script_token_nests(&token);
+    } while (depth > 0 && token.kind != SCRIPT_TOKEN_END);
+
+    token = script_scan(&scanner);
+    return has_within && !script_token_is(&token, ":") && !script_token_is(&token, ".");
+}
+
+void script_lint_deadlines(struct script_lint *lint, const struct script_source *source)
+{
+    static const char *const methods[] = {"add_member", "remove_member", "change_members", "restore", "exec",
+                                          "lock",       "elect",         "next",           NULL};
+    struct script_scanner scanner;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    script_scanner_init(&scanner, base_buffer_view(&source->text));
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         before = token, token = script_scan(&scanner)) {
+        if (token.kind != SCRIPT_TOKEN_NAME || !ends_statement(&before)) {
+            continue;
+        }
+        struct script_scanner ahead = scanner;
+        struct script_token colon = script_scan(&ahead);
+        struct script_token method = script_scan(&ahead);
+        if (script_token_is(&colon, ":") && script_token_is_among(&method, methods) &&
+            discards_deadline(ahead)) {
+            script_lint_report(lint, source->path, token.line,
+                               "%.*s reports a missed deadline in its result, which is discarded; pass it to "
+                               "expect, or assign it to _",
+                               (int)method.text.size, (const char *)method.text.data);
+        }
+    }
+}

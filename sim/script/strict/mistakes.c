@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/strict/mistakes.h"
+
+#include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/file.h"
+#include "sim/script/inputs.h"
+#include "sim/script/run.h"
+#include "sim/target/target.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+bool script_is_strict(const struct script_state *state)
+{
+    if (sim_target_or_default(state->sources->target)->is_strict) {
+        return true;
+    }
+    if (state->run) {
+        return state->run->scenario->is_strict;
+    }
+    const struct script_reading *reading = state->reading;
+    return reading && !reading->adding && script_get(reading->file, reading->wanted)->is_strict;
+}
+
+void script_mistake(lua_State *lua, const char *format, ...)
+{
+    const struct script_state *state = script_state_of(lua);
+    if (!state->run && !state->reading) {
+        return;
+    }
+
+    char text[400];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+
+    if (script_is_strict(state)) {
+        script_doom(lua, SCRIPT_WRONG, "%s", text);
+    }
+    script_warn(lua, text);
+}
+
+bool script_deadlines_bind(const struct script_scenario *scenario)
+{
+    return !script_scenario_is_fuzzer(scenario) || scenario->is_strict;
+}
+
+bool script_has_deadline(lua_State *lua, int index)
+{
+    if (!lua_istable(lua, index)) {
+        return false;
+    }
+    bool is_given = lua_getfield(lua, index, "within") != LUA_TNIL;
+    lua_pop(lua, 1);
+    return is_given && script_deadlines_bind(script_state_of(lua)->run->scenario);
+}

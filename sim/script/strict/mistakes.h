@@ -1,0 +1,16 @@
+/* A likely mistake in a scenario is an error in a strict run, and a warning in any other. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_STRICT_MISTAKES_H
+#define SIM_SCRIPT_STRICT_MISTAKES_H
+
+#include "sim/script/state.h"
+
+bool script_is_strict(const struct script_state *state);
+/* Reports one at the scenario's current line. Drivers and catalogues share the sandbox, and are not checked. */
+void script_mistake(lua_State *lua, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Not in a fuzzer, which uses `within` only to limit its retries under random faults. */
+bool script_deadlines_bind(const struct script_scenario *scenario);
+/* Is the table at `index` one with the option `within`, after which even a success is a failure? */
+bool script_has_deadline(lua_State *lua, int index);
+
+#endif

@@ -1,0 +1,194 @@
+/* Selects the places in a source that get a probe. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/diagnostics/operand.h"
+#include "sim/script/strict/calls.h"
+#include "sim/script/strict/probes.h"
+
+#include <stdio.h>
+
+struct placer {
+    struct base_bytes source;
+    script_probe_inserter insert;
+    void *context;
+};
+
+static size_t offset_of(const struct placer *placer, struct base_bytes part)
+{
+    return (size_t)(part.data - placer->source.data);
+}
+
+static void open_probe(const struct placer *placer, size_t at, const char *before, enum script_probe kind,
+                       const char *after)
+{
+    char text[32];
+    (void)snprintf(text, sizeof text, "%s" SCRIPT_PROBE "(%d)|%s", before, (int)kind, after);
+    placer->insert(placer->context, at, true, text);
+}
+
+static void probe_value(const struct placer *placer, struct base_bytes value, enum script_probe kind)
+{
+    open_probe(placer, offset_of(placer, value), "(", kind, "(");
+    placer->insert(placer->context, offset_of(placer, value) + value.size, false, "))");
+}
+
+static void probe_comparison(const struct placer *placer, const struct script_token *mark,
+                             enum script_probe kind)
+{
+    placer->insert(placer->context, mark->start, false, "|" SCRIPT_PROBE);
+    open_probe(placer, mark->end, "", kind, "");
+}
+
+static bool follows_not(struct base_bytes condition, size_t start)
+{
+    struct script_scanner scanner;
+    bool is_not = false;
+    script_scanner_init(&scanner, (struct base_bytes){condition.data, start});
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        if (!script_token_is(&token, "(")) {
+            is_not = script_token_is(&token, "not");
+        }
+    }
+    return is_not;
+}
+
+/* `ok, err = f()` followed by `expect(ok, err)`: after a success, `err` may be a record or a count. */
+static bool is_second_result(struct base_bytes source, const struct script_assertion_call *call)
+{
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, call->message);
+    struct script_token name = script_scan(&scanner);
+    if (script_token_is(&name, "tostring")) {
+        return true;
+    }
+    if (name.kind != SCRIPT_TOKEN_NAME || name.end != call->message.size) {
+        return false;
+    }
+
+    script_scanner_init(&scanner, (struct base_bytes){source.data, call->name.start});
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        if (base_bytes_equal(token.text, call->condition)) {
+            struct script_scanner ahead = scanner;
+            struct script_token comma = script_scan(&ahead);
+            if (script_token_is(&comma, ",") && base_bytes_equal(script_scan(&ahead).text, name.text)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void probe_assertion(const struct placer *placer, const struct script_assertion_call *call)
+{
+    static const char *const reads[] = {"get", "elected", "ttl", NULL};
+    static const char *const never_false[] = {"count",   "status",  "ok",   "failed",
+                                              "unknown", "offered", "role", NULL};
+    struct script_operand operands[SCRIPT_OPERANDS_MAX];
+    size_t count = script_operands(call->condition, 0, call->condition.size, operands);
+    for (const struct script_operand *operand = operands; operand < operands + count; operand++) {
+        if (operand->is_left || operand->is_right) {
+            continue;
+        }
+        struct base_bytes value = {call->condition.data + operand->start, operand->end - operand->start};
+        struct script_suffix suffix = script_suffix_of(value);
+        bool is_negated = follows_not(call->condition, operand->start);
+        if (is_negated && script_token_is_among(&suffix.method, reads)) {
+            probe_value(placer, value, SCRIPT_PROBE_READ);
+        } else if (!is_negated && count == 1 && script_token_is_among(&suffix.field, never_false)) {
+            probe_value(placer, value, SCRIPT_PROBE_FIELD);
+            return;
+        }
+    }
+
+    bool is_one_value = count == 1 && operands[0].start == 0;
+    if (is_one_value && call->message.size > 0 && !is_second_result(placer->source, call)) {
+        size_t start = offset_of(placer, call->condition);
+        placer->insert(placer->context, start + call->condition.size, false, "|" SCRIPT_PROBE);
+        probe_value(placer, call->message, SCRIPT_PROBE_MESSAGE);
+    }
+}
+
+/* Returns SCRIPT_PROBE_COUNT unless the name is that of a field with a fixed set, which lacks the literal. */
+static enum script_probe set_without(const struct script_token *name, const struct script_token *literal)
+{
+    static const char *const fields[SCRIPT_PROBE_COUNT] = {[SCRIPT_PROBE_ROLE] = "role",
+                                                           [SCRIPT_PROBE_EVENT] = "type",
+                                                           [SCRIPT_PROBE_ALARM] = "alarm",
+                                                           [SCRIPT_PROBE_CODE] = "code"};
+    for (enum script_probe set = SCRIPT_PROBE_ROLE; set < SCRIPT_PROBE_COUNT; set++) {
+        if (literal->kind == SCRIPT_TOKEN_STRING && script_token_is(name, fields[set]) &&
+            !script_probe_set_has(set, literal->text)) {
+            return set;
+        }
+    }
+    return SCRIPT_PROBE_COUNT;
+}
+
+/* For `x.role == "name"` and `"name" == x.role`. The scanner stands behind the operator. */
+static enum script_probe compared_set(const struct script_token *left, struct script_scanner scanner)
+{
+    struct script_token right = script_scan(&scanner);
+    if (left->kind != SCRIPT_TOKEN_STRING) {
+        return set_without(left, &right);
+    }
+    for (struct script_token dot = script_scan(&scanner); script_token_is(&dot, ".");
+         dot = script_scan(&scanner)) {
+        right = script_scan(&scanner);
+    }
+    return set_without(&right, left);
+}
+
+/* Lua reads a local only after the right operand, so a probe would miss what a call there assigns to it. */
+static bool may_change_left(struct base_bytes source, const struct script_token *left, size_t end)
+{
+    bool is_variable = left->kind == SCRIPT_TOKEN_NAME && source.data[left->start - 1] != '.';
+    const uint8_t *rest = source.data + left->end;
+    return is_variable && (memchr(rest, '(', end - left->end) || memchr(rest, '{', end - left->end));
+}
+
+static bool would_clash(struct script_scanner scanner)
+{
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        if (script_token_is(&token, SCRIPT_PROBE) || script_token_is(&token, "__bor")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void script_probes_place(struct base_bytes source, size_t from, script_probe_inserter insert, void *context)
+{
+    const struct placer placer = {source, insert, context};
+    struct script_scanner scanner = {.text = source, .at = from, .line = 1};
+    if (would_clash(scanner)) {
+        return;
+    }
+
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    size_t assertion_end = 0;
+    bool is_negated = false;
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         before = token, token = script_scan(&scanner)) {
+        struct script_assertion_call call;
+        if (script_assertion_call_read(&before, &token, scanner, &call)) {
+            assertion_end = call.end;
+            is_negated = call.condition.size > strlen("not") && follows_not(call.condition, strlen("not "));
+            probe_assertion(&placer, &call);
+        } else if (script_token_is(&token, "==") || script_token_is(&token, "~=")) {
+            enum script_probe set = compared_set(&before, scanner);
+            struct script_scanner ahead = scanner;
+            bool is_error_with_text =
+                script_token_is(&before, "err") && script_scan(&ahead).kind == SCRIPT_TOKEN_STRING;
+            bool asserts_difference =
+                token.start < assertion_end && (is_negated || script_token_is(&token, "~="));
+            if (set != SCRIPT_PROBE_COUNT) {
+                probe_comparison(&placer, &token, set);
+            } else if (is_error_with_text ||
+                       (asserts_difference && !may_change_left(source, &before, assertion_end))) {
+                probe_comparison(&placer, &token, SCRIPT_PROBE_UNEQUAL);
+            }
+        }
+    }
+}

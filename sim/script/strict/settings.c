@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/strict/settings.h"
+
+#include "sim/script/bounds.h"
+#include "sim/script/inputs.h"
+#include "sim/script/needs.h"
+#include "sim/script/strict/mistakes.h"
+#include "sim/world/client/load.h"
+#include "sim/world/evidence/intent.h"
+#include "sim/world/fault_spans.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static void count_named(const struct script_run *run, enum script_input input, const char *name, bool is_used)
+{
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "\"%.100s\" of \"%.150s\"", name, run->scenario->name);
+    script_input_count(run, input, text, is_used);
+}
+
+/* --- the size of the cluster --- */
+
+/* kubeadm's first member lists only itself, so the user can state the size. Returns 0 without a list of members. */
+static uint32_t stated_size(const struct script_state *state)
+{
+    uint32_t size = sim_target_or_default(state->sources->target)->configured_members;
+    for (uint32_t i = 0; size > 0 && i < state->param_count; i++) {
+        if (strcmp(state->params[i].name, "members") == 0) {
+            size = (uint32_t)strtoul(state->params[i].value, NULL, 10);
+        }
+    }
+    return size;
+}
+
+void script_settings_check_size(lua_State *lua, const struct sim_options *options)
+{
+    if (stated_size(script_state_of(lua)) == 1 && options->cluster.members > 1) {
+        script_doom(lua, SCRIPT_INAPPLICABLE,
+                    "needs %u members, but the file of --server-config describes one; if more have joined, "
+                    "add --param members=N",
+                    (unsigned)options->cluster.members);
+    }
+}
+
+static void count_size(const struct script_run *run)
+{
+    uint32_t size = stated_size(run->state);
+    const struct sim_cluster_options *cluster = &sim_world_options(run->world)->cluster;
+    if (size == 0) {
+        return;
+    }
+
+    char text[16];
+    bool is_same = cluster->members == size || cluster->members + cluster->learners == size;
+    (void)snprintf(text, sizeof text, "%u", (unsigned)size);
+    script_input_count(run, SCRIPT_INPUT_SIZE, text, is_same);
+    script_input_count(run, SCRIPT_INPUT_PARAM, "members", true);
+    if (!is_same) {
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "--server-config: the scenario ran %u members instead of %s", (unsigned)cluster->members,
+                    text);
+    }
+}
+
+/* --- options --- */
+
+static void count_option(const struct script_run *run, const char *name, bool is_set)
+{
+    if (!is_set) {
+        return;
+    }
+    /* Claims are written for all targets. */
+    if (sim_intends(run->world, SIM_INTENT_IGNORED_OPTION) || run->scenario->claims[0]) {
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "the target ignores the option %s", name);
+    } else {
+        count_named(run, SCRIPT_INPUT_OPTION, name, false);
+    }
+}
+
+static void count_server_options(const struct script_run *run, const struct sim_cluster_options *own,
+                                 const struct sim_cluster_options *usual)
+{
+    count_option(run, "memory", own->memory_bytes != usual->memory_bytes);
+    count_option(run, "thread_delay", own->thread_delay_ns != usual->thread_delay_ns);
+    count_option(run, "tcp_split", own->tcp_split_ppm != usual->tcp_split_ppm);
+    count_option(run, "socket_buffer", own->socket_buffer_bytes != usual->socket_buffer_bytes);
+    count_option(run, "ordered_names", own->has_ordered_names);
+    count_option(run, "strict_names", own->has_strict_names);
+    count_option(run, "compaction_batch", own->compaction_batch != usual->compaction_batch);
+    count_option(run, "date", own->date[0] != '\0');
+}
+
+static void count_options(const struct script_run *run)
+{
+    static struct sim_options usual; /* Too large to fill in every run. */
+    if (usual.limit_ns == 0) {
+        sim_options_init(&usual);
+    }
+
+    const struct sim_options *own = sim_world_options(run->world);
+    count_option(run, "auth_token", !own->cluster.auth && own->cluster.auth_jwt);
+    count_option(run, "auth_ttl",
+                 !own->cluster.auth && own->cluster.auth_ttl_ns != usual.cluster.auth_ttl_ns);
+    if (sim_target_can(own->target, SIM_CAN_PROCESSES)) {
+        count_option(run, "cpu",
+                     own->cpu.message_ns != usual.cpu.message_ns || own->cpu.entry_ns != usual.cpu.entry_ns ||
+                         own->cpu.request_ns != usual.cpu.request_ns);
+        return;
+    }
+
+    count_server_options(run, &own->cluster, &usual.cluster);
+    for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
+        if (own->has_member[member]) {
+            count_server_options(run, &own->member[member], &usual.cluster);
+        }
+    }
+}
+
+/* --- metrics --- */
+
+static void count_metric(const struct script_run *run, const char *name)
+{
+    bool is_recorded = false;
+    for (uint32_t i = 0; i < run->metric_count && !is_recorded; i++) {
+        is_recorded = strcmp(run->metrics[i].name, name) == 0;
+    }
+    count_named(run, SCRIPT_INPUT_METRIC, name, is_recorded);
+}
+
+static void count_metrics(const struct script_run *run)
+{
+    const struct script_scenario *scenario = run->scenario;
+    bool is_strict = script_is_strict(run->state);
+    if (is_strict && scenario->expect_count > 0) {
+        check_tally(sim_world_check(run->world), SCRIPT_STRICT_BOUNDS, 1);
+    }
+
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct script_expect *row = &scenario->expects[i];
+        bool may_be_absent = strcmp(row->stat, "count") == 0 && !is_strict;
+        if (!may_be_absent &&
+            script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
+            count_metric(run, row->of);
+        }
+    }
+    for (uint32_t i = 0; i < scenario->figure_count; i++) {
+        const struct script_figure *figure = &scenario->figures[i];
+        if (script_point_fits(scenario, run->options->point, figure->where, figure->where_count)) {
+            count_metric(run, script_figure_metric(figure));
+        }
+    }
+}
+
+void script_settings_count(const struct script_run *run)
+{
+    count_size(run);
+    if (run->is_trial) {
+        return;
+    }
+    count_metrics(run);
+    if (script_is_fuzzer(run)) {
+        return;
+    }
+
+    count_options(run);
+    for (uint32_t i = 0; !sim_intent_is_inferred(run->world) && i < run->sometimes_count; i++) {
+        count_named(run, SCRIPT_INPUT_SOMETIMES, run->sometimes[i].name, run->sometimes[i].was_true);
+    }
+}
+
+/* --- faults --- */
+
+static bool is_cut(enum sim_fault_kind kind)
+{
+    return kind == SIM_KIND_ISOLATE || kind == SIM_KIND_PARTITION || kind == SIM_KIND_CUT ||
+           kind == SIM_KIND_DELAY;
+}
+
+static bool are_down_during(struct sim_machine_set side, const struct sim_fault_span *cut,
+                            const struct sim_fault_span *spans, uint32_t count)
+{
+    uint64_t down = 0;
+    for (const struct sim_fault_span *span = spans; span < spans + count; span++) {
+        bool is_down = span->kind == SIM_KIND_CRASH || span->kind == SIM_KIND_POWER_OFF;
+        if (is_down && span->from_ns <= cut->from_ns && span->to_ns >= cut->to_ns) {
+            down |= span->machines.members;
+        }
+    }
+    return side.members != 0 && (side.members & ~down) == 0 && side.clients == 0 && side.applications == 0;
+}
+
+static void check_loads(const struct script_run *run)
+{
+    struct sim_load_counts counts;
+    uint32_t slot = 0;
+    bool has_success = false;
+    while (!has_success && sim_loads_counts(run->world, slot, &counts)) {
+        has_success = counts.ok > 0;
+        slot++;
+    }
+    if (slot == 0) {
+        return;
+    }
+
+    if (!has_success) {
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "no request of a load succeeded before the scenario ended");
+    }
+    if (!sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_FAILED_REQUESTS) &&
+        !sim_intends(run->world, SIM_INTENT_NO_QUORUM)) {
+        script_input_count(run, SCRIPT_INPUT_WORKLOAD, "load", has_success);
+    }
+}
+
+static void check_cuts(const struct script_run *run)
+{
+    if (sim_fault_total(run->world) == 0) {
+        return;
+    }
+
+    uint32_t count = 0;
+    const struct sim_fault_span *spans = sim_fault_spans(run->world, &count);
+    bool has_any = false;
+    bool has_effect = false;
+    for (const struct sim_fault_span *span = spans; span < spans + count && !has_effect; span++) {
+        if (is_cut(span->kind) || span->kind == SIM_KIND_PAUSE) {
+            has_any = true;
+            has_effect = span->from_ns < sim_world_now(run->world) &&
+                         !are_down_during(span->machines, span, spans, count) &&
+                         !are_down_during(span->peers, span, spans, count);
+        }
+    }
+
+    if (has_any && !has_effect) {
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "a cut or pause changed nothing: it began as the scenario ended, or its member was down");
+    }
+    if (has_any && !sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
+        count_named(run, SCRIPT_INPUT_OWN_FAULT, "cut or pause", has_effect);
+    }
+}
+
+void script_settings_check_faults(const struct script_run *run)
+{
+    if (!script_is_fuzzer(run) && !run->is_trial) {
+        check_loads(run);
+        check_cuts(run);
+    }
+}

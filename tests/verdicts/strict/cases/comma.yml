@@ -1,0 +1,3 @@
+name: a,b
+heartbeat-interval: 500
+election-timeout: 5000

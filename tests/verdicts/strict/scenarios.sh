@@ -1,0 +1,110 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# scenarios.sh PROGRAM: a scenario's own checks can fail, and correct scenarios pass.
+set -eu
+here=$(realpath "$(dirname "$0")")
+# shellcheck source=tests/helpers.sh
+. "$here/../../helpers.sh"
+cp -r "$here/cases/." .
+
+# both FILE PLAIN STRICT TEXT: the statuses without and with --strict. What only --strict refuses gets a warning.
+both() {
+    ends "$2" run "$1" --seeds 2 --jobs 1 -q
+    if [ "$2 $3" = "0 2" ]; then
+        has "^$1:[0-9]*: warning: " said
+    elif [ "$3" = 0 ] && grep warning said; then
+        fail "a correct scenario got a warning"
+    fi
+    ends_saying "$3" "$4" run "$1" --seeds 2 --jobs 1 --strict
+}
+
+sed -n 's/ | /|/g; s/^== //p' "$here/mistakes.txt" | while IFS='|' read -r name statuses text options; do
+    test_case "$name"
+    {
+        echo "scenario 'case' { $options run = function(c)"
+        echo "local leader, cli = c:await_leader(), c:client() cli:put('k', 'v')"
+        awk -v heading="== $name |" '/^== / { is_case = index($0, heading) == 1; next } is_case' "$here/mistakes.txt"
+        echo "end }"
+    } >case.lua
+    both case.lua "${statuses% *}" "${statuses#* }" "$text"
+done
+
+while read -r name plain strict text; do
+    test_case "$name"
+    both "$name.lua" "$plain" "$strict" "$text"
+done <<'END'
+late-success 1 1 found it true after 5
+load-outage 1 1 load.unknown = 200
+silent-deadline 1 1 timeout
+misspelt-field 0 2 unknown field "success"
+misspelt-role 0 2 did you mean "leader"
+expect-two-values 0 2 compare it
+returns-false 0 2 run returned false
+undefined-variable 0 2 "old" is not defined
+when-never-true 0 2 unknown role "master"
+count-as-condition 0 2 even 0 is true
+failed-read-as-absence 0 2 the read failed
+unrelated-assertion 0 3 no_quorum
+idle-stall 0 3 idle_fault
+plain-assert 0 3 failed_requests
+cut-as-last-statement 0 3 changed nothing
+cut-of-dead-member 0 3 changed nothing
+load-in-outage 0 3 no request of a load succeeded
+END
+
+test_case "the leader can be replaced"
+ends 0 run replace-leader.lua --seeds 20 --strict
+gives 0 'voters  *5  *3  *3' run replace-leader-unasserted.lua --seeds 5
+
+test_case "a broken bound fails with any number of seeds, and its worst seed replays as failing"
+for stat in median p99 mean max; do
+    ends 1 run gate.lua --seeds 2 --param stat=$stat -q --junit j.xml --db gate.db
+    has '<failure' j.xml
+    seed=$(sed -n 's/.*worst: seed //p' said)
+    says "replay gate.lua --seed $seed"
+    ends_saying 1 "expected $stat of write_gap to be at most 3" replay gate.lua --seed "$seed" --param stat=$stat
+done
+ends_saying 1 "worst: seed $seed" merge gate.db -o merged.db
+sed 's/max = 3/max = 30/' gate.lua >wide.lua
+ends 0 run wide.lua --seeds 2 --strict
+ends 0 replay wide.lua --seed 1
+
+test_case "the runs decide whether a metric is recorded"
+ends_saying 2 'did you mean "write_gap"' run gate.lua --seeds 1 --param of=write_gap_s -q
+ends 0 sweep tuning.lua --trials 1 --tables -o figures --strict
+sed s/write_gap/write_gaps/ tuning.lua >misspelt.lua
+ends_saying 2 'did you mean "write_gap"' sweep misspelt.lua --trials 1
+
+test_case "every call with within has a deadline"
+cp "$here/deadlines.lua" .
+sed -nE 's/^[A-Z_]+\([a-z_]+, "([a-z_:]+)[({][^"]*within=.*/\1/p' "$here/../../../sim/script/api.def" >calls
+has c:add_member calls
+while read -r call; do has "^case(\"$call\"" deadlines.lua; done <calls
+sed -n 's/^API_OPTION(\([a-z_]*\), within, "duration".*/\1/p' "$here/../../../sim/script/api.def" |
+    sed 's/^member_/m:/; s/^application_/a:/' | while read -r call; do has "^case(\".*$call\"" deadlines.lua; done
+ends_saying 1 ' 0 held, 12 did not' run deadlines.lua --seeds 1
+is "violations" 12 "$(grep -c '^  violated' said)"
+ends_saying 0 ' 12 held' run deadlines.lua --seeds 1 --param within=60
+
+test_case "a first guess runs after one message"
+ends 0 run first-guesses/4-partition.lua --seeds 2 --strict
+while IFS='|' read -r name advice correction; do
+    ends_saying 2 "$advice" run "first-guesses/$name.lua" --seeds 1
+    sed "$correction" "first-guesses/$name.lua" >corrected.lua
+    ends 0 run corrected.lua --seeds 1 --strict
+done <<'END'
+1-follower|did you mean "crash"|s/kill/crash/g
+3-majority|did you mean c:members()|s/c\.members/c:members()/
+5-bootstrap|"none"|s/start = false/start = "none"/
+7-fencing|sleep(d) and cli:resume()|s/a:pause(10.s)/a:pause() sleep(10*s) a:resume()/
+8-slowdisk|m:disk{sync = d}|s/slow_disk(200.ms)/disk { sync = 100*ms }/
+END
+ends_saying 2 'election = 1000*ms' run first-guesses/2-leader.lua
+
+test_case "a request to a dead member is explained and shrunk"
+ends 1 run dead-endpoint.lua --seeds 30
+has 'timeout.*sent to m., which is down' said
+seed=$(sed -n 's/^scenario .*, seed //p' said | head -n 1)
+ends 1 shrink dead-endpoint.lua --seed "$seed" -o small.lua
+ends 1 run small.lua --seed "$seed"
+finish

@@ -1,0 +1,51 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# servers.sh PROGRAM: deadlines, configuration files and known bugs on real servers.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../../server/common.sh"
+cp -r "$here/cases/." .
+
+one_seed() { ends_saying "$@" --server etcd --server-binary "$etcd" --seeds 1; }
+
+test_case "the deadlines of programs"
+for call in c:exec a:await m:await; do
+    one_seed 1 "$call" run "$here/deadlines.lua" --scenario "$call" --program sh --program sleep
+    one_seed 0 held run "$here/deadlines.lua" --scenario "$call" --program sh --program sleep --param within=60
+done
+one_seed 1 timeout run silent-deadline.lua
+
+test_case "a known bug excuses only what concerns its lease, and says so"
+one_seed 1 'expected c:http' run known-then-http.lua --known shipped
+one_seed 1 'expected load.ok' run known-then-load.lua --known shipped
+one_seed 1 'lock: two holders' run known-then-two-holders.lua --known shipped
+one_seed 0 'excused this failure' run known-then-key.lua --known shipped -q
+
+test_case "the size of the user's cluster"
+one_seed 3 'describes one' run holds.lua --server-config one-member.yaml
+one_seed 0 held run holds.lua --server-config one-member.yaml --param members=3
+one_seed 3 'no run had that many' run holds.lua --server-config one-member.yaml --param members=5
+
+test_case "units"
+one_seed 0 'applied election-timeout (line 2), heartbeat-interval' run holds.lua --server-config shell.service
+sed 's/ etcd/ true; etcd/' shell.service >script.service
+one_seed 2 'one simple command' run holds.lua --server-config script.service
+echo ETCD_ELECTION_TIMEOUT=2000 >settings
+chmod 755 settings
+one_seed 0 'applied election-timeout' run holds.lua --server-config optional.service
+
+test_case "a refusal names the setting that causes it"
+one_seed 2 'comma.yml:1: name' run holds.lua --server-config comma.yml
+
+test_case "the current folder does not replace the shipped catalogue"
+if [ -d "$(dirname "$faultline")/../scenarios" ]; then
+    mkdir -p scenarios/servers/etcd
+    echo 'error "another release"' >scenarios/servers/etcd/known_bugs.lua
+    one_seed 0 held run holds.lua
+fi
+
+test_case "a power loss that cannot reach the data proves nothing"
+cd outside-data
+ends_saying 3 'in /tmp/log' run put.lua --server base.lua --server-args "elsewhere pidfile" --exhaust power_off
+ends 0 run put.lua --server base.lua --server-args pidfile --exhaust power_off
+finish
