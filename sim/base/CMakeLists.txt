@@ -16,6 +16,7 @@ faultline_sources(sim
         pcg.cpp
         preemption.c
         random.c
+        tcp_congestion.c
     HEADERS
         affinity.h
         dist.h

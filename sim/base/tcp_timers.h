@@ -5,11 +5,16 @@
 
 #include <stdint.h>
 
-#define SIM_TCP_JIFFY_NS UINT64_C(4000000) /* HZ=250, as on Debian. */
+#define SIM_TCP_JIFFY_NS UINT64_C(4000000)        /* HZ=250, as on Debian. */
+#define SIM_TCP_TIMER_MARGIN_NS UINT64_C(2000000) /* TCP_TIMEOUT_MIN_US */
 #define SIM_TCP_TIMEOUT_MIN_NS UINT64_C(200000000)
 #define SIM_TCP_TIMEOUT_MAX_NS UINT64_C(120000000000)
 
 enum { SIM_TCP_DATA_RETRIES = 15 }; /* tcp_retries2: a transfer fails after about 16 minutes. */
+
+/* A send buffer has room for twice the congestion window, at 4,352 bytes of kernel memory for each segment
+ * (tcp_sndbuf_expand). It decides when a write to a silent peer blocks. */
+enum { SIM_TCP_INITIAL_WINDOW = 10 /* RFC 6928 */, SIM_TCP_BUFFER_BYTES_PER_SEGMENT = 2 * 4352 };
 
 /* RFC 6298 §5.5: each expiry doubles the timeout, which Linux keeps in whole jiffies. */
 static inline uint64_t sim_tcp_backed_off(uint64_t timeout_ns, uint32_t backoff)

@@ -87,8 +87,9 @@ set(sources
     net/rights.c
     net/socket.c
     net/tcp.c
-    net/tcp_input.c
+        net/tcp_input.c
     net/tcp_output.c
+        net/tcp_sender.c
     net/udp.c
     net/unix.c
     proc/machine.c

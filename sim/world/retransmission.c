@@ -1,14 +1,16 @@
-/* Cores exchange messages, not packets, so this file has TCP's timers without its windows or sequence numbers.
+/* Cores exchange messages, not packets, so this file has TCP's timing without its segments or sequence numbers.
  *
  * With `tcp`, every frame travels to the end of its link, where it meets cuts, loss and machines without power.
- * If it or its acknowledgement is dropped there, that direction of its connection gets a *stall*: a timer, and
- * a queue of the frames that the receiver cannot have yet. Without `tcp`, only the MTU starts a stall.
+ * If it or its acknowledgement is dropped there, that direction of its connection gets a *stall*: a timer, a
+ * congestion window, and a queue of the frames that the receiver cannot have yet. Without `tcp`, only the MTU
+ * starts a stall.
  *
- *   no stall --drop--> OPEN --timer: a tail-loss probe--> PROBED --timer--> TIMED_OUT --timer: back off--.
- *       ^----------------'--------- all is acknowledged ----'------------------'  ^----------------------'
+ *   IDLE --a drop--> OPEN --a tail-loss probe--> PROBED --a timeout--> TIMED_OUT, with a window of one packet
+ *                      '--a later frame is acknowledged--> RECOVERING --^
  *
- * Until the first timeout, new frames are still sent, and the acknowledgement of one reveals the loss at once
- * (RFC 8985). Afterwards only the timer helps, however long ago the fault has ended.
+ * Each state returns to IDLE when all is acknowledged. Once the window is full, only the timer helps, however
+ * long ago the fault has ended. An idle stall is freed at once, except on a lossy link, where its small window
+ * makes the next loss worse.
  *
  * Like etcd's rafthttp, peers have one connection for entries and one for other messages. They reconnect as soon
  * as they can, and drop messages while they have no connection. Cores that need ordered delivery have only one.
@@ -19,6 +21,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/retransmission.h"
 
+#include "sim/base/tcp_congestion.h"
 #include "sim/base/tcp_timers.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/flow_control.h"
@@ -29,6 +32,10 @@ enum { HEADER_BYTES = 52 }; /* IPv4, and TCP with timestamps. */
 
 /* etcd 3.5 has no read timeout, so TCP keepalive ends a silent connection: 30 s, then nine probes 15 s apart. */
 #define KEEPALIVE_NS UINT64_C(165000000000)
+
+#define IDLE_NS UINT64_C(2000000000) /* An idle stall is forgotten after this long without a drop. */
+
+enum stall_state { STALL_IDLE, STALL_OPEN, STALL_PROBED, STALL_RECOVERING, STALL_TIMED_OUT };
 
 struct sim_stall {
     struct sim_stall *next;  /* Of the same link. */
@@ -47,8 +54,14 @@ struct sim_stall {
     uint32_t count;
     uint32_t sent_count; /* The first of them are in flight; sent_count <= count. */
 
+    enum stall_state state;
+    uint32_t in_flight; /* Unacknowledged packets, including those that have been delivered. */
+    uint64_t oldest_ns; /* When the first of them was sent. */
+    struct sim_round_trip trip;
+    struct sim_congestion congestion;
+
     uint64_t progress_ns;
-    uint32_t expiries; /* Since then: 0 is OPEN, 1 is PROBED, and more is TIMED_OUT. */
+    uint32_t backoff;
     uint64_t timer;
     uint64_t timer_ns;
 };
@@ -185,6 +198,42 @@ static bool is_closed(const struct sim_stall *stall)
            world->now_ns >= stall->progress_ns + silence_limit_ns(world, stall->link);
 }
 
+/* Whether the core accepts Raft's messages in any order, as rafthttp's several connections require. */
+static bool is_like_rafthttp(const struct sim_world *world)
+{
+    return sim_world_can(world, SIM_CAN_RAFT_MESSAGES) && sim_world_can(world, SIM_CAN_DATAGRAMS);
+}
+
+static bool is_proposal(const struct sim_frame *frame)
+{
+    return frame->message && frame->message->kind == WIRE_RAFT && frame->message->raft.type == RAFT_MSG_PROP;
+}
+
+static bool lacks_leader(struct sim_machine *member)
+{
+    struct sim_member_view view;
+    sim_member_view(member->world, member->number, false, &view);
+    return view.alive && view.leader == 0;
+}
+
+/* rafthttp sets forwarded proposals aside until their receiver knows a leader. A deposed leader thus passes on
+ * those that reach it after a cut, although they are ahead of the new leader's first heartbeat. */
+static void hand_over(struct sim_machine *receiver, struct sim_frame *frame)
+{
+    struct sim_world *world = receiver->world;
+    bool may_wait = is_proposal(frame) && sim_retransmission_is_on(world) && is_like_rafthttp(world);
+    if (may_wait) { /* The core, unlike etcd, refuses a proposal that names another member than its sender. */
+        frame->message->raft.from = frame->message->from;
+    }
+    if (may_wait && frame->attempts < UINT8_MAX && lacks_leader(receiver)) {
+        frame->attempts++;
+        sim_push(world, world->now_ns + receiver->options.heartbeat_ns / 2, SIM_ITEM_FRAME, frame->to, frame,
+                 0);
+    } else {
+        sim_machine_deliver(receiver, frame);
+    }
+}
+
 /* --- stalls --- */
 
 static void append(struct sim_stall *stall, struct sim_frame *frame)
@@ -242,7 +291,8 @@ static void stall_free(struct sim_world *world, struct sim_stall *stall)
 
 static void abandon(struct sim_world *world, struct sim_stall *stall)
 {
-    if (!are_peers(stall->sender, stall->receiver) && client_link(stall)->stream == stall->connection) {
+    bool is_clients = !are_peers(stall->sender, stall->receiver);
+    if (is_clients && client_link(stall)->stream == stall->connection) {
         client_link(stall)->stream_cuts--; /* sim_stream_arrive turns its next frame into a reset. */
     }
     disturb(stall);
@@ -276,8 +326,11 @@ static void await_timeout(struct sim_world *world, struct sim_stall *stall)
     sim_random_init(&phase, world->seed, stall->sender->number, stall->sender_life + 1, SIM_FOR_CORRUPT);
     uint64_t uptime_ns = world->now_ns + sim_random_below(&phase, SIM_TCP_TIMEOUT_MAX_NS);
 
-    uint32_t backoff = stall->expiries > 0 ? stall->expiries - 1 : 0; /* The probe doubles nothing. */
-    uint64_t timeout_ns = sim_tcp_backed_off(round_trip_ns(world, stall) + SIM_TCP_TIMEOUT_MIN_NS, backoff);
+    uint64_t timeout_ns = sim_tcp_backed_off(sim_round_trip_timeout(&stall->trip), stall->backoff);
+    uint64_t probe_ns = sim_round_trip_probe_delay(&stall->trip, stall->in_flight);
+    if (stall->state == STALL_OPEN && probe_ns < timeout_ns) {
+        timeout_ns = probe_ns;
+    }
     set_timer(world, stall, sim_tcp_timer_delay(uptime_ns, timeout_ns), on_timeout);
 }
 
@@ -294,24 +347,83 @@ static bool resend(struct sim_world *world, struct sim_stall *stall)
             return false;
         }
         disturb(stall);
-        sim_machine_deliver(stall->receiver, take_first(stall));
+        hand_over(stall->receiver, take_first(stall));
     }
     return true;
+}
+
+static bool is_lossy(const struct sim_world *world, const struct sim_link *link)
+{
+    const struct sim_link_options *options = sim_options_of(world, link);
+    return options->loss_ppm != 0 || options->corrupt_ppm != 0;
+}
+
+static void on_idle(void *context)
+{
+    struct sim_stall *stall = context;
+    assert(stall->count == 0);
+    stall->timer = 0;
+    stall_free(stall->sender->world, stall);
+}
+
+/* All that was in flight is acknowledged, `trip_ns` after it was sent. May free the stall. */
+static void acknowledge(struct sim_world *world, struct sim_stall *stall, uint64_t trip_ns)
+{
+    assert(stall->sent_count == 0);
+    sim_round_trip_sample(&stall->trip, trip_ns, true);
+    if (stall->state != STALL_RECOVERING) {
+        sim_congestion_grow(&stall->congestion, stall->in_flight, stall->in_flight, world->now_ns);
+    }
+    stall->backoff = 0;
+    stall->in_flight = 0;
+    stall->progress_ns = world->now_ns;
+
+    if (stall->count > 0) {
+        stall->state = STALL_OPEN;
+        stall->sent_count = stall->count;
+        stall->in_flight = 1;
+        stall->oldest_ns = world->now_ns;
+        set_timer(world, stall, round_trip_ns(world, stall), on_acknowledgement);
+    } else if (!is_lossy(world, stall->link) &&
+               !is_lossy(world, link_between(stall->receiver, stall->sender))) {
+        stall_free(world, stall);
+    } else if (stall->state != STALL_IDLE) {
+        stall->state = STALL_IDLE;
+        set_timer(world, stall, IDLE_NS, on_idle);
+    }
+}
+
+static void begin_repair(struct sim_stall *stall, enum stall_state state)
+{
+    if (stall->state == STALL_OPEN || stall->state == STALL_PROBED) {
+        sim_congestion_reduce(&stall->congestion);
+    }
+    stall->state = state;
 }
 
 static void retransmit(struct sim_world *world, struct sim_stall *stall)
 {
     if (is_closed(stall)) {
         abandon(world, stall);
-    } else if (!resend(world, stall) || !packet_passes(stall->receiver, stall->sender, NULL)) {
-        await_timeout(world, stall);
-    } else if (stall->count == 0) {
-        stall_free(world, stall);
+    } else if (resend(world, stall) && packet_passes(stall->receiver, stall->sender, NULL)) {
+        acknowledge(world, stall, round_trip_ns(world, stall));
     } else {
-        stall->expiries = 0;
-        stall->progress_ns = world->now_ns;
-        stall->sent_count = stall->count;
+        await_timeout(world, stall);
+    }
+}
+
+/* The probe repeats the last packet. If an earlier one is missing, it only reveals that. */
+static void probe(struct sim_world *world, struct sim_stall *stall)
+{
+    stall->state = STALL_PROBED;
+    if (stall->sent_count <= 1 || stall->in_flight == 1) {
+        retransmit(world, stall);
+    } else if (packet_passes(stall->sender, stall->receiver, stall->last) &&
+               packet_passes(stall->receiver, stall->sender, NULL)) {
+        begin_repair(stall, STALL_RECOVERING);
         set_timer(world, stall, round_trip_ns(world, stall), on_acknowledgement);
+    } else {
+        await_timeout(world, stall);
     }
 }
 
@@ -342,18 +454,23 @@ static void on_timeout(void *context)
     struct sim_stall *stall = context;
     struct sim_world *world = stall->sender->world;
     stall->timer = 0;
-    if (stall->expiries > SIM_TCP_DATA_RETRIES && !is_closed(stall)) {
+    assert(stall->state != STALL_IDLE);
+    if (stall->state == STALL_OPEN) {
+        probe(world, stall);
+    } else if (stall->backoff == SIM_TCP_DATA_RETRIES && !is_closed(stall)) {
         give_up(world, stall);
-        return;
+    } else {
+        begin_repair(stall, STALL_TIMED_OUT);
+        stall->congestion.window = 1;
+        stall->in_flight = 1;
+        stall->backoff++;
+        retransmit(world, stall);
     }
-    stall->expiries++;
-    retransmit(world, stall);
 }
 
 static bool is_bulk(const struct sim_world *world, const struct sim_link *link, const struct sim_frame *frame)
 {
-    return sim_world_can(world, SIM_CAN_RAFT_MESSAGES) && sim_world_can(world, SIM_CAN_DATAGRAMS) &&
-           sim_flow_is_bulk(link, frame);
+    return is_like_rafthttp(world) && sim_flow_is_bulk(link, frame);
 }
 
 static struct sim_stall *stall_new(struct sim_world *world, struct sim_link *link,
@@ -380,7 +497,9 @@ static struct sim_stall *stall_new(struct sim_world *world, struct sim_link *lin
         world->stalls->newer = stall;
     }
     world->stalls = stall;
-    await_timeout(world, stall);
+    sim_congestion_init(&stall->congestion);
+    sim_round_trip_sample(&stall->trip, round_trip_ns(world, stall), false);
+    stall->trip.margin_ns = SIM_TCP_TIMEOUT_MIN_NS; /* As after many equal samples. */
     return stall;
 }
 
@@ -402,6 +521,19 @@ static struct sim_stall *find_stall(struct sim_world *world, struct sim_link *li
     return found;
 }
 
+/* The packet or its acknowledgement was dropped. */
+static void note_unacknowledged(struct sim_world *world, struct sim_stall *stall)
+{
+    if (stall->state == STALL_IDLE) {
+        stall->state = STALL_OPEN;
+        stall->oldest_ns = world->now_ns;
+    }
+    stall->in_flight++;
+    if (stall->state == STALL_OPEN && stall->in_flight <= 2) { /* A second packet advances the probe. */
+        await_timeout(world, stall);
+    }
+}
+
 /* A frame's first transmission. `stall` is NULL if all earlier frames are acknowledged. */
 static void transmit(struct sim_world *world, struct sim_stall *stall, struct sim_frame *frame)
 {
@@ -419,11 +551,16 @@ static void transmit(struct sim_world *world, struct sim_stall *stall, struct si
     if (!stall && !is_acknowledged) {
         stall = stall_new(world, link, frame);
     }
+    if (!is_acknowledged) {
+        note_unacknowledged(world, stall);
+    }
     if (arrives && (!stall || stall->count == 0)) {
         if (stall && is_acknowledged) {
-            stall_free(world, stall);
+            uint64_t waited_ns = stall->state == STALL_OPEN ? world->now_ns - stall->oldest_ns : 0;
+            stall->in_flight++;
+            acknowledge(world, stall, waited_ns + round_trip_ns(world, stall));
         }
-        sim_machine_deliver(receiver, frame);
+        hand_over(receiver, frame);
         return;
     }
 
@@ -433,6 +570,7 @@ static void transmit(struct sim_world *world, struct sim_stall *stall, struct si
     uint64_t delay_ns = round_trip_ns(world, stall);
     bool can_repair = is_acknowledged && !is_oversized(world, link, stall->first);
     if (can_repair && world->now_ns + delay_ns < stall->timer_ns) {
+        begin_repair(stall, STALL_RECOVERING);
         set_timer(world, stall, delay_ns, on_acknowledgement);
     }
 }
@@ -442,10 +580,15 @@ void sim_retransmission_arrive(struct sim_world *world, struct sim_frame *frame)
     assert(!frame->is_packet);
     struct sim_machine *sender = world->machines[frame->from];
     struct sim_machine *receiver = world->machines[frame->to];
+    if (frame->attempts > 0) { /* It has crossed the link before, and was set aside. */
+        hand_over(receiver, frame);
+        return;
+    }
+
     struct sim_stall *stall = find_stall(world, link_between(sender, receiver), frame);
     if (!stall && are_peers(sender, receiver) && !has_peer_connection(sender, receiver, frame)) {
         sim_frame_free(world, frame);
-    } else if (stall && stall->expiries > 1) {
+    } else if (stall && (stall->in_flight >= stall->congestion.window || stall->sent_count < stall->count)) {
         append(stall, frame);
         disturb(stall);
     } else {

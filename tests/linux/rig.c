@@ -61,8 +61,14 @@ static void post(struct rig *rig, struct rig_machine *to, struct base_bytes byte
         (struct rig_packet){NULL, rig->now_ns + DELAY_NS + sim_random_below(&rig->random, rig->jitter_ns), to,
                             bytes.size};
     memcpy(packet->bytes, bytes.data, bytes.size);
+    packet->time_ns += rig->delay_ns;
+    if (rig->bandwidth != 0) {
+        rig->free_ns = rig->free_ns > rig->now_ns ? rig->free_ns : rig->now_ns;
+        rig->free_ns += bytes.size * RIG_SECOND / rig->bandwidth;
+        packet->time_ns += rig->free_ns - rig->now_ns;
+    }
     if (sim_random_ppm(&rig->random, rig->damage_ppm)) {
-        uint64_t bit = sim_random_below(&rig->random, 8 * (bytes.size < 64 ? bytes.size : 64));
+        uint64_t bit = sim_random_below(&rig->random, 8 * (bytes.size < 88 ? bytes.size : 88));
         packet->bytes[bit / 8] ^= 1 << bit % 8;
     }
     struct rig_packet **link = &rig->packets;
@@ -79,6 +85,7 @@ static void transmit(void *context, uint32_t address, struct base_bytes bytes)
     struct rig *rig = from->rig;
     uint32_t number = address - FIRST_ADDRESS;
     rig->packet_count++;
+    rig->byte_count += bytes.size;
     if (number >= RIG_MACHINE_COUNT || from->is_cut || rig->machines[number].is_cut ||
         sim_random_ppm(&rig->random, rig->loss_ppm)) {
         return;

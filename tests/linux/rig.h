@@ -42,6 +42,10 @@ struct rig {
     uint32_t loss_ppm;          /* Also the chance of a duplicate. */
     uint32_t damage_ppm;
     uint64_t jitter_ns;
+    uint64_t delay_ns;  /* Added to every packet's. */
+    uint64_t bandwidth; /* Bytes per second, of one queue for all packets; 0: no limit. */
+    uint64_t free_ns;   /* When that queue is empty. */
+    uint64_t byte_count;
     uint64_t packet_count;
     bool (*hook)(struct rig_machine *machine, const struct linux_call *call);
     bool is_stopped; /* By the hook. */

@@ -114,6 +114,8 @@ Test(linux_tcp, a_paused_reader_closes_the_window_without_a_timeout, .init = sta
 
 Test(linux_tcp, a_round_trip_takes_two_packets, .init = start, .fini = stop)
 {
+    send_text("x"); /* Neither end knows yet that the connection is interactive. */
+    cr_assert_eq(ms_until(&client.has_data), 0);
     uint64_t before = rig->packet_count;
     for (int i = 0; i < 10; i++) {
         send_text("x");
@@ -128,11 +130,96 @@ Test(linux_tcp, retransmissions_back_off_and_give_up, .init = start, .fini = sto
     send_text("x");
     rig_run(rig, NULL, 4 * RIG_SECOND);
     server->is_cut = false;
-    cr_assert_eq(ms_until(&client.has_data) / 100, 22); /* 0.2 + 0.4 + 0.8 + 1.6 + 3.2 s */
+    /* A probe after 204 ms, then five timeouts that double from 204 ms. The timer wheel adds up to 360 ms. */
+    uint64_t resumed_ms = 4000 + ms_until(&client.has_data);
+    cr_assert(resumed_ms >= 32 * 204 && resumed_ms <= 32 * 204 + 360);
     server->is_cut = true;
     send_text("y");
-    cr_assert_eq(ms_until(&client.is_closed) / 10000, 92); /* tcp_retries2: 924.6 s */
+    uint64_t failed_s = ms_until(&client.is_closed) / 1000;
+    cr_assert(failed_s >= 924 && failed_s <= 950); /* tcp_retries2: 924.6 s, and the rounding of each timer */
     cr_assert_eq(client.error, ETIMEDOUT);
+}
+
+enum { MSS = 1448 };
+
+/* The paused server reads nothing, so the data flows one way. */
+static void send_one_way(size_t size)
+{
+    linux_kernel_pause(server->kernel, true);
+    linux_connection_send(client.connection, (struct base_bytes){large, size});
+}
+
+Test(linux_tcp, a_reader_that_does_not_reply_acknowledges_at_once, .init = start, .fini = stop)
+{
+    for (int i = 0; i < 40; i++) { /* More than the 16 quick acknowledgements of a new connection. */
+        send_text("x");
+        rig_run(rig, NULL, RIG_MS);
+        uint64_t before = rig->packet_count;
+        rig_run(rig, NULL, 100 * RIG_MS);
+        cr_assert(client.has_data);
+        cr_assert_eq(rig->packet_count, before);
+    }
+}
+
+Test(linux_tcp, slow_start_doubles_ten_segments_and_restarts_after_a_pause, .init = start, .fini = stop)
+{
+    rig->delay_ns = RIG_MS;
+    for (int transfer = 0; transfer < 2; transfer++) {
+        uint64_t before = server->tapped[LINUX_TAP_DELIVERED];
+        send_one_way(200 * MSS);
+        rig_run(rig, NULL, 2 * RIG_MS);
+        cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED] - before, 10 * MSS);
+        rig_run(rig, NULL, 2 * RIG_MS);
+        cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED] - before, 30 * MSS);
+        rig_run(rig, NULL, 5 * RIG_SECOND);
+    }
+}
+
+Test(linux_tcp, a_timeout_restarts_from_one_segment, .init = start, .fini = stop)
+{
+    server->is_cut = true;
+    send_one_way(200 * MSS);
+    rig_run(rig, NULL, 100 * RIG_MS);
+    server->is_cut = false;
+    rig->delay_ns = RIG_MS;
+    for (int step = 0; step < 1000 && server->tapped[LINUX_TAP_DELIVERED] == 0; step++) {
+        rig_run(rig, NULL, RIG_MS / 2);
+    }
+    cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED], MSS);
+    rig_run(rig, NULL, 3 * RIG_MS);
+    cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED], 3 * MSS);
+}
+
+Test(linux_tcp, a_later_packet_reveals_a_loss_before_the_timeout, .init = start, .fini = stop)
+{
+    server->is_cut = true;
+    send_text("x");
+    server->is_cut = false;
+    send_text("y");
+    cr_assert_lt(ms_until(&client.has_data), 10);
+}
+
+Test(linux_tcp, a_probe_repairs_the_loss_of_the_last_packets, .init = start, .fini = stop)
+{
+    server->is_cut = true;
+    send_text("x");
+    send_text("y");
+    server->is_cut = false;
+    cr_assert_lt(ms_until(&client.has_data), 20);
+}
+
+Test(linux_tcp, a_slow_link_is_kept_busy_but_not_with_copies)
+{
+    enum { SIZE = 1000000 };
+    for (uint64_t bandwidth = 8000; bandwidth <= 2048000; bandwidth *= 4) {
+        start();
+        rig->bandwidth = bandwidth;
+        send_one_way(SIZE);
+        rig_run(rig, NULL, SIZE * 12 / 10 * RIG_SECOND / bandwidth);
+        cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED], SIZE, "at %d bytes/s", (int)bandwidth);
+        cr_assert_lt(rig->byte_count, SIZE * 12 / 10);
+        stop();
+    }
 }
 
 Test(linux_tcp, keepalive_finds_a_dead_peer, .init = start, .fini = stop)

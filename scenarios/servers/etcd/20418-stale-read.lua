@@ -8,7 +8,10 @@ scenario "a paused leader serves a read" {
     local old, near, far = c:leader(), table.unpack(c:followers())
     local reader, writer = c:client { endpoints = old }, c:client { endpoints = near }
     expect(writer:put("door", "open"))
-    sleep(20*ms)
+
+    -- On a fast link, TCP would time out before the follower's retry, and hold that back.
+    c:link(near, old, { latency = 150*ms })
+    sleep(3*s)
 
     -- The leader asks its followers to confirm a read, and is paused before their slow replies arrive.
     at("receive MsgReadIndex", { member = old, nth = 1 }, function()
@@ -16,7 +19,7 @@ scenario "a paused leader serves a read" {
       c:link(far, old, { latency = 3.2*s })
     end)
     writer:async("get", "door")
-    sleep(10*ms)
+    sleep(160*ms)
     old:pause()
     sleep(2.2*s)
     writer:async("put", "door", "shut")

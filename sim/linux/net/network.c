@@ -151,6 +151,12 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
     base_put_u64(buffer, packet->sequence);
     base_put_u64(buffer, packet->acknowledged);
     base_put_u64(buffer, packet->window_end);
+    base_put_u32(buffer, packet->stamp_us);
+    base_put_u32(buffer, packet->echo_us);
+    if (packet->flags & LINUX_GAP) {
+        base_put_u64(buffer, packet->sack_from);
+        base_put_u64(buffer, packet->sack_end);
+    }
     base_put_bytes(buffer, packet->data);
     for (int i = 0; i < 2 && !is_v4; i++) {
         const struct linux_ip *ip = i == 0 ? &packet->source : &packet->destination;
@@ -221,6 +227,12 @@ static bool decode(struct base_bytes bytes, struct linux_packet *out)
     packet.sequence = base_get_u64(&reader);
     packet.acknowledged = base_get_u64(&reader);
     packet.window_end = base_get_u64(&reader);
+    packet.stamp_us = base_get_u32(&reader);
+    packet.echo_us = base_get_u32(&reader);
+    if (packet.flags & LINUX_GAP) {
+        packet.sack_from = base_get_u64(&reader);
+        packet.sack_end = base_get_u64(&reader);
+    }
     packet.data = base_get_bytes(&reader);
     for (int i = 0; i < 2 && (flags & HAS_IPV6); i++) {
         struct linux_ip *ip = i == 0 ? &packet.source : &packet.destination;

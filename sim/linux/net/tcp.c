@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/net/tcp.h"
 
+#include "sim/base/tcp_timers.h"
 #include "sim/linux/kernel.h"
 
 #include <netinet/tcp.h>
@@ -28,7 +29,9 @@ void linux_tcp_open(struct linux_stream *stream, enum linux_tcp_state state)
     stream->state = state;
     stream->is_initiator = state == LINUX_TCP_SYN_SENT;
     *(stream->is_initiator ? &stream->initiator_id : &stream->acceptor_id) = id;
-    stream->timed_ns = linux_now(kernel);
+    stream->is_local = linux_network_is_local(kernel, stream->socket.peer.ip);
+    sim_congestion_init(&stream->sender.congestion);
+    stream->wheel_phase_ns = sim_random_below(&kernel->network.random, SIM_TCP_TIMEOUT_MAX_NS);
     stream->sees_cuts = sim_random_below(&kernel->network.random, 2) == 0;
     base_map_insert(&kernel->network.streams,
                     make_key(stream->key, stream->initiator_id, stream->is_initiator), stream);
@@ -70,6 +73,7 @@ void linux_tcp_end(struct linux_stream *stream, int error)
         stream->early = segment->next;
         free(segment);
     }
+    linux_sender_release(&stream->sender);
     linux_queue_release(&stream->outgoing);
     if (socket->file.reference_count == 0) {
         linux_socket_free(socket);
@@ -196,7 +200,7 @@ void linux_tcp_inspect(const struct linux_socket *socket, struct tcp_info *info)
     info->tcpi_state = state_of(stream);
     info->tcpi_snd_mss = LINUX_MSS_BYTES;
     info->tcpi_rcv_mss = LINUX_MSS_BYTES;
-    info->tcpi_rtt = (uint32_t)(stream->round_trip_ns / LINUX_US);
+    info->tcpi_rtt = (uint32_t)(stream->sender.trip.smoothed_ns / LINUX_US);
     info->tcpi_unacked = socket->backlog_count;
     info->tcpi_sacked = socket->is_listening ? socket->backlog_max - 1 : 0;
 }
@@ -204,8 +208,18 @@ void linux_tcp_inspect(const struct linux_socket *socket, struct tcp_info *info)
 size_t linux_tcp_queued(const struct linux_socket *socket, bool only_unsent)
 {
     const struct linux_stream *stream = (const struct linux_stream *)socket;
-    return only_unsent ? stream->written - linux_min(stream->sent_max, stream->written)
-                       : stream->outgoing.size;
+    return only_unsent ? stream->written - linux_min(stream->sent, stream->written) : stream->outgoing.size;
+}
+
+/* It grows with the congestion window, unless the program or the scenario has chosen a smaller one. */
+size_t linux_tcp_send_buffer(const struct linux_stream *stream)
+{
+    size_t limit = (size_t)stream->socket.options[LINUX_SO_SNDBUF];
+    if (stream->is_local || limit < LINUX_STREAM_BYTES) {
+        return limit;
+    }
+    uint64_t window = linux_max(stream->sender.window_max, SIM_TCP_INITIAL_WINDOW);
+    return linux_min(window * SIM_TCP_BUFFER_BYTES_PER_SEGMENT, limit);
 }
 
 void linux_tcp_queue(struct linux_stream *stream, struct base_bytes bytes)
@@ -225,7 +239,7 @@ static int64_t tcp_write(struct linux_file *file, struct linux_io *io)
     if (stream->state == LINUX_TCP_FRESH || stream->socket.is_write_shut) {
         return linux_socket_take_error(&stream->socket, -EPIPE);
     }
-    size_t capacity = (size_t)stream->socket.options[LINUX_SO_SNDBUF];
+    size_t capacity = linux_tcp_send_buffer(stream);
     size_t room =
         stream->state == LINUX_TCP_ESTABLISHED ? capacity - linux_min(capacity, stream->outgoing.size) : 0;
     size_t size = linux_min(io->size, room);
@@ -274,7 +288,7 @@ static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
     if (stream->state != LINUX_TCP_ESTABLISHED || socket->is_read_shut || socket->is_write_shut) {
         return;
     }
-    size_t capacity = (size_t)socket->options[LINUX_SO_SNDBUF];
+    size_t capacity = linux_tcp_send_buffer(stream);
     hint->room_bytes = (uint32_t)(capacity - linux_min(capacity, stream->outgoing.size));
     hint->knows_unread = (file->flags & O_NONBLOCK) && socket->received.size <= sizeof hint->unread;
     hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);

@@ -30,6 +30,7 @@ static void answer_syn(struct linux_kernel *kernel, const struct linux_packet *p
             (struct linux_address){.family = family, .ip = packet->source, .port = packet->source_port};
         stream->socket.options[LINUX_SO_RCVBUF] = listener->options[LINUX_SO_RCVBUF];
         stream->initiator_id = packet->initiator_id;
+        stream->echo_us = packet->stamp_us;
         linux_tcp_open(stream, LINUX_TCP_SYN_RECEIVED);
     }
 }
@@ -51,7 +52,7 @@ static bool establish(struct linux_stream *stream, const struct linux_packet *pa
     stream->state = LINUX_TCP_ESTABLISHED;
     stream->socket.is_connected = true;
     stream->acceptor_id = packet->acceptor_id;
-    stream->round_trip_ns = stream->backoff == 0 ? linux_now(kernel) - stream->timed_ns : 0;
+    sim_round_trip_sample(&stream->sender.trip, linux_tcp_echo_age(packet, linux_now(kernel)), false);
     stream->backoff = 0;
     stream->retransmit_ns = 0;
     linux_tcp_notify(stream, LINUX_ALL_EVENTS);
@@ -62,9 +63,8 @@ static bool establish(struct linux_stream *stream, const struct linux_packet *pa
 
 static void take_acknowledgement(struct linux_stream *stream, const struct linux_packet *packet, uint64_t now)
 {
-    bool advances = packet->acknowledged > stream->acknowledged && packet->acknowledged <= stream->sent_max;
-    if (advances ||
-        (packet->window_end > stream->peer_window_end && stream->sent_max == stream->acknowledged)) {
+    bool advances = packet->acknowledged > stream->acknowledged && packet->acknowledged <= stream->sent;
+    if (advances || (packet->window_end > stream->peer_window_end && stream->sent == stream->acknowledged)) {
         stream->backoff = 0;
         stream->retransmit_ns = 0;
         stream->progress_ns = now;
@@ -74,21 +74,44 @@ static void take_acknowledgement(struct linux_stream *stream, const struct linux
         linux_queue_pop(&stream->outgoing,
                         linux_min(packet->acknowledged - stream->acknowledged, stream->outgoing.size));
         stream->acknowledged = packet->acknowledged;
-        stream->sent = linux_max(stream->sent, stream->acknowledged);
-        stream->has_filled_gap = false;
     }
-    if (stream->timed_end != 0 && stream->acknowledged >= stream->timed_end) {
-        stream->round_trip_ns = (7 * stream->round_trip_ns + now - stream->timed_ns) / 8;
-        stream->timed_end = 0;
-    }
-    if (stream->was_full && stream->outgoing.size <= (size_t)stream->socket.options[LINUX_SO_SNDBUF] / 2) {
+    linux_sender_acknowledge(stream, packet, now);
+    if (stream->was_full && stream->outgoing.size <= linux_tcp_send_buffer(stream) / 2) {
         stream->was_full = false;
         linux_tcp_notify(stream, LINUX_WRITABLE);
     }
-    if ((packet->flags & LINUX_GAP) && packet->acknowledged == stream->acknowledged &&
-        !stream->has_filled_gap) {
-        stream->has_filled_gap = true; /* Fast retransmission. */
-        stream->sent = linux_max(stream->sent, linux_tcp_send_segment(stream, stream->acknowledged));
+}
+
+/* RFC 7323 §4.3: echo the oldest segment that the next acknowledgement covers. */
+static void take_timestamp(struct linux_stream *stream, const struct linux_packet *packet)
+{
+    if (packet->sequence <= stream->delivered_told &&
+        packet->sequence + packet->data.size >= stream->delivered_told) {
+        stream->echo_us = packet->stamp_us;
+    }
+}
+
+/* tcp_event_data_recv and tcp_measure_rcv_mss. After a pause or a loss, the peer is in slow start. */
+static void note_segment(struct linux_stream *stream, const struct linux_packet *packet, uint64_t now)
+{
+    enum { QUICK_ACKS = 16, DEFAULT_SEGMENT_BYTES = 536 };
+    struct linux_delayed_ack *delayed = &stream->delayed;
+    bool was_idle =
+        delayed->data_ns == 0 || now - delayed->data_ns > sim_round_trip_timeout(&stream->sender.trip);
+    bool is_duplicate = packet->sequence < stream->delivered;
+    if (was_idle || is_duplicate) {
+        delayed->quick_count = QUICK_ACKS;
+    }
+    if (is_duplicate) {
+        delayed->is_interactive = false;
+    }
+    delayed->data_ns = now;
+
+    delayed->segment_bytes = linux_max(delayed->segment_bytes, DEFAULT_SEGMENT_BYTES);
+    if (packet->data.size < delayed->segment_bytes) {
+        delayed->small_count++;
+    } else {
+        delayed->segment_bytes = linux_min(packet->data.size, LINUX_MSS_BYTES);
     }
 }
 
@@ -126,6 +149,7 @@ static void keep_early(struct linux_stream *stream, const struct linux_packet *p
         memcpy(segment->bytes, packet->data.data, segment->size);
     }
     *link = segment;
+    stream->early_latest = packet->sequence;
 }
 
 /* Returns true if the packet needs an immediate acknowledgement. */
@@ -135,6 +159,7 @@ static bool take_data(struct linux_stream *stream, const struct linux_packet *pa
     if (packet->data.size == 0 && !has_fin) {
         return packet->flags & (LINUX_SYN | LINUX_PROBE);
     }
+    note_segment(stream, packet, stream->heard_ns);
     if (packet->sequence > stream->delivered) {
         keep_early(stream, packet);
         return true;
@@ -155,6 +180,7 @@ static void proceed(struct linux_stream *stream, const struct linux_packet *pack
 {
     stream->heard_ns = linux_now(stream->socket.file.kernel);
     stream->unanswered_count = 0;
+    take_timestamp(stream, packet);
     take_acknowledgement(stream, packet, stream->heard_ns);
     bool is_urgent = take_data(stream, packet);
     if (stream->socket.file.reference_count == 0 && stream->socket.received.size > 0) {
@@ -188,6 +214,7 @@ void linux_tcp_receive(struct linux_kernel *kernel, const struct linux_packet *p
     if (!stream) {
         answer_syn(kernel, packet);
     } else if (!(packet->flags & (LINUX_ACK | LINUX_RST))) {
+        take_timestamp(stream, packet);
         linux_tcp_signal(stream,
                          stream->state == LINUX_TCP_SYN_RECEIVED ? LINUX_SYN : 0); /* A repeated SYN. */
     } else if (stream->state != LINUX_TCP_SYN_SENT && packet->acceptor_id != stream->acceptor_id) {

@@ -1,8 +1,7 @@
 /* What a TCP stream sends, and when: data, acknowledgements, retransmissions and probes.
  *
- * The stream keeps all bytes from `acknowledged` to `written`, and sends as far as the peer's window allows. A
- * timeout goes back to `acknowledged` and sends one segment, or a probe if the window is closed. The rest follows
- * only when the peer makes progress.
+ * The stream keeps all bytes from `acknowledged` to `written`, and tcp_sender.c chooses which to send. A
+ * timeout sends one segment, or a probe if the window is closed. The rest follows only when the peer makes progress.
  *
  * Invariants:
  * - While a SYN, data or a FIN is unacknowledged, the retransmission timer is set. Otherwise keepalive applies, or
@@ -11,12 +10,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/net/tcp.h"
 
+#include "sim/base/tcp_timers.h"
 #include "sim/linux/kernel.h"
 
-/* Linux's defaults. A connect fails after 127 s, and a transfer after about 925 s. */
-enum { SYNACK_RETRIES = 5, DATA_RETRIES = 15, ORPHAN_RETRIES = 8, ARP_RETRIES = 1 };
-#define TIMEOUT_MIN_NS (200 * LINUX_MS)
-#define TIMEOUT_MAX_NS (120 * LINUX_SECOND)
+/* Linux's defaults. A connect fails after 127 s, and a transfer after about 940 s. */
+enum { SYNACK_RETRIES = 5, ORPHAN_RETRIES = 8, ARP_RETRIES = 1 };
 #define FIN_TIMEOUT_NS (60 * LINUX_SECOND)
 #define ACK_DELAY_NS (40 * LINUX_MS)
 
@@ -32,19 +30,18 @@ static uint64_t window_end(const struct linux_stream *stream)
                      stream->window_end_told);
 }
 
-/* What exceeds one frame crosses the network in several, which a receiver merges in any grouping. */
-static uint64_t segment_end(struct linux_stream *stream, uint64_t from)
+/* RFC 2018 §4: the block that has the latest segment. If that has been delivered, the next block. */
+static void report_early(const struct linux_stream *stream, struct linux_packet *packet)
 {
-    struct linux_kernel *kernel = stream->socket.file.kernel;
-    uint64_t end =
-        linux_min(stream->release_ns != 0 ? stream->held_from : stream->written, stream->peer_window_end);
-    end = linux_min(end, from + LINUX_SEGMENT_BYTES);
-    if (end <= from + LINUX_MSS_BYTES || from < stream->sent_max ||
-        linux_network_is_local(kernel, stream->socket.peer.ip)) {
-        return end;
+    for (const struct linux_segment *segment = stream->early; segment; segment = segment->next) {
+        if (segment->sequence > packet->sack_end) {
+            if (packet->sack_end > stream->early_latest) {
+                return;
+            }
+            packet->sack_from = segment->sequence;
+        }
+        packet->sack_end = linux_max(packet->sack_end, segment->sequence + segment->size + segment->has_fin);
     }
-    return from + LINUX_MSS_BYTES *
-                      sim_random_between(&kernel->network.random, 1, (end - from - 1) / LINUX_MSS_BYTES);
 }
 
 static void send_packet(struct linux_stream *stream, uint32_t flags, uint64_t sequence,
@@ -54,6 +51,10 @@ static void send_packet(struct linux_stream *stream, uint32_t flags, uint64_t se
     flags |= stream->is_initiator ? LINUX_FROM_INITIATOR : 0;
     flags |= stream->state == LINUX_TCP_SYN_SENT ? 0 : LINUX_ACK;
     flags |= stream->early ? LINUX_GAP : 0;
+    if (stream->delivered > stream->delivered_told && stream->delayed.quick_count > 0) {
+        stream->delayed.quick_count--;
+    }
+    stream->delayed.small_count = 0;
     stream->delivered_told = stream->delivered;
     stream->window_end_told = window_end(stream);
     stream->acknowledge_ns = 0;
@@ -67,7 +68,10 @@ static void send_packet(struct linux_stream *stream, uint32_t flags, uint64_t se
                                   .sequence = sequence,
                                   .acknowledged = stream->delivered,
                                   .window_end = stream->window_end_told,
+                                  .stamp_us = (uint32_t)(linux_now(socket->file.kernel) / LINUX_US),
+                                  .echo_us = stream->echo_us,
                                   .data = data};
+    report_early(stream, &packet);
     linux_network_send(socket->file.kernel, &packet);
 }
 
@@ -76,27 +80,22 @@ void linux_tcp_signal(struct linux_stream *stream, uint32_t flags)
     send_packet(stream, flags, stream->sent, (struct base_bytes){0});
 }
 
-uint64_t linux_tcp_send_segment(struct linux_stream *stream, uint64_t from)
+void linux_tcp_send_range(struct linux_stream *stream, uint64_t from, uint64_t end)
 {
     assert(stream->acknowledged <= from);
-    assert(stream->sent_max <= stream->written + 1);
-    uint64_t end = segment_end(stream, from);
-    bool has_fin = stream->socket.is_write_shut && end == stream->written;
-    if (end + has_fin <= from) {
-        return from;
+    assert(from < end);
+    assert(end <= stream->written + stream->socket.is_write_shut);
+    bool has_fin = end > stream->written;
+    struct base_bytes data = {.size = end - has_fin - from};
+    if (data.size > 0) {
+        data.data = stream->outgoing.front + (from - stream->acknowledged);
     }
-    struct base_bytes data = {end > from ? stream->outgoing.front + (from - stream->acknowledged) : NULL,
-                              end - from};
+
+    struct linux_delayed_ack *delayed = &stream->delayed;
+    if (delayed->data_ns != 0 && linux_now(stream->socket.file.kernel) - delayed->data_ns < ACK_DELAY_NS) {
+        delayed->is_interactive = true; /* tcp_event_data_sent */
+    }
     send_packet(stream, has_fin ? LINUX_FIN : 0, from, data);
-    end += has_fin;
-    if (from < stream->sent_max) {
-        stream->timed_end = 0; /* Karn's rule. */
-    } else if (stream->timed_end == 0) {
-        stream->timed_end = end;
-        stream->timed_ns = linux_now(stream->socket.file.kernel);
-    }
-    stream->sent_max = linux_max(stream->sent_max, end);
-    return end;
 }
 
 /* --- timers --- */
@@ -111,11 +110,20 @@ static uint64_t user_timeout(const struct linux_stream *stream)
     return (uint64_t)stream->socket.options[LINUX_TCP_USER_TIMEOUT] * LINUX_MS;
 }
 
-static void set_retransmission(struct linux_stream *stream, uint64_t now)
+uint64_t linux_tcp_timer_due(const struct linux_stream *stream, uint64_t now, uint64_t delay_ns)
 {
-    uint64_t base =
-        stream->state == LINUX_TCP_ESTABLISHED ? stream->round_trip_ns + TIMEOUT_MIN_NS : LINUX_SECOND;
-    stream->retransmit_ns = now + linux_min(base << linux_min(stream->backoff, 10), TIMEOUT_MAX_NS);
+    return now + sim_tcp_timer_delay(now + stream->wheel_phase_ns, delay_ns);
+}
+
+void linux_tcp_restart_timer(struct linux_stream *stream, uint64_t now)
+{
+    if (stream->retransmit_ns == 0) {
+        stream->progress_ns = now;
+        stream->unanswered_count = 0;
+    }
+    uint64_t delay_ns = sim_tcp_backed_off(sim_round_trip_timeout(&stream->sender.trip), stream->backoff);
+    bool is_established = stream->state == LINUX_TCP_ESTABLISHED;
+    stream->retransmit_ns = is_established ? linux_tcp_timer_due(stream, now, delay_ns) : now + delay_ns;
     if (user_timeout(stream) > 0) {
         stream->retransmit_ns = linux_min(stream->retransmit_ns, stream->progress_ns + user_timeout(stream));
     }
@@ -140,9 +148,15 @@ static uint64_t expiry(const struct linux_stream *stream)
 
 static uint64_t next_deadline(const struct linux_stream *stream)
 {
-    uint64_t deadline =
-        linux_min(expiry(stream), stream->acknowledge_ns != 0 ? stream->acknowledge_ns : LINUX_NEVER);
-    return linux_min(deadline, stream->release_ns != 0 ? stream->release_ns : LINUX_NEVER);
+    const uint64_t others[] = {stream->acknowledge_ns, stream->release_ns, stream->sender.probe_ns,
+                               stream->sender.reorder_ns};
+    uint64_t deadline = expiry(stream);
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        if (others[i] != 0) {
+            deadline = linux_min(deadline, others[i]);
+        }
+    }
+    return deadline;
 }
 
 /* Linux gives up on ARP after 3 s. That ends a connect at once, and otherwise replaces ETIMEDOUT. */
@@ -156,14 +170,29 @@ static bool is_unreachable(const struct linux_stream *stream)
     return route == LINUX_ROUTE_ABSENT || (route == LINUX_ROUTE_CUT && stream->sees_cuts);
 }
 
+/* __tcp_ack_snd_check and tcp_cleanup_rbuf. Linux delays mainly where it expects a reply to carry the
+ * acknowledgement; a one-way stream's is sent as soon as the program has read the data. */
+static bool must_acknowledge(const struct linux_stream *stream)
+{
+    const struct linux_delayed_ack *delayed = &stream->delayed;
+    uint64_t pending = stream->delivered - stream->delivered_told;
+    if (pending > delayed->segment_bytes) {
+        return true;
+    }
+    if (pending == 0 || stream->is_local) { /* On loopback, no sender waits for it. */
+        return false;
+    }
+    bool is_read = stream->socket.received.size == 0;
+    if (delayed->is_interactive) {
+        return is_read && delayed->small_count >= 2;
+    }
+    return delayed->quick_count > 0 || (is_read && delayed->small_count >= 1);
+}
+
 static void send_due(struct linux_stream *stream, uint64_t now)
 {
-    /* After a timeout only one segment is in flight, until the peer acknowledges something. */
-    for (uint64_t end;
-         stream->backoff == 0 && (end = linux_tcp_send_segment(stream, stream->sent)) > stream->sent;) {
-        stream->sent = end;
-    }
-    if (stream->delivered > stream->delivered_told + LINUX_MSS_BYTES ||
+    linux_sender_send(stream, now);
+    if (must_acknowledge(stream) ||
         window_end(stream) >= stream->window_end_told + receive_buffer(stream) / 4) {
         linux_tcp_signal(stream, 0);
     } else if (stream->delivered > stream->delivered_told && stream->acknowledge_ns == 0) {
@@ -184,9 +213,7 @@ void linux_tcp_flush(struct linux_stream *stream)
     }
     if (stream->retransmit_ns == 0 &&
         (!is_established || stream->acknowledged < stream->written + stream->socket.is_write_shut)) {
-        stream->progress_ns = now;
-        stream->unanswered_count = 0;
-        set_retransmission(stream, now);
+        linux_tcp_restart_timer(stream, now);
     }
     kernel->network.timer_ns = linux_min(kernel->network.timer_ns, next_deadline(stream));
 }
@@ -197,8 +224,10 @@ static bool retransmit(struct linux_stream *stream, uint64_t now)
     bool is_established = stream->state == LINUX_TCP_ESTABLISHED;
     uint32_t opening_retries =
         stream->is_initiator ? (uint32_t)stream->socket.options[LINUX_TCP_SYNCNT] : SYNACK_RETRIES;
-    uint32_t retries = !is_established ? opening_retries : is_orphan(stream) ? ORPHAN_RETRIES : DATA_RETRIES;
-    uint32_t count = stream->sent_max > stream->acknowledged ? stream->backoff : stream->unanswered_count;
+    uint32_t retries = !is_established     ? opening_retries
+                       : is_orphan(stream) ? ORPHAN_RETRIES
+                                           : SIM_TCP_DATA_RETRIES;
+    uint32_t count = stream->sent > stream->acknowledged ? stream->backoff : stream->unanswered_count;
     if (user_timeout(stream) > 0 ? now >= stream->progress_ns + user_timeout(stream) : count >= retries) {
         return false;
     }
@@ -207,11 +236,12 @@ static bool retransmit(struct linux_stream *stream, uint64_t now)
     }
     stream->backoff++;
     stream->unanswered_count++;
-    stream->sent = is_established ? linux_tcp_send_segment(stream, stream->acknowledged) : 0;
-    if (stream->sent == stream->acknowledged) {
+    if (stream->sent > stream->acknowledged) {
+        linux_sender_time_out(stream, now);
+    } else {
         linux_tcp_signal(stream, is_established ? LINUX_PROBE : LINUX_SYN);
     }
-    set_retransmission(stream, now);
+    linux_tcp_restart_timer(stream, now);
     return true;
 }
 
@@ -244,8 +274,10 @@ void linux_tcp_fire_timers(struct linux_kernel *kernel)
             linux_tcp_flush(stream);
         }
         if (stream->acknowledge_ns != 0 && stream->acknowledge_ns <= now) {
+            stream->delayed.is_interactive = false; /* No reply came (tcp_delack_timer_handler). */
             linux_tcp_signal(stream, 0);
         }
+        linux_sender_fire_timers(stream, now);
         if (expiry(stream) > now ||
             (stream->retransmit_ns != 0 ? retransmit(stream, now) : keep_alive(stream, now))) {
             network->timer_ns = linux_min(network->timer_ns, next_deadline(stream));

@@ -1,0 +1,27 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# tcp.sh PROGRAM: retransmission timers and MTU black holes on the built-in core.
+set -eu
+cases=$(cd "$(dirname "$0")/tcp" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
+seeds=20
+[ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=2000
+
+test_case "timers"
+gives 0 ' 12 held' run "$cases/timers.lua" --seeds 2 --jobs 1
+
+for tcp in true false; do
+    test_case "an MTU black hole, with tcp = $tcp"
+    gives 0 '^faults injected: .* mtu' run "$cases/mtu.lua" --param tcp=$tcp --seeds 2 --jobs 1
+
+    test_case "random faults, with tcp = $tcp"
+    gives 0 ' 1 held' run "$cases/random.lua" --param tcp=$tcp --seeds $seeds --jobs 1 --checks +client
+done
+
+test_case "wrong options"
+runs 2 'found a change of .tcp.' 'c:network { tcp = true }'
+runs 2 'found a change of .tcp.' 'c:link(c[1], c[2], { tcp = false })' 'network = { tcp = true },'
+runs 2 'read_timeout: found a network without' '' 'network = { read_timeout = 5*s },'
+runs 2 'mtu: found 20' 'c:network { mtu = 20 }'
+finish

@@ -1,0 +1,13 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# tcp_etcd.sh PROGRAM: outages of real etcd that depend on the size of TCP's packets.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+
+test_case "a snapshot crosses a slow link"
+on_etcd 0 ' 1 held' run "$here/tcp/slow_link.lua" --seeds 1 --jobs 1
+
+test_case "an MTU black hole"
+on_etcd 0 ' 2 held' run "$here/tcp/mtu.lua" --seeds 1 --jobs 1
+finish
