@@ -72,6 +72,22 @@ void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, i
     linux_settle(kernel);
 }
 
+uint64_t linux_kernel_retransmission_ns(struct linux_kernel *kernel)
+{
+    const struct linux_host *host = &kernel->host;
+    uint64_t latest_ns = 0;
+    struct base_map_cursor cursor = base_map_seek(&kernel->network.streams, (struct base_bytes){0});
+    for (const struct linux_stream *stream; (stream = base_map_next(&cursor));) {
+        bool is_open = stream->socket.file.reference_count > 0;
+        bool has_timed_out = stream->backoff > 0 && stream->sent > stream->acknowledged;
+        if (is_open && has_timed_out &&
+            host->route(host->context, (uint32_t)stream->socket.peer.ip.low) == LINUX_ROUTE_OPEN) {
+            latest_ns = linux_max(latest_ns, stream->retransmit_ns);
+        }
+    }
+    return latest_ns;
+}
+
 uint32_t linux_kernel_reset_connections(struct linux_kernel *kernel, uint32_t address)
 {
     uint32_t count = 0;

@@ -20,6 +20,8 @@ void linux_kernel_control(struct linux_kernel *kernel, int pid, int signal);
 void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, int signal);
 /* Resets the established TCP connections with `address`, or for 0 with any other machine. Returns their number. */
 uint32_t linux_kernel_reset_connections(struct linux_kernel *kernel, uint32_t address);
+/* The latest time at which a connection that has timed out next retransmits to a reachable peer; 0 if none does. */
+uint64_t linux_kernel_retransmission_ns(struct linux_kernel *kernel);
 
 /* --- dispatch.c: for callbacks during a run, such as those of the disk --- */
 

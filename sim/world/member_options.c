@@ -2,6 +2,7 @@
 #include "sim/world/member_options.h"
 
 #include "sim/world/inside.h"
+#include "sim/world/retransmission.h"
 
 enum { WAIT_ELECTIONS = 30, ELECTIONS_AFTER_BOOTSTRAP = 20 };
 
@@ -61,5 +62,9 @@ uint64_t sim_default_wait_ns(const struct sim_world *world)
         const struct sim_machine *machine = world->machines[number];
         bootstrap_ns += machine->is_alive && machine->as_member.is_booting ? PEER_PROBE_NS : 0;
     }
-    return bootstrap_ns > WAIT_ELECTIONS * election_ns ? bootstrap_ns : WAIT_ELECTIONS * election_ns;
+    uint64_t wait_ns =
+        bootstrap_ns > WAIT_ELECTIONS * election_ns ? bootstrap_ns : WAIT_ELECTIONS * election_ns;
+
+    uint64_t resumed_ns = sim_retransmission_latest_ns(world);
+    return resumed_ns > world->now_ns ? wait_ns + (resumed_ns - world->now_ns) : wait_ns;
 }

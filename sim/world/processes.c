@@ -104,6 +104,19 @@ void sim_processes_heal(struct sim_machine *machine)
     }
 }
 
+uint64_t sim_connections_retransmission_ns(const struct sim_world *world)
+{
+    uint64_t latest_ns = 0;
+    for (struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        bool has_programs = sim_is_member(machine) || machine->role == SIM_ROLE_APPLICATION;
+        if (has_programs && machine->is_alive && host_of(world)->retransmission_ns) {
+            uint64_t due_ns = host_of(world)->retransmission_ns(machine);
+            latest_ns = due_ns > latest_ns ? due_ns : latest_ns;
+        }
+    }
+    return latest_ns;
+}
+
 const char *sim_connections_reset(struct sim_world *world, sim_machine_number number, sim_machine_number peer,
                                   uint32_t *count)
 {

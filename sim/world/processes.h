@@ -28,6 +28,7 @@ struct sim_process_host {
     void (*resume)(struct sim_machine *machine); /* Undoes every SIGSTOP. */
     uint32_t (*reset)(struct sim_machine *machine, const struct sim_machine *peer);
     bool (*count)(struct sim_machine *machine, enum sim_resource resource, uint64_t *count);
+    uint64_t (*retransmission_ns)(struct sim_machine *machine); /* Optional; also allowed in a step. */
 };
 
 /* The command lines of a member's or application's processes, oldest first. */
@@ -44,6 +45,8 @@ const char *sim_process_allow_exit(struct sim_world *world, sim_machine_number m
 /* Returns false unless the member runs without some of its commands, and has started them. */
 bool sim_processes_restart(struct sim_machine *machine);
 void sim_processes_heal(struct sim_machine *machine);
+/* sim_retransmission_latest_ns for the connections of real programs. */
+uint64_t sim_connections_retransmission_ns(const struct sim_world *world);
 /* Resets the TCP connections of a machine with `peer`, or for 0 with all others. */
 const char *sim_connections_reset(struct sim_world *world, sim_machine_number number, sim_machine_number peer,
                                   uint32_t *count);

@@ -25,6 +25,7 @@
 #include "sim/base/tcp_timers.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/flow_control.h"
+#include "sim/world/processes.h"
 
 #include <assert.h>
 
@@ -598,9 +599,14 @@ void sim_retransmission_arrive(struct sim_world *world, struct sim_frame *frame)
 
 uint64_t sim_retransmission_latest_ns(const struct sim_world *world)
 {
+    if (sim_world_can(world, SIM_CAN_PROCESSES)) {
+        return sim_connections_retransmission_ns(world);
+    }
+
     uint64_t latest_ns = 0;
     for (const struct sim_stall *stall = world->stalls; stall; stall = stall->older) {
-        if (stall->timer_ns > latest_ns) {
+        bool is_reachable = stall->receiver->is_powered && !is_cut_either_way(stall->sender, stall->receiver);
+        if (stall->backoff > 0 && is_reachable && !is_closed(stall) && stall->timer_ns > latest_ns) {
             latest_ns = stall->timer_ns;
         }
     }

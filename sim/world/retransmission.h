@@ -27,7 +27,8 @@ bool sim_link_drops_size(struct sim_world *world, const struct sim_link *link, u
 void sim_retransmission_note_cut(struct sim_world *world, uint32_t from, uint32_t to);
 /* Takes a message that has reached the end of its link. It is delivered now, later or never. */
 void sim_retransmission_arrive(struct sim_world *world, struct sim_frame *frame);
-/* The latest time at which a waiting connection next retransmits; 0 if none waits. */
+/* The latest time at which a connection that has timed out next retransmits to a reachable machine; 0 if none
+ * does. No system can recover sooner, so deadlines count from then. */
 uint64_t sim_retransmission_latest_ns(const struct sim_world *world);
 /* Frees what still waits at the end of a run. */
 void sim_retransmission_release(struct sim_world *world);

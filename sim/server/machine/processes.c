@@ -241,10 +241,17 @@ static uint32_t reset(struct sim_machine *machine, const struct sim_machine *pee
                                           peer ? server_address_of(peer) : 0);
 }
 
+static uint64_t retransmission_ns(struct sim_machine *machine)
+{
+    const struct server_node *node = machine->target_state;
+    return node && node->kernel ? linux_kernel_retransmission_ns(node->kernel) : 0;
+}
+
 const struct sim_process_host server_process_host = {.list = list,
                                                      .signal = send_signal,
                                                      .allow_exit = allow_exit,
                                                      .restart = restart,
                                                      .resume = resume,
                                                      .reset = reset,
+                                                     .retransmission_ns = retransmission_ns,
                                                      .count = server_count_resource};

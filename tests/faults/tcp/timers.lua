@@ -111,3 +111,14 @@ scenario "the end of a run waits for the next retransmission" {
     sleep(60*s)
   end,
 }
+
+scenario "a default deadline waits for the next retransmission" {
+  network = TCP,
+  run = function(c)
+    c:await_healthy()
+    c:isolate(c:members())
+    sleep(60*s)
+    c:heal()
+    c:await_healthy()
+  end,
+}
