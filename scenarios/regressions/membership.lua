@@ -228,7 +228,7 @@ scenario "membership: an answer to an earlier life is nobody's" {
       spawn(function()
         for _ = 1, 3 do
           sleep(random(0.0, 0.3))
-          local m = c:add_member { learner = true, start = false, within = 10*s }
+          local m = c:add_member { learner = true, start = false }
           if m then c:remove_member(m) end
         end
         done = done + 1

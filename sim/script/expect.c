@@ -110,6 +110,9 @@ int script_call_expect(lua_State *lua)
         script_error(lua, "expect(cond, text): the condition must come before the message");
     }
     if (lua_toboolean(lua, 1)) {
+        if (lua_isboolean(lua, 2) && !lua_toboolean(lua, 2)) {
+            script_mistake(lua, "the second argument is false, but only the first is tested; join conditions with and");
+        }
         script_doubt_condition(lua, 1, "expect");
         script_found_forget(lua);
         return 0;
@@ -118,8 +121,9 @@ int script_call_expect(lua_State *lua)
 }
 
 /* Inside pcall, xpcall or a coroutine of its own, a script uses assert to raise an error that it handles. */
-static bool may_be_caught(lua_State *lua, const struct script_run *run)
+bool script_may_be_caught(lua_State *lua)
 {
+    const struct script_run *run = script_state_of(lua)->run;
     lua_Debug frame;
     for (int level = 1; lua_getstack(lua, level, &frame) == 1; level++) {
         (void)lua_getinfo(lua, "f", &frame);
@@ -129,13 +133,13 @@ static bool may_be_caught(lua_State *lua, const struct script_run *run)
             return true;
         }
     }
-    return lua != run->state->lua && !script_run_is_task(run, lua);
+    return run && lua != run->state->lua && !script_run_is_task(run, lua);
 }
 
 int script_call_is_assertion(lua_State *lua)
 {
     const struct script_run *run = script_state_of(lua)->run;
-    lua_pushboolean(lua, run && !may_be_caught(lua, run));
+    lua_pushboolean(lua, run && !script_may_be_caught(lua));
     return 1;
 }
 
@@ -145,7 +149,7 @@ int script_call_assert(lua_State *lua)
     if (run && !lua_isnone(lua, 1)) {
         script_assertion_begun(run);
         script_evaluated_note(lua);
-        if (!lua_toboolean(lua, 1) && !may_be_caught(lua, run)) {
+        if (!lua_toboolean(lua, 1) && !script_may_be_caught(lua)) {
             fail_assertion(lua, "assert");
         }
         if (lua_iscfunction(lua, 1)) {
@@ -271,6 +275,9 @@ static int begin_poll(lua_State *lua, bool is_always)
             script_error(lua, "%s: the option during is required", call);
         }
         options.limit_ns = sim_default_wait_ns(run->world);
+    }
+    if (is_always && options.limit_ns == 0) {
+        script_mistake(lua, "always: during is 0, so no period is checked");
     }
     if (is_always && run->current) {
         script_fuzz_idle(lua, options.limit_ns);

@@ -2,8 +2,10 @@
 #include "sim/script/object.h"
 
 #include "sim/base/nearest.h"
+#include "sim/script/condition.h"
 #include "sim/script/needs.h"
 #include "sim/script/script.h"
+#include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
 
@@ -76,6 +78,9 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
     const char *nearest = is_among(own, names, count) ? own : NULL;
     const char *elsewhere = nearest ? NULL : written_elsewhere(own);
     const char *article = class == &script_app_class ? "an" : "a";
+    if (script_may_be_caught(lua)) { /* That would hide it. */
+        script_mistake(lua, "unknown field \"%.60s\" of %s %s", name, article, class->name);
+    }
     if (strcmp(name, "slow_disk") == 0) {
         elsewhere = "m:disk{sync = d}";
     }

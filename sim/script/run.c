@@ -724,7 +724,8 @@ static void check_bounds(const struct script_run *run)
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct script_expect *row = &scenario->expects[i];
         double value = script_bound_value(row, run->metrics, run->metric_count);
-        if (!script_bound_binds(scenario, row, script_is_strict(run->state)) || !script_bound_is_broken(row, value) ||
+        if (!script_bound_binds(scenario, row, !sim_intent_is_inferred(run->world)) ||
+            !script_bound_is_broken(row, value) ||
             !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
             continue;
         }

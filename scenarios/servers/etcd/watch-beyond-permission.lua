@@ -10,6 +10,6 @@ scenario "a watch reaches beyond the user's permission" {
     user:get("a")
     local watch = user:watch("a", { ["end"] = "\0" })
     expect(c:client():put("b", "other"))
-    if watch then watch:next { within = 1*s } end
+    if watch then local _ = watch:next { within = 1*s } end
   end,
 }

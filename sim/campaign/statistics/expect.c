@@ -178,14 +178,24 @@ static bool is_whole(const struct campaign_tally *tally, const struct script_exp
            (!expect->other || (pair.bottom && campaign_tally_is_whole(pair.bottom)));
 }
 
-/* Six values on one side of a limit put the median there with over 95 % confidence. */
+/* A sign test: so many values beyond one limit are no chance. A mean is taken to lie between the quartiles. */
 static bool is_broken_throughout(const struct campaign_tally *tally, const struct script_expect *expect,
                                  double low, double high)
 {
-    enum { RUNS_MIN = 6 };
+    static const double chance_max = 0.001;
     const struct campaign_metric *metric = campaign_tally_metric(tally, expect->of);
-    return metric && metric->runs.count >= RUNS_MIN && campaign_worst_of(tally, expect) &&
-           (metric->values[0] > high || metric->values[metric->count - 1] < low);
+    if (!metric || !campaign_worst_of(tally, expect)) {
+        return false;
+    }
+
+    bool is_above = metric->values[0] > high;
+    bool is_below = metric->values[metric->count - 1] < low;
+    double share = script_quantile_share(expect->stat);
+    double chance_of_one = is_above ? 1 - share : share;
+    if (isnan(share)) {
+        chance_of_one = 0.75;
+    }
+    return (is_above || is_below) && pow(chance_of_one, (double)metric->runs.count) < chance_max;
 }
 
 /* With more runs, max and count never fall and min never rises, so one run can decide them. Other

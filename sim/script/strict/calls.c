@@ -13,15 +13,26 @@ bool script_token_is_among(const struct script_token *token, const char *const *
     return false;
 }
 
+/* Returns nothing if the function has another way to fail or to wait. */
 static struct base_bytes only_result(struct base_bytes function)
 {
-    static const char *const head[] = {"function", "(", ")", "return"};
+    static const char *const other_ways[] = {"if", "for", "while", "repeat", "function", NULL};
     struct base_bytes result = {.data = function.data};
     struct script_scanner scanner;
     script_scanner_init(&scanner, function);
-    for (size_t i = 0; i < sizeof head / sizeof head[0]; i++) {
-        struct script_token token = script_scan(&scanner);
-        if (!script_token_is(&token, head[i])) {
+    struct script_token token = script_scan(&scanner);
+    if (!script_token_is(&token, "function")) {
+        return result;
+    }
+
+    while (!script_token_is(&token, "return")) {
+        struct script_token before = token;
+        token = script_scan(&scanner);
+        struct script_scanner ahead = scanner;
+        struct script_token next = script_scan(&ahead);
+        bool calls_helper = token.kind == SCRIPT_TOKEN_NAME && !script_token_is_keyword(&token) &&
+                            script_token_is(&next, "(") && !script_token_is(&before, ":");
+        if (token.kind == SCRIPT_TOKEN_END || calls_helper || script_token_is_among(&token, other_ways)) {
             return result;
         }
     }

@@ -8,7 +8,7 @@
 struct script_assertion_call {
     struct script_token name;
     bool is_poll; /* eventually or always. */
-    /* Parts of the source. That of a poll is empty unless its function consists of one `return`. */
+    /* Parts of the source. That of a poll is empty unless its function leads straight to one `return`. */
     struct base_bytes condition;
     struct base_bytes message; /* Empty if there is none. */
     size_t end;                /* The offset after the first argument. */

@@ -49,6 +49,11 @@ static bool is_computed(struct base_bytes value)
 
 static bool is_true_value(struct base_bytes value)
 {
+    static const char *const infallible[] = {"followers", "minority", "majority", "leaders", NULL};
+    struct script_suffix suffix = script_suffix_of(value);
+    if (script_token_is_among(&suffix.method, infallible)) {
+        return true;
+    }
     struct script_token first = token_at(value, 0);
     return first.kind == SCRIPT_TOKEN_NUMBER || first.kind == SCRIPT_TOKEN_STRING ||
            script_token_is(&first, "true") || script_token_is(&first, "{") || is_computed(value);
@@ -82,6 +87,25 @@ static bool is_true_term(struct base_bytes term)
         return is_true_comparison(text_of(term, &operands[0]), &mark, text_of(term, &operands[1]));
     }
     return count == 1 && !operands[0].is_left && is_true_value(text_of(term, &operands[0]));
+}
+
+/* `x ~= "a" or x ~= "b"` */
+static bool differs_from_either(struct base_bytes condition)
+{
+    static const char *const marks[] = {"~=", "or", "~="};
+    struct script_operand operands[SCRIPT_OPERANDS_MAX];
+    if (script_operands(condition, 0, condition.size, operands) != 4 || operands[0].start != 0) {
+        return false;
+    }
+    for (size_t i = 0; i < 3; i++) {
+        struct script_token mark = token_at(condition, operands[i].end);
+        if (!script_token_is(&mark, marks[i]) ||
+            token_at(condition, mark.end).start != operands[i + 1].start) {
+            return false;
+        }
+    }
+    return base_bytes_equal(text_of(condition, &operands[0]), text_of(condition, &operands[2])) &&
+           operands[1].kind == SCRIPT_OPERAND_LITERAL && operands[3].kind == SCRIPT_OPERAND_LITERAL;
 }
 
 /* One true alternative is enough, as in `role == "leader" or "follower"`. */
@@ -167,7 +191,7 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
                        (struct base_bytes){scanner.text.data + token.end, scanner.text.size - token.end});
         }
 
-        if (is_assertion && cannot_fail(call.condition)) {
+        if (is_assertion && (cannot_fail(call.condition) || differs_from_either(call.condition))) {
             script_lint_report(lint, source->path, token.line,
                                "the assertion cannot fail: its condition is true for any values");
         } else if (script_token_is(&before, "expect") &&

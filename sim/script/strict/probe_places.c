@@ -4,6 +4,7 @@
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/probes.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 struct placer {
@@ -52,13 +53,15 @@ static bool follows_not(struct base_bytes condition, size_t start)
     return is_not;
 }
 
-/* `ok, err = f()` followed by `expect(ok, err)`: after a success, `err` may be a record or a count. */
-static bool is_second_result(struct base_bytes source, const struct script_assertion_call *call)
+/* `ok, err = f()` followed by `expect(ok, err)`: after a success, `err` may be a record or a count. A short
+ * text after assert is Lua's own idiom. */
+static bool is_meant_as_message(struct base_bytes source, const struct script_assertion_call *call)
 {
     struct script_scanner scanner;
     script_scanner_init(&scanner, call->message);
     struct script_token name = script_scan(&scanner);
-    if (script_token_is(&name, "tostring")) {
+    bool is_plain_message = script_token_is(&call->name, "assert") && name.kind == SCRIPT_TOKEN_STRING;
+    if (is_plain_message || script_token_is(&name, "tostring")) {
         return true;
     }
     if (name.kind != SCRIPT_TOKEN_NAME || name.end != call->message.size) {
@@ -82,8 +85,9 @@ static bool is_second_result(struct base_bytes source, const struct script_asser
 static void probe_assertion(const struct placer *placer, const struct script_assertion_call *call)
 {
     static const char *const reads[] = {"get", "elected", "ttl", NULL};
-    static const char *const never_false[] = {"count",   "status",  "ok",   "failed",
-                                              "unknown", "offered", "role", NULL};
+    static const char *const never_false[] = {"count",   "status", "ok",        "failed", "unknown",
+                                              "offered", "role",   "term",      "commit", "applied",
+                                              "p50",     "p99",    "write_gap", NULL};
     struct script_operand operands[SCRIPT_OPERANDS_MAX];
     size_t count = script_operands(call->condition, 0, call->condition.size, operands);
     for (const struct script_operand *operand = operands; operand < operands + count; operand++) {
@@ -102,11 +106,35 @@ static void probe_assertion(const struct placer *placer, const struct script_ass
     }
 
     bool is_one_value = count == 1 && operands[0].start == 0;
-    if (is_one_value && call->message.size > 0 && !is_second_result(placer->source, call)) {
+    if (is_one_value && call->message.size > 0 && !is_meant_as_message(placer->source, call)) {
         size_t start = offset_of(placer, call->condition);
         placer->insert(placer->context, start + call->condition.size, false, "|" SCRIPT_PROBE);
         probe_value(placer, call->message, SCRIPT_PROBE_MESSAGE);
     }
+}
+
+static bool is_role_in_other_case(const struct script_token *literal)
+{
+    uint8_t lower[16] = {0};
+    if (literal->kind != SCRIPT_TOKEN_STRING || literal->text.size > sizeof lower) {
+        return false;
+    }
+    for (size_t i = 0; i < literal->text.size; i++) {
+        lower[i] = (uint8_t)tolower(literal->text.data[i]);
+    }
+    struct base_bytes name = {lower, literal->text.size};
+    return !base_bytes_equal(name, literal->text) && script_probe_set_has(SCRIPT_PROBE_ROLE, name);
+}
+
+/* `err == "timeout"`, `leader == "m1"` and `cli:get(key) == 1`. The scanner stands behind the operator. */
+static bool may_confuse_types(const struct script_token *left, struct script_scanner scanner)
+{
+    struct script_token right = script_scan(&scanner);
+    if (right.kind != SCRIPT_TOKEN_STRING) {
+        return right.kind == SCRIPT_TOKEN_NUMBER && script_token_is(left, ")");
+    }
+    bool is_member_name = right.text.size == 2 && right.text.data[0] == 'm' && isdigit(right.text.data[1]);
+    return is_member_name || script_token_is(left, "err");
 }
 
 /* Returns SCRIPT_PROBE_COUNT unless the name is that of a field with a fixed set, which lacks the literal. */
@@ -122,7 +150,7 @@ static enum script_probe set_without(const struct script_token *name, const stru
             return set;
         }
     }
-    return SCRIPT_PROBE_COUNT;
+    return is_role_in_other_case(literal) ? SCRIPT_PROBE_ROLE : SCRIPT_PROBE_COUNT;
 }
 
 /* For `x.role == "name"` and `"name" == x.role`. The scanner stands behind the operator. */
@@ -178,14 +206,11 @@ void script_probes_place(struct base_bytes source, size_t from, script_probe_ins
             probe_assertion(&placer, &call);
         } else if (script_token_is(&token, "==") || script_token_is(&token, "~=")) {
             enum script_probe set = compared_set(&before, scanner);
-            struct script_scanner ahead = scanner;
-            bool is_error_with_text =
-                script_token_is(&before, "err") && script_scan(&ahead).kind == SCRIPT_TOKEN_STRING;
             bool asserts_difference =
                 token.start < assertion_end && (is_negated || script_token_is(&token, "~="));
             if (set != SCRIPT_PROBE_COUNT) {
                 probe_comparison(&placer, &token, set);
-            } else if (is_error_with_text ||
+            } else if (may_confuse_types(&before, scanner) ||
                        (asserts_difference && !may_change_left(source, &before, assertion_end))) {
                 probe_comparison(&placer, &token, SCRIPT_PROBE_UNEQUAL);
             }

@@ -4,7 +4,6 @@
 #include "sim/script/bounds.h"
 #include "sim/script/inputs.h"
 #include "sim/script/needs.h"
-#include "sim/script/strict/mistakes.h"
 #include "sim/world/client/load.h"
 #include "sim/world/evidence/intent.h"
 #include "sim/world/fault_spans.h"
@@ -70,8 +69,10 @@ static void count_option(const struct script_run *run, const char *name, bool is
     if (!is_set) {
         return;
     }
-    /* Claims are written for all targets. */
-    if (sim_intends(run->world, SIM_INTENT_IGNORED_OPTION) || run->scenario->claims[0]) {
+    /* Claims are written for all targets, and released reproductions of etcd's bugs run on the model as a control. */
+    bool is_shared = run->scenario->claims[0] || strcmp(name, "compaction_batch") == 0;
+    if (sim_intends(run->world, SIM_INTENT_IGNORED_OPTION) ||
+        (is_shared && sim_intent_is_inferred(run->world))) {
         check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
                     "the target ignores the option %s", name);
     } else {
@@ -104,9 +105,10 @@ static void count_options(const struct script_run *run)
     count_option(run, "auth_ttl",
                  !own->cluster.auth && own->cluster.auth_ttl_ns != usual.cluster.auth_ttl_ns);
     if (sim_target_can(own->target, SIM_CAN_PROCESSES)) {
-        count_option(run, "cpu",
-                     own->cpu.message_ns != usual.cpu.message_ns || own->cpu.entry_ns != usual.cpu.entry_ns ||
-                         own->cpu.request_ns != usual.cpu.request_ns);
+        /* A server's work takes no time, so a cost of 0 is what it gets. */
+        count_option(run, "cpu", own->cpu.message_ns != 0 && own->cpu.message_ns != usual.cpu.message_ns);
+        count_option(run, "cpu", own->cpu.entry_ns != 0 && own->cpu.entry_ns != usual.cpu.entry_ns);
+        count_option(run, "cpu", own->cpu.request_ns != 0 && own->cpu.request_ns != usual.cpu.request_ns);
         return;
     }
 
@@ -132,7 +134,7 @@ static void count_metric(const struct script_run *run, const char *name)
 static void count_metrics(const struct script_run *run)
 {
     const struct script_scenario *scenario = run->scenario;
-    bool is_strict = script_is_strict(run->state);
+    bool is_strict = !sim_intent_is_inferred(run->world);
     if (is_strict && scenario->expect_count > 0) {
         check_tally(sim_world_check(run->world), SCRIPT_STRICT_BOUNDS, 1);
     }

@@ -69,6 +69,12 @@ sed 's/max = 3/max = 30/' gate.lua >wide.lua
 ends 0 run wide.lua --seeds 2 --strict
 ends 0 replay wide.lua --seed 1
 
+test_case "an estimate fails once chance cannot explain it"
+sed 's/max = 3/near = 3/' gate.lua >estimate.lua
+ends_saying 0 'open: ' run estimate.lua --seeds 1
+ends 1 run estimate.lua --seeds 1 --strict
+ends 1 run estimate.lua --seeds 10
+
 test_case "the runs decide whether a metric is recorded"
 ends_saying 2 'did you mean "write_gap"' run gate.lua --seeds 1 --param of=write_gap_s -q
 ends 0 sweep tuning.lua --trials 1 --tables -o figures --strict
