@@ -188,8 +188,24 @@ static const char parts[] =
     " WHERE coalesce(part.state, '') NOT IN ('done', 'late') AND (part.id IS NOT NULL OR"
     " EXISTS (SELECT 1 FROM about WHERE name = 'merged')) ORDER BY whole.campaign, n";
 
+static bool lacks_shards(sqlite3 *handle)
+{
+    static const char query[] =
+        "SELECT 1 FROM part GROUP BY campaign, shards HAVING count(DISTINCT shard) < shards";
+    sqlite3_stmt *row = NULL;
+    (void)sqlite3_prepare_v2(handle, query, -1, &row, NULL);
+    bool has_any = report_db_next(row);
+    (void)sqlite3_finalize(row);
+    return has_any;
+}
+
 void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign)
 {
+    bool is_shard = lacks_shards(handle);
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        campaign->tallies[i].is_shard = is_shard;
+    }
+
     sqlite3_stmt *row = NULL;
     (void)sqlite3_prepare_v2(handle, parts, -1, &row, NULL);
     while (report_db_next(row)) {

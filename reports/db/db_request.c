@@ -29,7 +29,7 @@ void report_words_add(struct report_words *words, const char *option, const char
 
 bool report_option_has_value(const char *option)
 {
-    return strcmp(option, "--verify") != 0;
+    return strcmp(option, "--strict") != 0 && strcmp(option, "--verify") != 0;
 }
 
 void report_words_release(struct report_words *words)

@@ -94,8 +94,8 @@ is "the notes" "not to be lost" "$(cat "$work/notes")"
 sqlite3 "$work/theirs.db" "CREATE TABLE theirs(value)"
 ends 2 run budget.lua --db "$work/theirs.db"
 
-# Nothing judged is not held.
-ends 3 run budget.lua --seeds 2 --shard 3/3
+# An empty shard leaves the verdict to merge. Otherwise, nothing judged is not held.
+ends 0 run budget.lua --seeds 2 --shard 3/3
 says "nothing was checked"
 echo 'scenario "short" { run = function() end }
 scenario "long" { limit = 1e6, run = function(c) c:load { rate = 100 }; sleep(9e5) end }' >unreached.lua

@@ -4,6 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/random.h"
+#include "sim/script/diagnostics/warnings.h"
 #include "sim/script/script.h"
 
 #include <assert.h>
@@ -129,6 +130,10 @@ static void run_script(const char *script, struct script_worlds **worlds)
         assert(error[0] != '\0');
         return;
     }
+    FILE *warnings = fopen("/dev/null", "w");
+    assert(warnings);
+    script_doubt(opened, warnings);
+    fclose(warnings);
     for (uint32_t i = 0; i < script_count(opened); i++) {
         const struct script_run_options options = {.seed = 1, .until_ns = UINT64_C(30000000000)};
         struct script_outcome outcome;

@@ -5,6 +5,7 @@
 #include "sim/script/bindings/member.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/object.h"
+#include "sim/script/strict/replies.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/stage.h"
 
@@ -103,6 +104,7 @@ void script_injector_push_natives(lua_State *lua)
                                       {"is_another_damaged", is_another_damaged},
                                       {"project", script_compose_push_project},
                                       {"refuse", refuse},
+                                      {"reply", script_call_reply},
                                       {"wrong", refuse_value},
                                       {NULL, NULL}};
     lua_newtable(lua);

@@ -178,7 +178,7 @@ function cluster.inject(c, name, options)
     is_undone = true
     repair()
   end
-  return fault
+  return native.reply(fault)
 end
 
 -- --- c:tolerates ---
