@@ -24,8 +24,8 @@ end
 ---@param cli faultline.client
 local function transaction(cli)
   local key, other = choose(keys), choose(keys)
-  local _, record = cli:get(key)
-  local revision = record and record.mod_revision or 0
+  local value, record = cli:get(key)
+  local revision = value and record.mod_revision or 0
   cli:txn {
     compare = { { key, "mod", choose { "=", "<", ">" }, revision }, { other, "version", ">", random(0, 2) - 1 } },
     success = { { "put", key, tostring(revision) }, { "get", key }, { "get", other } },
