@@ -5,7 +5,8 @@ scenario "clients use the gRPC proxy while its member fails" {
     c:await_healthy()
     local host = c:leader()
     spawn(function()
-      local _ = c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379,m2:2379,m3:2379", "--listen-addr=0.0.0.0:23790",
+      local _ = c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379,m2:2379,m3:2379",
+        "--listen-addr=0.0.0.0:23790",
                "--data-dir=/tmp/proxy" }, { on = host, within = 12*s })
     end)
     local function connect() return c:client { endpoints = host.name .. ":23790", timeout = 3*s, reconnect = 1*s } end
