@@ -17,7 +17,8 @@ scenario "random faults raise no false alarm on links that retransmit" {
     end
     c:nemesis { during = 30*s, every = 3*s }
     for _ = 1, 10 do
-      c:network { loss = choose { 0, 0, 0.05, 0.4 }, corrupt = choose { 0, 0, 0.05 }, mtu = choose { 1500, 1500, 1200 } }
+      c:network { loss = choose { 0, 0, 0.05, 0.4 }, corrupt = choose { 0, 0, 0.05 },
+                  mtu = choose { 1500, 1500, 1200 } }
       c:cut(table.unpack(shuffle { choose(clients), choose(c:members()) }))
       sleep(3*s)
       if random() < 0.5 then c:heal() end

@@ -80,7 +80,8 @@ for _, case in ipairs {
   { name = "at the next retransmission", cut = 8*s, least = 5, most = 6 },
   { name = "after more than the checkers' usual bound", cut = 110*s, least = 50, most = 56 },
   { name = "at once after keepalive has ended its connections", cut = 170*s, least = 0, most = 0.5 },
-  { name = "at once after a read timeout", network = { tcp = true, read_timeout = 5*s }, cut = 8*s, least = 0, most = 0.5 },
+  { name = "at once after a read timeout", network = { tcp = true, read_timeout = 5*s },
+    cut = 8*s, least = 0, most = 0.5 },
   { name = "at once if it restarted during the cut", restarts = true, cut = 8*s, least = 0, most = 0.5 },
 } do
   scenario("an isolated follower catches up " .. case.name) {
