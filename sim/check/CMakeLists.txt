@@ -17,6 +17,7 @@ faultline_sources(sim
         client/other_clients.c
         client/permissions.c
         client/recheck.c
+        client/refusals.c
         client/register_findings.c
         client/registers.c
         client/replicas.c

@@ -3,6 +3,7 @@
  * transaction ran, so any operation may explain it. leases.c decides whether a lease can have ended. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/operands.h"
+#include "sim/check/client/refusals.h"
 
 #include <inttypes.h>
 
@@ -32,8 +33,8 @@ struct seen_needs check_needs_of(const struct kv_op *op)
     return needs;
 }
 
-static void report_unfounded(struct check_clients *clients, const struct seen_request *request,
-                             enum base_status status, const char *why)
+void check_report_unfounded(struct check_clients *clients, const struct seen_request *request,
+                            enum base_status status, const char *why)
 {
     const char *error = base_status_text(status);
     struct check_finding *finding =
@@ -110,24 +111,25 @@ void check_error(struct check_clients *clients, const struct seen_cluster *clust
         check_future(clients, cluster, request, sent->revision);
     } else if (sent->kind == WIRE_COMPACT && status == BASE_COMPACTED &&
                check_compaction_is_new(clients, cluster, sent->revision)) {
-        report_unfounded(clients, request, status, "no other compaction can have reached that revision");
+        check_report_unfounded(clients, request, status,
+                               "no other compaction can have reached that revision");
     }
     if (sent->kind != WIRE_KV || !clients->has_revisions) {
         return;
     }
     struct seen_needs needs = check_needs_of(&sent->op);
     if ((status == BASE_COMPACTED || status == BASE_FUTURE_REVISION) && needs.oldest == 0) {
-        report_unfounded(clients, request, status, "it names no revision");
+        check_report_unfounded(clients, request, status, "it names no revision");
     } else if (status == BASE_COMPACTED) {
         check_compacted(clients, cluster, request, needs.oldest);
     } else if (status == BASE_FUTURE_REVISION) {
         check_future(clients, cluster, request, needs.newest);
     } else if (status == BASE_LEASE_NOT_FOUND && needs.lease == 0) {
-        report_unfounded(clients, request, status, "it names no lease");
+        check_report_unfounded(clients, request, status, "it names no lease");
     } else if (status == BASE_KEY_NOT_FOUND && !needs.has_key) {
-        report_unfounded(clients, request, status, "it keeps no key's value or lease");
+        check_report_unfounded(clients, request, status, "it keeps no key's value or lease");
     } else if (status == BASE_KEY_NOT_FOUND && sent->op.kind == KV_PUT &&
                has_steady_key(clients, cluster, request)) {
-        report_unfounded(clients, request, status, "the key exists");
+        check_report_unfounded(clients, request, status, "the key exists");
     }
 }

@@ -3,6 +3,7 @@
 #include "core/base/hash.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/client/permissions.h"
+#include "sim/check/client/refusals.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -387,6 +388,7 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     if (is_known && is_counted(request.message->request.kind)) {
         check_ledger_record(check, CHECK_ACCOUNT_TRAFFIC);
     }
+    check_refusal_has_reason(clients, &request, message->response.status);
     if (is_known) {
         on_reply(clients, &request, message);
     }
