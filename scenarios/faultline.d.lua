@@ -395,6 +395,10 @@
 ---@class faultline.member_signal_options
 ---@field process? string|integer `process = nil`: a part of its command line, or the number of a command from the driver's start; nil: the server
 
+---@class faultline.hold_at_options
+---@field hold? faultline.duration `hold = 20*ms`: how long the goroutine waits
+---@field times? integer `times = 1`: how many goroutines are held, one after the other
+
 ---@class faultline.may_exit_options
 ---@field process? string|integer `process = nil`: as for m:signal
 
@@ -776,6 +780,14 @@ function member:resume() end
 ---`m:processes()`: with --server: return the command lines of its processes, oldest first
 ---@return string[]
 function member:processes() end
+
+---`m:lock_sites()`: with --server: return the lines at which its Go process has used a lock or a channel since the last call, as a list of {name=, changed=}; nil if it is down or no Go program
+---@return table[]?
+function member:lock_sites() end
+
+---`m:hold_at(site, {hold=, times=})`: with --server: hold the next goroutine that reaches this line, such as "mvcc/kvstore.go:210"
+---@param options? faultline.hold_at_options
+function member:hold_at(site, options) end
 
 ---`m:signal(name, {process=})`: with --server: send "HUP" "INT" "QUIT" "KILL" "USR1" "USR2" "TERM" "STOP" or "CONT" to one process
 ---@param options? faultline.member_signal_options

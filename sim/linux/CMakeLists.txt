@@ -107,6 +107,7 @@ set(sources
     process/environment.c
     process/exec.c
     process/functions.c
+    process/lock_sites.c
     process/futex.c
     process/go_monitor.c
     process/hints.c

@@ -152,6 +152,7 @@ void linux_kernel_free(struct linux_kernel *kernel)
     linux_network_release(kernel);
     linux_files_free(kernel);
     linux_functions_free(kernel);
+    linux_lock_sites_free(kernel);
     linux_arena_close(&kernel->arena);
     for (uint32_t i = 0; i < LINUX_UNSUPPORTED_MAX; i++) {
         free(kernel->unsupported[i]);

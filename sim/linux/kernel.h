@@ -55,7 +55,8 @@ struct linux_kernel {
     struct linux_timer *timers;
     struct linux_files *files; /* NULL until first used. */
     struct linux_network network;
-    struct linux_functions *functions; /* NULL until first used. */
+    struct linux_functions *functions;   /* NULL until first used. */
+    struct linux_lock_sites *lock_sites; /* Likewise. */
     struct linux_pipe *named_pipes;
     struct linux_ipc *ipc;
     int last_ipc_id;

@@ -138,6 +138,7 @@ static const struct {
     {"cluster", "cost", "table<string, number>"},
     {"cluster", "reset", "integer"},
     {"application", "processes", "string[]"},
+    {"member", "lock_sites", "table[]?"},
     {"member", "processes", "string[]"},
     {"member", "await", "string"},
     {"member", "term_at", "integer?"},

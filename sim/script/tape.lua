@@ -188,7 +188,7 @@ local modes = {
     demand = "await_leader await_applied",
   },
   member = {
-    act = "image may_exit",
+    act = "image may_exit lock_sites",
     call = "defrag",
     demand = "await",
   },

@@ -102,6 +102,7 @@ add_library(faultline_server STATIC
     host/identity.c
     host/images.c
     host/inputs.c
+    host/lock_sites.c
     host/mounts.c
     host/probe.c
     lua/attach.c

@@ -12,6 +12,7 @@
 #include "sim/server/host/functions.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
+#include "sim/server/host/lock_sites.h"
 #include "sim/server/machine/lost_names.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
@@ -117,6 +118,7 @@ static void close_target(struct sim_target *target)
     free(server->members);
     server_project_close(server);
     server_functions_free(server);
+    server_lock_sites_free(server);
     etcd_config_close(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);

@@ -37,7 +37,8 @@ struct server {
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;
-    struct server_functions *functions; /* NULL until needed. */
+    struct server_functions *functions;   /* NULL until needed. */
+    struct server_lock_sites *lock_sites; /* Likewise. */
     struct sim_preemption preemption;
     uint64_t cpu_ns;
 };
@@ -113,6 +114,9 @@ struct server_node {
     struct server_exit_history history;
     struct server_dirty_files *dirty; /* NULL until needed. */
     uint64_t held_until_ns;           /* The end of the last hold of a goroutine. */
+
+    const struct symbols_lock_sites *lock_sites; /* Those that its kernel watches, or NULL. */
+
     uint64_t command_hash;
     uint64_t served_hash;    /* The command that was last ready on this directory; 0 if none. */
     bool has_lost_directory; /* Under its present member id. */

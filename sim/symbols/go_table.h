@@ -64,6 +64,8 @@ bool symbols_find_go_table(struct symbols_reading *reading, struct go_table *tab
 /* Calls `use` if the file is a Go program. Returns false otherwise. */
 bool symbols_with_go_table(const char *path, void (*use)(const struct go_table *table, void *context),
                            void *context);
+/* Is the function neither generated nor part of the standard library? */
+bool symbols_is_own_go(const char *name, const char *file);
 
 static inline uint64_t go_load(struct base_bytes bytes, uint64_t offset, size_t size)
 {
@@ -158,6 +160,12 @@ static inline const char *go_file_name(const struct go_table *table, uint64_t re
     uint32_t slot = go_u32(table, record + GO_FUNC_UNIT) + number;
     return go_text_at(table, GO_HEADER_FILES,
                       go_u32(table, go_header(table, GO_HEADER_UNITS) + UINT64_C(4) * slot));
+}
+
+static inline const char *go_file_at(const struct go_table *table, uint64_t record, uint32_t place)
+{
+    uint32_t files = go_u32(table, record + GO_FUNC_FILES); /* C code has no such table. */
+    return files == 0 ? "" : go_file_name(table, record, go_value_at(table, files, place));
 }
 
 /* --- inlining --- */

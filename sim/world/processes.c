@@ -76,6 +76,39 @@ const char *sim_process_signal(struct sim_world *world, sim_machine_number numbe
     return NULL;
 }
 
+const char *sim_lock_sites_poll(struct sim_world *world, sim_machine_number member,
+                                sim_lock_site_visitor visit, void *context, bool *has_sites)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    const char *why = refuse_in_step(world, member);
+    *has_sites = !why && machine->is_alive && host_of(world)->poll_lock_sites(machine, visit, context);
+    return why;
+}
+
+const char *sim_lock_site_hold(struct sim_world *world, sim_machine_number member, const char *name,
+                               uint64_t hold_ns, uint32_t times)
+{
+    const char *why = NULL;
+    struct sim_machine *machine = reachable(world, member, &why);
+    if (!machine) {
+        return why;
+    }
+    sim_count_miss(world, SIM_KIND_LOCK_HOLD); /* Unless a goroutine gets there. */
+    return host_of(world)->hold_lock_site(machine, name, hold_ns, times);
+}
+
+void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const char *text)
+{
+    struct sim_world *world = machine->world;
+    sim_fault_begin_for(machine, SIM_KIND_LOCK_HOLD, hold_ns);
+    sim_count_fault(world, sim_fault_kind_name(SIM_KIND_LOCK_HOLD));
+    sim_disturb(machine, world->now_ns + hold_ns);
+
+    world->recorder.span_ns = (int64_t)hold_ns;
+    sim_emit_text(world, SIM_EVENT_FAULT, machine->number, NULL, base_bytes_of(text));
+    world->recorder.span_ns = 0;
+}
+
 const char *sim_process_allow_exit(struct sim_world *world, sim_machine_number member,
                                    const struct sim_process_choice *choice)
 {

@@ -17,6 +17,8 @@ struct sim_process_choice {
 enum sim_resource { SIM_RESOURCE_DESCRIPTORS, SIM_RESOURCE_THREADS, SIM_RESOURCE_GOROUTINES };
 
 typedef void (*sim_process_visitor)(void *context, const char *command);
+/* `is_changed`: the base binary lacks the site's function, or has another version of it. */
+typedef void (*sim_lock_site_visitor)(void *context, const char *name, bool is_changed);
 
 /* What the target does. Machines are alive, and not in a step. */
 struct sim_process_host {
@@ -29,6 +31,9 @@ struct sim_process_host {
     uint32_t (*reset)(struct sim_machine *machine, const struct sim_machine *peer);
     bool (*count)(struct sim_machine *machine, enum sim_resource resource, uint64_t *count);
     uint64_t (*retransmission_ns)(struct sim_machine *machine); /* Optional; also allowed in a step. */
+    bool (*poll_lock_sites)(struct sim_machine *machine, sim_lock_site_visitor visit, void *context);
+    const char *(*hold_lock_site)(struct sim_machine *machine, const char *name, uint64_t hold_ns,
+                                  uint32_t times);
 };
 
 /* The command lines of a member's or application's processes, oldest first. */
@@ -50,6 +55,18 @@ uint64_t sim_connections_retransmission_ns(const struct sim_world *world);
 /* Resets the TCP connections of a machine with `peer`, or for 0 with all others. */
 const char *sim_connections_reset(struct sim_world *world, sim_machine_number number, sim_machine_number peer,
                                   uint32_t *count);
+
+/* --- lock sites: the lines at which a Go program uses a mutex or a channel --- */
+
+/* Visits those that the member's process has passed since the last call. `has_sites` is false if it is down, or no Go
+ * program. */
+const char *sim_lock_sites_poll(struct sim_world *world, sim_machine_number member,
+                                sim_lock_site_visitor visit, void *context, bool *has_sites);
+/* Holds the next `times` goroutines of that process that reach the site. */
+const char *sim_lock_site_hold(struct sim_world *world, sim_machine_number member, const char *name,
+                               uint64_t hold_ns, uint32_t times);
+/* The target reports that such a hold begins. */
+void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const char *text);
 
 /* --- applications on a member's machine, which end and start with that member --- */
 

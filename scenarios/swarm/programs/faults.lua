@@ -1,6 +1,7 @@
 -- The faults that the fuzzers of etcd and of drivers share. Those that cores lack are added to `faults.kinds`.
 
 local faults = require "faults"
+local interleavings = require "programs.interleavings"
 local names = require "names"
 local setup = require "sequences.setup"
 
@@ -45,6 +46,18 @@ function kinds.loss(swarm) return faults.inject(swarm, "loss", { loss = random(5
 ---@param m? faultline.member
 function kinds.reset(swarm, m)
   if m then spawn(function() swarm.c:reset(m) end) end
+end
+
+-- It first watches which sites the member's present work passes.
+---@param swarm swarm.state
+---@param m? faultline.member
+function kinds.lock_hold(swarm, m)
+  if not m then return end
+  spawn(function()
+    interleavings.hold_some(m, 0)
+    sleep(E / 2)
+    if not swarm.is_over then interleavings.hold_some(m, 6) end
+  end)
 end
 
 ---@param own string[] the fuzzer's further kinds

@@ -80,6 +80,21 @@ static const struct linux_site *find_site(const struct linux_breakpoints *all, u
                : NULL;
 }
 
+static int compare_address(const void *address, const void *breakpoint)
+{
+    uint64_t a = *(const uint64_t *)address;
+    uint64_t b = ((const struct linux_breakpoint *)breakpoint)->address;
+    return (a > b) - (a < b);
+}
+
+const struct linux_breakpoint *linux_switched_at(const struct linux_breakpoints *all, uint64_t address)
+{
+    const struct linux_breakpoint *found =
+        all->switched ? bsearch(&address, all->switched, all->switched_count, sizeof *found, compare_address)
+                      : NULL;
+    return found && !found->is_off ? found : NULL;
+}
+
 const struct linux_breakpoint *linux_breakpoint_at(const struct linux_breakpoints *all, uint64_t address)
 {
     for (uint32_t i = 0; i < all->count; i++) {
@@ -87,7 +102,7 @@ const struct linux_breakpoint *linux_breakpoint_at(const struct linux_breakpoint
             return &all->lasting[i];
         }
     }
-    return NULL;
+    return linux_switched_at(all, address);
 }
 
 bool linux_breakpoint_maybe_cover(struct linux_tracee *tracee)
@@ -112,6 +127,14 @@ bool linux_breakpoint_maybe_cover(struct linux_tracee *tracee)
 
 /* --- lasting breakpoints --- */
 
+/* Returns the program's own byte, which a breakpoint for coverage may have replaced. */
+static uint8_t insert(struct linux_tracee *tracee, uint64_t address)
+{
+    const struct linux_site *site = find_site(&tracee->breakpoints, address);
+    uint8_t original = exchange_byte(tracee, address, INT3);
+    return site && original == INT3 ? site->original : original;
+}
+
 void linux_tracee_break(struct linux_tracee *tracee, uint64_t address, uint32_t slot)
 {
     struct linux_breakpoints *all = &tracee->breakpoints;
@@ -119,10 +142,18 @@ void linux_tracee_break(struct linux_tracee *tracee, uint64_t address, uint32_t 
         return;
     }
     assert(all->count < LINUX_BREAKPOINT_COUNT_MAX);
-    const struct linux_site *site = find_site(all, address);
-    uint8_t original = exchange_byte(tracee, address, INT3);
     all->lasting[all->count++] =
-        (struct linux_breakpoint){address, slot, site && original == INT3 ? site->original : original};
+        (struct linux_breakpoint){.address = address, .slot = slot, .original = insert(tracee, address)};
+}
+
+void linux_tracee_switch(struct linux_tracee *tracee, struct linux_breakpoint *breakpoint, bool is_on)
+{
+    if (is_on && breakpoint->is_off) {
+        breakpoint->original = insert(tracee, breakpoint->address);
+    } else if (!is_on && !breakpoint->is_off) {
+        (void)exchange_byte(tracee, breakpoint->address, breakpoint->original);
+    }
+    breakpoint->is_off = !is_on;
 }
 
 void linux_tracee_step_over(struct linux_tracee *tracee, struct linux_context *context,

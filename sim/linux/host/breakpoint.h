@@ -9,6 +9,7 @@ struct linux_breakpoint {
     uint64_t address;
     uint32_t slot; /* The caller's. */
     uint8_t original;
+    bool is_off; /* Only a switched one can be. */
 };
 
 struct linux_breakpoints {
@@ -17,6 +18,8 @@ struct linux_breakpoints {
     const struct linux_coverage *coverage;
     struct linux_breakpoint lasting[LINUX_BREAKPOINT_COUNT_MAX];
     uint32_t count;
+    const struct linux_breakpoint *switched; /* Borrowed; by address. */
+    uint32_t switched_count;
 };
 
 struct linux_breakpoints *linux_tracee_breakpoints(struct linux_tracee *tracee);
@@ -26,7 +29,11 @@ bool linux_tracee_cover(struct linux_tracee *tracee, const struct linux_coverage
 bool linux_breakpoint_maybe_cover(struct linux_tracee *tracee);
 
 void linux_tracee_break(struct linux_tracee *tracee, uint64_t address, uint32_t slot);
-/* The lasting one at an address, or NULL. */
+/* Turns one of `switched` on or off. */
+void linux_tracee_switch(struct linux_tracee *tracee, struct linux_breakpoint *breakpoint, bool is_on);
+/* The switched one that is on at an address, or NULL. */
+const struct linux_breakpoint *linux_switched_at(const struct linux_breakpoints *all, uint64_t address);
+/* That, or else the lasting one at an address, or NULL. */
 const struct linux_breakpoint *linux_breakpoint_at(const struct linux_breakpoints *all, uint64_t address);
 /* Executes the instruction that the thread has just stopped at. */
 void linux_tracee_step_over(struct linux_tracee *tracee, struct linux_context *context,

@@ -371,6 +371,12 @@ size_t linux_tracee_peek(struct linux_tracee *tracee, uint64_t address, void *by
             ((uint8_t *)bytes)[lasting->address - address] = lasting->original;
         }
     }
+    for (uint32_t i = 0; i < tracee->breakpoints.switched_count; i++) {
+        const struct linux_breakpoint *switched = &tracee->breakpoints.switched[i];
+        if (!switched->is_off && switched->address - address < size) {
+            ((uint8_t *)bytes)[switched->address - address] = switched->original;
+        }
+    }
     return size;
 }
 

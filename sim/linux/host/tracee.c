@@ -183,6 +183,9 @@ struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
 {
     struct linux_tracee *copy = linux_control_clone(tracee);
     if (copy) {
+        /* These stay the parent's. A Go program's child runs none of the program's own code before its exec. */
+        copy->breakpoints.switched = NULL;
+        copy->breakpoints.switched_count = 0;
         copy->next = tracee->arena->tracees;
         tracee->arena->tracees = copy;
         linux_cpuid_trap(copy);

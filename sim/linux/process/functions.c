@@ -167,6 +167,10 @@ bool linux_functions_take_fault(struct linux_thread *thread, const siginfo_t *fa
     if (!breakpoint || fault->si_signo != SIGTRAP || fault->si_code != SI_KERNEL) {
         return false;
     }
+    if (breakpoint == linux_switched_at(linux_tracee_breakpoints(tracee), breakpoint->address)) {
+        linux_lock_site_reached(thread, breakpoint->slot);
+        return true;
+    }
     const struct linux_function *function = &thread->kernel->functions->watched[breakpoint->slot];
     if (function->is_stack_check) {
         take_stack_check(thread, breakpoint, function);

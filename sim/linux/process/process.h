@@ -424,6 +424,12 @@ void linux_functions_arm(struct linux_kernel *kernel, struct linux_tracee *trace
 bool linux_functions_take_fault(struct linux_thread *thread, const siginfo_t *fault);
 void linux_functions_free(struct linux_kernel *kernel);
 
+/* --- lock_sites.c --- */
+
+/* The thread has stopped at the breakpoint of this site. */
+void linux_lock_site_reached(struct linux_thread *thread, uint32_t slot);
+void linux_lock_sites_free(struct linux_kernel *kernel);
+
 /* --- environment.c --- */
 
 enum { LINUX_PIN_COUNT = 4 };

@@ -440,6 +440,18 @@ static int call_processes(lua_State *lua)
     return script_processes(lua, self(lua, "processes", &world));
 }
 
+static int call_lock_sites(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_lock_sites(lua, self(lua, "lock_sites", &world));
+}
+
+static int call_hold_at(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_hold_at(lua, self(lua, "hold_at", &world));
+}
+
 static int call_signal(lua_State *lua)
 {
     struct sim_world *world = NULL;

@@ -76,6 +76,60 @@ int script_process_may_exit(lua_State *lua, sim_machine_number member)
     return 0;
 }
 
+/* The stack has a table of the listed sites by name, and then their list. Inlining gives a line several sites. */
+static void append_site(void *context, const char *name, bool is_changed)
+{
+    lua_State *lua = context;
+    int list = lua_gettop(lua);
+    if (lua_getfield(lua, list - 1, name) == LUA_TNIL) {
+        lua_newtable(lua);
+        (void)lua_pushstring(lua, name);
+        lua_setfield(lua, -2, "name");
+        lua_pushvalue(lua, -1);
+        lua_setfield(lua, list - 1, name);
+        lua_pushvalue(lua, -1);
+        lua_rawseti(lua, list, (lua_Integer)lua_rawlen(lua, list) + 1);
+    }
+    if (is_changed) {
+        lua_pushboolean(lua, true);
+        lua_setfield(lua, -2, "changed");
+    }
+    lua_settop(lua, list);
+}
+
+int script_lock_sites(lua_State *lua, sim_machine_number member)
+{
+    static const char call[] = "m:lock_sites()";
+    struct sim_world *world = world_of(lua, call);
+    bool has_sites = false;
+    lua_newtable(lua);
+    lua_newtable(lua);
+    script_check_done(lua, call, sim_lock_sites_poll(world, member, append_site, lua, &has_sites));
+    if (!has_sites) {
+        lua_pushnil(lua);
+    }
+    return 1;
+}
+
+int script_hold_at(lua_State *lua, sim_machine_number member)
+{
+    enum { USUAL_HOLD_NS = 20000000, TIMES_MAX = 1000000 };
+    struct reading {
+        uint64_t hold_ns;
+        uint32_t times;
+    } reading = {.hold_ns = USUAL_HOLD_NS, .times = 1};
+    static const char call[] = "m:hold_at";
+    static const struct script_key keys[] = {{"hold", SCRIPT_NS, offsetof(struct reading, hold_ns), 1, 0,
+                                              NULL},
+                                             {"times", SCRIPT_U32, offsetof(struct reading, times), 1,
+                                              TIMES_MAX, NULL}};
+    struct sim_world *world = world_of(lua, call);
+    const char *site = script_check_text(lua, 2, call);
+    script_read_table(lua, 3, &(struct script_path){.call = call}, keys, 2, &reading);
+    script_check_done(lua, call, sim_lock_site_hold(world, member, site, reading.hold_ns, reading.times));
+    return 0;
+}
+
 int script_cluster_reset(lua_State *lua)
 {
     static const char call[] = "c:reset(a, b)";

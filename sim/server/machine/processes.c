@@ -12,6 +12,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/linux/control.h"
+#include "sim/server/host/lock_sites.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -254,4 +255,6 @@ const struct sim_process_host server_process_host = {.list = list,
                                                      .resume = resume,
                                                      .reset = reset,
                                                      .retransmission_ns = retransmission_ns,
-                                                     .count = server_count_resource};
+                                                     .count = server_count_resource,
+                                                     .poll_lock_sites = server_lock_sites_poll,
+                                                     .hold_lock_site = server_lock_site_hold};

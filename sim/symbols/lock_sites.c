@@ -1,0 +1,217 @@
+/* Finds lock sites without a disassembler. A call is the opcode E8 with the exact distance to one of a few functions.
+ * An inlined Lock or Unlock is an atomic instruction that Go's inlining tree attributes to a mutex. Both patterns are
+ * too specific to match inside another instruction. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/symbols/lock_sites.h"
+
+#include "core/base/hash.h"
+#include "sim/base/memory.h"
+#include "sim/symbols/go_table.h"
+
+#include <stdio.h>
+
+enum { CALL = 0xe8, CALL_BYTES = 5, LOCK_PREFIX = 0xf0, CMPXCHG = 0xb10f, XADD = 0xc10f };
+enum { CALLEES_MAX = 64, INLINING_DEPTH_MAX = 16 };
+
+enum operation { OPERATION_NONE, OPERATION_WAIT, OPERATION_UNLOCK };
+
+struct search {
+    const struct go_table *table;
+    struct symbols_lock_sites *sites;
+    struct {
+        uint64_t address;
+        enum operation operation;
+    } callees[CALLEES_MAX];
+    uint32_t callee_count;
+};
+
+struct function {
+    const char *name;
+    uint64_t record, entry;
+    uint32_t size;
+};
+
+static enum operation operation_of(const char *name)
+{
+    static const char *const waits[] = {"sync.(*Mutex).Lock",    "sync.(*RWMutex).Lock",
+                                        "sync.(*RWMutex).RLock", "runtime.chansend1",
+                                        "runtime.chanrecv1",     "runtime.chanrecv2",
+                                        "runtime.closechan",     "runtime.selectgo",
+                                        "runtime.selectnbsend",  "runtime.selectnbrecv"};
+    static const char *const unlocks[] = {"sync.(*Mutex).Unlock", "sync.(*RWMutex).Unlock",
+                                          "sync.(*RWMutex).RUnlock"};
+    for (size_t i = 0; i < sizeof waits / sizeof waits[0]; i++) {
+        if (strcmp(name, waits[i]) == 0) {
+            return OPERATION_WAIT;
+        }
+    }
+    for (size_t i = 0; i < sizeof unlocks / sizeof unlocks[0]; i++) {
+        if (strcmp(name, unlocks[i]) == 0) {
+            return OPERATION_UNLOCK;
+        }
+    }
+    return OPERATION_NONE;
+}
+
+/* --- the function table --- */
+
+static struct function function_at(const struct go_table *table, uint64_t slot)
+{
+    uint64_t record = go_record_at(table, slot);
+    return (struct function){.name = go_text_at(table, GO_HEADER_NAMES, go_u32(table, record + GO_FUNC_NAME)),
+                             .record = record,
+                             .entry = table->text + go_u32(table, record),
+                             .size = go_function_size(table, slot)};
+}
+
+/* The first table of a function marks the code in which Go must not preempt it, such as write barriers. */
+static bool is_preemptible(const struct go_table *table, const struct function *function, uint32_t place)
+{
+    bool has_tables = go_u32(table, function->record + GO_FUNC_TABLE_COUNT) > 0;
+    uint32_t marks = has_tables ? go_u32(table, go_id_offset(table, function->record) + 4) : 0;
+    return place < function->size && (marks == 0 || go_value_at(table, marks, place) == UINT32_MAX);
+}
+
+static uint64_t fingerprint_of(const struct go_table *table, const struct function *function)
+{
+    uint64_t hash = base_hash_bytes(0, base_bytes_of(function->name));
+    struct go_cursor lines = go_cursor_of(table, go_u32(table, function->record + GO_FUNC_LINES));
+    while (go_advance(table, &lines)) {
+        hash = base_hash_u64(hash, lines.end);
+    }
+    return hash;
+}
+
+/* The operation that was inlined at `place`. If there is one, `place` becomes one that has its caller's line. */
+static enum operation inlined_operation(const struct go_table *table, const struct function *function,
+                                        uint32_t *place)
+{
+    struct go_inlining inlining = go_inlining_of(table, function->record);
+    for (int depth = 0; inlining.calls != 0 && depth < INLINING_DEPTH_MAX; depth++) {
+        uint32_t slot = go_value_at(table, inlining.calls, *place);
+        if (slot >= GO_INLINED_MAX) {
+            break;
+        }
+        struct go_inlined_call call = go_inlined_call(table, &inlining, slot);
+        *place = call.place;
+        if (operation_of(call.name) != OPERATION_NONE) {
+            return operation_of(call.name);
+        }
+    }
+    return OPERATION_NONE;
+}
+
+/* --- instructions --- */
+
+/* The length of a `lock cmpxchg` or `lock xadd` at this offset, or 0 if there is none. */
+static uint32_t atomic_length(struct base_bytes code, uint32_t at)
+{
+    enum { REX = 0x40, HAS_INDEX_BYTE = 4, HAS_NO_BASE = 5 };
+    uint32_t opcode_at = at + 1 + ((go_load(code, at + 1, 1) & 0xf0) == REX);
+    uint64_t opcode = go_load(code, opcode_at, 2);
+    if (opcode != CMPXCHG && opcode != XADD) {
+        return 0;
+    }
+
+    uint32_t end = opcode_at + 2;
+    uint64_t operand = go_load(code, end++, 1); /* ModRM */
+    uint64_t mode = operand >> 6;
+    uint64_t base = operand & 7;
+    if (base == HAS_INDEX_BYTE) {
+        base = go_load(code, end++, 1) & 7;
+    }
+    if (mode == 1) {
+        end += 1;
+    } else if (mode == 2 || base == HAS_NO_BASE) {
+        end += 4;
+    }
+    return end - at;
+}
+
+static enum operation called_operation(const struct search *search, uint64_t target)
+{
+    for (uint32_t slot = 0; slot < search->callee_count; slot++) {
+        if (search->callees[slot].address == target) {
+            return search->callees[slot].operation;
+        }
+    }
+    return OPERATION_NONE;
+}
+
+/* --- sites --- */
+
+static void add_site(struct search *search, const struct function *function, uint32_t place,
+                     uint32_t source_place)
+{
+    const struct go_table *table = search->table;
+    struct symbols_lock_sites *sites = search->sites;
+    bool is_ascending = sites->count == 0 || sites->items[sites->count - 1].address < function->entry + place;
+    if (!is_ascending || !is_preemptible(table, function, place)) {
+        return;
+    }
+
+    const char *path = go_file_at(table, function->record, source_place);
+    const char *file = strrchr(path, '/');
+    const char *folder = file ? memrchr(path, '/', (size_t)(file - path)) : NULL;
+    uint32_t line = go_value_at(table, go_u32(table, function->record + GO_FUNC_LINES), source_place);
+
+    sites->items = sim_grow(sites->items, &sites->capacity, sites->count + 1, sizeof *sites->items);
+    struct symbols_lock_site *site = &sites->items[sites->count++];
+    site->address = function->entry + place;
+    site->fingerprint = fingerprint_of(table, function);
+    (void)snprintf(site->name, sizeof site->name, "%.80s:%u", folder ? folder + 1 : path, (unsigned)line);
+}
+
+static void search_function(struct search *search, const struct function *function)
+{
+    struct base_bytes code = symbols_bytes_at(search->table->reading, function->entry, PF_X);
+    for (uint32_t at = 0; at < function->size && function->size <= code.size; at++) {
+        enum operation operation = OPERATION_NONE;
+        uint32_t length = 0;
+        uint32_t source_place = at;
+        if (code.data[at] == CALL) {
+            int64_t distance = (int32_t)go_load(code, at + 1, 4);
+            length = CALL_BYTES;
+            operation = called_operation(search, function->entry + at + length + (uint64_t)distance);
+        } else if (code.data[at] == LOCK_PREFIX && atomic_length(code, at) > 0) {
+            length = atomic_length(code, at);
+            operation = inlined_operation(search->table, function, &source_place);
+        }
+
+        if (operation != OPERATION_NONE) {
+            add_site(search, function, operation == OPERATION_UNLOCK ? at + length : at, source_place);
+        }
+    }
+}
+
+static void search_program(const struct go_table *table, void *sites)
+{
+    struct search search = {.table = table, .sites = sites};
+    uint64_t count = go_header(table, GO_HEADER_COUNT);
+    for (uint64_t slot = 0; slot < count; slot++) {
+        const struct function function = function_at(table, slot);
+        if (operation_of(function.name) != OPERATION_NONE && search.callee_count < CALLEES_MAX) {
+            search.callees[search.callee_count].address = function.entry;
+            search.callees[search.callee_count++].operation = operation_of(function.name);
+        }
+        /* A wrapper may have the same name. */
+        if (strcmp(function.name, "runtime.asyncPreempt") == 0 &&
+            strstr(go_file_at(table, function.record, 0), "amd64.s")) {
+            search.sites->yield_address = function.entry;
+        }
+    }
+
+    for (uint64_t slot = 0; slot < count && search.sites->yield_address != 0; slot++) {
+        const struct function function = function_at(table, slot);
+        if (symbols_is_own_go(function.name, go_file_at(table, function.record, 0))) {
+            search_function(&search, &function);
+        }
+    }
+}
+
+struct symbols_lock_sites symbols_read_lock_sites(const char *path)
+{
+    struct symbols_lock_sites sites = {0};
+    (void)symbols_with_go_table(path, search_program, &sites);
+    return sites;
+}

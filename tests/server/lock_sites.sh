@@ -1,0 +1,60 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# lock_sites.sh PROGRAM: holds at locks and channels expose a race in a stripped Go program, and change nothing else.
+set -eu
+command -v go >/dev/null || { echo "skipped: needs go" && exit 77; }
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+mkdir racy base
+cp "$here/lock_sites/cases.lua" "$here/drivers/memory_driver.lua" .
+cp "$here/lock_sites/server.go" racy
+sed '/after-read\|before-write/d; /before-read/s/RLock/Lock/' racy/server.go >base/server.go
+for name in racy base; do GOCACHE=$work/go CGO_ENABLED=0 go build -ldflags=-s -o $name/server $name/server.go; done
+awk 'BEGIN { print "return {" } / \/\/ [a-z-]*$/ { printf "[\"%s\"] = \"racy/server.go:%d\",\n", $NF, NR } END { print "}" }' \
+    racy/server.go >lines.lua
+cat >d.lua <<'END'
+local driver = require "memory_driver"
+driver.programs = { "./racy/server" }
+function driver.start() return { "server" } end
+return driver
+END
+on() { gives "$@" --server d.lua; }
+
+test_case "the sites that a process has passed, and those of changed functions"
+on 0 '1 held' run cases.lua --scenario sites
+on 0 '1 held' run cases.lua --scenario sites --server-binary base=base/server --param changed=true
+
+test_case "a hold inside the race loses an increment, also at an inlined unlock"
+for site in after-read before-write; do
+    on 1 'an increment was lost' run cases.lua --scenario hold --param site=$site
+done
+
+test_case "a shorter hold, or one elsewhere, is harmless and replays"
+on 0 '1 held' run cases.lua --scenario hold --param site=after-read --param hold=0.03
+for site in before-read after-write send; do
+    on 0 '^faults injected: 2 lock_hold' run cases.lua --scenario hold --param site=$site --verify --coverage all.info
+done
+
+test_case "a site that is never reached, or does not exist"
+on 3 'lock_hold' run cases.lua --scenario hold --param site=unreached
+on 2 'cases.lua:[0-9]*: m:hold_at: found "racy/server.go:1", expected' run cases.lua --scenario hold --param site=racy/server.go:1
+
+test_case "explain and shrink name the line"
+line=racy/server.go:$(grep -n after-read racy/server.go | cut -d : -f 1)
+on 1 "s  needed .*hold of m1 at $line" explain cases.lua --scenario several --seed 1 --jobs 1
+on 1 'action' shrink cases.lua --scenario several --seed 1 --jobs 1 -o small.lua
+is "the holds that are left" "$line" "$(grep -o 'racy/server.go:[0-9]*", ' small.lua | cut -d '"' -f 1)"
+
+test_case "the fuzzer finds the race, and passes the program without it"
+set -- fuzz --faults lock_hold --param members=1 --param duration=8 --param workloads=inserts --seeds 4 --jobs 1
+on 1 'an increment was lost' "$@" --fail-fast
+on 0 '1 held' "$@" --server-binary base/server
+
+test_case "damaged tables do not crash the reader"
+for seed in 1 2 3 4; do
+    python3 "$here/lock_sites/damage.py" $seed <base/server >damaged
+    chmod +x damaged
+    write_case 'c:await_healthy() expect(c[1]:lock_sites())'
+    on 0 '1 held' run case.lua --server-binary base=./damaged
+done
+finish
