@@ -21,6 +21,7 @@ local schedule = require "etcd.schedule"
 local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
 local shared = require "programs.faults"
+local state_audit = require "etcd.state_audit"
 local subset = require "subset"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
@@ -76,6 +77,7 @@ local needs = features.enable(world)
 
 local FAULTS = shared.with {
   "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns", "update_member",
+  "lock_hold",
 }
 local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
@@ -190,6 +192,7 @@ local function run_random_faults(swarm)
   faults.await_answer(swarm, faults.prober(swarm))
   if downgrade then go_back(swarm) end
   if administers == "after" then administration.run(swarm) end
+  state_audit.run(swarm)
   return not setup.has(chosen, "sessions")
 end
 
@@ -211,6 +214,7 @@ scenario "swarm: server processes" {
     swarm.has_recovered = ending ~= "restart"
     if swarm.operators == 0 or ending == "restart" then
       endings[ending](swarm)
+      if ending ~= "none" then state_audit.run(swarm) end
     elseif ending ~= "none" then
       record("skipped_endings", 1)
     end

@@ -20,7 +20,8 @@ if ! "$etcd" --version | grep -q '^etcd Version: 3\.4'; then
     reaches '(*lessor).Checkpoint' --seeds 2 --param features=lease_checkpoints --param workloads=registers --param duration=8
 fi
 
-# shows PATTERN ARGUMENT…: the trace of one of the first seeds has such a line. The only other fault is clock skew.
+# shows PATTERN ARGUMENT…: the trace of one of the first seeds has such a line before the audit, which has watches of
+# its own. The only other fault is clock skew.
 shows() {
     pattern=$1
     shift
@@ -28,7 +29,7 @@ shows() {
         "$faultline" replay "$root/scenarios/swarm/servers.lua" --server etcd --server-binary "$etcd" --seed "$seed" -v \
             --param members=3 --param faults=skew --param triggered=false --param ending=none --param duration=5 \
             --param features=none "$@" >out 2>&1 || [ $? = 1 ] || abort "the fuzzer could not run with $*"
-        ! grep -q "$pattern" out || return 0
+        ! sed '/note: audit$/q' out | grep -q "$pattern" || return 0
     done
     return 1
 }

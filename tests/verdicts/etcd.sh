@@ -35,7 +35,7 @@ on_etcd 0 '1 held' fuzz --seeds 3 --jobs 1 --param faults=move --param members=3
     --param features=none --param duration=4
 has '^faults injected: .* move'
 on_etcd 0 'segmented wal file\|created a new WAL segment' replay swarm/servers.lua --seed 1 -v --param features=wal_cut \
-    --param members=1 --param faults=skew --param workloads=registers --param triggered=false --param ending=none --param duration=4
+    --param members=1 --param faults=skew --param workloads=registers --param triggered=false --param ending=none --param duration=8
 on_etcd 2 'found "nonsense", expected one of' fuzz --seed 1 --param faults=crash,nonsense
 cp -r "$root/scenarios/swarm" swarm
 cp "$here/late_shutdown.lua" swarm

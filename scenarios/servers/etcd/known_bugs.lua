@@ -111,7 +111,9 @@ local bugs = {
   {
     id = "#20271", title = "A defragmentation undoes a snapshot", fixed = { "3.4.38", "3.5.23", "3.6.5" },
     symptoms = { "durability: acknowledged write lost", NO_SNAPSHOT },
-    consequences = { "history: stale read", "monotone: revision decreased", "assertion: *[at bbolt.*" },
+    consequences = {
+      "history: stale read", "monotone: revision decreased", "assertion: *[at bbolt.*", "assertion: *cannot commit tx*",
+    },
     cause = causes.defragmentation_during_snapshot,
     reproductions = { "20271-defrag-during-snapshot.lua" },
     detection = "6.0 on 3.5.16",
@@ -124,10 +126,20 @@ local bugs = {
     cause = causes.late_read_confirmation, reproductions = { "20418-stale-read.lua" },
   },
   {
+    id = "#20709", title = "A watch from revision -1 makes other watches miss events",
+    fixed = { "3.4.38", "3.5.24", "3.6.6" }, symptoms = { "watch: missed event" },
+    cause = causes.negative_watch, reproductions = { "20709-negative-watch.lua" },
+  },
+  {
     id = "#20874", title = "A follower cannot promote a learner if authentication is enabled",
     fixed = { "3.5.28", "3.6.6" }, symptoms = { "expect: *a healthy cluster accepts a valid promotion*" },
     cause = causes.promotion_without_token, reproductions = { "20874-promotion-with-auth.lua" },
     detection = "0.7 on 3.5.16",
+  },
+  {
+    id = "#20893", title = "A forced cluster keeps a learner", fixed = { "3.5.25", "3.6.6" },
+    symptoms = { "configuration: member survived a forced restart" }, cause = causes.learner_in_forced_snapshot,
+    reproductions = { "20893-forced-learner.lua" },
   },
   {
     id = "#21681", title = "A transaction returns a previous value that the user may not read",
@@ -137,7 +149,8 @@ local bugs = {
   },
   {
     id = "#21694", title = "An update lists a learner as a voter", fixed = { "3.5.31", "3.6.12" },
-    symptoms = { "configuration: unrequested promotion took effect" }, cause = causes.updated_learner,
+    symptoms = { "configuration: unrequested promotion took effect" },
+    consequences = { "configuration: rejected promotion took effect" }, cause = causes.updated_learner,
     reproductions = { "21694-updated-learner.lua" },
     detection = "0.3 on 3.5.30",
   },
@@ -220,6 +233,13 @@ local bugs = {
     breaks = { "leader.lease-kept" },
   },
   {
+    id = "compaction-at-zero", title = "A compaction at revision 0 causes a corruption alarm, and writes stop",
+    since = { "3.5.5" }, link = report "compaction-at-zero",
+    symptoms = { "expect: *healthy members raise no alarm*", "expect: *members agree on their hashes*" },
+    consequences = { "expect: *", "progress: *" }, cause = causes.cached_hash_of_revision_zero,
+    reproductions = { "compaction-at-zero.lua" },
+  },
+  {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
     link = report "compaction-before-start",
     symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },
@@ -253,6 +273,11 @@ local bugs = {
     symptoms = { "monotone: revision decreased" }, cause = causes.forced_cluster,
     reproductions = { "forced-cluster-diverges.lua" },
     breaks = { "majority.disaster" },
+  },
+  {
+    id = "invalid-peer-url", title = "An update with an invalid peer URL makes the other members panic",
+    link = report "invalid-peer-url", symptoms = { "assertion: *ewURLs*" }, cause = causes.invalid_peer_url,
+    reproductions = { "invalid-peer-url.lua" },
   },
   {
     id = "lease-before-apply", title = "A member reports a lease as expired before it has applied the grant",

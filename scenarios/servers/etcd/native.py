@@ -214,6 +214,21 @@ def rejected_update(cluster: Cluster) -> str:
     return f"the update got {reply.get('error', 'no error')!r}; after its restart, m0 lists m1 under the URL of m{owner}"
 
 
+def compaction_at_zero(cluster: Cluster) -> str:
+    cluster.call(0, "kv/put", key=KEY)
+    cluster.ask(0, "kv/compaction", timeout=5, revision=0)
+    time.sleep(3)
+    return f"the next put got {cluster.ask(0, 'kv/put', timeout=5, key=KEY).get('error', 'no error')!r}"
+
+
+def invalid_peer_url(cluster: Cluster) -> str:
+    leader = cluster.leader_first()[0]
+    own_id = cluster.call(leader, "maintenance/status")["leader"]
+    cluster.ask(leader, "cluster/member/update", timeout=5, ID=own_id, peerURLs=["no-scheme"])
+    time.sleep(2)
+    return f"{sum(process.poll() is not None for process in cluster.processes.values())} of 3 members have exited"
+
+
 def forced_cluster(cluster: Cluster) -> str:
     cluster.call(0, "kv/put", key=KEY)
     time.sleep(1)
@@ -340,9 +355,11 @@ def auth_during_snapshot(cluster: Cluster) -> str:
 def main() -> None:
     with_relays = (denied_lease, renewal_by_deposed_leader, auth_during_snapshot)
     flags = {"false-corruption-alarm": ["--corrupt-check-time=1s", "--compaction-batch-limit=1"],
+             "compaction-at-zero": ["--experimental-corrupt-check-time=1s"],
              "auth-during-snapshot": ["--snapshot-count=5", "--snapshot-catchup-entries=2", "--bcrypt-cost=4"]}
     experiments = {run.__name__.replace("_", "-"): run
                    for run in (leader_failure, queued_revocations, forced_cluster, rejected_update,
+                               compaction_at_zero, invalid_peer_url,
                                truncated_entries, compaction_before_start, false_corruption_alarm, *with_relays)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="path of the server binary")

@@ -57,11 +57,22 @@ function api.base64(bytes)
   end))
 end
 
--- c:http has no TLS.
+local is_gateway_on -- nil until a member has answered.
+
+-- c:http has no TLS. A configuration file or a variable can turn the gateway off too, which only a request shows.
 ---@param swarm swarm.state
 ---@return boolean
 function api.has_gateway(swarm)
-  return not swarm.c:endpoints():find "https:" and not api.has_flag(swarm.c, "enable-grpc-gateway=false")
+  local c = swarm.c
+  local is_off = api.has_flag(c, "enable-grpc-gateway=false") or api.has_flag(c, "listen-client-http-urls")
+  if is_off or c:endpoints():find "https:" then return false end
+
+  if is_gateway_on == nil and c:leader() then
+    local reply = c:http("POST", c:endpoints { c:leader() } .. "/v3/auth/role/list", { body = "{}" })
+    if reply then is_gateway_on = reply.status ~= 404 end
+    if is_gateway_on == false then record("skipped_gateway", 1) end
+  end
+  return is_gateway_on ~= false
 end
 
 ---@param c faultline.cluster

@@ -1,6 +1,8 @@
 -- What an operator does once the faults have ended. Each shows the checkers state that a running member hides.
 
+local api = require "etcd.api"
 local faults = require "faults"
+local state_audit = require "etcd.state_audit"
 
 ---@type table<string, fun(swarm: swarm.state)>
 local endings = {}
@@ -30,10 +32,13 @@ local function running(c)
 end
 
 -- The checkers accept any prefix of the old history, so they cannot tell whether a new cluster lacks the last write.
----@param c faultline.cluster
+-- Nor do they know which accounts it must have.
+---@param swarm swarm.state
 ---@param m faultline.member
 ---@return fun() verify
-local function write_last(c, m)
+local function write_last(swarm, m)
+  local c = swarm.c
+  local accounts = api.has_gateway(swarm) and state_audit.accounts(swarm, m)
   local cli = c:client { endpoints = m, timeout = 3*s }
   local lease = cli:grant(1*hour)
   local revision = lease and cli:put("last", "x", { lease = lease })
@@ -46,6 +51,8 @@ local function write_last(c, m)
     end, { every = 100*ms })
     expect(value and record.mod_revision == revision, "a recovered cluster has the last write")
     expect(new:lease(lease.id):ttl() ~= nil, "a recovered cluster has the last lease")
+    local recovered = accounts and state_audit.accounts(swarm, c:await_leader())
+    if recovered then expect(recovered == accounts, "a recovered cluster has the same users and roles") end
     for _, past in ipairs { revision, revision - 1, random(revision) } do new:range("\0", "\0", { rev = past }) end
   end
 end
@@ -53,7 +60,7 @@ end
 function endings.restore(swarm)
   local c = swarm.c
   local leader = c:await_leader()
-  local verify, backup = write_last(c, leader), c:backup(leader)
+  local verify, backup = write_last(swarm, leader), c:backup(leader)
   if not backup then return record("skipped_endings", 1) end
   for _, m in ipairs(running(c)) do m:crash() end
   expect(c:restore(backup, { within = 60*s }))
@@ -63,7 +70,7 @@ end
 function endings.force_new_cluster(swarm)
   local c = swarm.c
   local survivor = c:await_leader()
-  local verify = write_last(c, survivor)
+  local verify = write_last(swarm, survivor)
   for _, m in ipairs(running(c)) do
     if m ~= survivor then
       m:crash()

@@ -5,6 +5,7 @@ local administration = require "etcd.administration"
 local faults = require "faults"
 local names = require "names"
 local sequences = require "programs.sequences"
+local state_audit = require "etcd.state_audit"
 
 local schedule = {}
 
@@ -15,7 +16,8 @@ local recovery = require "etcd.sequences.recovery"
 local backlogs = require "etcd.sequences.backlogs"
 local refusals = require "etcd.sequences.refusals"
 local access = require "etcd.sequences.access"
-for _, module in ipairs { recovery, backlogs, refusals, access } do
+local contention = require "etcd.sequences.contention"
+for _, module in ipairs { recovery, backlogs, refusals, access, contention } do
   for name, sequence in pairs(module) do sequences.all[name] = sequence end
 end
 
@@ -41,6 +43,8 @@ function schedule.draw(swarm, of_features, are_wanted)
   for _, sequence in pairs(are_wanted and sequences.all or {}) do reached(sequence.state, false) end
   if are_wanted and turn <= SCRIPTED_TURNS then
     if #of_features > 0 then drawn[1] = choose_evenly("sequence of a feature", of_features) end
+    local overlap = turn % 3 == 0 and "overlapping_maintenance" or "generated_requests"
+    drawn[#drawn + 1] = sequences.usable(swarm, overlap, { "generated_requests", "overlapping_maintenance" })
     if turn % 4 == 0 then drawn[#drawn + 1] = "every_option" end
     for _, list in ipairs { REQUESTS, STORAGE, CONSENSUS } do
       drawn[#drawn + 1] = sequences.usable(swarm, list[(turn - 1) % #list + 1], list)
@@ -55,6 +59,7 @@ function schedule.run(swarm, chosen)
   for _, name in ipairs(chosen) do
     sequences.run(swarm, name)
     faults.await_answer(swarm, faults.prober(swarm))
+    state_audit.run(swarm)
   end
   -- A later fault could free a member that is stuck.
   if #chosen > 0 then swarm.c:await_healthy { within = 60*s } end

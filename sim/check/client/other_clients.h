@@ -38,6 +38,8 @@ void check_client_disconnected(struct check *check, uint64_t now, uint32_t clien
 /* Fragments must have been joined. */
 void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
                          const struct wire_watch *batch);
+/* The client has asked for progress on the stream of this watch. */
+void check_watch_progress_requested(struct check *check, uint32_t client, uint64_t id);
 /* The watch has ended, or its client no longer wants it. */
 void check_watch_closed(struct check *check, uint32_t client, uint64_t id);
 /* The client has let flow control stop this watch, so a delay is not the member's fault. */

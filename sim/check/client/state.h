@@ -352,6 +352,7 @@ struct check_clients {
     struct check_table watch_table;
     CHECK_LIST(struct seen_watch) watches;
     uint32_t closed_watch_count;
+    uint64_t negative_watch_ns[RAFT_MEMBERS_MAX + 1]; /* By member: the last watch from revision -1. */
     struct check_table transient_events; /* Delivered, but their transaction may have undone them. */
 
     CHECK_LIST(struct seen_access) accesses; /* Only for stores without revisions. */

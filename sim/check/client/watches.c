@@ -148,6 +148,9 @@ static void report(struct check_clients *clients, const struct seen_watch *watch
     check_finding_number(finding, "last_revision", CHECK_OPERAND_REVISION, watch->last_event);
     check_finding_number(finding, "progress_requested", CHECK_OPERAND_FLAG, watch->has_asked_progress);
     check_finding_time(finding, "sent_at", watch->creation.sent_ns);
+    if (clients->negative_watch_ns[watch->member] != 0) {
+        check_finding_time(finding, "negative_watch_at", clients->negative_watch_ns[watch->member]);
+    }
     struct seen_witness delivery = last_delivery(watch);
     if (rule == stalled_rule) {
         delivery.returned_ns = clients->now;
@@ -302,6 +305,9 @@ void check_watches_sent(struct check_clients *clients, const struct seen_request
     if (sent->kind == WIRE_WATCH_CANCEL) {
         close_watch(clients, watch);
         return;
+    }
+    if (sent->revision == -1) { /* The catalogue of known bugs asks for it. */
+        clients->negative_watch_ns[request->member] = clients->now;
     }
     /* A member that refuses the creation again and again delivers nothing either. */
     if (watch->is_created || watch->connection != request->connection) {
@@ -628,6 +634,14 @@ static void end_silence(struct check_clients *clients, struct seen_watch *watch)
         if (other->client == watch->client && other->connection == watch->connection) {
             other->silent_count = 0;
         }
+    }
+}
+
+void check_watch_progress_requested(struct check *check, uint32_t client, uint64_t id)
+{
+    struct seen_watch *watch = check->clients ? find(check->clients, client, id) : NULL;
+    if (watch) {
+        watch->has_asked_progress = true;
     }
 }
 

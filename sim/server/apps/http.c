@@ -117,7 +117,9 @@ static uint32_t resolve(const struct sim_world *world, const char *host)
         return ntohl(literal.s_addr);
     }
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
-        if (strcmp(machine->name, host) == 0) {
+        char current[SERVER_HOST_MAX]; /* After m:move, c:endpoints has this name. */
+        server_host_name(machine, current);
+        if (strcmp(machine->name, host) == 0 || strcmp(current, host) == 0) {
             return server_address_of(machine);
         }
     }

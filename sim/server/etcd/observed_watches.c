@@ -49,9 +49,18 @@ void etcd_observed_watch_request(struct etcd_observed_call *call, struct wire_re
     if (call->is_lost || !request) {
         lose(call);
     } else if (request->kind == WIRE_WATCH_CREATE) {
-        etcd_observed_send(call, request)->progress_count = call->progress_requested;
+        struct etcd_observed_request *watch = etcd_observed_send(call, request);
+        watch->progress_count = call->progress_requested;
+        if (request->revision <
+            0) { /* The API promises it no events. The stream's other watches stay checked. */
+            stop_checking(call, watch);
+        }
     } else if (request->kind == WIRE_WATCH_PROGRESS) {
         call->progress_requested++;
+        for (uint32_t slot = 0; slot < call->count; slot++) {
+            check_watch_progress_requested(call->observer->member->world->check, call->observer->client,
+                                           call->requests[slot].id);
+        }
     } else {
         /* A client that chooses or predicts ids can cancel a watch before its confirmation. */
         uint32_t found = find(call, true, (int64_t)request->watch);

@@ -224,7 +224,7 @@ static bool decode_watch(struct base_bytes bytes, struct base_arena *arena, stru
                          : create->filters[i] == FILTER_NO_DELETE ? KV_WATCH_NO_DELETE
                                                                   : 0u;
     }
-    return create->base.n_unknown_fields == 0 && create->revision >= 0;
+    return create->base.n_unknown_fields == 0;
 }
 
 /* The checkers know one URL for each member. */

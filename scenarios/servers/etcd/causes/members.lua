@@ -11,6 +11,17 @@ function causes.updated_learner(run)
   return run:select("log", "updated member.*" .. run.finding.listed_id, run.finding.member)[1]
 end
 
+-- The first configuration that a process logs is that of its snapshot. Raft prints ids in decimal.
+function causes.learner_in_forced_snapshot(run)
+  local finding = run.finding
+  local lines = run:select("log", "switched to configuration", finding.member)
+  local forced = last(run:select("log", "forcing restart", finding.member))
+  local restored = forced and evidence.first(lines, forced.time)
+  local id = tonumber(finding.listed_id, 16)
+  local tens = (id >> 1) // 5
+  return restored and restored.text:find(("learners=%%([%%d ]*%d%d"):format(tens, id - tens * 10))
+end
+
 -- The leader refused the promotion that the scenario asked for last.
 function causes.promotion_without_token(run)
   local call = last(run:select("invoke", { request_name = "MemberPromote" }))
@@ -40,6 +51,10 @@ function causes.status_of_removed_member(run)
   local identity = last(run:select("identity", nil, run.finding.member))
   return identity and is_in_stack(run, "maintenanceServer%)%.Status")
     and run:select("log", ("removed member.*%x"):format(identity.member_id))[1]
+end
+
+function causes.invalid_peer_url(run)
+  return is_recent(run, logged(run, run.finding.member, "updated member"), 1) and is_in_stack(run, "%.UpdatePeer")
 end
 
 -- The first write after the failure panics.

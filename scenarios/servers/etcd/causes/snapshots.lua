@@ -35,6 +35,11 @@ end
 -- The member runs on the right database until it restarts, but it reads the wrong file when it sends a snapshot.
 function causes.defragmentation_during_snapshot(run)
   local member = run.finding.member
+  if (run.finding.message or ""):find "cannot commit tx" then -- The old backend was closed under a defragmentation.
+    local closing, finish = logged(run, member, "closing old backend"), logged(run, member, "finished defragment")
+    return closing and finish and closing.time <= finish.time and evidence.is_recent(run, closing, 1)
+  end
+
   local time = overwritten(run, member, run.time)
   local restart = time and evidence.first(run:select("restart", nil, member), time)
   if restart then return evidence.is_first_sign(run, restart.time) end

@@ -104,6 +104,25 @@ function causes.hash_during_compaction(run)
   end
 end
 
+-- A process has cached a hash for revision 0. Either the audit got it, or that process accused others with it and the
+-- alarm has just shown.
+function causes.cached_hash_of_revision_zero(run)
+  local shows_alarm = false
+  for _, call in ipairs(run:select("invoke")) do
+    if call.reply and run.time - call.reply.time <= 1 then
+      shows_alarm = shows_alarm or call.request_name == "Alarm" or call.reply.status_name == "corrupt cluster"
+    end
+  end
+
+  local is_about_hashes = (run.finding.message or ""):find "agree on their hashes"
+  for _, cached in ipairs(run:select("log", 'storing new hash.*"revision":0,')) do
+    if is_about_hashes and cached.time >= evidence.started(run, cached.machine) then return true end
+    local accusations = run:select("log", 'from follower must be less.*"leader%-compact%-revision":%-1', cached.machine)
+    if shows_alarm and evidence.first(accusations, cached.time) then return true end
+  end
+  return false
+end
+
 function causes.compaction_loses_revision(run)
   local line = compaction(run, run.finding.expected_revision, RESUMED)
   return line and evidence.is_first_sign(run, line.time)
@@ -133,6 +152,17 @@ end
 
 -- The periodic notifications wait for a watch to catch up. The checker knows whether this watch has asked for one.
 function causes.requested_progress(run) return run.finding.progress_requested end
+
+-- Both watches were behind in the same round of 100 ms, on a member that had never compacted. The rest of the margin
+-- is for the network.
+function causes.negative_watch(run)
+  local finding = run.finding
+  if not finding.negative_watch_at or finding.requested_revision <= 0 then return false end
+  local compacted = evidence.last(run:select("log", COMPACTION, finding.member), finding.negative_watch_at)
+  local from = math.min(finding.sent_at, finding.negative_watch_at)
+  local to = math.max(finding.sent_at, finding.negative_watch_at)
+  return not compacted and evidence.running_time(run, finding.member, from, to) <= 0.3
+end
 
 -- The member compacted the missed revision while the watch was open.
 function causes.compaction_overtakes_watch(run)

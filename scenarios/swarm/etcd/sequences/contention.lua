@@ -1,0 +1,219 @@
+-- Requests and maintenance that overlap on a healthy cluster. The checkers see the replies, and the audit that follows
+-- each sequence sees what they have left behind.
+
+local api = require "etcd.api"
+local faults = require "faults"
+local interleavings = require "programs.interleavings"
+local names = require "names"
+local schema = require "etcd.requests.schema"
+local values = require "etcd.requests.values"
+
+local KEY, NAME = values.KEY, values.NAME
+local OBJECTS = { "key", "lease", "watch", "store", "member", "user", "role", "queue" }
+local OBJECTS_PER_RUN, ROUNDS, HOLDS_PER_ROUND = 3, 8, 4
+local ANSWER_TIME, WAITING_TIME = 30*s, 250*ms
+-- gRPC's codes that blame the server rather than the request: DeadlineExceeded, Internal and Unavailable.
+local IS_SERVER_FAILURE = { [4] = true, [13] = true, [14] = true }
+
+---@type table<string, swarm.server_sequence>
+local all = {}
+
+---@param on swarm.stage
+---@return faultline.member
+local function any_voter(on) return choose { on.leader, table.unpack(on.followers) } end
+
+---@param object string
+---@return string[] names
+local function calls_on(object)
+  local found = {}
+  for name, call in pairs(schema.calls) do
+    if call.touches:find(object) then table.insert(found, name) end
+  end
+  return found
+end
+
+---@param on swarm.stage
+---@param m faultline.member
+---@param name string
+---@param focus swarm.focus
+---@param token? string
+local function send(on, m, name, focus, token)
+  local c, call = on.c, schema.calls[name]
+  local body, leader = values.draw(call, focus), c:await_leader()
+  local term = leader.term
+  note(("%s on %s: %s"):format(name, m.name, body:gsub("\n", " "):sub(1, 400)))
+  local reply, err = c:http("POST", c:endpoints { m } .. "/v3/" .. call.path, {
+    body = body, headers = { Authorization = token }, timeout = call.may_wait and WAITING_TIME or ANSWER_TIME,
+  })
+  local result = reply and type(reply.json) == "table" and reply.json or {}
+  if result.member then focus.learner = result.member.ID end
+  if call.may_wait or (reply and not IS_SERVER_FAILURE[result.code]) then return end
+
+  local has_elected = c:await_leader().term ~= term
+  expect(has_elected, ("a healthy member answers %s (%s)"):format(name, reply and result.message or err.code))
+end
+
+-- Brings back what the last round has destroyed, so that most requests find their object.
+---@param cli faultline.client
+---@param object string
+---@param focus swarm.focus
+---@param has_auth boolean?
+local function prepare(cli, object, focus, has_auth)
+  if not focus.leases[2] or object == "lease" or object == "queue" then
+    if object == "queue" and focus.leases[2] then cli:lease(focus.leases[2]):revoke() end -- The queue advances.
+    local lease = cli:grant(1*hour)
+    if lease then focus.leases = { lease.id, focus.leases[1] or lease.id } end
+  end
+  if has_auth and (object == "user" or object == "role") then
+    cli:add_user(NAME, "secret")
+    cli:add_role(NAME)
+    cli:grant_role(NAME, NAME)
+    cli:grant_permission(NAME, "readwrite", KEY)
+  end
+  focus.revision = cli:put(KEY, now(), { lease = object == "lease" and focus.leases[1] or nil }) or focus.revision
+end
+
+-- Two or three requests meet, through one member or several. Meanwhile a bystander reads the key, and its watch
+-- catches up, because one client's request must not harm another client.
+---@param on swarm.stage
+---@param m faultline.member
+---@param object string
+---@param focus swarm.focus
+---@param has_holds boolean
+local function contend(on, m, object, focus, has_holds)
+  local has_auth = on.swarm.world.cluster.auth
+  local token = has_auth and api.log_in(on.c, m, "root", "root") or nil
+  local reader = on.clients[m.name]
+  if has_auth and (object == "user" or object == "role") then
+    reader = on.c:client { endpoints = m, user = NAME, password = "secret", timeout = E }
+    reader:get(KEY)
+  end
+
+  if has_holds then interleavings.hold_some(m, HOLDS_PER_ROUND) end
+  local pending = random(2, 3)
+  for _ = 1, pending do
+    spawn(function()
+      sleep(choose { 0, random() * 10*ms })
+      send(on, choose { m, any_voter(on) }, choose(calls_on(object)), focus, token)
+      pending = pending - 1
+    end)
+  end
+  local watch = on.clients[m.name]:watch(KEY, { rev = focus.revision })
+  local pause = 1*ms
+  repeat
+    reader:get(KEY, { serializable = true })
+    sleep(pause)
+    pause = math.min(2 * pause, 100*ms)
+  until pending == 0
+  reader:get(KEY)
+
+  if not watch then return end
+  local revision = on.clients[m.name]:put(KEY, now())
+  if revision then api.drain(watch, revision) end
+  watch:cancel()
+end
+
+-- The sequences that follow expect no alarm and no learner, and the final reads would wait for short leases.
+---@param on swarm.stage
+---@param cli faultline.client
+---@param is_older table<integer, boolean> the leases that existed before
+---@return boolean is_clean
+local function clean_up(on, cli, is_older)
+  local alarms = api.post(on.swarm, on.leader, "maintenance/alarm", {})
+  local leases, members = cli:leases(), cli:members()
+  if not (alarms and leases and members) then return false end
+
+  local is_clean = true
+  for _, alarm in ipairs(alarms.alarms or {}) do
+    if alarm.alarm == "CORRUPT" then return true end -- The audit reports it.
+    alarm.action, is_clean = "DEACTIVATE", false
+    api.post(on.swarm, on.leader, "maintenance/alarm", alarm)
+  end
+  for _, id in ipairs(leases) do
+    if not is_older[id] then cli:lease(id):revoke() end
+  end
+  for _, listed in ipairs(members) do
+    if listed.name == "" then
+      is_clean = false
+      api.post(on.swarm, on.leader, "cluster/member/remove", { ID = api.id { member_id = listed.id } })
+    end
+  end
+  return is_clean
+end
+
+declare_param("objects", { values = OBJECTS, list = true })
+declare_param("lock_holds", {})
+
+all.generated_requests = {
+  state = "generated requests contended for one object", voters = 1, applies = api.has_gateway,
+  run = function(on)
+    local cli, is_older = on:patient_client(on.leader), {}
+    for _, id in ipairs(cli:leases() or {}) do is_older[id] = true end
+
+    local m, has_holds = any_voter(on), param("lock_holds", random(3) > 1)
+    local drawn = table.concat(shuffle { table.unpack(OBJECTS) }, ",", 1, OBJECTS_PER_RUN)
+    for object in param("objects", drawn):gmatch "[^,]+" do
+      local focus = { revision = 1, leases = {}, member = api.id(m) }
+      for _ = 1, ROUNDS do
+        prepare(cli, object, focus, on.swarm.world.cluster.auth)
+        if not focus.leases[1] then return false end
+        contend(on, m, object, focus, has_holds)
+      end
+      eventually(function() return clean_up(on, cli, is_older) end, { every = 100*ms })
+    end
+    return true
+  end,
+}
+
+---@type table<string, fun(on: swarm.stage, m: faultline.member)>
+local MAINTENANCE = {
+  defragmentation = function(_, m) m:defrag() end,
+  backup = function(on, m) on.c:backup(m) end,
+  compaction = function(on, m)
+    local revision = on.clients[m.name]:put("maintained/0", now())
+    if revision then on.clients[m.name]:compact(revision) end
+  end,
+  hash = function(on, m)
+    if api.has_gateway(on.swarm) then api.post(on.swarm, m, choose { "maintenance/hash", "maintenance/hashkv" }, {}) end
+  end,
+  restart = function(on, m) on.reboot { m } end,
+  snapshot = function(on, m)
+    if m == on.leader or #on.followers < 2 then return end
+    local reconnect = faults.inject(on.swarm, "isolate", { on = m })
+    on.c:reset(m) -- Otherwise TCP would deliver the entries that it misses.
+    for i = 1, 12 do on.clients[on.leader.name]:put("maintained/0", i) end
+    reconnect()
+  end,
+}
+
+-- etcd pauses for 10 ms after each batch of a compaction, so one of a hundred batches lasts for over a second.
+all.overlapping_maintenance = {
+  state = "other maintenance overlapped a long compaction", voters = 1,
+  applies = function(swarm) return swarm.world.cluster.compaction_batch and not swarm.world.cluster.quota end,
+  run = function(on)
+    local cli, m = on:patient_client(on.leader), on.followers[1] or on.leader
+    local puts, written = {}, nil
+    for i = 1, 100 do puts[i] = { "put", "maintained/" .. i, "x" } end
+    for _ = 1, math.min(on.swarm.world.cluster.compaction_batch, 10) do written = cli:txn { success = puts } end
+    if not written then return false end
+    local compaction = cli:async("compact", written.revision) -- The reply comes when it is complete.
+
+    local chosen, pending, has_overlap = shuffle(names.keys(MAINTENANCE)), random(2, 4), false
+    for i = 1, pending do
+      spawn(function()
+        sleep(random() * 500*ms)
+        note(("%s on %s"):format(chosen[i], m.name))
+        has_overlap = has_overlap or not compaction.done
+        MAINTENANCE[chosen[i]](on, m)
+        pending = pending - 1
+      end)
+    end
+    while pending > 0 do sleep(50*ms) end
+    compaction:await()
+    -- The leader's next comparison of hashes must find nothing.
+    sleep(on.swarm.world.cluster.corrupt_check or 0)
+    return has_overlap
+  end,
+}
+
+return all

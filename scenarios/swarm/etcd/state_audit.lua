@@ -1,0 +1,213 @@
+-- Asks every voter of a healed cluster for all its state. Each must answer, also on its streams, and all must agree.
+--
+-- The checkers compare keys, leases and members with the history. This module compares members with each other, which
+-- also covers what no checker models. Leases expire and members catch up while it asks, so it repeats its questions,
+-- and only a complaint that lasts is a finding.
+
+local api = require "etcd.api"
+
+local state_audit = {}
+
+local PATIENCE, KEY, SAMPLED_KEYS = 60*s, "audit", 50
+local NOT_FOUND = 404 -- This version of etcd lacks the endpoint.
+
+---@class swarm.auditee
+---@field m faultline.member
+---@field cli faultline.client
+
+---@class swarm.audit
+---@field swarm swarm.state
+---@field voters swarm.auditee[]
+---@field has_gateway boolean
+---@field is_repeated boolean
+---@field health_path string
+---@field revision? integer that every voter has reached
+---@field has_alarm? boolean
+
+---@param list any[]
+---@return string
+local function sorted_text(list)
+  table.sort(list)
+  return table.concat(list, " ")
+end
+
+---@param swarm swarm.state
+---@param m faultline.member
+---@return string? text all users with their roles, and all roles with their permissions
+function state_audit.accounts(swarm, m)
+  local token, lines = swarm.world.cluster.auth and api.log_in(swarm.c, m, "root", "root") or nil, {}
+  for kind, field in pairs { user = "name", role = "role" } do
+    local list = api.post_as(swarm.c, m, ("auth/%s/list"):format(kind), {}, token)
+    if not list then return nil end
+    for _, name in ipairs(list[kind .. "s"] or {}) do
+      local details = api.post_as(swarm.c, m, ("auth/%s/get"):format(kind), { [field] = name }, token)
+      if not details then return nil end
+      table.insert(lines, ("%s %s %s"):format(kind, name, json.encode(details.roles or details.perm or {})))
+    end
+  end
+  return sorted_text(lines)
+end
+
+-- Each of these returns a text that must be the same on all voters, or nothing if the voter gave no answer.
+---@type table<string, fun(audit: swarm.audit, voter: swarm.auditee): string|false|nil>
+local views = {}
+
+-- Only the quota explains an alarm: the fuzzer damages no data unnoticed, and a sequence clears the alarms it raises.
+function views.alarms(audit, voter)
+  local alarms, lines = voter.cli:alarms(), {}
+  for i, alarm in ipairs(alarms or {}) do
+    local has_quota = audit.swarm.world.cluster.quota or api.has_flag(audit.swarm.c, "quota-backend")
+    expect(alarm.alarm == "no space" and has_quota, "healthy members raise no alarm")
+    lines[i], audit.has_alarm = tostring(alarm.id), true
+  end
+  return alarms and sorted_text(lines)
+end
+
+-- The hash covers the other keys. After a complaint, the checkers get all of them, and can then name the wrong one.
+function views.keys(audit, voter)
+  local records = voter.cli:range("\0", "\0", { limit = not audit.is_repeated and SAMPLED_KEYS or nil })
+  if not records then return nil end
+  audit.revision = records.revision
+  return ("%d keys at revision %d"):format(records.count, records.revision)
+end
+
+function views.leases(_, voter)
+  local ids = voter.cli:leases()
+  return ids and sorted_text(ids)
+end
+
+function views.members(_, voter)
+  local members, lines = voter.cli:members(), {}
+  for i, listed in ipairs(members or {}) do lines[i] = listed.id .. "=" .. listed.name end
+  return members and sorted_text(lines)
+end
+
+function views.accounts(audit, voter)
+  if not audit.has_gateway then return "" end
+  return state_audit.accounts(audit.swarm, voter.m)
+end
+
+function views.hashes(audit, voter)
+  if not audit.has_gateway then return "" end
+  local c = audit.swarm.c
+  local token = audit.swarm.world.cluster.auth and api.log_in(c, voter.m, "root", "root") or nil
+  local options = { body = "{}", headers = { Authorization = token } }
+  local reply = c:http("POST", c:endpoints { voter.m } .. "/v3/maintenance/hashkv", options)
+  if reply and reply.status == NOT_FOUND then return "" end
+  return reply and reply.status == 200 and ("%s after %s"):format(reply.json.hash, reply.json.compact_revision)
+end
+
+function views.health(audit, voter)
+  if not audit.has_gateway then return "" end
+  local c = audit.swarm.c
+  local path = audit.has_alarm and "/livez" or audit.health_path
+  local reply = c:http("GET", c:endpoints { voter.m } .. path)
+  return reply and (reply.status == 200 or reply.status == NOT_FOUND) and ""
+end
+
+-- A corruption alarm makes the other requests fail, and the linearizable read lets a voter catch up for the rest.
+local VIEW_ORDER = { "alarms", "keys", "leases", "members", "accounts", "hashes", "health" }
+
+---@param audit swarm.audit
+---@param name string
+---@return string? complaint
+local function compare(audit, name)
+  local first
+  for _, voter in ipairs(audit.voters) do
+    local view = views[name](audit, voter)
+    if not view then return ("a healthy member answers a request for its %s (%s)"):format(name, voter.m.name) end
+    first = first or view
+    if view ~= first then
+      note(("%s has %s, but %s has %s"):format(audit.voters[1].m.name, first, voter.m.name, view))
+      return "members agree on their " .. name
+    end
+  end
+end
+
+-- A watch that is still catching up may ignore a request for progress. One that has caught up may not.
+---@param audit swarm.audit
+---@return string? complaint
+local function probe_watches(audit)
+  local watches = {}
+  for i, voter in ipairs(audit.voters) do
+    watches[i] = voter.cli:watch(KEY .. "/idle", { rev = audit.revision })
+    if not watches[i] then return ("a healthy member opens a watch (%s)"):format(voter.m.name) end
+    watches[i]:progress()
+  end
+  sleep(150*ms) -- etcd serves the watches that are behind every 100 ms.
+
+  local revision, complaint = audit.voters[1].cli:put(KEY, now()), nil
+  if not revision then complaint = "a healthy member accepts a put" end
+  for i, watch in ipairs(watches) do
+    local deadline = now() + 1*s
+    while not complaint and watch.revision < revision do
+      if now() > deadline then
+        complaint = ("a healthy member answers a request for progress (%s)"):format(audit.voters[i].m.name)
+      end
+      watch:progress()
+      watch:next { within = 25*ms }
+    end
+    watch:cancel()
+  end
+  return complaint
+end
+
+---@type table<faultline.member, faultline.client> a new client would cost a handshake and a login
+local clients = {}
+
+---@param c faultline.cluster
+---@param m faultline.member
+---@return faultline.client
+local function client_of(c, m)
+  clients[m] = clients[m] or c:client { endpoints = m, timeout = 3*s, reconnect = 200*ms }
+  return clients[m]
+end
+
+-- A member that was removed while it was cut off may still run.
+---@param c faultline.cluster
+---@return swarm.auditee[]
+local function running_voters(c)
+  local leader, is_voter, voters = c:leader(), {}, {}
+  for _, listed in ipairs(leader and client_of(c, leader):members() or {}) do
+    is_voter[listed.id] = not listed.learner
+  end
+  for _, m in ipairs(c:members()) do
+    if m.alive and is_voter[m.member_id] and m.role ~= "learner" then
+      table.insert(voters, { m = m, cli = client_of(c, m) })
+    end
+  end
+  return voters
+end
+
+---@param audit swarm.audit
+---@return string? complaint
+local function inspect(audit)
+  audit.voters, audit.has_alarm = running_voters(audit.swarm.c), false
+  if #audit.voters == 0 then return "a healthy cluster has a leader that lists its members" end
+  audit.has_gateway = api.has_gateway(audit.swarm)
+  for _, name in ipairs(VIEW_ORDER) do
+    local complaint = compare(audit, name)
+    if complaint then return complaint end
+  end
+  if not audit.has_alarm then return probe_watches(audit) end -- Only a write makes progress visible.
+end
+
+---@param swarm swarm.state
+function state_audit.run(swarm)
+  local audit = {
+    swarm = swarm, is_repeated = false,
+    health_path = choose { "/health", "/health?serializable=true", "/livez", "/readyz" },
+  }
+  note("audit")
+  local deadline, pause = now() + PATIENCE, 100*ms
+  local complaint = inspect(audit)
+  while complaint and now() < deadline do
+    note("the audit repeats, and expects that " .. complaint)
+    sleep(pause)
+    audit.is_repeated, pause = true, math.min(2 * pause, 5*s)
+    complaint = inspect(audit)
+  end
+  expect(not complaint, complaint)
+end
+
+return state_audit
