@@ -261,6 +261,11 @@ local bugs = {
     detection = "1.3 on 3.5.30",
   },
   {
+    id = "empty-alarm", title = "An alarm without a type and a member makes all members exit", fixed = { "3.5.0" },
+    link = "https://github.com/etcd-io/etcd/commit/ae194c147024466f729cbcc2bf035d224fe3a198",
+    symptoms = { "assertion: *key required*" }, cause = causes.empty_alarm, reproductions = { "empty-alarm.lua" },
+  },
+  {
     id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
     link = report "false-corruption-alarm", symptoms = { "expect: *healthy members raise no alarm*" },
     consequences = { "expect: *" }, cause = causes.hash_during_compaction,

@@ -221,8 +221,28 @@ static void allow(struct etcd_observed_call *call, struct base_bytes bytes, bool
     }
 }
 
+static void note_alarm(const struct etcd_observed_call *call, struct base_bytes bytes)
+{
+    enum { ACTIVATE = 1 };
+    const Pb__Scalars *request = etcd_unpack(&call->observer->arena, &pb__scalars__descriptor, bytes);
+    if (request && request->first == ACTIVATE) {
+        char text[128];
+        (void)snprintf(text, sizeof text, "a client raises an alarm of type %" PRIu64 " for member %" PRIx64,
+                       request->third, request->second);
+        sim_emit_text(world_of(call), SIM_EVENT_NOTE, call->observer->member->machine->number, NULL,
+                      base_bytes_of(text));
+    }
+}
+
 static void on_request(struct etcd_observed_call *call, struct base_bytes bytes, bool is_compressed)
 {
+    if (call->method->effect == ETCD_CHANGES_ALARMS) {
+        if (!is_compressed) {
+            note_alarm(call, bytes);
+        }
+        return;
+    }
+
     struct wire_request request;
     bool is_decoded =
         !is_compressed && etcd_decode_request(call->method, bytes, &call->observer->arena, &request);

@@ -53,6 +53,10 @@ function causes.status_of_removed_member(run)
     and run:select("log", ("removed member.*%x"):format(identity.member_id))[1]
 end
 
+function causes.empty_alarm(run)
+  return is_recent(run, last(run:select("note", "raises an alarm of type 0 for member 0$")), 2)
+end
+
 function causes.invalid_peer_url(run)
   return is_recent(run, logged(run, run.finding.member, "updated member"), 1) and is_in_stack(run, "%.UpdatePeer")
 end
