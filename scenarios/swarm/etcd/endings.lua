@@ -43,6 +43,7 @@ local function write_last(swarm, m)
   local lease = cli:grant(1*hour)
   local revision = lease and cli:put("last", "x", { lease = lease })
   return function()
+    state_audit.forget_clients()
     if not revision then return end
     local new, value, record = c:client { endpoints = c:await_leader(), timeout = 3*s }, nil, nil
     eventually(function()
@@ -57,8 +58,22 @@ local function write_last(swarm, m)
   end
 end
 
+-- A new cluster must drop every kind of member, whether the log or a snapshot lists it. A learner that never starts
+-- costs no process.
+---@param swarm swarm.state
+local function maybe_add_learner(swarm)
+  if swarm.world.has_pinned_faults or random(3) == 1 or not api.has_gateway(swarm) then return end
+  local leader = swarm.c:await_leader()
+  local request = { peerURLs = { "http://absent1:2380" }, isLearner = true }
+  if not api.post(swarm, leader, "cluster/member/add", request) then return end
+
+  local cli = swarm.c:client { endpoints = leader, timeout = 3*s }
+  api.batch(cli, random(40), function(i) return "put", "filler", i end)
+end
+
 function endings.restore(swarm)
   local c = swarm.c
+  maybe_add_learner(swarm)
   local leader = c:await_leader()
   local verify, backup = write_last(swarm, leader), c:backup(leader)
   if not backup then return record("skipped_endings", 1) end
@@ -69,6 +84,7 @@ end
 
 function endings.force_new_cluster(swarm)
   local c = swarm.c
+  maybe_add_learner(swarm)
   local survivor = c:await_leader()
   local verify = write_last(swarm, survivor)
   for _, m in ipairs(running(c)) do

@@ -145,7 +145,8 @@ local function probe_watches(audit)
         complaint = ("a healthy member answers a request for progress (%s)"):format(audit.voters[i].m.name)
       end
       watch:progress()
-      watch:next { within = 25*ms }
+      watch:next { within = 20*ms }
+      sleep(5*ms) -- That returns at once if a compaction has ended the watch.
     end
     watch:cancel()
   end
@@ -154,6 +155,9 @@ end
 
 ---@type table<faultline.member, faultline.client> a new client would cost a handshake and a login
 local clients = {}
+
+-- For a new cluster. A simple token names a log index, and etcd waits for that index instead of refusing the token.
+function state_audit.forget_clients() clients = {} end
 
 ---@param c faultline.cluster
 ---@param m faultline.member
