@@ -15,6 +15,7 @@ static const struct {
     const char *metric;
 } figures[] = {{"write_gap_s", "write_gap"},
                {"read_gap_s", "read_gap"},
+               {"client_gap_s", "client_gap"},
                {"fault_s", "fault_time"},
                {"recovery_s", "recovery_time"},
                {"pinned_failed_share", "pinned_failed_share"},
@@ -22,6 +23,8 @@ static const struct {
                {"writes_not_resumed", "writes_not_resumed"},
                {"writes_lost", "writes_lost"},
                {"renewed_leases_lost", "renewed_leases_lost"},
+               {"holders_gave_up_share", "holders_gave_up_share"},
+               {"leases_ended_early", "leases_ended_early"},
                {"lease_overrun_s", "lease_overrun_time"},
                {"members_not_serving", "members_not_serving"}};
 

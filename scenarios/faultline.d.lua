@@ -704,7 +704,7 @@ function cluster:tolerates(kind, options) end
 ---@param options? faultline.nemesis_options
 function cluster:nemesis(options) end
 
----`c:measure_failure(fn)`: send reads and writes at a fixed rate through each member and through all, while fn injects a fault and repairs it; record what the clients saw
+---`c:measure_failure(fn)`: send reads and writes at a fixed rate through each member and through all, while fn injects a fault and repairs it; check that every member recovers; record what the clients saw, and return it as {write_gap=, client_gap=, recovery_time=, writes_lost=, …}
 function cluster:measure_failure(fn) end
 
 ---`c:lease_margin()`: return the smallest margin by which a lease outlived its guarantee, or nil

@@ -4,7 +4,8 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(path bootstrap faults/injector prelude tape fuzz workloads measure)
+foreach(path bootstrap faults/injector prelude tape fuzz workloads measure/probes measure/leases measure/figures
+             measure/measure)
     cmake_path(GET path FILENAME name)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${path}.lua)
     file(READ script/${path}.lua hex HEX)
@@ -14,6 +15,7 @@ file(CONFIGURE OUTPUT ${script_prelude} @ONLY CONTENT [=[
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/server_boot.h"
 #include "sim/script/faults/injector.h"
+#include "sim/script/measure/measure.h"
 #include "sim/script/prelude.h"
 const unsigned char script_injector_text[] = {@injector_bytes@};
 const size_t script_injector_text_size = sizeof script_injector_text;
@@ -29,6 +31,11 @@ const unsigned char script_workloads_text[] = {@workloads_bytes@};
 const size_t script_workloads_text_size = sizeof script_workloads_text;
 const unsigned char script_measure_text[] = {@measure_bytes@};
 const size_t script_measure_text_size = sizeof script_measure_text;
+static const unsigned char probes[] = {@probes_bytes@};
+static const unsigned char leases[] = {@leases_bytes@};
+static const unsigned char figures[] = {@figures_bytes@};
+const struct base_bytes script_measure_modules[] = {{probes, sizeof probes}, {leases, sizeof leases},
+    {figures, sizeof figures}, {script_measure_text, sizeof script_measure_text}};
 ]=])
 
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)

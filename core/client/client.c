@@ -1,6 +1,7 @@
 /* The door of a client: every call enters, does its work in the other files, and
  * leaves by telling the host when it is next due. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/client/modes.h"
 #include "core/client/state.h"
 
 #include <assert.h>
@@ -208,6 +209,16 @@ void client_lease_keep(struct client *client, uint64_t now_ns, int64_t lease, in
 void client_lease_forget(struct client *client, int64_t lease)
 {
     client_forget(client, lease);
+}
+
+void client_poll_leases(struct client *client)
+{
+    client->polls_leases = true;
+}
+
+void client_disable_retries(struct client *client)
+{
+    client->config.retry_disabled = true;
 }
 
 uint64_t client_lease_deadline(const struct client *client, int64_t lease)

@@ -43,10 +43,29 @@ static void rest(struct client *client, struct client_keeper *keeper, uint64_t d
     client_timer_set(client, &keeper->item, due_ns < keeper->end_ns ? due_ns : keeper->end_ns);
 }
 
+static uint64_t next_tick(uint64_t after_ns, uint64_t first_ns, uint64_t interval_ns)
+{
+    assert(after_ns >= first_ns);
+    return client_after(after_ns, interval_ns - (after_ns - first_ns) % interval_ns);
+}
+
+/* clientv3's sendKeepAliveLoop looks for due renewals twice a second, and its deadlineLoop for overdue answers once a
+ * second. A lease of 5 s is thus renewed every 2 s, and given up 5 to 6 s after the last answer. */
+static void rest_until_polled(struct client *client, struct client_keeper *keeper, uint64_t ttl)
+{
+    uint64_t renewal_ns = next_tick(client_after(client->now_ns, ttl / 3), client->lease_stream_ns, AGAIN_NS);
+    keeper->end_ns = next_tick(keeper->end_ns, keeper->began_ns, CLIENT_SECOND);
+    rest(client, keeper, renewal_ns - client->now_ns);
+}
+
 /* The next renewal comes when a third of the TTL is over, and while a third of what is
  * believed in is left. After an answer too late for that it asks as if there was none. */
 static void rest_renewed(struct client *client, struct client_keeper *keeper, uint64_t ttl)
 {
+    if (client->polls_leases) {
+        rest_until_polled(client, keeper, ttl);
+        return;
+    }
     uint64_t third = ttl / 3;
     uint64_t left = keeper->deadline_ns > client->now_ns ? keeper->deadline_ns - client->now_ns : 0;
     if (left > third) {
@@ -65,6 +84,7 @@ static struct client_connection *stream(struct client *client)
     if (connection) {
         client->lease_connection = connection->number;
         client->lease_endpoint = connection->endpoint;
+        client->lease_stream_ns = client->now_ns;
         client->lease_request_min = client->request_count + 1;
     }
     return connection;
@@ -151,6 +171,7 @@ void client_keep(struct client *client, int64_t lease, int64_t ttl_s, uint64_t u
     struct client_keeper *keeper = base_zalloc(&client->allocator, sizeof *keeper);
     keeper->item.kind = CLIENT_KEEPER;
     keeper->lease = lease;
+    keeper->began_ns = client->now_ns;
     keeper->deadline_ns = until_ns;
     uint64_t ttl = ttl_ns(ttl_s);
     keeper->end_ns = client_after(client->now_ns, ttl > FIRST_NS ? ttl : FIRST_NS);

@@ -98,6 +98,7 @@ struct client_keeper {
     uint32_t turn;                               /* The endpoint to be asked next. */
     struct client_asked asked[CLIENT_ASKED_MAX]; /* A ring of the newest. */
     uint32_t asked_count;
+    uint64_t began_ns;
 };
 
 /* WAITING: for a ready connection. CREATING: for the answer. LIVE: batches come.
@@ -206,6 +207,8 @@ struct client {
     uint64_t lease_rest_ns;     /* and the next is chosen from then on. */
     uint64_t lease_request_min; /* Answers to requests before this one are another stream's. */
     uint32_t lease_endpoint;
+    uint64_t lease_stream_ns; /* When that stream was opened. */
+    bool polls_leases;        /* See modes.h. */
     struct client_index watchers;
     uint32_t waiting_watchers;
     struct client_index locks;

@@ -6,7 +6,7 @@
 #include "reports/activity/layout.h"
 #include "reports/run.h"
 
-enum { REPORT_PLOT_WIDE = 930, REPORT_PLOT_HALF = 560 }; /* Pixels. */
+enum { REPORT_PLOT_WIDE = 930, REPORT_PLOT_HALF = 560, REPORT_PLOT_NARROW = 400 }; /* Pixels. */
 
 /* An element for a page that includes report_activity_style. */
 void report_activity_svg(const struct report_activity *activity, const struct report_axes *axes, int width,

@@ -9,7 +9,7 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/modes/modes.h"
+#include "sim/campaign/modes/table.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -110,19 +110,42 @@ static void put_timeline(const struct campaign *campaign, const struct campaign_
     free(timeline);
 }
 
-static void put_modes(const struct campaign *campaign, FILE *out)
+static void put_table_row(const struct campaign_row *row, size_t column_count, FILE *out)
 {
-    for (const struct campaign_mode *mode = campaign_modes; mode < campaign_modes + CAMPAIGN_MODE_COUNT;
-         mode++) {
-        size_t slot = 0;
-        for (const struct campaign_tally *tally; (tally = campaign_mode_next(campaign, mode, &slot));) {
-            char *sentence = campaign_mode_sentence(tally);
-            fprintf(out, "**%s.** ", mode->title);
-            report_text_markdown(out, sentence);
-            fputs("\n\n", out);
-            free(sentence);
-        }
+    fputs(row->is_indented ? "| &emsp;" : "| ", out);
+    report_text_markdown(out, row->title);
+    for (size_t column = 0; column < column_count; column++) {
+        const char *emphasis = row->cells[column].is_bad ? "**" : "";
+        fprintf(out, " | %s%s%s", emphasis, row->cells[column].text, emphasis);
     }
+    fputs(" |\n", out);
+}
+
+static void put_table(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_table table;
+    campaign_table_init(&table, campaign);
+    report_text_markdown(out, table.caption);
+
+    fputs("\n\n| failure |", out);
+    for (size_t column = 0; column < table.column_count; column++) {
+        fprintf(out, " %s %s |", campaign_column_heads[column][0], campaign_column_heads[column][1]);
+    }
+    fputs("\n|", out);
+    for (size_t column = 0; column <= table.column_count; column++) {
+        fputs("---|", out);
+    }
+    fputc('\n', out);
+    for (size_t i = 0; i < table.row_count; i++) {
+        put_table_row(&table.rows[i], table.column_count, out);
+    }
+
+    fputc('\n', out);
+    for (size_t i = 0; i < table.note_count; i++) {
+        report_text_markdown(out, table.notes[i]);
+        fputs("\n\n", out);
+    }
+    campaign_table_release(&table);
 }
 
 static void put_summary(const struct campaign *campaign, FILE *out)
@@ -136,7 +159,9 @@ static void put_summary(const struct campaign *campaign, FILE *out)
     }
     fprintf(out, "### Faultline: %zu of %zu scenarios held%s\n\n", held, campaign->tally_count,
             campaign->gap_count > 0 ? " (incomplete)" : "");
-    put_modes(campaign, out);
+    if (campaign_has_modes(campaign)) {
+        put_table(campaign, out);
+    }
     fprintf(out, "%" PRIu64 " runs\n", campaign->tallied);
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);

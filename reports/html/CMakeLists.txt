@@ -7,6 +7,7 @@ faultline_sources(reports
         fault_marks.c
         html.c
         html_claims.c
+        html_experiments.c
         html_failure.c
         html_limits.c
         html_model.c

@@ -5,6 +5,7 @@
 #include "reports/html/html.h"
 
 #include "reports/functions.h"
+#include "reports/html/html_experiments.h"
 #include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/page_text.h"
@@ -67,7 +68,9 @@ void report_html_claim_figure(const char *claim, const struct campaign_metric *m
     char text[CAMPAIGN_VALUE_TEXT_MAX];
     campaign_metric_quantiles(metric, &all);
     fputs("<div class=\"figure\">", out);
-    report_svg_claim_distribution(claim, metric, out);
+    if (all.min != all.max) {
+        report_svg_claim_distribution(claim, metric, out);
+    }
     fputs("<span><b>", out);
     report_html_figure_label(claim, metric->name, out);
     fputs("</b> ", out);
@@ -121,17 +124,6 @@ static void write_totals(const struct campaign *campaign, size_t held, FILE *out
             held, campaign->tallied, campaign->tallied == 1 ? "" : "s", (int)strcspn(time, "."), time, report_version(), report_build());
 }
 
-static void write_contents(const struct campaign *campaign, FILE *out)
-{
-    fputs("<ul class=\"contents\">", out);
-    for (const struct campaign_mode *mode = campaign_modes; mode < campaign_modes + CAMPAIGN_MODE_COUNT; mode++) {
-        if (campaign_mode_is_covered(campaign, mode)) {
-            fprintf(out, "<li><a href=\"#%s\">%s</a></li>", sim_failure_mode_name(mode->id), mode->title);
-        }
-    }
-    fputs("</ul>\n", out);
-}
-
 static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)
 {
     bool has_modes = campaign_has_modes(campaign);
@@ -174,7 +166,7 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
         fputs("</p>\n", out);
         free(line);
     }
-    (has_modes ? write_contents : write_wall)(campaign, out);
+    (has_modes ? report_html_table : write_wall)(campaign, out);
     if (broken > 0) {
         report_html_broken_claims(campaign, out);
     }
@@ -199,6 +191,9 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
     fputs("</style></head>\n<body>\n", out);
     write_verdict(campaign, held, failed, out);
+    if (report_is_sweep(campaign)) {
+        report_html_experiments(campaign, out);
+    }
     report_steps_html(campaign, out);
     report_html_failures(campaign, out);
     if (campaign->changes) {
@@ -221,7 +216,9 @@ void report_html_page(const struct campaign *campaign, const struct report_files
         report_html_modes(campaign, files, out);
     }
     report_html_scenarios(campaign, out);
-    report_html_coverage(campaign, out);
+    if (!report_is_sweep(campaign)) {
+        report_html_coverage(campaign, out);
+    }
     if (campaign->options->functions) {
         report_functions_html(campaign->options->functions, out);
     }

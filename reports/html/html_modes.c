@@ -2,8 +2,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html_modes.h"
 
+#include "reports/text.h"
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/modes/table.h"
+
+/* A narrow screen has no room for the head, so each cell carries its own label. */
+static void write_row(const struct campaign *campaign, const struct campaign_row *row, size_t column_count,
+                      FILE *out)
+{
+    if (row->is_indented) {
+        fprintf(out, "<tr><th scope=\"row\" class=\"inner\"><a href=\"#p%td\">",
+                row->tally - campaign->tallies + 1);
+    } else {
+        fprintf(out, "<tr><th scope=\"row\"><a href=\"#%s\">", sim_failure_mode_name(row->mode->id));
+    }
+    report_text_escape(out, row->title);
+    fputs("</a></th>", out);
+
+    for (size_t column = 0; column < column_count; column++) {
+        fprintf(out, "<td%s data-label=\"%s %s\">%s</td>", row->cells[column].is_bad ? " class=\"bad\"" : "",
+                campaign_column_heads[column][0], campaign_column_heads[column][1], row->cells[column].text);
+    }
+    fputs("</tr>\n", out);
+}
+
+void report_html_table(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_table table;
+    campaign_table_init(&table, campaign);
+    fputs("<div class=\"card\"><table class=\"failures\"><caption>", out);
+    report_text_escape(out, table.caption);
+
+    fputs("</caption>\n<thead><tr><th scope=\"col\">failure</th>", out);
+    for (size_t column = 0; column < table.column_count; column++) {
+        fprintf(out, "<th scope=\"col\">%s %s</th>", campaign_column_heads[column][0],
+                campaign_column_heads[column][1]);
+    }
+    fputs("</tr></thead><tbody>\n", out);
+    for (size_t i = 0; i < table.row_count; i++) {
+        write_row(campaign, &table.rows[i], table.column_count, out);
+    }
+    fputs("</tbody></table>\n", out);
+
+    for (size_t i = 0; i < table.note_count; i++) {
+        fputs("<p class=\"note\">", out);
+        report_text_escape(out, table.notes[i]);
+        fputs("</p>\n", out);
+    }
+    fputs("</div>\n", out);
+    campaign_table_release(&table);
+}
 
 /* With --against, the earlier campaign stands beside this one. */
 static void write_measurement(const struct campaign *campaign, const struct campaign_tally *tally,
@@ -44,6 +93,7 @@ static void write_mode(const struct campaign *campaign, const struct campaign_mo
             mode->title, id);
     size_t slot = 0;
     for (const struct campaign_tally *tally; (tally = campaign_mode_next(campaign, mode, &slot));) {
+        fprintf(out, "<span id=\"p%zu\"></span>", slot);
         write_measurement(campaign, tally, files->trend, out);
         if (files->model) {
             write_model(campaign, tally, files->model, out);

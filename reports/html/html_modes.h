@@ -16,6 +16,8 @@ struct report_side {
 
 /* --- html_modes.c --- */
 
+/* The table of sim/campaign/modes/table.h. Each row links to its picture. */
+void report_html_table(const struct campaign *campaign, FILE *out);
 /* A section for each mode, with its measurements and claims; then the other claims. */
 void report_html_modes(const struct campaign *campaign, const struct report_files *files, FILE *out);
 

@@ -19,15 +19,27 @@ struct drawn_run {
     struct report_activity *activity; /* NULL: there is nothing to draw. */
 };
 
+/* Scaled to a phone, a wide plot would be illegible, so the style sheet chooses between two. */
+static void write_picture(const struct report_activity *activity, const struct report_axes *axes, int width,
+                          FILE *out)
+{
+    bool is_wide = width == REPORT_PLOT_WIDE;
+    fprintf(out, "<div class=\"picture%s\">", is_wide ? " on-wide" : "");
+    report_activity_svg(activity, axes, width, out);
+    if (is_wide) {
+        fputs("</div><div class=\"picture on-narrow\">", out);
+        report_activity_svg(activity, axes, REPORT_PLOT_NARROW, out);
+    }
+    fputs("</div>\n", out);
+}
+
 void report_html_activity(const char *activity, FILE *out)
 {
     struct report_activity *read = report_activity_read(activity);
     if (read) {
         struct report_axes axes = {0};
         report_axes_include(&axes, read);
-        fputs("<div class=\"picture\" tabindex=\"0\">", out);
-        report_activity_svg(read, &axes, REPORT_PLOT_WIDE, out);
-        fputs("</div>\n", out);
+        write_picture(read, &axes, REPORT_PLOT_WIDE, out);
     }
     report_activity_free(read);
 }
@@ -68,9 +80,9 @@ static void write_run(const struct report_side *side, const struct drawn_run *ru
         return;
     }
     char *replay = report_text_replay(side->campaign, side->tally->scenario, run->seed);
-    fputs("<figure><div class=\"picture\" tabindex=\"0\">", out);
-    report_activity_svg(run->activity, axes, width, out);
-    fprintf(out, "</div><figcaption><span class=\"soft\">%s, seed %" PRIu64 ":</span><pre tabindex=\"0\">",
+    fputs("<figure>", out);
+    write_picture(run->activity, axes, width, out);
+    fprintf(out, "<figcaption><span class=\"soft\">%s, seed %" PRIu64 ":</span><pre tabindex=\"0\">",
             run->role, run->seed);
     report_text_escape(out, replay);
     fputs("</pre></figcaption></figure>\n", out);

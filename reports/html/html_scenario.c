@@ -64,9 +64,13 @@ static void write_metrics(const struct campaign_tally *tally, FILE *out)
             fputs("</td>", out);
         }
         fputs("<td>", out);
-        report_svg_distribution(metric, out);
+        if (all.min != all.max) {
+            report_svg_distribution(metric, out);
+        }
         fputs("</td><td>", out);
-        report_svg_seeds(metric, out);
+        if (all.min != all.max) {
+            report_svg_seeds(metric, out);
+        }
         fputs("</td></tr>\n", out);
     }
     fputs("</table></div>\n", out);
@@ -120,6 +124,19 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
     fputs("</details>\n", out);
 }
 
+static void write_run_count(const struct campaign_tally *tally, enum campaign_verdict verdict, FILE *out)
+{
+    if (tally->shown > 0) {
+        fprintf(out, "%" PRIu64 " of %" PRIu64 " showed the hazard", tally->shown, tally->runs);
+    } else if (verdict == CAMPAIGN_VERDICT_KNOWN) {
+        fprintf(out, "%" PRIu64 " of %" PRIu64 " had known findings", tally->known, tally->runs);
+    } else if (verdict == CAMPAIGN_VERDICT_VIOLATED && tally->violated == 0) {
+        fprintf(out, "an expectation over its %" PRIu64 " runs failed", tally->runs);
+    } else {
+        fprintf(out, "%" PRIu64 " of %" PRIu64 " held", tally->held, tally->runs);
+    }
+}
+
 static void write_scenario(const struct campaign *campaign, size_t slot, FILE *out)
 {
     const struct campaign_tally *tally = &campaign->tallies[slot];
@@ -131,14 +148,9 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
     fprintf(out, "\"><summary><span class=\"tag %s\">%s</span><span class=\"name\">", colour,
             campaign_verdict_word(verdict));
     report_text_escape(out, tally->scenario->name);
-    fprintf(out, "</span><span class=\"soft\">%" PRIu64 " of %" PRIu64 " %s</span></summary>\n<div>\n",
-            tally->shown > 0                    ? tally->shown
-            : verdict == CAMPAIGN_VERDICT_KNOWN ? tally->known
-                                                : tally->held,
-            tally->runs,
-            tally->shown > 0                    ? "showed the hazard"
-            : verdict == CAMPAIGN_VERDICT_KNOWN ? "had known findings"
-                                                : "held");
+    fputs("</span><span class=\"soft\">", out);
+    write_run_count(tally, verdict, out);
+    fputs("</span></summary>\n<div>\n", out);
     if (tally->scenario->note) {
         fputs("<p class=\"note\">", out);
         report_text_escape(out, tally->scenario->note);

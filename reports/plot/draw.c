@@ -137,3 +137,42 @@ bool report_draw(const struct report_experiment *experiment, const char *folder,
     }
     return is_good;
 }
+
+static char *read_text(const char *path)
+{
+    char *text = NULL;
+    size_t capacity = 0;
+    FILE *file = fopen(path, "rb");
+    if (file && getdelim(&text, &capacity, '\0', file) < 0) {
+        free(text);
+        text = NULL;
+    }
+    if (file) {
+        (void)fclose(file);
+    }
+    return text;
+}
+
+char *report_draw_svg(const struct report_experiment *experiment, uint32_t slot, char why[REPORT_WHY_MAX])
+{
+    const char *temporary = getenv("TMPDIR");
+    char folder[PATH_MAX_BYTES / 2];
+    (void)snprintf(folder, sizeof folder, "%s/faultline-XXXXXX",
+                   temporary && temporary[0] ? temporary : "/tmp");
+    if (!mkdtemp(folder)) {
+        (void)snprintf(why, REPORT_WHY_MAX, "cannot create a temporary folder");
+        return NULL;
+    }
+
+    char path[PATH_MAX_BYTES];
+    (void)snprintf(path, sizeof path, "%s/figure.svg", folder);
+    char *svg = draw_one(experiment, slot, folder, "figure", "{}", why) ? read_text(path) : NULL;
+
+    static const char *const endings[] = {"gp", "svg", "pdf"};
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        (void)snprintf(path, sizeof path, "%s/figure.%s", folder, endings[i]);
+        (void)unlink(path);
+    }
+    (void)rmdir(folder);
+    return svg;
+}

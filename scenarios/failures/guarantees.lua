@@ -10,21 +10,14 @@ guarantees.notes = {
   ["bootstrap.all"] = "a quorum of the initial members is enough to serve; the documentation asks for all of them",
   ["leader.queued"] = "a write is queued only if its member knows that there is no leader; a write forwarded to the "
     .. "dead leader times out after 5 s + 2E with an unknown outcome",
-  ["partition.heal"] = "real etcd 3.5 can need many seconds to catch up where the model needs under one: its peer "
-    .. "connections outlast the cut and wait for TCP's retransmission timer, which the model lacks",
+  ["partition.heal"] = "etcd 3.5 can need many seconds to catch up: its peer connections outlast the cut and wait "
+    .. "for TCP's retransmission timer",
 }
 
 ---What explains the pictures of modes.lua, by failure mode. Other systems get no explanation.
 ---@type table<string, string>
 guarantees.causes = {}
-if offers("model") then
-  local sooner = "Real etcd can take seconds longer to recover: the model lacks TCP's retransmission timer."
-  guarantees.causes = {
-    leader = "Writes forwarded to the dead leader are never answered. " .. sooner,
-    majority = "Writes are queued while no leader is known, so the latest succeed. " .. sooner,
-    partition = sooner,
-  }
-elseif offers("processes") and offers("revisions") then
+if offers("model") or (offers("processes") and offers("revisions")) then
   local timer = "A connection that outlasts the fault resumes only at TCP's next retransmission, up to seconds later."
   guarantees.causes = {
     leader = "Writes forwarded to the dead leader are never answered. " .. timer,

@@ -218,6 +218,7 @@ scenario "a member is added, and others are removed" {
     -- Removed members are stopped, so the quorum would be lost if half of them still counted.
     for i = #initial, #initial // 2 + 1, -1 do
       expect(c:remove_member(initial[i]))
+      sleep(E) -- A leader may serve for a moment after it has lost its quorum.
       write(c, "without-" .. i)
     end
   end,

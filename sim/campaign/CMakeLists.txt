@@ -28,10 +28,12 @@ faultline_sources(sim
         look.c
         memory.c
         modes/figures.c
+        modes/measured.c
         modes/modes.c
         modes/pictures.c
         modes/print.c
         modes/sentence.c
+        modes/table.c
         names.c
         part.c
         plan.c
@@ -48,10 +50,12 @@ faultline_sources(sim
         statistics/rank_test.c
         statistics/regression.c
         statistics/student.c
+        statistics/point_values.c
         statistics/tally.c
         statistics/worst.c
         stuck.c
         text.c
+        text_stream.c
         timeline/calls.c
         timeline/causes.c
         timeline/cluster_state.c

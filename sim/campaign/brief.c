@@ -19,19 +19,10 @@ static bool starts_character(char byte)
     return ((unsigned char)byte & 0xc0) != 0x80;
 }
 
-static int columns_of(const char *text)
-{
-    int length = 0;
-    for (const char *at = text; *at != '\0'; at++) {
-        length += starts_character(*at);
-    }
-    return length;
-}
-
 /* Prints at most `columns` characters, and returns how many. */
 static int print_cut(FILE *out, const char *text, int columns)
 {
-    int length = columns_of(text);
+    int length = campaign_columns_of(text);
     int kept = length > columns ? columns - 1 : length;
     size_t size = 0;
     for (int seen = 0; text[size] != '\0' && (seen < kept || !starts_character(text[size])); size++) {
@@ -105,7 +96,7 @@ static void print_sentence_and_name(const struct claim_table *table, struct line
                                     const char *name)
 {
     int used = table->indent + print_cut(line->out, sentence, LINE_COLUMNS - table->indent);
-    int columns = columns_of(name);
+    int columns = campaign_columns_of(name);
     if (columns > table->name_end - table->indent) {
         columns = table->name_end - table->indent;
     }
@@ -128,7 +119,7 @@ static void print_bugs(const struct claim_table *table, const struct campaign_cl
     for (const struct script_listed_bug *bug; (bug = script_bugs_next(bugs, claim->id, &slot));
          separator = ",") {
         used += fprintf(out, "%s", separator);
-        if (used + columns_of(bug->id) + 2 > LINE_COLUMNS) {
+        if (used + campaign_columns_of(bug->id) + 2 > LINE_COLUMNS) {
             fputc('\n', out);
             used = fprintf(out, "%*s", table->indent + 1, "");
         }
@@ -186,13 +177,55 @@ static void print_source(FILE *out, const struct campaign *campaign)
     fputc('\n', out);
 }
 
+static bool is_upheld(const struct campaign_claim *claim)
+{
+    return claim->verdict == CAMPAIGN_VERDICT_HELD || claim->verdict == CAMPAIGN_VERDICT_MATCHES;
+}
+
+/* Below the table of failures, which counts the other claims. */
+static void print_remaining_claims(const struct claim_table *table)
+{
+    size_t inapplicable = 0;
+    for (size_t slot = 0; slot < table->claims->count; slot++) {
+        const struct campaign_claim *claim = &table->claims->rows[slot];
+        if (claim->verdict == CAMPAIGN_VERDICT_NOT_FIT) {
+            inapplicable++;
+        } else if (!is_upheld(claim) || !campaign_mode_of_claim(claim->id)) {
+            campaign_print_verdict_in(table->printer, claim->verdict, table->indent - 4);
+            (void)print_cut(table->printer->out, campaign_claim_sentence(claim),
+                            LINE_COLUMNS - table->indent);
+            fputc('\n', table->printer->out);
+            campaign_claim_print_details(table->printer->out, claim, table->indent + 2);
+        }
+    }
+    if (inapplicable > 0) {
+        fprintf(table->printer->out, "claims that do not apply to this system: %zu; the report says why\n",
+                inapplicable);
+    }
+}
+
+static void print_bug_count(FILE *out, const struct campaign *campaign)
+{
+    const struct script_bugs *bugs = campaign->options->bugs;
+    if (bugs && bugs->count > 0) {
+        fprintf(out,
+                "known bugs of this version: %zu, which break %zu of these claims; see the report or list "
+                "--bugs\n",
+                bugs->count, campaign_claims_with_bugs(campaign));
+    }
+}
+
 static void print_claims(const struct campaign_printer *printer, const struct campaign *campaign,
                          const struct campaign_claims *claims, const struct campaign *model)
 {
     struct claim_table table = {printer, campaign, model, claims, {0}, 0, LINE_COLUMNS - VALUE_COLUMNS - 1};
     for (size_t i = 0; i < claims->count; i++) {
-        int indent = columns_of(campaign_verdict_word(claims->rows[i].verdict)) + 4;
+        int indent = campaign_columns_of(campaign_verdict_word(claims->rows[i].verdict)) + 4;
         table.indent = indent > table.indent ? indent : table.indent;
+    }
+    if (campaign_has_modes(campaign)) {
+        print_remaining_claims(&table);
+        return;
     }
     if (model) {
         campaign_claims_init(&table.modelled, model);
@@ -201,7 +234,7 @@ static void print_claims(const struct campaign_printer *printer, const struct ca
     struct line line = {printer->out, 0};
     print_source(line.out, campaign);
     fprintf(line.out, "%*s", table.indent, "");
-    print_sentence_and_name(&table, &line, "claim", "main figure");
+    print_sentence_and_name(&table, &line, "claim", "");
     print_cell(&line, "median", VALUE_COLUMNS);
     if (model) {
         print_cell(&line, "model", VALUE_COLUMNS);
@@ -209,25 +242,25 @@ static void print_claims(const struct campaign_printer *printer, const struct ca
     fputc('\n', line.out);
     campaign_modes_print(line.out, campaign, claims, print_claim, &table);
     campaign_claims_release(&table.modelled);
-    const struct script_bugs *bugs = campaign->options->bugs;
-    if (bugs && bugs->count > 0) {
-        fprintf(line.out,
-                "known bugs of this version: %zu, which break %zu of these claims; see the report or list "
-                "--bugs\n",
-                bugs->count, campaign_claims_with_bugs(campaign));
-    }
 }
 
 static void print_scenarios(const struct campaign_printer *printer, const struct campaign *campaign)
 {
-    fprintf(printer->out, "  %-11s %-*s %-*s median\n", "verdict", SCENARIO_COLUMNS, "scenario",
-            METRIC_COLUMNS, "main figure");
+    bool has_head = false;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         enum campaign_verdict verdict = campaign_verdict_of(tally);
         struct line line = {printer->out, 0};
         if (verdict == CAMPAIGN_VERDICT_NOT_FIT) {
             continue; /* The summary counts them. */
+        }
+        if (tally->scenario->failure_mode && !tally->scenario->exhaust && campaign_demand_count(tally) == 0) {
+            continue; /* The table has them. */
+        }
+        if (!has_head) {
+            fprintf(printer->out, "  %-11s %-*s %-*s median\n", "verdict", SCENARIO_COLUMNS, "scenario",
+                    METRIC_COLUMNS, "metric");
+            has_head = true;
         }
         campaign_print_verdict(printer, verdict == CAMPAIGN_VERDICT_HELD && tally->known > 0
                                             ? CAMPAIGN_VERDICT_KNOWN
@@ -274,7 +307,7 @@ static void print_limits(FILE *out, const struct campaign *campaign, bool has_ro
         weakened += all[i].limit.kind != CHECK_LIMIT_EXIT && all[i].limit.kind != CHECK_LIMIT_NOTE;
         exits += all[i].limit.kind == CHECK_LIMIT_EXIT ? all[i].limit.count : 0;
     }
-    if (count > 0) {
+    if (weakened > 0 || exits > 0) {
         fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; the report lists them\n",
                 weakened, weakened == 1 ? "" : "s", exits, exits == 1 ? "" : "s");
     }
@@ -288,17 +321,32 @@ static void print_limits(FILE *out, const struct campaign *campaign, bool has_ro
     free(all);
 }
 
+bool campaign_failures_wait(const struct campaign_printer *printer, const struct campaign *campaign)
+{
+    return printer->is_brief && campaign_has_modes(campaign);
+}
+
 void campaign_print_brief(const struct campaign_printer *printer, const struct campaign *campaign,
                           const struct campaign *model)
 {
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
-    print_system(printer->out, campaign);
+    if (campaign_has_modes(campaign)) {
+        campaign_table_print(printer->out, campaign);
+    } else {
+        print_system(printer->out, campaign);
+    }
+
     if (claims.count > 0) {
         print_claims(printer, campaign, &claims, model);
+        print_bug_count(printer->out, campaign);
     } else {
-        campaign_modes_print(printer->out, campaign, &claims, print_claim, NULL);
         print_scenarios(printer, campaign);
+    }
+
+    struct campaign_printer in_full = *printer;
+    for (size_t i = 0; campaign_failures_wait(printer, campaign) && i < campaign->tally_count; i++) {
+        campaign_print_scenario(&in_full, campaign, &campaign->tallies[i]);
     }
     print_findings(printer->out, campaign);
     print_limits(printer->out, campaign, claims.count == 0);

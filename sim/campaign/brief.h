@@ -9,5 +9,7 @@
  * `model` is the same campaign on the built-in core, or NULL. */
 void campaign_print_brief(const struct campaign_printer *printer, const struct campaign *campaign,
                           const struct campaign *model);
+/* Are failed scenarios printed by that function, below its table, instead of as they end? */
+bool campaign_failures_wait(const struct campaign_printer *printer, const struct campaign *campaign);
 
 #endif

@@ -54,7 +54,7 @@ enum group { RAN, BLACK_BOX, UNSUPPORTED, DISABLED, GROUP_COUNT };
 /* `counted` has a bit for each group whose names are left out. */
 static const char *describe(struct check_plan plan, unsigned counted, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
 {
-    static const char *const labels[] = {"ran", "ran black-box", "unsupported by the target", "disabled"};
+    static const char *const labels[] = {"ran", "ran black-box", "not applicable", "disabled"};
     const uint64_t groups[] = {plan.running & ~plan.black_box, plan.black_box, plan.unsupported,
                                campaign_checkers_disabled(plan)};
     out[0] = '\0';
@@ -84,9 +84,7 @@ void campaign_checkers_print_as(FILE *out, struct check_plan plan, bool is_verbo
     unsigned counted =
         (unsigned)(__builtin_popcountll(plan.running & ~plan.black_box) > CHECK_COUNT / 2) << RAN |
         (unsigned)(__builtin_popcountll(campaign_checkers_disabled(plan)) > CHECK_COUNT / 2) << DISABLED;
-    if (!is_verbose && strlen(describe(plan, counted, text)) > 90) {
-        counted |= (unsigned)(__builtin_popcountll(plan.unsupported) > 3) << UNSUPPORTED;
-    }
+    counted |= (unsigned)!is_verbose << UNSUPPORTED;
     if (!is_verbose && strlen(describe(plan, counted, text)) > 90) {
         counted |= (unsigned)(plan.black_box != 0 || __builtin_popcountll(plan.running) > 8) << RAN;
     }

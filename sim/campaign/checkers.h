@@ -18,7 +18,7 @@ uint64_t campaign_checkers_disabled(struct check_plan plan);
 uint64_t campaign_checkers_absent(struct check_plan plan);
 /* "election, vote", or "none". Returns `out`. */
 const char *campaign_checkers_names(uint64_t checkers, char out[CAMPAIGN_CHECKERS_TEXT_MAX]);
-/* "ran: ...; unsupported by the target: ...; disabled: ...", with every name. Returns `out`. */
+/* "ran: ...; not applicable: ...; disabled: ...", with every name. Returns `out`. */
 const char *campaign_checkers_text(struct check_plan plan, char out[CAMPAIGN_CHECKERS_TEXT_MAX]);
 /* One line for a terminal. It only counts a majority that ran or was disabled and, unless verbose, long
  * lists of those that ran or are unsupported. */

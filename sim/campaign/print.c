@@ -4,6 +4,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/modes/measured.h"
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/counts.h"
@@ -16,6 +17,7 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/states.h"
+#include "sim/campaign/statistics/point_values.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
@@ -241,19 +243,53 @@ static void print_demands(const struct campaign_printer *printer, const struct c
     }
 }
 
+/* A measurement's own metrics appear as its five figures, and in full only with -v. */
 static void print_metrics(const struct campaign_printer *printer, const struct campaign_tally *tally)
 {
-    if (tally->metric_count == 0) {
-        return;
+    FILE *out = printer->out;
+    bool is_loud = printer->volume == CAMPAIGN_LOUD;
+    bool is_summarised = !is_loud && campaign_has_measurement(tally);
+    bool is_in_table = printer->is_brief && tally->scenario->failure_mode;
+    if (is_summarised && !is_in_table) {
+        campaign_figures_print(out, 14, tally);
     }
-    fprintf(printer->out, "              %-28s %8s %10s %10s %10s %10s %10s\n", "metric", "count", "min",
-            "median", "p90", "p99", "max");
+
+    bool has_head = false;
     for (size_t i = 0; i < tally->metric_count; i++) {
+        const struct campaign_metric *metric = &tally->metrics[i];
+        if (is_summarised && campaign_is_measured_metric(metric->name)) {
+            continue;
+        }
+        if (!has_head) {
+            fprintf(out, "              %-28s %8s %10s %10s %10s %10s %10s\n", "metric", "count", "min", "median", "p90",
+                    "p99", "max");
+            has_head = true;
+        }
+
         struct campaign_quantiles all;
-        campaign_metric_quantiles(&tally->metrics[i], &all);
-        fprintf(printer->out, "              %-28s %8zu %10.6g %10.6g %10.6g %10.6g %10.6g\n",
-                tally->metrics[i].name, tally->metrics[i].count, all.min, all.median, all.p90, all.p99,
-                all.max);
+        campaign_metric_quantiles(metric, &all);
+        const double values[] = {all.min, all.median, all.p90, all.p99, all.max};
+        fprintf(out, "              %-28s %8zu", metric->name, metric->count);
+        for (size_t j = 0; j < sizeof values / sizeof values[0]; j++) {
+            char text[CAMPAIGN_VALUE_TEXT_MAX];
+            if (is_loud) {
+                fprintf(out, " %10.6g", values[j]);
+            } else {
+                fprintf(out, " %10s", campaign_value_text(metric->name, values[j], text));
+            }
+        }
+        fputc('\n', out);
+    }
+}
+
+static void print_point_values(FILE *out, const struct campaign_tally *tally)
+{
+    struct campaign_statistic statistics[CAMPAIGN_STATISTICS_MAX];
+    size_t count = campaign_point_statistics(tally, statistics);
+    for (size_t i = 0; i < count; i++) {
+        char text[CAMPAIGN_VALUE_TEXT_MAX];
+        fprintf(out, "%s%s of %s: %s", i == 0 ? "  " : "; ", statistics[i].name, statistics[i].metric,
+                campaign_point_value(tally, &statistics[i], text));
     }
 }
 
@@ -311,7 +347,7 @@ static void print_counts(FILE *out, const struct campaign_tally *tally)
             fprintf(out, ", %" PRIu64 " %s", parts[i].count, parts[i].text);
         }
     }
-    fprintf(out, ")\n");
+    fputc(')', out);
 }
 
 void campaign_print_scenario(struct campaign_printer *printer, const struct campaign *campaign,
@@ -331,6 +367,11 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     campaign_print_verdict(printer, verdict);
     fprintf(out, "%s", tally->scenario->name);
     print_counts(out, tally);
+    bool is_one_row = tally->scenario->is_experiment && printer->volume != CAMPAIGN_LOUD;
+    if (is_one_row) {
+        print_point_values(out, tally);
+    }
+    fputc('\n', out);
     if (verdict == CAMPAIGN_VERDICT_NOT_FIT) {
         fprintf(out, "              %s\n", tally->needs);
     }
@@ -351,7 +392,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     print_demands(printer, tally);
     print_worst(out, &campaign->options->plan, tally);
     suggest_figure_metrics(out, tally);
-    if (printer->volume != CAMPAIGN_QUIET) {
+    if (printer->volume != CAMPAIGN_QUIET && !is_one_row) {
         print_metrics(printer, tally);
     }
     bool is_fuzzing = sim_target_or_default(campaign->options->plan.target)->is_fuzzing;
@@ -429,6 +470,9 @@ void campaign_print_claims(const struct campaign_printer *printer, const struct 
 {
     struct claim_list list = {.printer = printer, .campaign = campaign};
     campaign_claims_init(&list.claims, campaign);
+    if (campaign_has_modes(campaign)) {
+        campaign_table_print(printer->out, campaign);
+    }
     fprintf(printer->out, "claims\n");
     campaign_modes_print(printer->out, campaign, &list.claims, print_claim, &list);
     campaign_claims_release(&list.claims);
@@ -476,7 +520,7 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if ((printer->volume != CAMPAIGN_QUIET && !printer->is_brief) || campaign->options->plan.plant) {
         campaign_counts_print(out, campaign->tallies, campaign->tally_count);
     }
-    if (printer->volume != CAMPAIGN_QUIET) {
+    if (printer->volume != CAMPAIGN_QUIET && (!printer->is_brief || campaign_checkers_disabled(checkers) != 0)) {
         campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);
     }
     if (!printer->is_brief) {

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#define MIB 1048576.0
+
 static bool ends_with(const char *text, const char *end)
 {
     size_t size = strlen(text);
@@ -62,13 +64,18 @@ bool campaign_metric_is_gain(const char *metric)
 const char *campaign_value_text(const char *metric, double value, char out[CAMPAIGN_VALUE_TEXT_MAX])
 {
     const char *unit = ends_with(metric, "_bytes") ? " bytes" : ends_with(metric, "_ratio") ? "×" : "";
-    if (is_time(metric) && value > 0 && value < 1) {
+    bool is_large = fabs(value) >= 1000 && fabs(value) < 1e15; /* Four digits would need an exponent. */
+    if (is_time(metric) && value > 0 && value < 0.9995) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.3g ms", value * 1000);
+    } else if (ends_with(metric, "_bytes") && value >= MIB && value < 1e15) {
+        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.1f MiB", value / MIB);
+    } else if (is_time(metric) && is_large) {
+        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.0f s", value);
     } else if (is_time(metric)) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g s", value);
     } else if (ends_with(metric, "_share")) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g %%", value * 100);
-    } else if (fabs(value) < 1e15 && floor(value) == value) {
+    } else if (is_large || (fabs(value) < 1e15 && floor(value) == value)) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.0f%s", value, unit);
     } else {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g%s", value, unit);

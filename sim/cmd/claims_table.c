@@ -73,6 +73,9 @@ void cmd_print_claims_beside_model(const struct campaign *model, const struct ca
     struct comparison comparison = {.model = model, .server = server, .out = out};
     campaign_claims_init(&comparison.left, model);
     campaign_claims_init(&comparison.right, server);
+    if (campaign_has_modes(server)) {
+        campaign_table_print(out, server);
+    }
     fprintf(out, "claims; figures are median (minimum to maximum), times in seconds\n%-28s %-32s %s\n",
             "claim", "model", server->options->plan.target->name);
     campaign_modes_print(out, server, &comparison.right, print_claim, &comparison);

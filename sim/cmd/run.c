@@ -5,6 +5,7 @@
 #include "reports/origin.h"
 #include "reports/write_error.h"
 #include "sim/base/file_guard.h"
+#include "sim/campaign/brief.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/memory.h"
@@ -30,7 +31,7 @@ static void on_scenario(void *context, const struct campaign *campaign, const st
     if (run->db) {
         report_db_put_events(run->db, tally);
     }
-    if (!run->files.tap) {
+    if (!run->files.tap && !campaign_failures_wait(&run->printer, campaign)) {
         campaign_print_scenario(&run->printer, campaign, tally);
     }
 }

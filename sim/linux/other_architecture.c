@@ -94,6 +94,7 @@ UNREACHABLE(const char *linux_kernel_busy_thread(const struct linux_kernel *kern
 UNREACHABLE(bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port))
 UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets))
+UNREACHABLE(uint64_t linux_packet_ip_bytes(struct base_bytes packet))
 UNREACHABLE(uint32_t linux_packet_flow(struct base_bytes packet))
 UNREACHABLE(void linux_kernel_add_report_file(struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_link_report_file(struct linux_kernel *kernel, const char *path))

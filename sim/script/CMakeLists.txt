@@ -58,6 +58,7 @@ faultline_sources(sim
         intercept.c
         json.c
         log_tail.c
+        measure/measure.c
         needs.c
         object.c
         options.c

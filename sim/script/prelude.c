@@ -17,16 +17,16 @@
 #include "sim/script/bindings/lock.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/reconfigure.h"
+#include "sim/script/measure/measure.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
-#include "sim/world/fault_spans.h"
 #include "sim/world/fault_counts.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 /* Compiled once in a process; never given back. */
-static struct base_buffer prelude_code, injector_code, workloads_code, measure_code;
+static struct base_buffer prelude_code, injector_code, workloads_code;
 
 static int write_code(lua_State *lua, const void *data, size_t size, void *context)
 {
@@ -37,7 +37,7 @@ static int write_code(lua_State *lua, const void *data, size_t size, void *conte
     return 0;
 }
 
-static void load_module(lua_State *lua, const char *name, struct base_bytes text, struct base_buffer *code)
+void script_load_module(lua_State *lua, const char *name, struct base_bytes text, struct base_buffer *code)
 {
     bool is_compiled = code->size > 0;
     struct base_bytes chunk = is_compiled ? base_buffer_view(code) : text;
@@ -264,42 +264,6 @@ static int wrong(lua_State *lua)
     script_argument_error(lua, 2, lua_tostring(lua, 1), lua_tostring(lua, 3));
 }
 
-/* native.load_measure(): few runs need that module, so it is loaded on demand. */
-static int load_measure(lua_State *lua)
-{
-    load_module(lua, "=measure", (struct base_bytes){script_measure_text, script_measure_text_size}, &measure_code);
-    return 1;
-}
-
-/* native.fault_spans(): the injected faults so far, as measure.lua describes them, and the scenario's failure_mode. */
-static int fault_spans(lua_State *lua)
-{
-    const struct script_run *run = script_run_check(lua, "c:measure_failure");
-    uint32_t count = 0;
-    const struct sim_fault_span *spans = sim_fault_spans(run->world, &count);
-    if (sim_fault_spans_dropped(run->world) > 0) {
-        script_error(lua, "c:measure_failure: found more faults than a run can record, expected one failure");
-    }
-    lua_newtable(lua);
-    for (uint32_t i = 0; i < count; i++) {
-        if (sim_fault_row(spans[i].kind)->is_reaction) {
-            continue;
-        }
-        lua_newtable(lua);
-        script_push_ns(lua, spans[i].from_ns);
-        lua_setfield(lua, -2, "from");
-        if (spans[i].to_ns != UINT64_MAX) {
-            script_push_ns(lua, spans[i].to_ns);
-            lua_setfield(lua, -2, "to");
-        }
-        (void)lua_pushstring(lua, sim_failure_mode_name(spans[i].mode));
-        lua_setfield(lua, -2, "mode");
-        lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
-    }
-    (void)lua_pushstring(lua, run->scenario->failure_mode);
-    return 2;
-}
-
 static void add_methods(lua_State *lua, int table, const struct script_class *class, const char *const *names)
 {
     for (size_t i = 0; names[i]; i++) {
@@ -339,9 +303,8 @@ void script_prelude_open(lua_State *lua)
                                       {"warn", add_warning},
                                       {"has_deadline", has_deadline},
                                       {"reply", script_call_reply},
-                                      {"fault_spans", fault_spans},
                                       {"count_injector", script_call_count_injector},
-                                      {"load_measure", load_measure},
+                                      {"load_measure", script_measure_load},
                                       {NULL, NULL}};
     static const char *const client_names[] = {
 #define CLIENT_LUA(name, written, text) #name,
@@ -352,19 +315,19 @@ void script_prelude_open(lua_State *lua)
 #include "sim/script/api.def"
         NULL};
     int top = lua_gettop(lua);
-    load_module(lua, "=prelude", (struct base_bytes){script_prelude, script_prelude_size}, &prelude_code);
+    script_load_module(lua, "=prelude", (struct base_bytes){script_prelude, script_prelude_size}, &prelude_code);
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
     lua_call(lua, 1, 3);
     script_fuzz_open(lua);
-    load_module(lua, "=workloads", (struct base_bytes){script_workloads_text, script_workloads_text_size},
+    script_load_module(lua, "=workloads", (struct base_bytes){script_workloads_text, script_workloads_text_size},
                 &workloads_code);
     script_operation_push_natives(lua);
     lua_pushvalue(lua, top + 1);
     lua_pushvalue(lua, top + 2);
     lua_call(lua, 3, 0);
-    load_module(lua, "=injector", (struct base_bytes){script_injector_text, script_injector_text_size},
-                &injector_code);
+    script_load_module(lua, "=injector", (struct base_bytes){script_injector_text, script_injector_text_size},
+                       &injector_code);
     script_injector_push_natives(lua);
     lua_pushvalue(lua, top + 2);
     lua_call(lua, 2, 0);

@@ -305,13 +305,18 @@ end
 local has_measured = false
 
 ---A report ranks runs by their figures and draws the median one, so a run has one set of them.
----@type fun(c: faultline.cluster, fault: fun())
+---@type fun(c: faultline.cluster, fault: fun()): table<string, number>
 function cluster.measure_failure(c, fault)
   if has_measured then
     error("c:measure_failure: found a second call in one run, expected a scenario for each measurement", 0)
   end
+  if type(fault) ~= "function" then native.wrong("c:measure_failure(fn)", fault, "a function") end
   has_measured = true
-  native.load_measure()(native)(c, fault)
+  local may_be_absent = {
+    "writes_lost", "pinned_failed_share", "balanced_failed_share", "holders_gave_up_share", "leases_ended_early",
+    "renewed_leases_lost", "lease_ttl_time", "leases_not_expired", "lease_overrun_time",
+  }
+  return (native.reply(native.load_measure()(c, fault), may_be_absent))
 end
 
 function cluster.add_member(c, options)

@@ -47,6 +47,7 @@
 #include "sim/world/fault_spans.h"
 #include "sim/world/impairments.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/recovery/recovery.h"
 #include "sim/world/services.h"
 #include "sim/world/steps/steps.h"
 #include "sim/world/trap.h"
@@ -330,7 +331,7 @@ static void violate(struct script_run *run, struct check_finding *take_finding)
 
 static bool is_violated(const struct script_run *run)
 {
-    return check_first(sim_world_check(run->world)) != NULL;
+    return !run->has_verdict && check_first(sim_world_check(run->world)) != NULL;
 }
 
 /* A coroutine or a callback has failed: that is a finding, or the script's fault. Returns true if
@@ -568,7 +569,8 @@ static void loop(struct script_run *run, const struct script_run_options *option
         if (run->is_trial && grace_ns > 0) {
             grace_ns += 2 * limit_ns + SCRIPT_TRIAL_RECOVERY_NS; /* Each fault can cost an application a run. */
         }
-        bool is_late = sim_world_now(run->world) - healed_ns > limit_ns + grace_ns;
+        uint64_t spent_ns = sim_world_now(run->world) - healed_ns;
+        bool is_late = spent_ns > limit_ns + grace_ns && spent_ns > limit_ns + sim_recovery_allowance_ns(run->world);
         if (is_late || (!is_healed && !has_stepped)) {
             if (!is_healed && healed_ns == 0 && script_trial_end_script(run)) {
                 healed_ns = sim_world_now(run->world);
@@ -872,6 +874,7 @@ static void report_trap(struct script_run *run, const struct sim_trap *trap, str
         (void)snprintf(what, sizeof what, "%.200s:%u: %.400s", trap->file, trap->line, trap->assertion);
     }
     out->verdict = SCRIPT_HELD;
+    run->is_measuring = false; /* It cannot be resumed. */
     if (!sim_world_broken(run->world, what, trap->file != NULL) && trap->signal != 0) {
         sim_trap_die(trap->signal);
     }
@@ -889,6 +892,41 @@ static void run_trapped(const struct setup *setup, struct script_outcome *out)
         sim_trap_arm(NULL);
     } else {
         report_trap(setup->run, &trap, out);
+    }
+}
+
+static void finish_measuring(struct script_run *run)
+{
+    struct script_outcome ignored = {0};
+    uint64_t limit_ns = sim_world_now(run->world) + 60 * sim_recovery_period_ns(run->world);
+    while (run_ready(run, &ignored) && run->is_measuring && !script_interruption() &&
+           sim_world_now(run->world) < limit_ns && sim_world_step(run->world)) {
+    }
+}
+
+/* A violation ends a run, but a report should still say what the clients saw, and how many writes were lost. So a
+ * campaign's run completes its measurement after the verdict. That changes only its metrics and its picture. */
+static void complete_measurement(struct script_run *run, struct script_outcome *out)
+{
+    const struct script_run_options *options = run->options;
+    bool is_examined = options->sink || options->variation || options->tape || options->observer || options->plant;
+    bool can_resume = run->is_measuring && !run->state->is_doomed && !run->has_failed;
+    if (out->verdict != SCRIPT_VIOLATED || !can_resume || is_examined || run->is_trial) {
+        return;
+    }
+
+    struct sim_recorder *recorder = sim_world_recorder(run->world);
+    recorder->sinks = NULL;
+    recorder->attempt = NULL;
+    run->has_verdict = true;
+
+    struct sim_trap trap = {.signal = 0};
+    if (setjmp(trap.place) == 0) {
+        sim_trap_arm(&trap);
+        finish_measuring(run);
+        sim_trap_arm(NULL);
+        free((void *)(uintptr_t)out->activity);
+        out->activity = sim_activity_encode(run->world);
     }
 }
 
@@ -953,6 +991,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
         check_finding_render(out->finding, &out->violation);
     }
     script_unmask(&run, setup.evidence, out);
+    complete_measurement(&run, out);
     script_continuation_free(setup.continuation);
     script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {

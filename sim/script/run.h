@@ -106,6 +106,8 @@ struct script_run {
     struct script_task *abandoned;
     bool is_failure_final; /* A check of Faultline's own has raised it, so no fault of a trial excuses it. */
     bool is_trial;
+    bool is_measuring; /* c:measure_failure has not recorded its figures yet. */
+    bool has_verdict;  /* The run continues only for those figures. */
     uint64_t refusals_before_fault; /* In a trial. */
     uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
     struct script_claim_block *claim_blocks; /* The newest first. */

@@ -1,6 +1,6 @@
 /* The end of a run: everything heals, and progress is demanded. Wherever a quorum
- * of a cluster lives, within 30 election timeouts (counted anew while a member
- * still catches up) there is a leader, a write of ours is answered, and all live
+ * of a cluster lives, within 30 election timeouts (restarted while the slowest member
+ * advances, up to 600 in all) there is a leader, a write of ours is answered, and all live
  * members have applied the same to equal stores. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
@@ -10,7 +10,7 @@
 #include "sim/world/bootstrap.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/evidence/state.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
@@ -22,6 +22,7 @@
 #include <stdio.h>
 #include <string.h>
 
+enum { SETTLE_BOUNDS_MAX = 20, LINK_BUSY_NS = 5000000 };
 enum { SETTLE_ELECTIONS = 30, PROBE_NONE = 0, PROBE_UNDER_WAY = 1, PROBE_ANSWERED = 2 };
 
 static uint64_t bound_ns(const struct sim_world *world)
@@ -119,6 +120,7 @@ void sim_world_heal_all(struct sim_world *world)
     for (uint32_t number = 1; number <= world->member_count; number++) {
         world->settle_deadline_ns += world->machines[number]->work_count * sim_request_cpu_ns(world);
     }
+    world->served->settle_limit_ns = world->settle_deadline_ns + (SETTLE_BOUNDS_MAX - 1) * bound_ns(world);
     world->settle_look_ns = world->now_ns;
 }
 
@@ -129,7 +131,7 @@ struct cluster_view {
     uint32_t members[SIM_MEMBERS_MAX];
     uint32_t newest; /* Who has applied most: its configuration counts. */
     /* Of those who belong to it: */
-    uint64_t applied_low, applied_high, applied_sum;
+    uint64_t applied_low, applied_high;
     uint32_t belonging;
     uint32_t stranger; /* Who does not, and runs all the same; 0 nobody. */
     bool has_leader;
@@ -221,7 +223,6 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
         if (status.applied > view->applied_high) {
             view->applied_high = status.applied;
         }
-        view->applied_sum += status.applied;
         /* A core that does not tell who leads names itself: whether writes are answered will show. */
         bool leads = status.raft.role == RAFT_LEADER;
         view->has_leader |= leads || (!sim_world_can(world, SIM_CAN_ROLE) &&
@@ -447,12 +448,13 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
         snprintf(applied, sizeof applied, " (applied %" PRIu64 " to %" PRIu64 ")", view->applied_low,
                  view->applied_high);
     }
+    bool is_total = world->now_ns >= world->served->settle_limit_ns - bound_ns(world);
+    uint64_t waited_ns = (is_total ? SETTLE_BOUNDS_MAX : 1) * bound_ns(world);
     check_violate(world->check, CHECK_PROGRESS, world->now_ns, last,
                   "%" PRIu32 " of %" PRIu32 " voters have been connected for %" PRIu64
-                  " ms without faults or progress, "
-                  "but %s%s",
-                  count_live(world, view, &newest->voters), newest->voters.count, bound_ns(world) / 1000000,
-                  missing, applied);
+                  " ms without faults%s, but %s%s",
+                  count_live(world, view, &newest->voters), newest->voters.count, waited_ns / 1000000,
+                  is_total ? "" : " or progress", missing, applied);
     sim_served_stalled(world);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
     uint64_t needs_reads = check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
@@ -501,6 +503,28 @@ static bool may_find_quorum(struct sim_world *world, const struct cluster_view *
     return is_replaying;
 }
 
+/* A snapshot on a slow link moves no index until it has arrived. */
+static bool is_receiving(const struct sim_world *world, uint32_t member)
+{
+    for (uint32_t peer = 1; peer <= world->member_count; peer++) {
+        if (peer != member && sim_link_of(world, peer, member)->free_ns > world->now_ns + LINK_BUSY_NS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `applied` is the sum of each cluster's lowest applied index. Members that advance together make progress only if a
+ * write has succeeded, since every futile election adds an entry too. */
+static bool is_progressing(struct sim_world *world, const struct cluster_view *view, uint64_t applied)
+{
+    bool has_advanced = applied > world->settle_applied;
+    if (view->applied_low == view->applied_high) {
+        return has_advanced && world->has_probed_write;
+    }
+    return has_advanced || is_receiving(world, slowest(world, view));
+}
+
 static void look(struct sim_world *world)
 {
     struct cluster_view views[4];
@@ -514,7 +538,7 @@ static void look(struct sim_world *world)
     const struct cluster_view *lagging = NULL;
     uint64_t applied = 0;
     for (uint32_t slot = 0; slot < count; slot++) {
-        applied += views[slot].applied_sum;
+        applied += views[slot].applied_low;
         bool is_able = has_quorum(world, &views[slot]);
         if (is_able && !is_converged(world, &views[slot])) {
             lagging = &views[slot];
@@ -536,7 +560,8 @@ static void look(struct sim_world *world)
     }
     if (!lagging) {
         settled(world, views, count);
-    } else if (applied > world->settle_applied && lagging->applied_low != lagging->applied_high) {
+    } else if (world->now_ns < world->served->settle_limit_ns - bound_ns(world) &&
+               is_progressing(world, lagging, applied)) {
         uint64_t deadline_ns = world->now_ns + bound_ns(world);
         world->settle_deadline_ns =
             deadline_ns > world->settle_deadline_ns ? deadline_ns : world->settle_deadline_ns;

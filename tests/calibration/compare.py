@@ -15,7 +15,7 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-SHARES = ("pinned_failed_share", "balanced_failed_share")
+SHARES = ("pinned_failed_share", "balanced_failed_share", "holders_gave_up_share")
 TIMES = ("write_gap", "read_gap", "lease_overrun_time", "recovery_time")
 
 

@@ -57,6 +57,11 @@ ends 0 sweep grid.lua --seeds 5..8 -o "$work/repeat"
 is "other seeds" "2,minus,5,square,-4" "$(grep -m 1 "^2,minus" "$work/repeat/$one.csv")"
 ends 0 sweep grid.lua --scenario "squares, by side and sign [side=2 sign=plus]"
 grep -q 'met: expect max of square: found 4.1, expected 4.1 within 1% as published' "$work/said" || is "verdict" "met" "$(cat "$work/said")"
+ends 0 sweep grid.lua --html "$work/sweep.html"
+is "a point's row" 1 "$(grep -c 'side=2 sign=plus.* of square: 4' "$work/said")"
+is "tables of metrics" 0 "$(grep -c ' p90 ' "$work/said")"
+grep -q '<img class="plot"' "$work/sweep.html" || is "the page" "a figure" "none"
+is "the point's row on the page" 1 "$(grep -c '^<tr>.*side=2 sign=plus.*<td>4' "$work/sweep.html")"
 ends 1 sweep grid.lua --param least=100
 ends 1 sweep grid.lua --param least=100 --trials 2
 ends 0 replay grid.lua --seed 2 --scenario "squares, by side and sign [side=3 sign=minus]"

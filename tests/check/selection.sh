@@ -17,8 +17,8 @@ scenario "put" {
   end,
 }
 END
-gives 0 'unsupported by the target: adapter, permission; 1 disabled: watch$' run put.lua
-gives 0 'unsupported by the target: adapter, permission$' run put.lua --checks +watch
+gives 0 '2 not applicable; 1 disabled: watch$' run put.lua
+gives 0 'not applicable: adapter, permission$' run put.lua -v --checks +watch
 gives 0 'disabled: watch, steady, prompt, sticky, restraint, thrift$' run put.lua --checks -timing
 gives 0 'ran: history, assertion, progress, expect, catch-up;' run put.lua --checks liveness,history,-reply
 gives 0 'ran black-box: history;' replay put.lua --seed 1 --checks client:history
@@ -33,7 +33,7 @@ gives 0 '^steady .*\[timing; observes ' list --checks
 gives 0 held run put.lua --checks client --db a.db --json a.json --junit a.xml --html a.html
 ends 0 report a.db -o b.xml
 for report in a.xml b.xml a.html; do
-    has 'ran black-box: monotone, store, history, durability, lease, lock, configuration; 2 unsupported' $report
+    has 'ran black-box: monotone, store, history, durability, lease, lock, configuration; 2 not applicable' $report
 done
 has '"black_box"' a.json
 gives 0 held run put.lua --db b.db

@@ -81,7 +81,7 @@ keeps='volumes: [./seen:/seen, VOLUME]
 command: sh -ec "test ! -e /seen/it || cat /state/it; touch /state/it; sync; touch /seen/it; exec sleep infinity"'
 with 1 "app exited unexpectedly: .*/state/it" "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults recreate --param duration=20s
 with 0 'injected: .* recreate' "$(echo "$keeps" | sed s,VOLUME,./state:/state,)" --faults recreate --param duration=20s
-with 0 'injected: .* power off' "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults blackout --param duration=20s
+with 0 'injected: .* power_off' "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults blackout --param duration=20s
 echo 'scenario "case" { run = function(c) c[1]:recreate() end }' >case.lua
 gives 2 'm1 is not a service of a Compose file' run case.lua --seed 1
 

@@ -14,7 +14,7 @@ test_case "a failover under load"
 plots 0 "$root/scenarios/failures/modes.lua" --scenario 'the leader loses power for 8 s'
 shows "[(f['kind'], f['to_ns'] - f['from_ns']) for f in d['faults']] == [('power_off', 8 * 10**9)]"
 shows "{row[1] for row in d['requests']} == {0, 1, 2, 3}"
-shows "sorted((len(l['renewed_ns']) > 5, len(l['extended_ns']), l['revoked']) for l in d['leases']) == [(False, 1, False), (True, 1, True)]"
+shows "{(len(l['renewed_ns']) > 5, len(l['extended_ns']), l['revoked']) for l in d['leases']} == {(False, 1, False), (True, 1, True)}"
 shows "all(l['gone_ns'] >= l['extended_ns'][0] + l['ttl_ns'] for l in d['leases'] if not l['revoked'])"
 ! grep -q 'class="a-early"' run.svg || fail "a lease is drawn as early"
 
@@ -61,7 +61,7 @@ is "held runs with activity" 0 "$(sqlite3 all.db 'SELECT count(*) FROM activity 
 is "failed runs without" 0 "$(sqlite3 all.db 'SELECT count(*) FROM run WHERE verdict = 1 AND seed NOT IN (SELECT seed FROM activity)')"
 rm case.lua
 ends 1 report all.db -o stored.html
-for page in live stored; do sed -n '/<div class="picture"/,/^<\/svg>/p' $page.html >$page.svg; done
+for page in live stored; do sed -n '/<div class="picture on-wide"/,/^<\/svg>/p' $page.html >$page.svg; done
 has a-write stored.svg
 cmp live.svg stored.svg || fail "the stored plot differs"
 

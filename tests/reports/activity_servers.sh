@@ -10,7 +10,7 @@ set -eu
 test_case "a failover on etcd"
 plots 0 "$root/scenarios/servers/claims/modes.lua" --scenario 'the leader loses power for a while' \
     --server etcd --server-binary "$etcd"
-shows "all(l['gone_ns'] >= l['extended_ns'][0] + l['ttl_ns'] for l in d['leases'] if not l['revoked']) and len(d['leases']) == 2"
+shows "all(l['gone_ns'] >= l['extended_ns'][0] + l['ttl_ns'] for l in d['leases'] if not l['revoked']) and len(d['leases']) == 10"
 
 test_case "its client fails for seconds beyond the restart, as the note says"
 shows "max(r[0] * d['bucket_ns'] for r in d['requests'] if r[1] and r[3]) > d['faults'][0]['to_ns'] + 3 * 10**9"

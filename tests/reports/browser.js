@@ -72,7 +72,7 @@ async function useModes() {
   const sections = [...document.querySelectorAll("section.mode")];
   check("there are five sections", sections.length === 5);
   for (const section of sections) {
-    const [median, worst] = section.querySelectorAll("svg.activity");
+    const [median, worst] = section.querySelectorAll(".on-wide svg.activity");
     check("the median run is shown", median.checkVisibility() && median.getBoundingClientRect().height > 200);
     check("the worst run is hidden at first", !worst.checkVisibility());
     section.querySelector(".worst summary").click();
@@ -166,7 +166,7 @@ async function useCampaign() {
 
 (async () => {
   try {
-    await (document.getElementById("scene") ? useRun() : document.querySelector(".contents") ? useModes() : useCampaign());
+    await (document.getElementById("scene") ? useRun() : document.querySelector(".failures") ? useModes() : useCampaign());
     checkContrast();
   } catch (error) {
     found.push(`error: ${error.message}`);

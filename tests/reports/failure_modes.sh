@@ -36,6 +36,25 @@ is "page" "$titles|What ran" "$(grep -oE "<h2[^>]*>($titles|What ran)" page.html
 reports "[mode['name'] for mode in modes] == '$titles'.split('|')"
 reports "'partition.heal' in m['partition']['claims']"
 
+test_case "the page opens with the console's table, and each row links to a picture"
+python3 - <<'PYTHON' || fail "the tables differ"
+import re
+page = open('page.html').read()
+console = [re.split(r'  +', line.strip()) for line in open('said')]
+rows = re.findall(r'<th scope="row"><a href="#(\w+)">(.*?)</a></th>(.*)', page.split('</header>')[0])
+assert len(rows) == 5
+for anchor, title, cells in rows:
+    assert [title] + re.findall(r'>([^<]+)</td>', cells) in console, title
+    assert '<svg class="activity"' in page.split(f'id="{anchor}"')[1].split('</section>')[0]
+PYTHON
+
+test_case "lease holders give up as clientv3's do, although the server ends no lease early"
+reports "m['follower']['worst']['holders_gave_up_share'] == 0 < m['leader']['holders_gave_up_share'] < 1"
+reports "m['majority']['holders_gave_up_share'] == 1 and m['majority']['worst']['leases_ended_early'] == 0"
+
+test_case "a failed member's own client sees the whole outage"
+reports "m['follower']['client_gap_s'] >= 8"
+
 test_case "the figures follow from the faults"
 reports "m['follower']['worst']['write_gap_s'] == 0 and m['follower']['balanced_failed_share'] < 0.05 < m['follower']['pinned_failed_share']"
 reports "all(0.9 <= m[id]['write_gap_s'] <= m[id]['worst']['write_gap_s'] < 4.5 for id in ('leader', 'partition'))"
@@ -63,9 +82,9 @@ pictures page.html >whole.svg
 pictures merged.html | cmp - whole.svg || fail "the merged pictures differ"
 has a-failed whole.svg
 
-test_case "a CI job's summary has the five sentences"
+test_case "a CI job's summary has the table"
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.txt "$faultline" merge 1.db 2.db -o again.db
-is "summary" "$titles" "$(sed -n 's/^\*\*\(.*\)\.\*\* Writes .*/\1/p' summary.txt | paste -sd'|')"
+is "summary" "$titles" "$(sed -n 's/^| \([AT][^|]*\) | .* s.*/\1/p' summary.txt | paste -sd'|')"
 
 test_case "two files are compared on equal axes"
 ends 0 run claims/modes.lua --seeds 3 --param election=3 --db slow.db --against all.db --html against.html
@@ -91,6 +110,12 @@ measures 0 'tolerance = "lossy", checks = { durability = false },' '
 reports "m['leader']['writes_lost'] >= 12"
 reports "'acknowledged writes were lost in 3 of 3 runs' in m['leader']['sentence']"
 
+test_case "the scenario gets the figures"
+outage='local m = c:await_leader(); local f = c:measure_failure(function() m:crash(); sleep(5); m:restart() end)'
+runs 0 'writes stop for  *[0-9.]* s$' "$outage; expect(f.write_gap < 5 and f.recovery_time < 2 and f.writes_lost == 0)"
+! grep -q faults_of_other_mode out || fail "internal metrics are printed without -v"
+runs 1 'write_gap' "$outage; expect(f.write_gap < 0.5)"
+
 test_case "a member that stays down is not called recovered"
 measures 0 '' 'leader:crash(); sleep(3*s)'
 reports "m['leader']['recovery_s'] is None and m['leader']['members_not_serving'] == 1"
@@ -111,7 +136,7 @@ reports "m['leader']['fault_s'] == 10 and m['leader']['recovery_s'] < 4 and m['l
 test_case "the fault is timed, not the function"
 measures 0 '' 'sleep(5); leader:crash(); sleep(4); leader:restart(); sleep(5)'
 reports "m['leader']['fault_s'] == 4 and m['leader']['sentence'].startswith('Writes stopped')"
-says 'write gap'
+says 'each fault lasts 4 s'
 measures 0 'cluster = { members = 1 },' 'leader:crash(); sleep(4); leader:restart()'
 reports "m['leader']['sentence'].startswith('Writes stopped')"
 runs 2 'began before the call' 'local m = c:await_leader(); m:crash(); c:measure_failure(function() m:restart() end)'

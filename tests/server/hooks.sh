@@ -24,7 +24,7 @@ plays() {
 checks() { gives "$1" '^1 scenario' run scenarios/servers/checks.lua --filter "$2" --server d.lua; }
 # claims STATUS PATTERN ARGUMENT…
 claims() { gives "$@" scenarios/servers/claims --brief --server d.lua --seeds 1 --jobs 1; }
-results() { grep -cE '^  (held|matches|differs) ' out; }
+results() { awk '/^(A|The) .* [0-9]+ of [0-9]+$/ { sum += $NF } END { print sum }' out; }
 
 given 'faultline server tests each hook' ''
 gives 0 'nondeterminism: none in 9' server d.lua
@@ -147,7 +147,7 @@ plays 0 '1 held' 'local m = c:followers()[1]
     expect(c:client { endpoints = m }:get("k") and not c:client { endpoints = m, redirects = false }:get("k"))'
 
 given 'all hooks give all claims but those on leases' 'd.claims = { "leader.elected", "majority.disaster", "bootstrap.anew" }'
-claims 0 '^  held  *an operator can rebuild' run --json report.json --db results.db
+claims 0 '^A majority fails .* [45] of 5$' run --json report.json --db results.db
 is 'claims with a result' 24 "$(results)"
 has '"difference": *"not observed: the write waits"' report.json
 ends 0 report results.db -o page.html
@@ -155,7 +155,7 @@ has '>differs</span>' page.html
 has 'the driver lacks grant' page.html
 given 'get, put and leader give most claims' 'function d.leader(m) return old.status(m).leader end
     d.status, d.modes, d.uses_token, d.add_member, d.remove_member, d.backup = nil'
-claims 0 'lacks' run --json report.json
+claims 0 '^claims that do not apply to this system: 8' run --json report.json
 is 'claims with a result' 19 "$(results)"
 has '"needs": .*the driver lacks backup' report.json
 ends 0 run scenarios/servers/claims --claim leader.elected --seeds 1 --server quorum_driver.lua --db other.db

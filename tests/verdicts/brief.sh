@@ -11,10 +11,10 @@ fits() {
 }
 
 failover='failover lasts roughly one election timeout  *a new leader after [0-9.]* m\?s'
-gives 0 "^  held  $failover\$" run "$root/scenarios/failures" --claims --brief \
+gives 0 '^The leader fails  .*  8 of 8$' run "$root/scenarios/failures" --claims --brief \
     --seeds 3 --param quick=true --html page.html --json report.json
-fits 90 # With the sentences of the five failure modes.
-python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 out page.html report.json || fail "the model's reports"
+fits 25
+python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 page.html report.json || fail "the model's reports"
 has '<p class="answer">.*All held' page.html
 has '<title>Faultline: .* held on the built-in core</title>' page.html
 gives 0 'figure  *count  *min' run "$root/scenarios/failures" --claim leader.elected --claims --brief -v --seeds 1
@@ -28,9 +28,9 @@ has '<h1>.* on etcd 3\.[0-9.]*</h1>' page.html
 has 'Comparison with the model' page.html
 
 # The scenarios that the model shares with etcd have their main figures too.
-gives 0 '^figures depend on the scenarios' run "$root/scenarios/servers/claims" \
+gives 0 '^the built-in core, 3 members; each fault lasts 8 s' run "$root/scenarios/servers/claims" \
     --claims --brief --seeds 1 --html page.html --json report.json
-python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 1 out page.html report.json || fail "the shared reports"
+python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 1 page.html report.json || fail "the shared reports"
 
 # A claim that held is shown with the bugs that break it in this version, and with no others.
 broken=renewal-by-deposed-leader absent='#15247'

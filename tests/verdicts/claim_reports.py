@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""claim_reports.py CLAIMS_DEF SET CONSOLE PAGE JSON: each report has every claim's sentence and its main figure,
+"""claim_reports.py CLAIMS_DEF SET PAGE JSON: each report has every claim's sentence and its main figure,
 with a label and a unit.
 
 SET is 0 for scenarios/failures, and 1 for scenarios/servers/claims.
@@ -13,7 +13,7 @@ from pathlib import Path
 
 
 def main(definitions: str, scenario_set: str, *reports: str) -> None:
-    console, page, report = (Path(path).read_text(encoding="utf-8") for path in reports)
+    page, report = (Path(path).read_text(encoding="utf-8") for path in reports)
     claims = {claim["claim"]: claim for claim in json.loads(report)["claims"]}
     on_page = dict(re.findall(r'<p class="promise">(.*?)</p>.*?<b>(.*?)</b>', html.unescape(page), re.DOTALL))
     rows = re.findall(r'^CLAIM\(([^)]*)\)', Path(definitions).read_text(encoding="utf-8"), re.MULTILINE)
@@ -24,8 +24,8 @@ def main(definitions: str, scenario_set: str, *reports: str) -> None:
         label = on_page[sentence]
         assert claims[name]["main_figure"] == figure, f"JSON: {name}"
         assert label != figure.replace("_", " ") or label == "caught up after", f"{name} has only its metric's name"
-        value = r"(-?[\d.]+( [a-z%]+|×)|yes|no)\s"
-        assert re.search(rf"{re.escape(sentence)}\s+{re.escape(label)} {value}", console), f"console: {name}"
+        value = r"(-?[\d.]+( [a-z%]+|×)|yes|no)[\s,]"
+        assert re.search(rf"{re.escape(label)}</b> (median )?{value}", html.unescape(page)), f"unit: {name}"
 
 
 main(*sys.argv[1:])

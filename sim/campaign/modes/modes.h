@@ -30,7 +30,7 @@ bool campaign_mode_is_covered(const struct campaign *campaign, const struct camp
 /* Does a scenario measure any? */
 bool campaign_has_modes(const struct campaign *campaign);
 
-/* What the clients of such a scenario saw, in one sentence; for free(). */
+/* What the clients of such a scenario saw, in a few sentences; for free(). */
 char *campaign_mode_sentence(const struct campaign_tally *tally);
 
 #endif

@@ -15,22 +15,6 @@
 
 enum { NAME_MAX_BYTES = 80 };
 
-void script_figure_name(const struct script_figure *figure, uint32_t place, char *out, size_t size)
-{
-    size_t used = 0;
-    if (!figure->name) {
-        out[0] = '\0'; /* The first figure takes the experiment's name. */
-        if (place > 0) {
-            (void)snprintf(out, size, "%u", (unsigned)place + 1);
-        }
-        return;
-    }
-    for (const char *at = figure->name; *at != '\0' && used + 1 < size; at++) {
-        out[used++] = isalnum((unsigned char)*at) ? (char)tolower((unsigned char)*at) : '-';
-    }
-    out[used] = '\0';
-}
-
 /* Every name must be a grid axis, except x of a cdf and y of a line. */
 static void check_figure(lua_State *lua, const struct script_path *path, const struct script_figure *figure,
                          const struct script_scenario *scenario)

@@ -3,7 +3,9 @@
 #include "sim/script/script.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,6 +33,22 @@ double script_quantile_share(const char *stat)
     }
     double percent = stat[0] == 'p' && stat[1] >= '0' && stat[1] <= '9' ? strtod(stat + 1, &end) : 0;
     return percent > 0 && percent < 100 && *end == '\0' ? percent / 100 : (double)NAN;
+}
+
+void script_figure_name(const struct script_figure *figure, uint32_t place, char *out, size_t size)
+{
+    size_t used = 0;
+    if (!figure->name) {
+        out[0] = '\0'; /* The first figure takes the experiment's name. */
+        if (place > 0) {
+            (void)snprintf(out, size, "%u", (unsigned)place + 1);
+        }
+        return;
+    }
+    for (const char *at = figure->name; *at != '\0' && used + 1 < size; at++) {
+        out[used++] = isalnum((unsigned char)*at) ? (char)tolower((unsigned char)*at) : '-';
+    }
+    out[used] = '\0';
 }
 
 double script_unit_size(const char *unit)

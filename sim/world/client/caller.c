@@ -6,6 +6,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "core/client/modes.h"
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/workloads/operations.h"
@@ -16,6 +17,7 @@
 #include "sim/world/evidence/used.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/recovery/recovery.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -611,6 +613,16 @@ void sim_client_lease_keep(struct sim_world *world, sim_machine_number client, i
         (struct sim_kept_lease){.lease = lease, .ttl_ns = (uint64_t)ttl_s * UINT64_C(1000000000)};
     client_lease_keep(enter(machine), sim_machine_now(machine), lease, ttl_s, until_ns);
     settle(machine);
+}
+
+void sim_client_disable_retries(struct sim_world *world, uint32_t client)
+{
+    client_disable_retries(sim_machine_at(world, client)->as_client.client);
+}
+
+void sim_client_poll_leases(struct sim_world *world, uint32_t client)
+{
+    client_poll_leases(sim_machine_at(world, client)->as_client.client);
 }
 
 void sim_client_lease_forget(struct sim_world *world, sim_machine_number client, int64_t lease)

@@ -90,7 +90,12 @@ bool sim_final_reads_done(struct sim_world *world, uint64_t members)
     const struct check_final_reader reader = reader_of(world, members);
     bool may_send = world->now_ns >= world->final_reads.next_round_ns;
     if (may_send) {
-        world->final_reads.next_round_ns = world->now_ns + ROUND_NS;
+        /* Each failed read is retried many times, so the rounds back off while a member keeps failing. */
+        uint64_t backoff_ns = 0;
+        if (world->final_reads.failed != 0) {
+            backoff_ns = (world->now_ns - world->machines[world->final_reads.client]->as_client.made_ns) / 2;
+        }
+        world->final_reads.next_round_ns = world->now_ns + ROUND_NS + backoff_ns;
         world->final_reads.failed = 0;
     }
     struct check_final_reader replicas = reader;

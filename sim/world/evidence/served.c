@@ -14,6 +14,7 @@
 #include "sim/world/evidence/state.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
+#include "sim/world/recovery/recovery.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -22,11 +23,14 @@
 
 struct sim_served *sim_served_new(void)
 {
-    return sim_allocate(sizeof(struct sim_served));
+    struct sim_served *served = sim_allocate(sizeof *served);
+    served->recovery = sim_recovery_new();
+    return served;
 }
 
 void sim_served_free(struct sim_served *served)
 {
+    sim_recovery_free(served->recovery);
     free(served->clients);
     free(served);
 }
@@ -149,6 +153,7 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
     }
     outcomes->has_succeeded = true;
     if (call.client != 0) {
+        sim_recovery_note_success(world, call, response);
         served_check_client(world, call, response);
     }
 }

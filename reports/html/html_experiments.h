@@ -1,0 +1,11 @@
+/* The section of a campaign's page with the results of a sweep. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef REPORTS_HTML_HTML_EXPERIMENTS_H
+#define REPORTS_HTML_HTML_EXPERIMENTS_H
+
+#include "reports/report.h"
+
+bool report_is_sweep(const struct campaign *campaign);
+void report_html_experiments(const struct campaign *campaign, FILE *out);
+
+#endif

@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/modes/table.h"
+
+#include "sim/campaign/claims.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/modes/measured.h"
+#include "sim/campaign/text_stream.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NOT_MEASURED "-"
+
+const char *const campaign_column_heads[CAMPAIGN_COLUMN_COUNT][2] = {
+    [CAMPAIGN_COLUMN_GAP] = {"writes stop", "for"},
+    [CAMPAIGN_COLUMN_FAILED] = {"requests", "failed"},
+    [CAMPAIGN_COLUMN_LOST] = {"writes", "lost"},
+    [CAMPAIGN_COLUMN_HOLDERS] = {"lease holders", "that gave up"},
+    [CAMPAIGN_COLUMN_RECOVERY] = {"all members", "back after"},
+    [CAMPAIGN_COLUMN_CLAIMS] = {"claims", "held"},
+};
+
+/* --- cells --- */
+
+__attribute__((format(printf, 2, 3))) static struct campaign_cell cell_of(bool is_bad, const char *format,
+                                                                          ...)
+{
+    struct campaign_cell cell = {.is_bad = is_bad};
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(cell.text, sizeof cell.text, format, arguments);
+    va_end(arguments);
+    return cell;
+}
+
+/* "1.3 s (1.7)", or the median alone if the worst reads the same. */
+static struct campaign_cell median_and_worst(struct campaign_measured figure,
+                                             struct campaign_amount (*format)(double value))
+{
+    if (figure.count == 0) {
+        return cell_of(false, NOT_MEASURED);
+    }
+
+    struct campaign_amount median = format(figure.median);
+    struct campaign_amount worst = format(figure.worst);
+    if (strcmp(median.text, worst.text) == 0) {
+        return cell_of(false, "%s", median.text);
+    }
+    return cell_of(false, "%s (%.*s)", median.text, (int)strcspn(worst.text, " "), worst.text);
+}
+
+static struct campaign_cell gap_cell(const struct campaign_tally *tally)
+{
+    struct campaign_measured gap = campaign_measured_of(tally, "write_gap");
+    if (campaign_measured_of(tally, "writes_not_resumed").worst > 0) {
+        return cell_of(true, "over %.0f s", floor(gap.worst));
+    }
+    if (gap.count > 0 && gap.worst == 0) {
+        return cell_of(false, "never");
+    }
+    return median_and_worst(gap, campaign_seconds);
+}
+
+/* Zero is claimed only if every run read its writes back. */
+static struct campaign_cell lost_cell(const struct campaign_tally *tally)
+{
+    struct campaign_measured lost = campaign_measured_of(tally, "writes_lost");
+    if (lost.worst > lost.median) {
+        return cell_of(true, "%.0f (%.0f)", lost.median, lost.worst);
+    }
+    if (lost.worst > 0) {
+        return cell_of(true, "%.0f", lost.worst);
+    }
+    if (campaign_measured_of(tally, "write_gap").count == 0) {
+        return cell_of(false, NOT_MEASURED);
+    }
+
+    bool is_certain = lost.count == tally->runs - tally->inapplicable &&
+                      !campaign_is_durability_untested(tally) && !campaign_has_data_finding(tally);
+    return cell_of(false, "%s", is_certain ? "0" : "unknown");
+}
+
+static struct campaign_cell recovery_cell(const struct campaign_tally *tally)
+{
+    struct campaign_measured missing = campaign_measured_of(tally, "members_not_serving");
+    if (missing.positive_count == 0) {
+        return median_and_worst(campaign_measured_of(tally, "recovery_time"), campaign_seconds);
+    }
+    if (missing.positive_count == missing.count) {
+        return cell_of(true, "not back");
+    }
+    return cell_of(true, "not in %zu of %zu", missing.positive_count, missing.count);
+}
+
+void campaign_table_figures(const struct campaign_tally *tally,
+                            struct campaign_cell cells[CAMPAIGN_COLUMN_COUNT])
+{
+    cells[CAMPAIGN_COLUMN_GAP] = gap_cell(tally);
+    cells[CAMPAIGN_COLUMN_FAILED] =
+        median_and_worst(campaign_measured_of(tally, "balanced_failed_share"), campaign_percent);
+    cells[CAMPAIGN_COLUMN_LOST] = lost_cell(tally);
+    cells[CAMPAIGN_COLUMN_HOLDERS] =
+        median_and_worst(campaign_measured_of(tally, "holders_gave_up_share"), campaign_percent);
+    cells[CAMPAIGN_COLUMN_RECOVERY] = recovery_cell(tally);
+}
+
+static struct campaign_cell claims_cell(const struct campaign_claims *claims,
+                                        const struct campaign_mode *mode)
+{
+    size_t held = 0;
+    size_t applicable = 0;
+    for (size_t i = 0; i < claims->count; i++) {
+        enum campaign_verdict verdict = claims->rows[i].verdict;
+        if (campaign_mode_of_claim(claims->rows[i].id) == mode && verdict != CAMPAIGN_VERDICT_NOT_FIT) {
+            applicable++;
+            held += verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_MATCHES;
+        }
+    }
+    return applicable == 0 ? cell_of(false, NOT_MEASURED)
+                           : cell_of(held < applicable, "%zu of %zu", held, applicable);
+}
+
+/* --- rows --- */
+
+static void add_row(struct campaign_table *table, struct campaign_row row)
+{
+    if (row.tally) {
+        campaign_table_figures(row.tally, row.cells);
+    }
+    table->rows = campaign_grow(table->rows, table->row_count, sizeof row);
+    table->rows[table->row_count++] = row;
+}
+
+static void add_mode(struct campaign_table *table, const struct campaign *campaign,
+                     const struct campaign_claims *claims, const struct campaign_mode *mode)
+{
+    size_t slot = 0;
+    const struct campaign_tally *first = campaign_mode_next(campaign, mode, &slot);
+    bool has_several = first && campaign_mode_next(campaign, mode, &slot);
+
+    struct campaign_row head = {.mode = mode, .tally = has_several ? NULL : first, .title = mode->title};
+    head.cells[CAMPAIGN_COLUMN_CLAIMS] = claims_cell(claims, mode);
+    add_row(table, head);
+
+    slot = 0;
+    for (const struct campaign_tally *tally;
+         has_several && (tally = campaign_mode_next(campaign, mode, &slot));) {
+        add_row(table, (struct campaign_row){.mode = mode,
+                                             .tally = tally,
+                                             .title = tally->scenario->name,
+                                             .is_indented = true});
+    }
+}
+
+/* --- the caption and the notes --- */
+
+/* Over all rows: `least` and `worst` of the metric, and as `count` the number of rows that have it. */
+static struct campaign_measured range_of(const struct campaign_table *table, const char *metric)
+{
+    struct campaign_measured range = {.least = INFINITY};
+    for (size_t i = 0; i < table->row_count; i++) {
+        if (table->rows[i].tally && campaign_tally_metric(table->rows[i].tally, metric)) {
+            struct campaign_measured own = campaign_measured_of(table->rows[i].tally, metric);
+            range.count++;
+            range.least = fmin(range.least, own.least);
+            range.worst = fmax(range.worst, own.worst);
+        }
+    }
+    return range;
+}
+
+static void print_run_count(FILE *out, const struct campaign_table *table)
+{
+    size_t fewest = SIZE_MAX;
+    size_t most = 0;
+    for (size_t i = 0; i < table->row_count; i++) {
+        size_t count =
+            table->rows[i].tally ? campaign_measured_of(table->rows[i].tally, "write_gap").count : 0;
+        fewest = count > 0 && count < fewest ? count : fewest;
+        most = count > most ? count : most;
+    }
+
+    if (most == 1) {
+        fputs("; one run each", out);
+    } else if (most > fewest) {
+        fprintf(out, "; median (worst) of %zu to %zu runs", fewest, most);
+    } else if (most > 0) {
+        fprintf(out, "; median (worst) of %zu runs", most);
+    }
+}
+
+static char *caption_of(const struct campaign_table *table, const struct campaign *campaign)
+{
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    fputs(campaign_system(campaign)[0] != '\0' ? campaign_system(campaign) : "the cluster", out);
+
+    struct campaign_measured members = range_of(table, "members_measured");
+    if (members.least == members.worst) {
+        fprintf(out, ", %.0f member%s", members.worst, members.worst == 1 ? "" : "s");
+    } else if (members.count > 0) {
+        fprintf(out, ", %.0f to %.0f members", members.least, members.worst);
+    }
+
+    struct campaign_measured length = range_of(table, "fault_time");
+    if (length.count > 0 && length.worst - length.least < 0.05) {
+        fprintf(out, "; each fault lasts %g s", round(10 * length.worst) / 10);
+    } else if (length.count > 0) {
+        fprintf(out, "; faults last %g to %g s", round(10 * length.least) / 10,
+                round(10 * length.worst) / 10);
+    }
+
+    print_run_count(out, table);
+    return campaign_text_close(&text);
+}
+
+static void add_note(struct campaign_table *table, char *take_note)
+{
+    table->notes = campaign_grow(table->notes, table->note_count, sizeof *table->notes);
+    table->notes[table->note_count++] = take_note;
+}
+
+static void add_client_gap(struct campaign_table *table)
+{
+    double longest = range_of(table, "client_gap").worst;
+    for (size_t i = 0; i < table->row_count && longest > 0; i++) {
+        const struct campaign_row *row = &table->rows[i];
+        if (row->tally && campaign_measured_of(row->tally, "client_gap").worst == longest) {
+            struct campaign_text_stream text;
+            bool has_ended = campaign_measured_of(row->tally, "members_not_serving").worst == 0;
+            fprintf(campaign_text_open(&text),
+                    "The longest gap that a single client saw was %s%s, in \"%s\".",
+                    has_ended ? "" : "at least ", campaign_seconds(longest).text, row->title);
+            add_note(table, campaign_text_close(&text));
+            return;
+        }
+    }
+}
+
+static void add_doubts(struct campaign_table *table, const struct campaign_row *row)
+{
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    size_t lead_size = (size_t)fprintf(out, "%s: ", row->title);
+
+    const struct campaign_tally *tally = row->tally;
+    campaign_print_doubtful_runs(out, tally);
+    if (campaign_measured_of(tally, "writes_lost").worst > 0) {
+        fputs("Acknowledged writes were lost. ", out);
+    }
+    if (campaign_measured_of(tally, "leases_ended_early").worst > 0 ||
+        campaign_measured_of(tally, "lease_overrun_time").least < 0) {
+        fputs("The server ended a lease early. ", out);
+    }
+    if (campaign_measured_of(tally, "write_stops").median > 1) {
+        fputs("Writes stopped several times; the table has the longest stop. ", out);
+    }
+    if (tally->needs) {
+        fprintf(out, "Not measured: %s. ", tally->needs);
+    }
+
+    char *note = campaign_text_close(&text);
+    if (strlen(note) == lead_size) {
+        free(note);
+        return;
+    }
+    note[strlen(note) - 1] = '\0';
+    add_note(table, note);
+}
+
+void campaign_table_init(struct campaign_table *table, const struct campaign *campaign)
+{
+    struct campaign_claims claims;
+    campaign_claims_init(&claims, campaign);
+    *table = (struct campaign_table){.column_count =
+                                         claims.count > 0 ? CAMPAIGN_COLUMN_COUNT : CAMPAIGN_COLUMN_CLAIMS};
+    for (size_t i = 0; i < CAMPAIGN_MODE_COUNT; i++) {
+        if (campaign_mode_is_covered(campaign, &campaign_modes[i])) {
+            add_mode(table, campaign, &claims, &campaign_modes[i]);
+        }
+    }
+    campaign_claims_release(&claims);
+
+    table->caption = caption_of(table, campaign);
+    add_client_gap(table);
+    for (size_t i = 0; i < table->row_count; i++) {
+        if (table->rows[i].tally) {
+            add_doubts(table, &table->rows[i]);
+        }
+    }
+}
+
+void campaign_table_release(struct campaign_table *table)
+{
+    for (size_t i = 0; i < table->note_count; i++) {
+        free(table->notes[i]);
+    }
+    free(table->notes);
+    free(table->rows);
+    free(table->caption);
+}

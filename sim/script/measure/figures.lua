@@ -1,0 +1,133 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The figures of a measurement's reads and writes. sim/campaign/modes reads the metrics by name.
+local _, probes = ...
+local figures = {}
+
+---@type fun(probe: faultline.probe, to: number, is_counted: fun(request: faultline.probe_request): boolean): number[]
+local function successes(probe, to, is_counted)
+  local times = {}
+  for _, request in ipairs(probe.requests) do
+    if request.ok and request.ended < to and is_counted(request) then times[#times + 1] = request.ended end
+  end
+  table.sort(times)
+  return times
+end
+
+---Requests are only samples, so a time without a success is a gap only if it exceeds the resolution.
+---@type fun(times: number[], from: number, to: number, resolution: number): number, integer
+local function longest_gap(times, from, to, resolution)
+  local longest, count, last = 0, 0, from
+  for i = 1, #times + 1 do
+    local time = times[i] or to
+    if time > from and time - last > resolution then
+      longest = math.max(longest, time - last)
+      count = count + 1
+    end
+    last = time
+  end
+  return longest, count
+end
+
+---@type fun(probe: faultline.probe, name: "write"|"read", from: number, to: number)
+local function record_gap(probe, name, from, to)
+  local is_write = name == "write"
+  local times = successes(probe, to, function(request) return request.is_write == is_write end)
+  local longest, count = longest_gap(times, from, to, 2 * probe.interval * (is_write and 1 or 2))
+  probes.record(probe, name .. "_gap", longest)
+  if is_write then probes.record(probe, "write_stops", count) end
+
+  local silence = to - (times[#times] or from)
+  probes.record(probe, name .. "s_not_resumed", silence > probes.TIMEOUT * probe.unit)
+end
+
+---A read-only replica's client never writes, and a former primary's never again, so their gaps are those of reads.
+---@type fun(probe: faultline.probe, member: faultline.member?, from: number, to: number, is_recovered: boolean): number
+local function client_gap(probe, member, from, to, is_recovered)
+  local writes = successes(probe, to, function(request) return request.member == member and request.is_write end)
+  local wrote_before = #writes > 0 and writes[1] < from
+  local writes_now = #writes > 0 and writes[#writes] > to - probes.TIMEOUT * probe.unit
+  if offers("revisions") or (wrote_before and (writes_now or not is_recovered)) then
+    return (longest_gap(writes, from, to, 2 * probe.interval))
+  end
+
+  local replies = successes(probe, to, function(request) return request.member == member end)
+  return (longest_gap(replies, from, to, 4 * probe.interval))
+end
+
+---@type fun(probe: faultline.probe, members: faultline.member[], from: number, to: number, is_recovered: boolean)
+function figures.record_gaps(probe, members, from, to, is_recovered)
+  record_gap(probe, "write", from, to)
+  record_gap(probe, "read", from, to)
+
+  local longest = client_gap(probe, nil, from, to, is_recovered)
+  for _, m in ipairs(members) do
+    longest = math.max(longest, client_gap(probe, m, from, to, is_recovered))
+  end
+  probes.record(probe, "client_gap", longest)
+end
+
+---@type fun(probe: faultline.probe, name: string, is_pinned: boolean, from: number, to: number)
+function figures.record_failures(probe, name, is_pinned, from, to)
+  local sent, failed = 0, 0
+  for _, request in ipairs(probe.requests) do
+    if (request.member ~= nil) == is_pinned and request.sent >= from and request.sent < to then
+      sent = sent + 1
+      if not request.ok then failed = failed + 1 end
+    end
+  end
+  if sent > 0 then probes.record(probe, name, failed / sent) end
+end
+
+---Another system's reads may be stale, so a write counts as missing only if it stays so. Each value is its key.
+---@param probe faultline.probe
+---@param client faultline.client
+---@param keys string[]
+---@return integer? nil if the cluster does not answer
+local function count_missing(probe, client, keys)
+  local ATTEMPTS_MAX = 10
+  local deadline = now() + probes.TIMEOUT * probe.unit
+  while true do
+    local rest = {}
+    for _, key in ipairs(keys) do
+      local value = client:get(key)
+      for _ = 2, ATTEMPTS_MAX do
+        if value ~= false then break end
+        sleep(probe.interval)
+        value = client:get(key)
+      end
+      if value == false then return nil end
+      if value ~= key then rest[#rest + 1] = key end
+    end
+
+    if #rest == 0 or now() >= deadline then return #rest end
+    keys = rest
+    sleep(probe.unit)
+  end
+end
+
+---Reads the acknowledged writes back, from the members that have just answered a read.
+---@type fun(probe: faultline.probe, members: faultline.member[], to: number)
+function figures.record_losses(probe, members, to)
+  local endpoints = {}
+  for _, m in ipairs(members) do
+    local reads = successes(probe, to, function(request) return request.member == m and not request.is_write end)
+    if #reads > 0 and reads[#reads] > to - 2 * probes.TIMEOUT * probe.unit then endpoints[#endpoints + 1] = m end
+  end
+  if #endpoints == 0 then return end
+
+  local client, keys = probes.connect(probe, endpoints), probe.keys
+  local records = offers("revisions") and client:range("measure/", "measure0")
+  if records then -- One request finds most of them.
+    local is_present = {}
+    for _, found in ipairs(records) do is_present[found.key] = found.value == found.key end
+    keys = {}
+    for _, key in ipairs(probe.keys) do
+      if not is_present[key] then keys[#keys + 1] = key end
+    end
+  end
+
+  local missing = count_missing(probe, client, keys)
+  if missing then probes.record(probe, "writes_lost", missing) end
+end
+
+return figures

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/measure/measure.h"
+
+#include "sim/check/verdict.h"
+#include "sim/script/bindings/client.h"
+#include "sim/script/inputs.h"
+#include "sim/world/fault_spans.h"
+#include "sim/world/recovery/recovery.h"
+
+#include <assert.h>
+
+static struct sim_world *world_of(lua_State *lua)
+{
+    return script_state_of(lua)->run->world;
+}
+
+/* native.fault_spans(): the injected faults so far, as measure.lua describes them, and the scenario's failure_mode. */
+static int fault_spans(lua_State *lua)
+{
+    const struct script_run *run = script_run_check(lua, "c:measure_failure");
+    uint32_t count = 0;
+    const struct sim_fault_span *spans = sim_fault_spans(run->world, &count);
+    if (sim_fault_spans_dropped(run->world) > 0) {
+        script_error(lua, "c:measure_failure: found more faults than a run can record, expected one failure");
+    }
+    lua_newtable(lua);
+    for (uint32_t i = 0; i < count; i++) {
+        if (sim_fault_row(spans[i].kind)->is_reaction) {
+            continue;
+        }
+        lua_newtable(lua);
+        script_push_ns(lua, spans[i].from_ns);
+        lua_setfield(lua, -2, "from");
+        if (spans[i].to_ns != UINT64_MAX) {
+            script_push_ns(lua, spans[i].to_ns);
+            lua_setfield(lua, -2, "to");
+        }
+        (void)lua_pushstring(lua, sim_failure_mode_name(spans[i].mode));
+        lua_setfield(lua, -2, "mode");
+        (void)lua_pushstring(lua, sim_fault_kind_name(spans[i].kind));
+        lua_setfield(lua, -2, "kind");
+        lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+    }
+    (void)lua_pushstring(lua, run->scenario->failure_mode);
+    return 2;
+}
+
+/* native.set_measuring(is_measuring) */
+static int set_measuring(lua_State *lua)
+{
+    script_state_of(lua)->run->is_measuring = lua_toboolean(lua, 1);
+    return 0;
+}
+
+/* native.conditions(): the period of recovery, the members that take clients' requests, and whether the network is
+ * configured to lose packets. Sets of members are integers with bit n - 1 for member n. */
+static int conditions(lua_State *lua)
+{
+    struct sim_world *world = world_of(lua);
+    const struct sim_options *options = sim_world_options(world);
+    script_push_ns(lua, sim_recovery_period_ns(world));
+    lua_pushinteger(lua, (lua_Integer)sim_members_serving(world));
+    lua_pushboolean(lua, options->network.loss_ppm > 0 || options->network.corrupt_ppm > 0);
+    return 3;
+}
+
+static enum sim_access access_at(lua_State *lua, int index)
+{
+    return lua_toboolean(lua, index) ? SIM_ACCESS_WRITE : SIM_ACCESS_READ;
+}
+
+/* native.sent(member's number, is_write): returns the probe's slot. */
+static int sent(lua_State *lua)
+{
+    lua_pushinteger(lua,
+                    sim_recovery_sent(world_of(lua), (uint32_t)lua_tointeger(lua, 1), access_at(lua, 2)));
+    return 1;
+}
+
+static enum base_status status_named(const char *code)
+{
+    for (enum base_status status = BASE_OK; status < BASE_STATUS_COUNT; status++) {
+        if (strcmp(base_status_text(status), code) == 0) {
+            return status;
+        }
+    }
+    return BASE_UNAVAILABLE;
+}
+
+/* native.returned(member's number, is_write, slot, the error's code or nil) */
+static int returned(lua_State *lua)
+{
+    enum base_status status = lua_isstring(lua, 4) ? status_named(lua_tostring(lua, 4)) : BASE_OK;
+    sim_recovery_returned(world_of(lua), (uint32_t)lua_tointeger(lua, 1), access_at(lua, 2),
+                          (uint32_t)lua_tointeger(lua, 3), status);
+    return 0;
+}
+
+static struct sim_recovery_question question_of(lua_State *lua)
+{
+    return (struct sim_recovery_question){.members = (uint64_t)lua_tointeger(lua, 1),
+                                          .failed_ns = script_check_ns(lua, 2, "c:measure_failure"),
+                                          .repaired_ns = script_check_ns(lua, 3, "c:measure_failure")};
+}
+
+/* native.recovery(members, failed, repaired): returns struct sim_recovery_answer as a table. */
+static int recovery(lua_State *lua)
+{
+    struct sim_recovery_answer answer = sim_recovery_ask(world_of(lua), question_of(lua));
+
+    lua_newtable(lua);
+    lua_pushinteger(lua, (lua_Integer)answer.unrecovered);
+    lua_setfield(lua, -2, "unrecovered");
+    lua_pushinteger(lua, (lua_Integer)answer.failing);
+    lua_setfield(lua, -2, "failing");
+    lua_pushinteger(lua, (lua_Integer)answer.had_served);
+    lua_setfield(lua, -2, "had_served");
+    script_push_ns(lua, answer.recovered_ns);
+    lua_setfield(lua, -2, "recovered");
+    return 1;
+}
+
+/* native.decide(members, failed, repaired, liable members, why the others are not) */
+static int decide(lua_State *lua)
+{
+    struct sim_world *world = world_of(lua);
+    struct sim_recovery_question question = question_of(lua);
+    uint64_t liable = (uint64_t)lua_tointeger(lua, 4);
+    if (sim_world_options(world)->tolerance_exceeded) {
+        return 0;
+    }
+
+    if ((sim_recovery_ask(world, question).unrecovered & ~liable) != 0) {
+        check_limit(
+            sim_world_check(world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+            "a member did not recover during the measurement, but %s; only the end of the run was checked",
+            lua_tostring(lua, 5));
+    }
+    sim_recovery_decide(world, question, liable);
+    return 0;
+}
+
+/* native.poll_leases(client) */
+static int poll_leases(lua_State *lua)
+{
+    sim_client_poll_leases(world_of(lua), script_client_self(lua, "poll_leases"));
+    return 0;
+}
+
+/* native.disable_retries(client) */
+static int disable_retries(lua_State *lua)
+{
+    sim_client_disable_retries(world_of(lua), script_client_self(lua, "disable_retries"));
+    return 0;
+}
+
+/* native.guaranteed(client, lease): the seconds for which the last renewal still guarantees the lease, which may be
+ * negative; nil once the client has stopped renewing it. */
+static int guaranteed(lua_State *lua)
+{
+    struct sim_world *world = world_of(lua);
+    sim_machine_number client = script_client_self(lua, "guaranteed");
+    uint64_t deadline_ns = sim_client_lease_deadline(world, client, script_check_lease(lua, 2, "guaranteed"));
+    if (deadline_ns == 0) {
+        return 0;
+    }
+
+    lua_pushnumber(lua, ((double)deadline_ns - (double)sim_machine_local(world, client)) / 1e9);
+    return 1;
+}
+
+int script_measure_load(lua_State *lua)
+{
+    static const luaL_Reg natives[] = {{"conditions", conditions},
+                                       {"count_injector", script_call_count_injector},
+                                       {"decide", decide},
+                                       {"disable_retries", disable_retries},
+                                       {"fault_spans", fault_spans},
+                                       {"guaranteed", guaranteed},
+                                       {"poll_leases", poll_leases},
+                                       {"recovery", recovery},
+                                       {"returned", returned},
+                                       {"sent", sent},
+                                       {"set_measuring", set_measuring},
+                                       {NULL, NULL}};
+    static struct base_buffer codes[SCRIPT_MEASURE_MODULE_COUNT];
+    lua_settop(lua, 0);
+    lua_newtable(lua);
+    luaL_setfuncs(lua, natives, 0);
+
+    /* Each module gets the natives and all earlier modules as its arguments. */
+    for (int slot = 0; slot < SCRIPT_MEASURE_MODULE_COUNT; slot++) {
+        script_load_module(lua, "=measure", script_measure_modules[slot], &codes[slot]);
+        for (int argument = 1; argument <= slot + 1; argument++) {
+            lua_pushvalue(lua, argument);
+        }
+        lua_call(lua, slot + 1, 1);
+    }
+
+    assert(lua_isfunction(lua, -1));
+    return 1;
+}

@@ -1,0 +1,190 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- c:measure_failure: what clients see while a scenario injects a fault and repairs it.
+-- sim/world/recovery/recovery.h defines when a member has recovered, for the figure and the verdict alike.
+local native, probes, leases, figures = ...
+local maximum = math.max
+
+local BASELINE, PATIENCE = 2, 30 -- In election timeouts, or seconds if those are shorter.
+local BACKOFF_MAX = 300 -- A kubelet's, in seconds. TCP's is shorter.
+
+---@type fun(members: faultline.member[]): integer
+local function bits_of(members)
+  local bits = 0
+  for _, m in ipairs(members) do bits = bits | (1 << (m.id - 1)) end
+  return bits
+end
+
+---Learners and removed members are not meant to serve. Only etcd's member list shows that a dead member was removed.
+---@type fun(probe: faultline.probe, members: faultline.member[]): faultline.member[]
+local function voters(probe, members)
+  local running, found = {}, {}
+  for _, m in ipairs(members) do running[#running + 1] = m.alive and m or nil end
+  local has_dead = #running > 0 and #running < #members
+  local list = offers("revisions") and has_dead and probes.connect(probe, running):members()
+  local _, serving = native.conditions()
+
+  for _, m in ipairs(members) do
+    local is_listed = not list
+    for _, listed in ipairs(list or {}) do is_listed = is_listed or listed.id == m.member_id end
+    if is_listed and m.role ~= "learner" and (serving & bits_of { m }) ~= 0 then found[#found + 1] = m end
+  end
+  return found
+end
+
+---@class faultline.measured_fault
+---@field from? number nil if there was none
+---@field to? number when its last part ends; now, if one has no end
+---@field is_lasting? boolean
+---@field has_begun_earlier? boolean the function has repaired a fault that it did not inject
+---@field fits_mode? boolean
+
+---The function may wait before its fault or after its repair, so the times come from the faults' own spans.
+---@type fun(called: number, returned: number, is_running: boolean, is_alone: boolean): faultline.measured_fault
+local function find_fault(called, returned, is_running, is_alone)
+  local spans, mode = native.fault_spans() ---@type { from: number, to: number?, mode: string? }[], string?
+  local found = { fits_mode = not mode or (mode == "bootstrap" and not is_running) }
+  for _, span in ipairs(spans) do
+    local is_boot = mode == "bootstrap" or not is_running
+    if span.from <= returned and (span.from >= called or (is_boot and (span.to or called) >= called)) then
+      found.from = found.from or maximum(span.from, called)
+      found.to = maximum(found.to or called, span.to or returned)
+      found.is_lasting = found.is_lasting or not span.to
+      -- A cut is also a way for members to fail.
+      local is_cut = span.mode == "partition"
+      local fits = span.mode == mode or (is_cut and mode ~= "bootstrap") or (is_alone and mode == "leader" and
+        span.mode == "majority")
+      found.fits_mode = found.fits_mode or (fits and not (is_cut and span.to == span.from))
+    elseif span.from < called and span.to and span.to >= called and span.to <= returned then
+      found.has_begun_earlier = true
+    end
+  end
+  return found
+end
+
+---@class faultline.recovery sets of members, as bits
+---@field unrecovered integer
+---@field failing integer
+---@field had_served integer
+---@field recovered number the time from which all have served
+
+---Members that run, or that a kubelet will start.
+---@type fun(members: faultline.member[]): integer
+local function live_bits(members)
+  local has_kubelet = deployment() and deployment().has_pods
+  local live = {}
+  for _, m in ipairs(members) do
+    if m.alive or has_kubelet then live[#live + 1] = m end
+  end
+  return bits_of(live)
+end
+
+---Waits until every running member has recovered, and the unrenewed lease has expired.
+---TCP's retransmission timer and a kubelet's back-off double during a fault, so they can outlast it by its own length.
+---@type fun(probe: faultline.probe, members: faultline.member[], failed: number, repaired: number): faultline.recovery
+local function await_recovery(probe, members, failed, repaired)
+  local period = native.conditions()
+  local deadline = repaired + PATIENCE * probe.unit + math.min(repaired - failed, BACKOFF_MAX)
+  while true do
+    local recovery = native.recovery(bits_of(members), failed, repaired)
+    local awaited = recovery.unrecovered & live_bits(members)
+    local awaits_lease = probe.lease and not probe.lease.gone
+    if awaited == 0 and not awaits_lease and now() >= repaired + period then return recovery end
+
+    -- A period that has begun by the deadline may end after it.
+    local may_succeed = awaited ~= 0 and (awaited & recovery.failing) == 0
+    local grace = may_succeed and period + probes.TIMEOUT * probe.unit or 0
+    if now() >= deadline + grace then return recovery end
+    sleep(probe.unit / 2)
+  end
+end
+
+---Why the members could not be expected to serve after the repair, if the run shows a reason.
+---@type fun(probe: faultline.probe, called: number, repaired: number): string?
+local function find_hindrance(probe, called, repaired)
+  for _, span in ipairs((native.fault_spans())) do
+    if not span.to or span.to > repaired then return "a fault was still in effect" end
+    if span.kind == "move" and span.from >= called then return "a member had left the address that its client knew" end
+  end
+
+  local _, _, is_lossy = native.conditions()
+  if is_lossy then return "the network was losing packets" end
+  if probe.is_out_of_space then return "the store was out of space" end
+  return nil
+end
+
+---@type fun(probe: faultline.probe, members: faultline.member[], recovery: faultline.recovery, repaired: number)
+local function record_recovery(probe, members, recovery, repaired)
+  local missing = 0
+  for _, m in ipairs(members) do
+    if (recovery.unrecovered & bits_of { m }) ~= 0 then missing = missing + 1 end
+  end
+  if missing == 0 then probes.record(probe, "recovery_time", maximum(recovery.recovered - repaired, 0)) end
+  probes.record(probe, "members_not_serving", missing)
+end
+
+---@type fun(probe: faultline.probe, members: faultline.member[]): boolean
+local function start(probe, members)
+  local is_running = false -- Not so before a bootstrap.
+  for _, m in ipairs(members) do is_running = is_running or (m.alive and now() > 0) end
+
+  if is_running and offers("leases") then leases.start(probe, #members) end
+  for _, m in ipairs(members) do probes.start_client(probe, m) end
+  probes.start_client(probe, nil)
+  if is_running then sleep(BASELINE * probe.unit) end
+  return is_running
+end
+
+---@param c faultline.cluster
+---@param fault fun() injects a fault, waits, and repairs it
+---@return table<string, number> figures
+return function(c, fault)
+  native.set_measuring(true)
+  local probe = probes.new(c)
+  local members = voters(probe, c:members())
+  local member_count = #members
+  local is_running = start(probe, members)
+
+  local called = now()
+  fault()
+  local returned = now()
+  local found = find_fault(called, returned, is_running, #members == 1)
+  if found.has_begun_earlier and not found.from then
+    error("c:measure_failure: found a fault that began before the call, expected the function to inject it", 0)
+  end
+  native.count_injector("c:measure_failure", found.from ~= nil)
+
+  local failed, repaired = found.from or called, found.to or returned
+  if repaired > now() then sleep(repaired - now()) end -- A stall or a frozen clock ends by itself.
+  probes.end_retries(probe, repaired)
+  members = voters(probe, members)
+  local recovery = await_recovery(probe, members, failed, repaired)
+  local ended = now()
+  probe.is_stopped = true
+
+  -- A member that was down, or that never served, shows nothing about recovery.
+  local hindrance = find_hindrance(probe, called, repaired)
+  local liable = (recovery.had_served | ~recovery.unrecovered) & live_bits(members)
+  if hindrance then liable = 0 end
+  native.decide(bits_of(members), failed, repaired, liable, hindrance or "it was down, or had not served before")
+
+  figures.record_gaps(probe, members, failed, ended, recovery.unrecovered == 0)
+  probes.record(probe, "fault_time", repaired - failed)
+  probes.record(probe, "members_measured", member_count)
+  record_recovery(probe, members, recovery, repaired)
+  leases.record(probe)
+  local affected_until = maximum(repaired, failed + probe.unit) -- An instant would have no requests.
+  figures.record_failures(probe, "pinned_failed_share", true, failed, affected_until)
+  figures.record_failures(probe, "balanced_failed_share", false, failed, affected_until)
+
+  leases.revoke(probe)
+  probes.drain(probe)
+  figures.record_losses(probe, members, ended)
+  probes.record(probe, "faults_lasting", find_fault(called, returned, is_running, #members == 1).is_lasting == true)
+  probes.record(probe, "faults_of_other_mode", found.from ~= nil and not found.fits_mode)
+  probes.record(probe, "faults_missing", not found.from)
+  native.set_measuring(false)
+
+  -- So that a comparison with a bound fails, rather than raising an error.
+  probe.figures.recovery_time = probe.figures.recovery_time or math.huge
+  return probe.figures
+end

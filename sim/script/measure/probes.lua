@@ -1,0 +1,143 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The clients of a measurement.
+--
+-- One client per member shows what that member does, and a client with all endpoints shows what a client library
+-- hides. All send at a fixed rate without waiting for replies, so that a stall cannot hide slow requests. Their phases
+-- are random, so that none always sends at the instant of the fault.
+local native = ...
+local probes = {}
+
+probes.EXPIRING = "measure/expiring"
+probes.TIMEOUT = 3 -- In units.
+
+---@class faultline.probe_request
+---@field sent number
+---@field ended? number
+---@field ok? boolean
+---@field is_write boolean
+---@field member? faultline.member nil for the client with all endpoints
+
+---@class faultline.probe
+---@field c faultline.cluster
+---@field unit number the election timeout, or a second if that is longer
+---@field interval number between the writes of one client
+---@field requests faultline.probe_request[]
+---@field keys string[] of the acknowledged writes
+---@field readers faultline.client[]
+---@field in_flight integer
+---@field is_stopped boolean
+---@field is_out_of_space? boolean
+---@field lease? { ttl: integer, due: number, gone: number?, seen_by: table<integer, true> } the one that is not renewed
+---@field holders faultline.lease_holder[]
+---@field figures table<string, number>
+
+---@type fun(c: faultline.cluster): faultline.probe
+function probes.new(c)
+  local deployed = deployment()
+  local unit = math.max(deployed and deployed.E or E, 1)
+  local writes_per_unit = offers("revisions") and 4 or 2 -- Other servers cost far more CPU time per request than etcd.
+  return { c = c, unit = unit, interval = unit / writes_per_unit, requests = {}, keys = {}, in_flight = 0,
+           is_stopped = false, readers = {}, holders = {}, figures = {} }
+end
+
+---@type fun(probe: faultline.probe, endpoints: faultline.member[]?): faultline.client
+function probes.connect(probe, endpoints)
+  return probe.c:client { endpoints = endpoints, timeout = probes.TIMEOUT * probe.unit, reconnect = 1 }
+end
+
+---Runs the function in the background; probes.drain waits for it.
+---@type fun(probe: faultline.probe, fn: function, ...: any)
+function probes.launch(probe, fn, ...)
+  probe.in_flight = probe.in_flight + 1
+  spawn(function(...)
+    fn(...)
+    probe.in_flight = probe.in_flight - 1
+  end, ...)
+end
+
+---@param probe faultline.probe
+function probes.drain(probe)
+  while probe.in_flight > 0 do sleep(probe.interval) end
+end
+
+---@type fun(probe: faultline.probe, interval: number, send: fun(count: integer))
+local function repeat_until_stopped(probe, interval, send)
+  spawn(function()
+    sleep(random() * interval)
+    local count = 0
+    while not probe.is_stopped do
+      count = count + 1
+      probes.launch(probe, send, count)
+      sleep(interval)
+    end
+  end)
+end
+
+---@type fun(probe: faultline.probe, member: faultline.member?, is_write: boolean, call: fun(): any, table?): any
+local function track(probe, member, is_write, call)
+  local request = { sent = now(), is_write = is_write, member = member }
+  probe.requests[#probe.requests + 1] = request
+  local slot = member and native.sent(member.id, is_write)
+
+  local result, err = call()
+  request.ended = now()
+  request.ok = result ~= false
+
+  local code
+  if not request.ok then code = err.code end
+  if code == "no space" then probe.is_out_of_space = true end
+  if member then native.returned(member.id, is_write, slot, code) end
+  return result
+end
+
+---Reads watch the expiring lease while it lasts. A stale replica may lack its key at first, which is no expiry.
+---@type fun(probe: faultline.probe, member: faultline.member?, client: faultline.client)
+local function read(probe, member, client)
+  local lease = probe.lease
+  if not lease or lease.gone then
+    track(probe, member, false, function() return client:get(probe.keys[#probe.keys] or probes.EXPIRING) end)
+    return
+  end
+
+  local had_seen = lease.seen_by[client.id]
+  local value = track(probe, member, false, function() return client:get(probes.EXPIRING) end)
+  if value then lease.seen_by[client.id] = true end
+  if value == nil and had_seen then lease.gone = lease.gone or now() end
+end
+
+---@param probe faultline.probe
+---@param member? faultline.member nil for the client with all endpoints
+function probes.start_client(probe, member)
+  local writer = probes.connect(probe, member and { member })
+  -- A shared round robin could send every read to the same member.
+  local reader = member and writer or probes.connect(probe)
+  probe.readers[#probe.readers + 1] = reader
+
+  repeat_until_stopped(probe, probe.interval, function(count)
+    local key = ("measure/%s/%d/%d"):format(member and member.name or "all", writer.id, count)
+    if track(probe, member, true, function() return writer:put(key, key) end) then
+      probe.keys[#probe.keys + 1] = key
+    end
+  end)
+  repeat_until_stopped(probe, 2 * probe.interval, function() read(probe, member, reader) end)
+end
+
+---A client retries a failed read up to 100 times. After the repair, that would hide a lapse, and make a dead member
+---expensive. The requests of the fault's own time keep their retries.
+---@type fun(probe: faultline.probe, repaired: number)
+function probes.end_retries(probe, repaired)
+  spawn(function()
+    sleep(math.max(repaired + probes.TIMEOUT * probe.unit - now(), 0))
+    for _, reader in ipairs(probe.readers) do native.disable_retries(reader) end
+  end)
+end
+
+---Records a metric, and keeps it for the result of c:measure_failure.
+---@type fun(probe: faultline.probe, name: string, value: number|boolean)
+function probes.record(probe, name, value)
+  if type(value) == "boolean" then value = value and 1 or 0 end
+  probe.figures[name] = value
+  record(name, value)
+end
+
+return probes

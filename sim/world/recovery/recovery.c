@@ -1,0 +1,323 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/recovery/recovery.h"
+
+#include "sim/base/memory.h"
+#include "sim/check/finding/finding.h"
+#include "sim/check/verdict.h"
+#include "sim/world/evidence/state.h"
+#include "sim/world/fault_spans.h"
+#include "sim/world/member_options.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define PERIOD_MIN_NS UINT64_C(10000000000)
+
+enum {
+    PERIOD_ELECTIONS = 5,
+    PATIENCE_ELECTIONS = 30,
+    LAPSE_WINDOW = 4,
+    LAPSE_FAILURES = 2,
+};
+
+enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1 };
+
+struct recovery_probe {
+    uint64_t sent_ns;
+    uint64_t ended_ns; /* UINT64_MAX while it is in flight. */
+    enum base_status status;
+};
+
+/* The probes of one kind to one member, in the order in which they were sent. */
+struct recovery_stream {
+    struct recovery_probe *probes;
+    uint32_t count, capacity;
+};
+
+struct sim_recovery {
+    struct recovery_stream streams[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
+    uint64_t
+        served_before[RECOVERY_ACCESS_COUNT]; /* Members that served any client before the first fault. */
+    bool has_probes;
+};
+
+static uint64_t recovery_bit(uint32_t member)
+{
+    return UINT64_C(1) << (member - 1);
+}
+
+/* What the members did with one kind of request before the fault. */
+struct baseline {
+    uint64_t served;
+    uint64_t refused;   /* Members whose probes all failed. */
+    bool is_unreliable; /* A member failed a probe after it had served one. */
+};
+
+struct demand {
+    uint64_t each;         /* These members must serve. If there are none, any one member must. */
+    int failures_of_lapse; /* Among LAPSE_WINDOW requests. */
+};
+
+/* Of one stream, since the repair. */
+struct service {
+    bool is_serving;
+    bool is_sustained;
+    uint64_t since_ns;
+    uint32_t success_count, failure_count;
+    enum base_status last_error;
+};
+
+struct sim_recovery *sim_recovery_new(void)
+{
+    return sim_allocate(sizeof(struct sim_recovery));
+}
+
+void sim_recovery_free(struct sim_recovery *recovery)
+{
+    for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+        for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
+            free(recovery->streams[access][member].probes);
+        }
+    }
+    free(recovery);
+}
+
+uint64_t sim_recovery_period_ns(const struct sim_world *world)
+{
+    uint64_t period_ns = PERIOD_ELECTIONS * sim_longest_election_ns(world);
+    return period_ns > PERIOD_MIN_NS ? period_ns : PERIOD_MIN_NS;
+}
+
+uint64_t sim_recovery_allowance_ns(const struct sim_world *world)
+{
+    if (!world->served->recovery->has_probes) {
+        return 0;
+    }
+    return 2 * (PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world));
+}
+
+static struct recovery_stream *stream_of(const struct sim_world *world, uint32_t member,
+                                         enum sim_access access)
+{
+    assert(member >= 1 && member <= world->member_count);
+    assert(access != SIM_ACCESS_NONE);
+    return &world->served->recovery->streams[access][member];
+}
+
+uint32_t sim_recovery_sent(struct sim_world *world, uint32_t member, enum sim_access access)
+{
+    struct recovery_stream *stream = stream_of(world, member, access);
+    stream->probes = sim_grow(stream->probes, &stream->capacity, stream->count + 1, sizeof *stream->probes);
+    stream->probes[stream->count] = (struct recovery_probe){.sent_ns = world->now_ns, .ended_ns = UINT64_MAX};
+    world->served->recovery->has_probes = true;
+    return stream->count++;
+}
+
+void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_access access, uint32_t slot,
+                           enum base_status status)
+{
+    struct recovery_stream *stream = stream_of(world, member, access);
+    assert(slot < stream->count);
+    assert(stream->probes[slot].ended_ns == UINT64_MAX);
+
+    stream->probes[slot].ended_ns = world->now_ns;
+    stream->probes[slot].status = status;
+}
+
+void sim_recovery_note_success(struct sim_world *world, struct sim_served_call call,
+                               const struct wire_response *response)
+{
+    if (sim_world_can(world, SIM_CAN_REVISIONS) || sim_fault_total(world) > 0) {
+        return;
+    }
+
+    const struct sim_machine *client = world->machines[call.client];
+    bool is_pinned = client->role == SIM_ROLE_CLIENT && client->as_client.endpoint_count == 1;
+    uint32_t member = is_pinned ? client->as_client.endpoints[0] : sim_member_of(world, response->member_id);
+    if (member != 0) {
+        world->served->recovery->served_before[call.access] |= recovery_bit(member);
+    }
+}
+
+/* --- what a member must serve --- */
+
+static struct baseline baseline_of(const struct sim_world *world, enum sim_access access, uint64_t failed_ns)
+{
+    struct baseline baseline = {0};
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        const struct recovery_stream *stream = stream_of(world, member, access);
+        for (uint32_t slot = 0; slot < stream->count && stream->probes[slot].sent_ns < failed_ns; slot++) {
+            if (stream->probes[slot].ended_ns >= failed_ns) {
+                continue;
+            }
+            if (stream->probes[slot].status == BASE_OK) {
+                baseline.served |= recovery_bit(member);
+            } else {
+                baseline.refused |= recovery_bit(member);
+                baseline.is_unreliable |= (baseline.served & recovery_bit(member)) != 0;
+            }
+        }
+    }
+    baseline.refused &= ~baseline.served;
+    return baseline;
+}
+
+static struct demand demand_of(const struct sim_world *world, struct sim_recovery_question question,
+                               enum sim_access access)
+{
+    struct baseline reads = baseline_of(world, SIM_ACCESS_READ, question.failed_ns);
+    struct baseline writes = baseline_of(world, SIM_ACCESS_WRITE, question.failed_ns);
+    struct baseline own = access == SIM_ACCESS_READ ? reads : writes;
+    bool is_unreliable = reads.is_unreliable || writes.is_unreliable;
+    struct demand demand = {.failures_of_lapse = is_unreliable ? LAPSE_WINDOW : LAPSE_FAILURES};
+
+    /* Each voter of etcd serves everything, and the final reads need reads from each member of any store. A member that
+     * refused both kinds was probably still starting. */
+    bool has_final_reads =
+        (check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))) != 0;
+    if (sim_world_can(world, SIM_CAN_REVISIONS) || (access == SIM_ACCESS_READ && has_final_reads)) {
+        uint64_t excused = own.refused & (reads.served | writes.served);
+        demand.each = question.members & ~excused;
+        return demand;
+    }
+
+    /* If a single member served, it may have done so as the primary, and a failover passes that role on. */
+    uint64_t served = own.served != 0 ? own.served : world->served->recovery->served_before[access];
+    if (__builtin_popcountll(served) > 1) {
+        demand.each = question.members & served;
+    }
+    return demand;
+}
+
+/* --- what it has served --- */
+
+static struct service service_of(const struct sim_world *world, const struct recovery_stream *stream,
+                                 uint64_t repaired_ns, struct demand demand)
+{
+    struct service service = {.last_error = BASE_TIMEOUT};
+    uint64_t period_ns = sim_recovery_period_ns(world);
+    unsigned recent_failures = 0; /* A bit for each of the last LAPSE_WINDOW probes. */
+
+    for (uint32_t slot = 0; slot < stream->count; slot++) {
+        const struct recovery_probe *probe = &stream->probes[slot];
+        if (probe->ended_ns == UINT64_MAX || probe->ended_ns < repaired_ns) {
+            continue;
+        }
+
+        bool has_failed = probe->status != BASE_OK;
+        recent_failures = (recent_failures << 1 | has_failed) & ((1U << LAPSE_WINDOW) - 1);
+        if (has_failed) {
+            service.failure_count++;
+            service.last_error = probe->status;
+            service.is_sustained = false; /* The next probes will show whether a lapse has begun. */
+            service.is_serving &= __builtin_popcount(recent_failures) < demand.failures_of_lapse;
+            continue;
+        }
+
+        if (!service.is_serving || probe->ended_ns < service.since_ns) {
+            service.since_ns = probe->ended_ns;
+        }
+        service.success_count++;
+        service.is_serving = true;
+        service.is_sustained = probe->sent_ns >= service.since_ns + period_ns;
+    }
+    return service;
+}
+
+static bool is_better(struct service a, struct service b)
+{
+    if (a.is_sustained != b.is_sustained) {
+        return a.is_sustained;
+    }
+    if (a.is_serving != b.is_serving) {
+        return a.is_serving;
+    }
+    return a.success_count > b.success_count;
+}
+
+/* Fills in the service of all members in question, and returns those whose service counts. */
+static uint64_t assess(const struct sim_world *world, struct sim_recovery_question question,
+                       enum sim_access access, struct service services[SIM_MEMBERS_MAX + 1])
+{
+    struct demand demand = demand_of(world, question, access);
+    uint32_t best = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        services[member] = service_of(world, stream_of(world, member, access), question.repaired_ns, demand);
+        if ((question.members & recovery_bit(member)) &&
+            (best == 0 || is_better(services[member], services[best]))) {
+            best = member;
+        }
+    }
+    return demand.each != 0 || best == 0 ? demand.each : recovery_bit(best);
+}
+
+struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,
+                                            struct sim_recovery_question question)
+{
+    assert(question.failed_ns <= question.repaired_ns);
+    struct sim_recovery_answer answer = {.recovered_ns = question.repaired_ns};
+
+    for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+        struct service services[SIM_MEMBERS_MAX + 1] = {0};
+        uint64_t counted = assess(world, question, access, services);
+        answer.had_served |= baseline_of(world, access, question.failed_ns).served;
+        for (uint32_t member = 1; member <= world->member_count; member++) {
+            uint64_t bit = counted & recovery_bit(member);
+            answer.unrecovered |= services[member].is_sustained ? 0 : bit;
+            answer.failing |= services[member].is_serving ? 0 : bit;
+            if (bit != 0 && services[member].since_ns > answer.recovered_ns) {
+                answer.recovered_ns = services[member].since_ns;
+            }
+        }
+    }
+
+    assert((answer.failing & ~answer.unrecovered) == 0);
+    return answer;
+}
+
+/* --- the verdict --- */
+
+static void report(struct sim_world *world, uint32_t member, enum sim_access access, struct service service,
+                   uint64_t repaired_ns)
+{
+    const char *kind = access == SIM_ACCESS_READ ? "reads" : "writes";
+    struct check_finding *finding =
+        check_finding_new(CHECK_PROGRESS, world->now_ns, member, "a member did not return to service");
+    check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member);
+    check_finding_bytes(finding, "requests", CHECK_OPERAND_TEXT, base_bytes_of(kind));
+    check_finding_describe(finding,
+                           "m%" PRIu32 " served %" PRIu32 " of %" PRIu32
+                           " %s in the %.0f s after the repair (last error: "
+                           "%s), expected it to serve them for %.0f s without a lapse",
+                           member, service.success_count, service.success_count + service.failure_count, kind,
+                           (double)(world->now_ns - repaired_ns) / 1e9, base_status_text(service.last_error),
+                           (double)sim_recovery_period_ns(world) / 1e9);
+
+    bool is_guaranteed = !(check_plan_of(world->check).unsupported & CHECK_BIT(PROGRESS));
+    if (!is_guaranteed && served_guarantees_service(world)) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED, "%s%s; the driver does not guarantee progress",
+                       finding->rule, finding->detail);
+    }
+    check_report(world->check, finding);
+}
+
+void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question question, uint64_t liable)
+{
+    if (demand_of(world, question, SIM_ACCESS_READ).failures_of_lapse != LAPSE_FAILURES) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "requests failed before the fault too, so only %d failures in a row counted as a lapse",
+                    LAPSE_WINDOW);
+    }
+
+    for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+        struct service services[SIM_MEMBERS_MAX + 1] = {0};
+        uint64_t counted = assess(world, question, access, services) & liable;
+        for (uint32_t member = 1; member <= world->member_count; member++) {
+            if ((counted & recovery_bit(member)) && !services[member].is_sustained) {
+                report(world, member, access, services[member], question.repaired_ns);
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# drivers.sh PROGRAM: one definition of recovery decides the figure and the verdict, on a small server with defects.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../../server/common.sh"
+cp "$here"/*.lua "$here/relay.py" .
+unrecovered='^progress: a member did not return to service'
+
+# relay STATUS PATTERN DEFECT ARGUMENT…
+relay() {
+    wanted=$1 text=$2 defect=$3
+    shift 3
+    gives "$wanted" "$text" run "$@" --server relay_driver.lua --server-args "$defect" --seeds 1 --jobs 1
+}
+
+# measured STATUS PATTERN DEFECT FILTER
+measured() { relay "$1" "$2" "$3" "$root/scenarios/servers/claims/modes.lua" --filter "$4" --brief --html page.html; }
+
+test_case "a sound server"
+measured 0 '^The leader fails  *8\.[0-9] s .* 0\.[0-9]* s$' sound 'loses power'
+
+test_case "the primary fails for good after its restart"
+measured 1 "$unrecovered" relapse 'loses power'
+has '^The leader fails  *over [0-9]* s .* not back$'
+[ "$(grep -n '^The leader fails  ' out | cut -d: -f1)" -lt "$(grep -n "$unrecovered" out | cut -d: -f1)" ] ||
+    fail "the failure precedes the table"
+
+test_case "members that accepted writes no longer do"
+measured 1 "$unrecovered: m[23] served 0 of [0-9]* writes" no-writes 'most members'
+
+for kind in dead no-reads flaps late-relapse unreliable-then-dead; do
+    test_case "a measured follower: $kind"
+    measured 1 "$unrecovered" $kind follower
+done
+
+test_case "the figure is the start of the sustained period"
+measured 0 ' 2[01]\.[0-9] s$' warms-up follower
+measured 0 ' [67]\.[0-9] s$' stumbles follower
+measured 0 ' [01]\.[0-9]* s$' one-failure follower
+
+test_case "a member need not serve better than before"
+measured 0 ' [01]\.[0-9]* s$' read-only follower
+measured 0 '1 held' unreliable follower
+has 'requests failed before the fault too' page.html
+
+test_case "a run that loses writes has its figures and its picture"
+measured 1 '^The leader fails  *8\.[0-9] s  *[0-9]* %  *[1-9][0-9]* ' no-sync 'loses power'
+has 'Acknowledged writes were lost'
+has 'The only run' page.html
+
+test_case "without the guarantee, a member that does not recover is no pass"
+sed -i 's/, "progress"//' relay_driver.lua
+measured 3 'the driver does not guarantee progress' no-writes follower
+finish

@@ -1,0 +1,13 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# etcd.sh PROGRAM: the progress checker follows etcd's slowest member.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../../server/common.sh"
+
+test_case "healthy members do not extend the deadline of a stuck one"
+on_etcd 1 '^progress: .* is behind' run "$here/stuck-follower.lua" --seeds 1
+
+test_case "a member that applies entries all the time makes progress"
+on_etcd 0 '1 held' run "$here/lease-backlog.lua" --seeds 1
+finish
