@@ -75,8 +75,32 @@ static bool is_true_comparison(struct base_bytes left, const struct script_token
            base_bytes_equal(right, base_bytes_of("0"));
 }
 
+/* `not x ~= "a"` compares a boolean with the literal, because `not` binds first. */
+static bool compares_negation(struct base_bytes term)
+{
+    struct script_token token = token_at(term, 0);
+    if (!script_token_is(&token, "not")) {
+        return false;
+    }
+
+    for (int depth = 0; depth > 0 || !script_token_is(&token, "~="); token = token_at(term, token.end)) {
+        if (token.kind == SCRIPT_TOKEN_END || (depth == 0 && script_token_is(&token, "and"))) {
+            return false;
+        }
+        depth += script_token_nests(&token);
+    }
+
+    struct script_token right = token_at(term, token.end);
+    bool is_literal = right.kind == SCRIPT_TOKEN_STRING || right.kind == SCRIPT_TOKEN_NUMBER;
+    return is_literal && token_at(term, right.end).kind == SCRIPT_TOKEN_END;
+}
+
 static bool is_true_term(struct base_bytes term)
 {
+    if (compares_negation(term)) {
+        return true;
+    }
+
     struct script_operand operands[SCRIPT_OPERANDS_MAX];
     size_t count = script_operands(term, 0, term.size, operands);
     if (count == 0 || operands[0].start != token_at(term, 0).start) { /* It may be negated. */
@@ -175,6 +199,25 @@ static void lint_limit(struct script_lint *lint, const char *path, uint32_t line
     }
 }
 
+/* Lua keeps only the last of two equal keys. The scanner stands after `expect =`. */
+static bool repeats_bounds(struct script_scanner scanner)
+{
+    struct script_token token = script_scan(&scanner);
+    if (!script_token_is(&token, "{")) {
+        return false;
+    }
+
+    for (int depth = 1; depth >= 0 && token.kind != SCRIPT_TOKEN_END; depth += script_token_nests(&token)) {
+        bool starts_field = depth == 0 && (script_token_is(&token, ",") || script_token_is(&token, ";"));
+        token = script_scan(&scanner);
+        if (starts_field && script_token_is(&token, "expect")) {
+            struct script_token next = token_at(scanner.text, token.end);
+            return script_token_is(&next, "=");
+        }
+    }
+    return false;
+}
+
 void script_lint_assertions(struct script_lint *lint, const struct script_source *source)
 {
     struct script_scanner scanner;
@@ -199,6 +242,10 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
             script_lint_report(lint, source->path, token.line,
                                "the assertion cannot fail: write expect(condition), or expect = { {…} } "
                                "beside run for a bound");
+        } else if (script_token_is(&before, "expect") && script_token_is(&token, "=") &&
+                   repeats_bounds(scanner)) {
+            script_lint_report(lint, source->path, token.line,
+                               "a later expect replaces these bounds; put all of them in one list");
         }
     }
 }
