@@ -179,6 +179,12 @@ ends 0 run case.lua --seeds 2 --known known.txt --html page.html
 has '2 of 2 runs met a known bug' page.html
 has 'class="a-write"' page.html
 
+test_case "neither a demotion nor the configured network is a member's failure to recover"
+measures 0 '' 'c:change_members { demote = { c:followers()[1] } }'
+measures 0 'network = { mtu = 1400 },' 'leader:power_off(); sleep(8); leader:restart()'
+measures 0 'network = { bandwidth = 4*KiB },' 'c:isolate(leader); sleep(30); c:heal()'
+has 'a link between members was saturated' page.html
+
 test_case "a results file of 0.5.0 has its claims in their mode, without figures"
 cp "$root/tests/reports/old/results-9f69681d.db" old.db
 ends 1 report old.db -o report.json -o page.html --against all.db

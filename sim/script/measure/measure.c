@@ -52,16 +52,17 @@ static int set_measuring(lua_State *lua)
     return 0;
 }
 
-/* native.conditions(): the period of recovery, the members that take clients' requests, and whether the network is
- * configured to lose packets. Sets of members are integers with bit n - 1 for member n. */
+/* native.conditions(): the period of recovery, the members that take clients' requests, whether the network is
+ * configured to lose packets, and whether it is congested. Sets of members are integers with bit n - 1 for member n. */
 static int conditions(lua_State *lua)
 {
     struct sim_world *world = world_of(lua);
-    const struct sim_options *options = sim_world_options(world);
     script_push_ns(lua, sim_recovery_period_ns(world));
     lua_pushinteger(lua, (lua_Integer)sim_members_serving(world));
-    lua_pushboolean(lua, options->network.loss_ppm > 0 || options->network.corrupt_ppm > 0);
-    return 3;
+
+    lua_pushboolean(lua, sim_recovery_is_lossy(world));
+    lua_pushboolean(lua, sim_recovery_is_congested(world));
+    return 4;
 }
 
 static enum sim_access access_at(lua_State *lua, int index)

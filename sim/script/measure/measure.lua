@@ -106,8 +106,9 @@ local function find_hindrance(probe, called, repaired)
     if span.kind == "move" and span.from >= called then return "a member had left the address that its client knew" end
   end
 
-  local _, _, is_lossy = native.conditions()
+  local _, _, is_lossy, is_congested = native.conditions()
   if is_lossy then return "the network was losing packets" end
+  if is_congested then return "a link between members was saturated" end
   if probe.is_out_of_space then return "the store was out of space" end
   return nil
 end
@@ -158,6 +159,10 @@ return function(c, fault)
   probes.end_retries(probe, repaired)
   members = voters(probe, members)
   local recovery = await_recovery(probe, members, failed, repaired)
+  if recovery.unrecovered ~= 0 then -- A member may have applied its demotion or removal only since.
+    members = voters(probe, members)
+    recovery = native.recovery(bits_of(members), failed, repaired)
+  end
   local ended = now()
   probe.is_stopped = true
 

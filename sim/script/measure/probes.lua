@@ -9,6 +9,7 @@ local probes = {}
 
 probes.EXPIRING = "measure/expiring"
 probes.TIMEOUT = 3 -- In units.
+local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes share them.
 
 ---@class faultline.probe_request
 ---@field sent number
@@ -26,6 +27,7 @@ probes.TIMEOUT = 3 -- In units.
 ---@field readers faultline.client[]
 ---@field in_flight integer
 ---@field is_stopped boolean
+---@field is_repaired? boolean and the requests of the fault's time have ended
 ---@field is_out_of_space? boolean
 ---@field lease? { ttl: integer, due: number, gone: number?, seen_by: table<integer, true> } the one that is not renewed
 ---@field holders faultline.lease_holder[]
@@ -64,10 +66,19 @@ end
 local function repeat_until_stopped(probe, interval, send)
   spawn(function()
     sleep(random() * interval)
-    local count = 0
+    local count, in_flight = 0, 0
+    ---@param number integer
+    local function send_counted(number)
+      in_flight = in_flight + 1
+      send(number)
+      in_flight = in_flight - 1
+    end
+
     while not probe.is_stopped do
       count = count + 1
-      probes.launch(probe, send, count)
+      -- Time spent in the client's own queue must not count against a slow member's recovery.
+      local would_queue = not offers("revisions") and in_flight >= DRIVER_CALLS_MAX // 2
+      if not (would_queue and probe.is_repaired) then probes.launch(probe, send_counted, count) end
       sleep(interval)
     end
   end)
@@ -128,6 +139,7 @@ end
 function probes.end_retries(probe, repaired)
   spawn(function()
     sleep(math.max(repaired + probes.TIMEOUT * probe.unit - now(), 0))
+    probe.is_repaired = true
     for _, reader in ipairs(probe.readers) do native.disable_retries(reader) end
   end)
 end

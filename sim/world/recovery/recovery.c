@@ -7,6 +7,7 @@
 #include "sim/world/evidence/state.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/member_options.h"
+#include "sim/world/retransmission.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -95,6 +96,26 @@ uint64_t sim_recovery_allowance_ns(const struct sim_world *world)
         return 0;
     }
     return 2 * (PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world));
+}
+
+bool sim_recovery_is_lossy(const struct sim_world *world)
+{
+    uint64_t mtu_bytes = world->options.network.mtu_bytes;
+    bool is_black_hole = mtu_bytes != 0 && mtu_bytes < SIM_ETHERNET_MTU_BYTES;
+    return is_black_hole || world->options.network.loss_ppm > 0 || world->options.network.corrupt_ppm > 0;
+}
+
+bool sim_recovery_is_congested(const struct sim_world *world)
+{
+    uint64_t soon_ns = world->now_ns + sim_longest_election_ns(world) / 10;
+    for (uint32_t from = 1; from <= world->member_count; from++) {
+        for (uint32_t to = 1; to <= world->member_count; to++) {
+            if (from != to && sim_link_of(world, from, to)->free_ns > soon_ns) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 static struct recovery_stream *stream_of(const struct sim_world *world, uint32_t member,

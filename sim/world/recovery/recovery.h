@@ -34,6 +34,10 @@ void sim_recovery_free(struct sim_recovery *recovery);
 uint64_t sim_recovery_period_ns(const struct sim_world *world);
 /* The time that probes may add to a run, beyond the scenario's limit. */
 uint64_t sim_recovery_allowance_ns(const struct sim_world *world);
+/* Whether the network is configured to lose or corrupt packets. */
+bool sim_recovery_is_lossy(const struct sim_world *world);
+/* Whether a link between members lacks the bandwidth to send its queue within a tenth of an election timeout. */
+bool sim_recovery_is_congested(const struct sim_world *world);
 
 /* Records a probe, and returns its slot for sim_recovery_returned. */
 uint32_t sim_recovery_sent(struct sim_world *world, uint32_t member, enum sim_access access);
