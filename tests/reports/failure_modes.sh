@@ -68,7 +68,7 @@ eval "ends 0 $(cat line) --export run.csv"
 gap=$(python3 -c "
 import csv
 rows = list(csv.DictReader(open('run.csv')))
-puts = {row['value_1'] for row in rows if row['kind'] == 'invoke' and 'put' in row['what']}
+puts = {row['value_1'] for row in rows if row['kind'] == 'invoke' and 'put' in row['what'] and 'measure/' in row['what']}
 times = [float(row['time_s']) for row in rows if row['kind'] == 'return' and row['value_1'] in puts and row['value_2'] == '0']
 print(max(b - a for a, b in zip(times, times[1:])))")
 reports "abs(m['leader']['write_gap_s'] - $gap) < 1e-6"
