@@ -6,6 +6,7 @@
 #include "sim/linux/control.h"
 #include "sim/linux/file_events.h"
 #include "sim/linux/linux.h"
+#include "sim/linux/lock_sites.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -130,4 +131,10 @@ UNREACHABLE(void linux_kernel_interrupt(struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_observe_files(struct linux_kernel *kernel, struct linux_file_observer observer))
 UNREACHABLE(void linux_kernel_stop_at_calls(struct linux_kernel *kernel, bool is_on))
 UNREACHABLE(int linux_kernel_stopped_caller(const struct linux_kernel *kernel))
+UNREACHABLE(uint64_t linux_kernel_retransmission_ns(struct linux_kernel *kernel))
+UNREACHABLE(bool linux_lock_sites_attach(struct linux_kernel *kernel,
+                                         const struct linux_lock_program *program))
+UNREACHABLE(bool linux_lock_site_poll(struct linux_kernel *kernel, uint32_t slot))
+UNREACHABLE(void linux_lock_site_hold(struct linux_kernel *kernel, uint32_t slot, uint64_t hold_ns,
+                                      uint32_t times))
 /* NOLINTEND(misc-unused-parameters) */

@@ -55,8 +55,13 @@ on_etcd 0 'injection point "apply Put"' list case.lua
 write_case 'sleep(10) c[1]:stall(1)'
 on_etcd 0 'applies, unless a later step' list case.lua
 
-# Faultline must link on other architectures too.
-grep -o 'linux_[a-z_]*(' "$root/sim/linux/linux.h" | while read -r name; do
-    has "$name" "$root/sim/linux/other_architecture.c"
-done
+# Faultline must link on other architectures too. A header of sim/linux is public if another folder includes it.
+cat "$root/sim/linux/other_architecture.c" "$root/sim/linux/inspect/other_architecture.c" >stand-ins.c
+grep -rhoE --include='*.[ch]' --exclude-dir=linux 'sim/linux/[a-z_/]+\.h' "$root/sim" | sort -u | while read -r header; do
+    grep -o 'linux_[a-z_]*(' "$root/$header"
+done >public-functions
+has 'linux_lock_site_hold(' public-functions
+while read -r name; do
+    has "$name" stand-ins.c
+done <public-functions
 finish
