@@ -28,13 +28,13 @@ faultline_label(sim/check "check_.*" "clients_(inheritance|leases|others_checks|
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results results_outputs sweep trace server_commands)
 faultline_label(sim/compat installed released)
-faultline_label(sim/compose "compose_(containers|differential|environment|files|forms|fuzz|public|specification)")
+faultline_label(sim/deployment "compose_(containers|differential|environment|files|forms|fuzz|public|specification)"
+    "kubernetes_reader.*")
 faultline_label(sim/debug debug_moment debug_stack_list gdb_protocol debugger_gdb debugger_walks_subject)
 faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage linux_strict exhaust_strict)
 faultline_label(sim/explain explain server_functions)
 faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wrong)")
 faultline_label(sim/image "server_(containers|image_archives|images)")
-faultline_label(sim/kubernetes "kubernetes_reader.*")
 faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machine|marks|memory|storage|supervisor|tcp)"
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
 faultline_label(sim/script faults_calls "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)

@@ -8,7 +8,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/trial.h"
-#include "sim/script/compose/compose.h"
+#include "sim/script/deployment/compose.h"
 
 #include <assert.h>
 #include <jansson.h>

@@ -6,8 +6,8 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/usage.h"
 #include "sim/cmd/workflow.h"
-#include "sim/script/compose/compose.h"
 #include "sim/script/define.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/server/host/cache.h"
 
 #include <errno.h>

@@ -7,8 +7,8 @@ set(hot "^core/|^sim/(base|disk|trace|target|world(/client|/memory)?|check(/live
 # What takes long on large inputs, or runs at each step.
 set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run.c")
 # What runs once per command or failure.
-string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|compose|debug|explain|image|kubernetes|shrink|world/plant)/"
-    "^sim/script/(catalogue|compose|experiment)/" "^sim/server/(apps|etcd/config|host|members|services)/")
+string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|explain|image|shrink|world/plant)/"
+    "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|etcd/config|host|kubernetes|members)/")
 
 foreach(target faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
         faultline_kubernetes faultline_symbols)

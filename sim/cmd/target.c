@@ -14,7 +14,7 @@
 #include "sim/cmd/trial.h"
 #include "sim/guest/load.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/script/compose/compose.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/server.h"
 

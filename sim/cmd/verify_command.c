@@ -6,7 +6,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/plan.h"
-#include "sim/compose/compose.h"
+#include "sim/deployment/compose/compose.h"
 #include "sim/server/server.h"
 
 #include <stdlib.h>

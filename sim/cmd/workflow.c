@@ -4,7 +4,7 @@
 
 #include "sim/cmd/commit.h"
 #include "sim/cmd/find.h"
-#include "sim/script/compose/compose.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/server/host/cache.h"
 
 #include <assert.h>

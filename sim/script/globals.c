@@ -3,7 +3,7 @@
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/condition.h"
-#include "sim/script/compose/compose.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/script/dist.h"
 #include "sim/script/fault_kinds.h"
 #include "sim/script/fuzz.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/needs.h"
 
-#include "sim/script/compose/compose.h"
-#include "sim/script/compose/pods.h"
+#include "sim/script/deployment/compose.h"
+#include "sim/script/kubernetes/pods.h"
 #include "sim/world/deployment.h"
 
 #include <string.h>

@@ -14,7 +14,7 @@
 #include "sim/script/catalogue/evidence.h"
 #include "sim/script/catalogue/unmask.h"
 #include "sim/script/claims.h"
-#include "sim/script/compose/compose.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/inputs.h"
 #include "sim/script/last_check.h"

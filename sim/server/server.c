@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/debug/debug.h"
 #include "sim/server/apps/apps.h"
+#include "sim/server/containers/services.h"
 #include "sim/server/etcd/config/config.h"
 #include "sim/server/etcd/etcd.h"
 #include "sim/server/host/cache.h"
@@ -17,7 +18,6 @@
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
-#include "sim/server/services/services.h"
 #include "sim/server/syncs/syncs.h"
 #include "sim/target/guarded.h"
 

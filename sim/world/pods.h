@@ -1,4 +1,4 @@
-/* Pods: the services of a Kubernetes manifest. The target runs their containers, and sim/script/compose decides when.
+/* Pods: the services of a Kubernetes manifest. The target runs their containers, and sim/script/kubernetes decides when.
  *
  * A machine stands for one ordinal of a StatefulSet, and for a node of its own. It is up while any container of its pod
  * runs. sim_member_start makes a new container: the first init container that has not succeeded, or else the main one. */
@@ -24,7 +24,7 @@ struct sim_pod_view {
 struct sim_pod_action {
     sim_machine_number machine;
     const char *group; /* "probes" or "hooks", */
-    const char *name;  /* and a key of that object in sim/kubernetes/kubernetes.h. */
+    const char *name;  /* and a key of that object in sim/deployment/kubernetes/kubernetes.h. */
     uint64_t timeout_ns;
     /* `outcome` says in words what has happened, such as "HTTP 503". */
     void (*done)(void *context, bool has_passed, const char *outcome);

@@ -50,7 +50,7 @@ struct sim_service_life {
 
 /* Returned texts are refusals, unless noted; NULL is none. */
 struct sim_service_host {
-    /* The services as JSON (see sim/script/compose/services.lua), or NULL without a Compose file. */
+    /* The services as JSON (see sim/script/deployment/services.lua), or NULL without a Compose file. */
     const char *(*describe)(const struct sim_target *target);
     /* Creates its machine, which sim_member_start then starts. */
     const char *(*create)(struct sim_world *world, const char *name, sim_machine_number *out);

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/base/random.h"
-#include "sim/compose/compose.h"
+#include "sim/deployment/compose/compose.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 """controllers.py PROGRAM DUMP [SEED]: compares the model of the controllers with Kubernetes' own.
 
 It draws manifests, reads them with the real reader, and lets controllers.lua draw events and apply them to
-sim/script/compose/controller.lua. It then starts etcd, kube-apiserver and kube-controller-manager on loopback, plays the
+sim/script/kubernetes/controller.lua. It then starts etcd, kube-apiserver and kube-controller-manager on loopback, plays the
 kubelet, and requires the same pods, endpoints and evictions after each event. No container runs.
 
 It needs FAULTLINE_DEEP, openssl, etcd (or FAULTLINE_ETCD), and conda-forge's kubernetes-server on PATH or in the folder
@@ -58,7 +58,7 @@ def run_model(program: str, dump: str, seed: int, manifests: list[list[Json]], f
         (folder / "manifest.yaml").write_text("\n---\n".join(json.dumps(item) for item in objects))
         containers.append(json.loads(subprocess.check_output([dump, str(folder / "manifest.yaml")])))
     (folder / "manifests.lua").write_text(f"return json.decode [==[{json.dumps(containers)}]==]\n")
-    shutil.copy(HERE.parents[1] / "sim/script/compose/controller.lua", folder)
+    shutil.copy(HERE.parents[1] / "sim/script/kubernetes/controller.lua", folder)
     shutil.copy(HERE / "controllers.lua", folder)
     output = subprocess.check_output([program, "replay", "controllers.lua", "--seed", str(seed), "-v"], cwd=folder,
                                      text=True)

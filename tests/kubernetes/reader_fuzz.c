@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/base/random.h"
-#include "sim/kubernetes/kubernetes.h"
+#include "sim/deployment/kubernetes/kubernetes.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/server_boot.h"
-#include "sim/script/compose/pods.h"
+#include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
 #include "sim/world/bootstrap.h"
 

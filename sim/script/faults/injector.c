@@ -3,7 +3,7 @@
 
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/member.h"
-#include "sim/script/compose/compose.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/fault_record.h"

@@ -4,12 +4,12 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/linux/control.h"
+#include "sim/server/containers/services.h"
 #include "sim/server/etcd/discovery.h"
+#include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/others.h"
 #include "sim/server/sdk/sdk.h"
-#include "sim/server/services/pods.h"
-#include "sim/server/services/services.h"
 
 #include <assert.h>
 #include <signal.h>

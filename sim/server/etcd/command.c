@@ -2,10 +2,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/server/containers/services.h"
 #include "sim/server/etcd/config/config.h"
 #include "sim/server/etcd/discovery.h"
 #include "sim/server/members/members.h"
-#include "sim/server/services/services.h"
 #include "sim/target/member_config.h"
 
 #include <errno.h>

@@ -10,15 +10,15 @@
  *     any           shown         shown
  *     undeclared    shown         taken for a job, unless it gave up after a restart
  *
- * Health checks and restart loops take time to observe, so sim/script/compose/services.lua has awaited those. */
+ * Health checks and restart loops take time to observe, so sim/script/deployment/services.lua has awaited those. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
-#include "sim/server/services/inside.h"
-#include "sim/server/services/networks.h"
-#include "sim/server/services/services.h"
+#include "sim/server/containers/inside.h"
+#include "sim/server/containers/networks.h"
+#include "sim/server/containers/services.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -21,9 +21,9 @@
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
+#include "sim/server/containers/services.h"
+#include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
-#include "sim/server/services/pods.h"
-#include "sim/server/services/services.h"
 #include "sim/world/application.h"
 #include "sim/world/steps/steps.h"
 

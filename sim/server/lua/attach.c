@@ -4,8 +4,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/lua/lua_driver.h"
 
+#include "sim/server/containers/inside.h"
 #include "sim/server/members/members.h"
-#include "sim/server/services/inside.h"
 
 #include <stdio.h>
 #include <stdlib.h>

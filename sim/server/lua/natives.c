@@ -11,7 +11,7 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/base/memory.h"
-#include "sim/server/services/services.h"
+#include "sim/server/containers/services.h"
 #include "sim/server/tls/stream.h"
 
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
-#include "sim/server/services/networks.h"
-#include "sim/server/services/services.h"
+#include "sim/server/containers/networks.h"
+#include "sim/server/containers/services.h"
 
 #include <inttypes.h>
 #include <stdio.h>

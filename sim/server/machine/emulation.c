@@ -4,8 +4,8 @@
 
 #include "sim/base/paced_mark.h"
 #include "sim/check/finding/cause.h"
-#include "sim/server/services/networks.h"
-#include "sim/server/services/services.h"
+#include "sim/server/containers/networks.h"
+#include "sim/server/containers/services.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/processes.h"
 

@@ -7,9 +7,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/names.h"
 
-#include "sim/server/services/networks.h"
-#include "sim/server/services/pods.h"
-#include "sim/server/services/services.h"
+#include "sim/server/containers/networks.h"
+#include "sim/server/containers/services.h"
+#include "sim/server/kubernetes/pods.h"
 #include "sim/server/state.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/processes.h"

@@ -4,9 +4,9 @@
 
 #include "sim/base/environment.h"
 #include "sim/server/apps/apps.h"
+#include "sim/server/containers/services.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/sdk/sdk.h"
-#include "sim/server/services/services.h"
 #include "sim/server/tls/certificates.h"
 
 #include <stdio.h>

@@ -4,8 +4,8 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/containers/services.h"
 #include "sim/server/others.h"
-#include "sim/server/services/services.h"
 
 #include <assert.h>
 #include <signal.h>

@@ -5,8 +5,8 @@
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/linux/inspect.h"
+#include "sim/server/containers/inside.h"
 #include "sim/server/host/mounts.h"
-#include "sim/server/services/inside.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -9,9 +9,9 @@
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
 #include "sim/linux/inspect.h"
+#include "sim/server/containers/inside.h"
+#include "sim/server/containers/networks.h"
 #include "sim/server/host/mounts.h"
-#include "sim/server/services/inside.h"
-#include "sim/server/services/networks.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
-#include "sim/server/services/inside.h"
+#include "sim/server/containers/inside.h"
 
 #include <assert.h>
 #include <inttypes.h>

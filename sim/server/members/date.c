@@ -6,7 +6,7 @@
 #define _GNU_SOURCE
 #include "sim/server/members/members.h"
 
-#include "sim/server/services/inside.h"
+#include "sim/server/containers/inside.h"
 #include "sim/server/tls/entropy.h"
 #include "sim/world/date.h"
 

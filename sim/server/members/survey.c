@@ -9,8 +9,8 @@
 #include "sim/base/budget.h"
 #include "sim/base/memory.h"
 #include "sim/linux/contacts.h"
+#include "sim/server/containers/inside.h"
 #include "sim/server/host/functions.h"
-#include "sim/server/services/inside.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 
 #include "sim/base/environment.h"
 #include "sim/check/finding/finding.h"
-#include "sim/server/services/services.h"
+#include "sim/server/containers/services.h"
 #include "sim/world/application.h"
 
 #include <jansson.h>

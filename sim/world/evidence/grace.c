@@ -1,6 +1,6 @@
 /* The final healing ends all applications, so one that the scenario has just stopped or restarted would have no time
  * to fail. The run therefore continues until the first has exited and the second has stayed up, for SIM_GRACE_NS at
- * most. sim/script/compose/services.lua awaits the restarts of services. */
+ * most. sim/script/deployment/services.lua awaits the restarts of services. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/evidence/grace.h"
 

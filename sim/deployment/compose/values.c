@@ -1,0 +1,230 @@
+/* The kinds of values that a Compose file has. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/deployment/compose/inside.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+static const char *const kind_names[] = {"nothing", "text", "a list", "a map"};
+
+static void check_kind(struct compose_reader *reader, const struct compose_node *node, enum compose_kind kind,
+                       const char *key)
+{
+    if (node->kind != kind) {
+        compose_fail(reader, node->line, "%.100s: found %s, expected %s", key, kind_names[node->kind],
+                     kind_names[kind]);
+    }
+}
+
+bool compose_is_among(const char *word, const char *list)
+{
+    for (size_t size; *list != '\0'; list += size + (list[size] == ' ')) {
+        size = strcspn(list, " ");
+        if (strncmp(list, word, size) == 0 && word[size] == '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *compose_text(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    check_kind(reader, node, COMPOSE_TEXT, key);
+    reader->dotenv = compose_source_at(reader, node->line)->dotenv;
+    return node->is_literal ? node->text : compose_interpolate(reader, node->line, node->text, NULL);
+}
+
+bool compose_boolean(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    const char *text = node ? compose_text(reader, node, key) : "false";
+    char *lower = compose_format(reader, "%s", text);
+    for (char *at = lower; *at != '\0'; at++) {
+        *at = (char)tolower((unsigned char)*at);
+    }
+    bool is_true = compose_is_among(lower, "true y yes on");
+    if (node && !is_true && !compose_is_among(lower, "false n no off")) {
+        compose_fail(reader, node->line, "%s: found \"%.60s\", expected true or false", key, text);
+    }
+    return is_true;
+}
+
+json_t *compose_count(struct compose_reader *reader, uint32_t line, const char *text, const char *key)
+{
+    size_t size = strspn(text, "0123456789");
+    if (size == 0 || size > 9 || text[size] != '\0') {
+        compose_fail(reader, line, "%s: found \"%.60s\", expected a whole number", key, text);
+    }
+    return compose_own(reader, json_integer(strtol(text, NULL, 10)));
+}
+
+/* Go's notation, as in "1m30s", with days and weeks. */
+json_t *compose_seconds(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    static const struct {
+        const char *name;
+        double seconds;
+    } units[] = {{"ns", 1e-9}, {"us", 1e-6}, {"µs", 1e-6}, {"μs", 1e-6}, {"ms", 1e-3},
+                 {"s", 1},     {"m", 60},    {"h", 3600},  {"d", 86400}, {"w", 604800}};
+    enum { UNIT_COUNT = sizeof units / sizeof units[0], DIGITS_MAX = 12 };
+    const char *text = compose_text(reader, node, key);
+    text += text[0] == '+';
+    double sum = 0;
+    for (const char *at = text; strcmp(text, "0") != 0 && (at == text || *at != '\0');) {
+        size_t size = strspn(at, "0123456789.");
+        size_t unit = 0;
+        while (unit < UNIT_COUNT && strncmp(at + size, units[unit].name, strlen(units[unit].name)) != 0) {
+            unit++;
+        }
+        if (size == 0 || size > DIGITS_MAX || unit == UNIT_COUNT) {
+            compose_fail(reader, node->line, "%s: found \"%.60s\", expected a duration such as 1m30s", key,
+                         text);
+        }
+        sum += strtod(at, NULL) * units[unit].seconds;
+        at += size + strlen(units[unit].name);
+    }
+    return compose_own(reader, json_real(sum));
+}
+
+const struct compose_item *compose_items(struct compose_reader *reader, const struct compose_node *node,
+                                         enum compose_kind kind, const char *key)
+{
+    if (!node || node->kind == COMPOSE_NULL) {
+        return NULL;
+    }
+    check_kind(reader, node, kind, key);
+    return node->items;
+}
+
+json_t *compose_texts(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    json_t *list = compose_own(reader, json_array());
+    const struct compose_item one = {.value = node};
+    const struct compose_item *item =
+        node && node->kind == COMPOSE_TEXT ? &one : compose_items(reader, node, COMPOSE_LIST, key);
+    for (; item; item = item->next) {
+        (void)json_array_append(list, compose_string(reader, item->value->line,
+                                                     compose_text(reader, item->value, key)));
+    }
+    return list;
+}
+
+/* Compose runs no shell for such a string, and silently drops everything from the first operator on. */
+json_t *compose_words(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    if (node->kind != COMPOSE_TEXT) {
+        return compose_texts(reader, node, key);
+    }
+    json_t *list = compose_own(reader, json_array());
+    const char *at = compose_text(reader, node, key);
+    char *word = compose_allocate(reader, strlen(at) + 1);
+    while (*(at += strspn(at, " \t\r\n")) != '\0') {
+        size_t size = 0;
+        char quote = '\0';
+        for (; *at != '\0' && (quote != '\0' || !strchr(" \t\r\n", *at)); at++) {
+            if (*at == '\\' && quote != '\'' && at[1] != '\0') {
+                word[size++] = *++at;
+            } else if (quote != '\0' ? *at == quote : *at == '"' || *at == '\'') {
+                quote = (char)(quote != '\0' ? '\0' : *at);
+            } else if (quote == '\0' && strchr(";&|<>", *at)) {
+                compose_fail(reader, node->line,
+                             "%s: found \"%c\", but no shell runs this line; use sh -c '…'", key, *at);
+            } else {
+                word[size++] = *at;
+            }
+        }
+        if (quote != '\0') {
+            compose_fail(reader, node->line, "%s: found no closing quote", key);
+        }
+        word[size] = '\0';
+        (void)json_array_append(list, compose_string(reader, node->line, word));
+    }
+    return list;
+}
+
+json_t *compose_pairs(struct compose_reader *reader, const struct compose_node *node, const char *key)
+{
+    json_t *pairs = compose_own(reader, json_object());
+    enum compose_kind kind = node && node->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
+    for (const struct compose_item *item = compose_items(reader, node, kind, key); item; item = item->next) {
+        const char *name = item->key;
+        const char *value =
+            name && item->value->kind == COMPOSE_NULL ? NULL : compose_scalar(reader, item->value, key);
+        if (!name) {
+            name = compose_format(reader, "%.*s", (int)strcspn(value, "="), value);
+            value = value[strlen(name)] == '=' ? value + strlen(name) + 1 : NULL;
+        }
+        if (name[0] == '\0' || strchr(name, '=')) {
+            compose_fail(reader, item->line, "%s: found \"%.60s\", expected a name", key, name);
+        }
+        (void)json_object_set(pairs, name, value ? compose_string(reader, item->line, value) : json_null());
+    }
+    return pairs;
+}
+
+char *compose_split(char *text, char separator)
+{
+    char *at = strchr(text, separator);
+    if (at) {
+        *at++ = '\0';
+    }
+    return at;
+}
+
+const char *compose_text_at(struct compose_reader *reader, const struct compose_node *map, const char *key)
+{
+    const struct compose_node *node = compose_get(map, key);
+    return node ? compose_text(reader, node, key) : NULL;
+}
+
+json_t *compose_host_name(struct compose_reader *reader, uint32_t line, const char *name)
+{
+    enum { NAME_BYTES_MAX = 63 };
+    size_t size = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+    if (size == 0 || size > NAME_BYTES_MAX || name[size] != '\0') {
+        compose_fail(reader, line,
+                     "found \"%.100s\", expected a name of at most %d letters, digits and . _ -", name,
+                     NAME_BYTES_MAX);
+    }
+    return compose_string(reader, line, name);
+}
+
+const char *compose_short_or_long(struct compose_reader *reader, const struct compose_node *node,
+                                  const char *section, const char *key)
+{
+    if (node->kind != COMPOSE_MAP) {
+        return compose_text(reader, node, section);
+    }
+    compose_check_keys(reader, node, section, section);
+    const char *text = compose_text_at(reader, node, key);
+    if (!text) {
+        compose_fail(reader, node->line, "%s: expected a %s", section, key);
+    }
+    return text;
+}
+
+struct compose_item *compose_one_or_more(struct compose_reader *reader, const struct compose_node *node)
+{
+    struct compose_item *items = NULL;
+    if (node && node->kind == COMPOSE_LIST) {
+        items = node->items;
+    } else if (node) {
+        (void)compose_append(reader, &items, (struct compose_item){.line = node->line, .value = node});
+    }
+    return items;
+}
+
+bool compose_is_external(struct compose_reader *reader, const struct compose_node *declared)
+{
+    const struct compose_node *node = compose_get(declared, "external");
+    return node && (node->kind == COMPOSE_MAP || compose_boolean(reader, node, "external"));
+}
+
+const char *compose_declared_name(struct compose_reader *reader, const struct compose_node *declared,
+                                  const char *key)
+{
+    const char *name = compose_text_at(reader, declared, "name");
+    if (!name) {
+        name = compose_text_at(reader, compose_get(declared, "external"), "name");
+    }
+    return !name && compose_is_external(reader, declared) ? key : name;
+}

@@ -1,0 +1,135 @@
+/* Scenarios whose members are the services of a Compose file.
+ *
+ * The file decides how many members there are and how each starts. A scenario runs unchanged if it leaves that alone,
+ * and does not apply otherwise: running it with other settings than it asks for would test something else. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/deployment/compose.h"
+
+#include "sim/script/kubernetes/pods.h"
+#include "sim/script/needs.h"
+#include "sim/script/value.h"
+#include "sim/world/application.h"
+#include "sim/world/services.h"
+
+#include <inttypes.h>
+#include <stddef.h>
+#include <string.h>
+
+static const struct option {
+    const char *name;
+    size_t offset;
+    size_t size;
+} cluster_options[] = {
+#define CLUSTER_OPTION(name, type, field, value, least, most, text)                                          \
+    {#name, offsetof(struct sim_cluster_options, field), sizeof((struct sim_cluster_options *)0)->field},
+#define MEMBER_OPTION CLUSTER_OPTION
+#include "sim/world/options.def"
+};
+
+static bool is_among(const char *name, const char *const *names)
+{
+    while (*names && strcmp(*names, name) != 0) {
+        names++;
+    }
+    return *names != NULL;
+}
+
+static const char *file_kind(lua_State *lua)
+{
+    return script_has_pods(script_target(lua)) ? "manifest" : "Compose file";
+}
+
+void script_deployment_check_options(lua_State *lua, const struct sim_cluster_options *options)
+{
+    static const char *const of_machines[] = {"thread_delay", "tcp_split", "socket_buffer", "ordered_names",
+                                              "strict_names", "date",      "memory",        NULL};
+    const struct sim_cluster_options *deployed = script_target(lua)->deployment;
+    bool has_pods = script_has_pods(script_target(lua));
+    if (options->members != deployed->members) {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %" PRIu32 " members, but the %s has %" PRIu32,
+                    options->members, file_kind(lua), deployed->members);
+    }
+    if (options->start_none && !has_pods) {
+        script_doom(lua, SCRIPT_INAPPLICABLE,
+                    "needs a bootstrap of its own, but the Compose file starts the members");
+    }
+    for (size_t i = 0; i < sizeof cluster_options / sizeof cluster_options[0]; i++) {
+        const struct option *option = &cluster_options[i];
+        bool is_start = option->offset == offsetof(struct sim_cluster_options, start_none);
+        if (!is_among(option->name, of_machines) && !is_start &&
+            memcmp((const char *)options + option->offset, (const char *)deployed + option->offset,
+                   option->size) != 0) {
+            script_doom(lua, SCRIPT_INAPPLICABLE, "needs another cluster.%s than the %s's", option->name,
+                        file_kind(lua));
+        }
+    }
+}
+
+void script_deployment_check_method(lua_State *lua, const char *class, const char *method)
+{
+    static const char *const of_cluster[] = {"add_member",     "remove_member",
+                                             "replace_member", "update_member",
+                                             "restore",        "force_new_cluster",
+                                             "bootstrap",      NULL};
+    static const char *const of_member[] = {"move", "certificate", NULL};
+    if ((strcmp(class, "cluster") == 0 && is_among(method, of_cluster)) ||
+        (strcmp(class, "member") == 0 && is_among(method, of_member))) {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %c:%s, but the %s decides how the members run", class[0],
+                    method, file_kind(lua));
+    }
+}
+
+static int after_run(lua_State *lua, int status, lua_KContext context)
+{
+    (void)lua;
+    (void)status;
+    (void)context;
+    return 0;
+}
+
+static int after_setup(lua_State *lua, int status, lua_KContext context)
+{
+    (void)status;
+    (void)context;
+    lua_pushvalue(lua, lua_upvalueindex(1));
+    lua_insert(lua, 1);
+    lua_callk(lua, lua_gettop(lua) - 1, 0, 0, after_run);
+    return 0;
+}
+
+/* Through the method, so that tape.lua can leave it out. */
+static int start_services(lua_State *lua)
+{
+    (void)lua_getfield(lua, 1, "compose");
+    lua_pushvalue(lua, 1);
+    lua_callk(lua, 1, 0, 0, after_setup);
+    return after_setup(lua, LUA_OK, 0);
+}
+
+void script_deployment_wrap(lua_State *lua)
+{
+    lua_pushcclosure(lua, start_services, 1);
+}
+
+int script_deployment_push(lua_State *lua)
+{
+    const struct sim_target *target = script_target(lua);
+    if (!target->deployment) {
+        lua_pushnil(lua);
+        return 1;
+    }
+    lua_newtable(lua);
+    lua_pushinteger(lua, target->deployment->members);
+    lua_setfield(lua, -2, "members");
+    script_push_ns(lua, target->apps->services->election_ns(target));
+    lua_setfield(lua, -2, "election");
+    script_push_ns(lua, target->deployment->election_ns);
+    lua_setfield(lua, -2, "E");
+    script_push_ns(lua, target->deployment->heartbeat_ns);
+    lua_setfield(lua, -2, "heartbeat");
+    lua_pushboolean(lua, target->deployment->pre_vote);
+    lua_setfield(lua, -2, "pre_vote");
+    lua_pushboolean(lua, script_has_pods(target));
+    lua_setfield(lua, -2, "has_pods");
+    return 1;
+}

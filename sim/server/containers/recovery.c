@@ -1,0 +1,137 @@
+/* What a service must recover to, and the facts from which sim/script/deployment/services.lua decides whether it has.
+ *
+ * Most Compose files declare no final state, but imply one. A service whose completion another awaits is a job. One
+ * with a health check of its own is a server. sim/server/exits/final.c decides the rest from the run. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/containers/inside.h"
+
+#include "sim/server/members/members.h"
+#include "sim/world/processes.h"
+
+#include <assert.h>
+
+static bool is_awaited_job(const struct server_project *project, const struct server_service *service)
+{
+    for (uint32_t slot = 0; slot < project->count; slot++) {
+        const json_t *list = json_object_get(project->services[slot].settings, "depends_on");
+        for (size_t i = 0; i < json_array_size(list); i++) {
+            const json_t *dependency = json_array_get(list, i);
+            if (strcmp(service_text(dependency, "service"), service->name) == 0 &&
+                strcmp(service_text(dependency, "condition"), "service_completed_successfully") == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void service_resolve_exits(const struct server_project *project, struct server_service *service,
+                           bool has_own_health)
+{
+    static const char *const states[SIM_FINAL_COUNT] = {SIM_FINAL_STATE_NAMES};
+    static const char *const kinds[SIM_DAMAGE_KIND_COUNT] = {SIM_DAMAGE_KIND_NAMES};
+    const json_t *declared = json_object_get(service->settings, "exits");
+    const json_t *statuses = json_object_get(declared, "stop");
+    const char *final = service_text(declared, "final");
+    struct sim_exit_messages *exits = &service->options.exits;
+    if (is_awaited_job(project, service)) {
+        exits->final = SIM_FINAL_COMPLETED;
+    } else if (has_own_health) {
+        exits->final = SIM_FINAL_RUNNING;
+    }
+    for (int state = 0; final && state < SIM_FINAL_COUNT; state++) {
+        if (strcmp(final, states[state]) == 0) {
+            exits->final = (enum sim_final_state)state;
+        }
+    }
+    for (size_t i = 0; i < json_array_size(statuses); i++) {
+        json_int_t status = json_integer_value(json_array_get(statuses, i));
+        assert(status >= 0 && status <= SIM_EXIT_STATUS_MAX);
+        exits->is_stop_status[status] = true;
+    }
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        const json_t *messages = json_object_get(declared, kinds[kind]);
+        for (size_t i = 0; i < json_array_size(messages); i++) {
+            server_arguments_add(&service->exit_messages[kind], "%s",
+                                 json_string_value(json_array_get(messages, i)));
+        }
+        exits->after[kind] = (const char *const *)service->exit_messages[kind].items;
+    }
+}
+
+static bool is_left_to_kubelet(const struct sim_machine *machine)
+{
+    const struct service_pod *pod = server_pod_of(machine);
+    return pod && pod->is_released && machine->is_powered;
+}
+
+bool service_was_ended(const struct sim_machine *machine)
+{
+    if (is_left_to_kubelet(machine)) {
+        return false;
+    }
+    if (server_pod_of(machine) && machine->has_started && !machine->is_powered) {
+        return true; /* The container may have ended before. */
+    }
+    return !machine->is_alive &&
+           (machine->killed_by != SIM_DOOM_NONE || machine->end == MEMBER_END_STOPPED || machine->is_leaving);
+}
+
+struct sim_service_life service_life(struct sim_world *world, sim_machine_number number)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    const struct server_node *node = machine->target_state;
+    struct sim_service_life life = {.expected = machine->as_app.options->exits.final};
+    if (node && machine->has_started) {
+        life.expected = server_expected_state(node);
+        life.uptime_ns =
+            (machine->is_alive ? world->now_ns : node->evidence.ended_ns) - node->evidence.started_ns;
+        life.interrupted_ns = node->history.interrupted_ns;
+        life.was_ended = service_was_ended(machine);
+        life.has_server = node->container && node->container->has_executed;
+        life.is_ready = node->status.is_ready;
+    }
+    return life;
+}
+
+static bool has_disk_fault(const struct sim_machine *machine)
+{
+    const struct sim_disk_behaviour *disk = sim_member_disk(machine->world, machine->number);
+    return disk->read_error_ppm > 0 || disk->write_error_ppm > 0 || disk->sync_error_ppm > 0 ||
+           disk->full_bytes > 0 ||
+           sim_disk_stalled_until(machine->disk, SIM_DISK_DATA) > machine->world->now_ns;
+}
+
+bool service_is_impaired(const struct sim_machine *machine)
+{
+    return machine->is_paused || (machine->is_alive && machine->slow_thousandths > SIM_USUAL_PACE) ||
+           has_disk_fault(machine);
+}
+
+static bool has_lossy_link(struct sim_world *world, const struct sim_machine *from)
+{
+    for (const struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
+        if (sim_has_link(world, from->number, to->number)) {
+            uint8_t slot = sim_link_of(world, from->number, to->number)->options;
+            if (slot > 0 && world->links[slot - 1].loss_ppm > 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool service_has_lasting_fault(struct sim_world *world)
+{
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (!machine->has_started || !(sim_is_member(machine) || machine->role == SIM_ROLE_APPLICATION)) {
+            continue;
+        }
+        if (service_was_ended(machine) || (machine->is_leaving && !is_left_to_kubelet(machine)) ||
+            service_is_impaired(machine) || has_lossy_link(world, machine)) {
+            return true;
+        }
+    }
+    return world->options.tolerance_exceeded || sim_is_name_fault(&world->name_fault) ||
+           !sim_is_network_whole(world);
+}
