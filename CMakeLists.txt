@@ -137,6 +137,7 @@ endfunction()
 
 add_subdirectory(core)
 add_subdirectory(sim)
+add_subdirectory(sim/yaml)
 add_subdirectory(sim/deployment)
 add_subdirectory(sim/image)
 add_subdirectory(sim/linux/inspect)

@@ -154,4 +154,4 @@ add_library(faultline_server STATIC
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(faultline_server PUBLIC faultline_image faultline_symbols faultline::sim
     PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA
-    PkgConfig::FAULTLINE_YAML)
+    faultline_yaml)

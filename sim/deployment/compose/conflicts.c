@@ -18,7 +18,7 @@ struct binding {
     unsigned long target;      /* The container's port for `first`. */
 };
 
-static const char *field_of(struct compose_reader *reader, const struct compose_node *map, const char *key,
+static const char *field_of(struct compose_reader *reader, const struct yaml_node *map, const char *key,
                             const char *usual)
 {
     const char *text = compose_text_at(reader, map, key);
@@ -35,7 +35,7 @@ static const char *take_last(struct compose_reader *reader, char *text)
 }
 
 /* Reads a map, or [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]. Returns false unless it fixes the host's ports. */
-static bool read_binding(const struct compose_service *service, const struct compose_node *node,
+static bool read_binding(const struct compose_service *service, const struct yaml_node *node,
                          struct binding *out)
 {
     struct compose_reader *reader = service->reader;
@@ -44,7 +44,7 @@ static bool read_binding(const struct compose_service *service, const struct com
     *out = (struct binding){.service = service,
                             .address = field_of(reader, node, "host_ip", ""),
                             .protocol = field_of(reader, node, "protocol", "tcp")};
-    if (node->kind == COMPOSE_TEXT) {
+    if (node->kind == YAML_TEXT) {
         char *text = compose_format(reader, "%s", compose_text(reader, node, "ports"));
         const char *protocol = compose_split(text, '/');
         out->protocol = protocol ? protocol : "tcp";
@@ -102,8 +102,8 @@ static size_t check_ports(const struct compose_service *service, struct binding 
     if (compose_is_among(field_of(reader, service->node, "network_mode", "bridge"), "host none")) {
         return count;
     }
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(service->node, "ports"), COMPOSE_LIST, "ports");
+    for (const struct yaml_item *item =
+             compose_items(reader, yaml_get(service->node, "ports"), YAML_LIST, "ports");
          item && count < BINDINGS_MAX; item = item->next) {
         struct binding *own = &bindings[count];
         if (!read_binding(service, item->value, own)) {
@@ -138,7 +138,7 @@ static void check_name(const struct compose_service *service, json_t *owners)
     }
     const char *owner = json_string_value(json_object_get(owners, name));
     if (owner) {
-        compose_refuse(service->reader, compose_get(service->node, "container_name")->line,
+        compose_refuse(service->reader, yaml_get(service->node, "container_name")->line,
                        "container_name: %s uses \"%s\", which %s already has; choose another",
                        service->entry->key, name, owner);
     } else {

@@ -31,9 +31,9 @@ static void check_chain(struct compose_reader *reader, const struct chain *chain
         if (strcmp(outer->name, chain->name) == 0) {
             compose_fail(reader, line, "%s: %.300s closes a cycle", key, chain->name);
         }
-        if (++depth > COMPOSE_DEPTH_MAX) {
+        if (++depth > YAML_DEPTH_MAX) {
             compose_fail(reader, line, "%s: found more than %d levels, which is the limit", key,
-                         COMPOSE_DEPTH_MAX);
+                         YAML_DEPTH_MAX);
         }
     }
 }
@@ -74,8 +74,8 @@ uint32_t compose_add_source(struct compose_reader *reader, uint32_t line, struct
     return number;
 }
 
-static const struct compose_node *parse_source(struct compose_reader *reader, uint32_t line,
-                                               struct compose_source source)
+static const struct yaml_node *parse_source(struct compose_reader *reader, uint32_t line,
+                                            struct compose_source source)
 {
     uint32_t number = compose_add_source(reader, line, source);
     const char *text = compose_read_file(reader, source.path);
@@ -89,17 +89,17 @@ static const struct compose_node *parse_source(struct compose_reader *reader, ui
 }
 
 /* A copy of the map with another value for the key, or without the key. */
-static const struct compose_node *with(struct compose_reader *reader, const struct compose_node *map,
-                                       const char *key, const struct compose_node *value)
+static const struct yaml_node *with(struct compose_reader *reader, const struct yaml_node *map,
+                                    const char *key, const struct yaml_node *value)
 {
-    struct compose_node *copy = compose_new_node(reader, *map);
-    struct compose_item **end = &copy->items;
+    struct yaml_node *copy = compose_new_node(reader, *map);
+    struct yaml_item **end = &copy->items;
     *end = NULL;
-    for (const struct compose_item *item = map->items; item; item = item->next) {
+    for (const struct yaml_item *item = map->items; item; item = item->next) {
         if (strcmp(item->key, key) != 0) {
             end = compose_append(reader, end, *item);
         } else if (value) {
-            end = compose_append(reader, end, (struct compose_item){NULL, key, item->line, value});
+            end = compose_append(reader, end, (struct yaml_item){NULL, key, item->line, value});
         }
     }
     return copy;
@@ -107,10 +107,10 @@ static const struct compose_node *with(struct compose_reader *reader, const stru
 
 /* --- extends --- */
 
-static const struct compose_node *extend(struct compose_reader *reader, const struct compose_node *top,
-                                         const struct compose_node *service, const struct chain *outer)
+static const struct yaml_node *extend(struct compose_reader *reader, const struct yaml_node *top,
+                                      const struct yaml_node *service, const struct chain *outer)
 {
-    const struct compose_node *node = compose_get(service, "extends");
+    const struct yaml_node *node = yaml_get(service, "extends");
     if (!node) {
         return service;
     }
@@ -125,8 +125,8 @@ static const struct compose_node *extend(struct compose_reader *reader, const st
     const struct chain chain = {outer,
                                 compose_format(reader, "\"%s\" in %s", name, name_of(reader, source.path))};
     check_chain(reader, &chain, node->line, "extends");
-    const struct compose_node *base = compose_get(compose_get(top, "services"), name);
-    if (!base || base->kind != COMPOSE_MAP) {
+    const struct yaml_node *base = yaml_get(yaml_get(top, "services"), name);
+    if (!base || base->kind != YAML_MAP) {
         compose_fail(reader, node->line, "extends: found no service %.300s", chain.name);
     }
     return compose_merge(reader, extend(reader, top, base, &chain), with(reader, service, "extends", NULL),
@@ -134,30 +134,30 @@ static const struct compose_node *extend(struct compose_reader *reader, const st
 }
 
 /* `known` also has the included services. */
-static const struct compose_node *extend_all(struct compose_reader *reader, const struct compose_node *top,
-                                             const struct compose_node *known)
+static const struct yaml_node *extend_all(struct compose_reader *reader, const struct yaml_node *top,
+                                          const struct yaml_node *known)
 {
-    const struct compose_node *services = compose_get(top, "services");
+    const struct yaml_node *services = yaml_get(top, "services");
     if (!services) {
         return top;
     }
-    struct compose_node *copy = compose_new_node(reader, *services);
-    struct compose_item **end = &copy->items;
-    for (const struct compose_item *item = compose_items(reader, services, COMPOSE_MAP, "services"); item;
+    struct yaml_node *copy = compose_new_node(reader, *services);
+    struct yaml_item **end = &copy->items;
+    for (const struct yaml_item *item = compose_items(reader, services, YAML_MAP, "services"); item;
          item = item->next) {
         end = compose_append(reader, end,
-                             (struct compose_item){NULL, item->key, item->line,
-                                                   extend(reader, known, item->value, NULL)});
+                             (struct yaml_item){NULL, item->key, item->line,
+                                                extend(reader, known, item->value, NULL)});
     }
     return with(reader, top, "services", copy);
 }
 
 /* --- include --- */
 
-static const struct compose_node *load(struct compose_reader *reader, uint32_t line,
-                                       struct compose_source source, const struct chain *outer);
+static const struct yaml_node *load(struct compose_reader *reader, uint32_t line,
+                                    struct compose_source source, const struct chain *outer);
 
-static const char *path_at(struct compose_reader *reader, const struct compose_node *node)
+static const char *path_at(struct compose_reader *reader, const struct yaml_node *node)
 {
     const char *path = compose_text(reader, node, "include");
     if (strstr(path, "://") || strncmp(path, "git@", 4) == 0) {
@@ -166,11 +166,11 @@ static const char *path_at(struct compose_reader *reader, const struct compose_n
     return compose_host_path(reader, node->line, path);
 }
 
-static json_t *read_included_variables(struct compose_reader *reader, const struct compose_node *entry,
+static json_t *read_included_variables(struct compose_reader *reader, const struct yaml_node *entry,
                                        const char *folder)
 {
     json_t *variables = compose_own(reader, json_object());
-    const struct compose_item *item = compose_one_or_more(reader, compose_get(entry, "env_file"));
+    const struct yaml_item *item = compose_one_or_more(reader, yaml_get(entry, "env_file"));
     if (!item) {
         (void)compose_read_variables(reader,
                                      compose_host_path(reader, entry->line,
@@ -187,23 +187,23 @@ static json_t *read_included_variables(struct compose_reader *reader, const stru
     return variables;
 }
 
-static const struct compose_node *include(struct compose_reader *reader, const struct compose_node *entry,
-                                          const struct chain *chain)
+static const struct yaml_node *include(struct compose_reader *reader, const struct yaml_node *entry,
+                                       const struct chain *chain)
 {
-    const struct compose_node *paths = entry;
-    if (entry->kind == COMPOSE_MAP) {
+    const struct yaml_node *paths = entry;
+    if (entry->kind == YAML_MAP) {
         compose_check_keys(reader, entry, "include", "include");
-        paths = compose_get(entry, "path");
+        paths = yaml_get(entry, "path");
     }
-    const struct compose_item *item = compose_one_or_more(reader, paths);
+    const struct yaml_item *item = compose_one_or_more(reader, paths);
     if (!item) {
         compose_fail(reader, entry->line, "include: expected a path");
     }
-    const struct compose_node *folder = compose_get(entry, "project_directory");
+    const struct yaml_node *folder = yaml_get(entry, "project_directory");
     struct compose_source source = {.folder = folder ? path_at(reader, folder)
                                                      : folder_of(reader, path_at(reader, item->value))};
     source.dotenv = read_included_variables(reader, entry, source.folder);
-    const struct compose_node *top = NULL;
+    const struct yaml_node *top = NULL;
     for (; item; item = item->next) {
         source.path = path_at(reader, item->value);
         top = compose_merge(reader, top, load(reader, item->line, source, chain), "");
@@ -211,13 +211,12 @@ static const struct compose_node *include(struct compose_reader *reader, const s
     return top;
 }
 
-static const struct compose_node *resolve(struct compose_reader *reader, const struct compose_node *top,
-                                          const struct chain *chain)
+static const struct yaml_node *resolve(struct compose_reader *reader, const struct yaml_node *top,
+                                       const struct chain *chain)
 {
-    const struct compose_node *included = NULL;
+    const struct yaml_node *included = NULL;
     compose_check_keys(reader, top, "the top level", "top");
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(top, "include"), COMPOSE_LIST, "include");
+    for (const struct yaml_item *item = compose_items(reader, yaml_get(top, "include"), YAML_LIST, "include");
          item; item = item->next) {
         included = compose_merge(reader, included, include(reader, item->value, chain), "");
     }
@@ -225,8 +224,8 @@ static const struct compose_node *resolve(struct compose_reader *reader, const s
                          "");
 }
 
-static const struct compose_node *load(struct compose_reader *reader, uint32_t line,
-                                       struct compose_source source, const struct chain *outer)
+static const struct yaml_node *load(struct compose_reader *reader, uint32_t line,
+                                    struct compose_source source, const struct chain *outer)
 {
     const struct chain chain = {outer, name_of(reader, source.path)};
     check_chain(reader, &chain, line, "include");
@@ -248,7 +247,7 @@ size_t compose_first_path_size(const char *paths)
     return strlen(paths);
 }
 
-static void name_project(struct compose_reader *reader, const struct compose_node *declared)
+static void name_project(struct compose_reader *reader, const struct yaml_node *declared)
 {
     const char *given = compose_variable(reader, "COMPOSE_PROJECT_NAME");
     if (!given && declared) {
@@ -276,7 +275,7 @@ void compose_find_folder(struct compose_reader *reader)
     }
 }
 
-const struct compose_node *compose_load(struct compose_reader *reader)
+const struct yaml_node *compose_load(struct compose_reader *reader)
 {
     const char *paths = reader->options->path;
     compose_find_folder(reader);
@@ -286,23 +285,23 @@ const struct compose_node *compose_load(struct compose_reader *reader)
     reader->dotenv = source.dotenv;
 
     /* Any value may use the project's name, which the last file decides. */
-    struct compose_item *files = NULL;
-    struct compose_item **end = &files;
-    const struct compose_node *name = NULL;
+    struct yaml_item *files = NULL;
+    struct yaml_item **end = &files;
+    const struct yaml_node *name = NULL;
     do {
         size_t size = compose_first_path_size(paths);
         source.path = compose_format(reader, "%.*s", (int)size, paths);
-        const struct compose_node *file = parse_source(reader, 0, source);
-        end = compose_append(reader, end, (struct compose_item){.value = file});
-        if (compose_get(file, "name")) {
-            name = compose_get(file, "name");
+        const struct yaml_node *file = parse_source(reader, 0, source);
+        end = compose_append(reader, end, (struct yaml_item){.value = file});
+        if (yaml_get(file, "name")) {
+            name = yaml_get(file, "name");
         }
         paths += size;
     } while (*paths++ == ':');
     name_project(reader, name);
 
-    const struct compose_node *top = NULL;
-    for (const struct compose_item *file = files; file; file = file->next) {
+    const struct yaml_node *top = NULL;
+    for (const struct yaml_item *file = files; file; file = file->next) {
         const struct chain chain = {NULL, compose_source_at(reader, file->value->line)->name};
         top = compose_merge(reader, top, resolve(reader, file->value, &chain), "");
     }

@@ -102,16 +102,15 @@ static const struct rule *find_rule(const char *section, const char *key)
     return NULL;
 }
 
-static bool asks_for_nothing(const struct compose_node *value)
+static bool asks_for_nothing(const struct yaml_node *value)
 {
-    return value->kind == COMPOSE_TEXT ? strcmp(value->text, "false") == 0 : !value->items;
+    return value->kind == YAML_TEXT ? strcmp(value->text, "false") == 0 : !value->items;
 }
 
-void compose_check_keys(struct compose_reader *reader, const struct compose_node *map, const char *key,
+void compose_check_keys(struct compose_reader *reader, const struct yaml_node *map, const char *key,
                         const char *section)
 {
-    for (const struct compose_item *item = compose_items(reader, map, COMPOSE_MAP, key); item;
-         item = item->next) {
+    for (const struct yaml_item *item = compose_items(reader, map, YAML_MAP, key); item; item = item->next) {
         const struct rule *rule = find_rule(section, item->key);
         if (!rule && strncmp(item->key, "x-", 2) != 0) {
             compose_refuse(reader, item->line, "%.100s: the key \"%.100s\" is unknown or not supported", key,
@@ -129,10 +128,10 @@ void compose_check_keys(struct compose_reader *reader, const struct compose_node
     }
 }
 
-const struct compose_node *compose_section(struct compose_reader *reader, const struct compose_node *map,
-                                           const char *key)
+const struct yaml_node *compose_section(struct compose_reader *reader, const struct yaml_node *map,
+                                        const char *key)
 {
-    const struct compose_node *section = compose_get(map, key);
+    const struct yaml_node *section = yaml_get(map, key);
     compose_check_keys(reader, section, key, key);
     return section;
 }

@@ -83,7 +83,7 @@ void compose_try(compose_step step, const struct compose_service *service)
     run_step(step, service);
     memcpy(reader->failure, outer, sizeof outer);
     reader->path = path;
-    if (reader->used_bytes > COMPOSE_MEMORY_BYTES_MAX) { /* Every further step would fail too. */
+    if (reader->tree.used_bytes > COMPOSE_MEMORY_BYTES_MAX) { /* Every further step would fail too. */
         longjmp(reader->failure, 1);
     }
 }

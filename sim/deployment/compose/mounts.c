@@ -16,11 +16,10 @@ struct mount {
     uint32_t line;
 };
 
-const struct compose_item *compose_find_declared(struct compose_reader *reader,
-                                                 const struct compose_node *top, const char *section,
-                                                 const char *name, uint32_t line)
+const struct yaml_item *compose_find_declared(struct compose_reader *reader, const struct yaml_node *top,
+                                              const char *section, const char *name, uint32_t line)
 {
-    const struct compose_item *item = compose_items(reader, compose_get(top, section), COMPOSE_MAP, section);
+    const struct yaml_item *item = compose_items(reader, yaml_get(top, section), YAML_MAP, section);
     while (item && strcmp(item->key, name) != 0) {
         item = item->next;
     }
@@ -41,9 +40,9 @@ static json_t *parse_mode(struct compose_reader *reader, uint32_t line, const ch
 }
 
 /* Adds those of mode, uid and gid that the map has. A mode in quotes is octal. */
-static void read_attributes(struct compose_reader *reader, const struct compose_node *map, json_t *into)
+static void read_attributes(struct compose_reader *reader, const struct yaml_node *map, json_t *into)
 {
-    for (const struct compose_item *item = map ? map->items : NULL; item; item = item->next) {
+    for (const struct yaml_item *item = map ? map->items : NULL; item; item = item->next) {
         if (strcmp(item->key, "mode") == 0) {
             const char *text = compose_scalar(reader, item->value, "mode");
             (void)json_object_set(into, "mode",
@@ -72,7 +71,7 @@ static void read_tmpfs_options(struct compose_reader *reader, char *options, str
 }
 
 /* The local driver passes these to mount(2), so the volume may really be a bind or a tmpfs. */
-static void apply_driver_options(const struct compose_service *service, const struct compose_node *map,
+static void apply_driver_options(const struct compose_service *service, const struct yaml_node *map,
                                  struct mount *mount)
 {
     struct compose_reader *reader = service->reader;
@@ -101,10 +100,10 @@ static void apply_driver_options(const struct compose_service *service, const st
 static void resolve_volume(const struct compose_service *service, struct mount *mount)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_item *volume =
+    const struct yaml_item *volume =
         compose_find_declared(reader, service->top, "volumes", mount->source, mount->line);
-    const struct compose_node *driver = compose_get(volume->value, "driver");
-    const struct compose_node *options = compose_get(volume->value, "driver_opts");
+    const struct yaml_node *driver = yaml_get(volume->value, "driver");
+    const struct yaml_node *options = yaml_get(volume->value, "driver_opts");
     const char *name = compose_declared_name(reader, volume->value, volume->key);
     compose_check_keys(reader, volume->value, volume->key, "volume");
     if (driver && strcmp(compose_text(reader, driver, "driver"), "local") != 0) {
@@ -176,7 +175,7 @@ static void add(struct compose_reader *reader, json_t *list, const struct mount 
     compose_set_place(reader, out, mount->line);
 }
 
-static struct mount read_short(struct compose_reader *reader, const struct compose_node *node)
+static struct mount read_short(struct compose_reader *reader, const struct yaml_node *node)
 {
     char *source = compose_format(reader, "%s", compose_text(reader, node, "volumes"));
     char *target = compose_split(source, ':');
@@ -198,20 +197,18 @@ static struct mount read_short(struct compose_reader *reader, const struct compo
     return mount;
 }
 
-static struct mount read_long(struct compose_reader *reader, const struct compose_node *node)
+static struct mount read_long(struct compose_reader *reader, const struct yaml_node *node)
 {
     compose_check_keys(reader, node, "volumes", "mount");
-    compose_check_keys(reader, compose_get(node, "bind"), "bind", "mount.bind");
-    compose_check_keys(reader, compose_get(node, "volume"), "volume", "mount.volume");
-    compose_check_keys(reader, compose_get(node, "tmpfs"), "tmpfs", "mount.tmpfs");
+    compose_check_keys(reader, yaml_get(node, "bind"), "bind", "mount.bind");
+    compose_check_keys(reader, yaml_get(node, "volume"), "volume", "mount.volume");
+    compose_check_keys(reader, yaml_get(node, "tmpfs"), "tmpfs", "mount.tmpfs");
     struct mount mount = {.type = compose_text_at(reader, node, "type"),
                           .source = compose_text_at(reader, node, "source"),
                           .target = compose_text_at(reader, node, "target"),
-                          .is_read_only =
-                              compose_boolean(reader, compose_get(node, "read_only"), "read_only"),
+                          .is_read_only = compose_boolean(reader, yaml_get(node, "read_only"), "read_only"),
                           .is_not_copied =
-                              compose_boolean(reader, compose_get(compose_get(node, "volume"), "nocopy"),
-                                              "nocopy"),
+                              compose_boolean(reader, yaml_get(yaml_get(node, "volume"), "nocopy"), "nocopy"),
                           .line = node->line};
     if (!mount.type || !compose_is_among(mount.type, "volume bind tmpfs") || !mount.target ||
         (!mount.source && strcmp(mount.type, "bind") == 0)) {
@@ -219,14 +216,14 @@ static struct mount read_long(struct compose_reader *reader, const struct compos
                      "volumes: expected a type (volume, bind or tmpfs), a target, and a source for a bind");
     }
     mount.source = strcmp(mount.type, "tmpfs") == 0 ? NULL : mount.source;
-    const struct compose_node *creates = compose_get(compose_get(node, "bind"), "create_host_path");
+    const struct yaml_node *creates = yaml_get(yaml_get(node, "bind"), "create_host_path");
     mount.must_exist = creates && !compose_boolean(reader, creates, "create_host_path");
     mount.attributes = compose_own(reader, json_object());
-    read_attributes(reader, compose_get(node, "tmpfs"), mount.attributes);
+    read_attributes(reader, yaml_get(node, "tmpfs"), mount.attributes);
     return mount;
 }
 
-static const char *read_content(struct compose_reader *reader, const struct compose_item *declared)
+static const char *read_content(struct compose_reader *reader, const struct yaml_item *declared)
 {
     const char *variable = compose_text_at(reader, declared->value, "environment");
     const char *text =
@@ -247,13 +244,13 @@ static const char *read_content(struct compose_reader *reader, const struct comp
 static void add_file(const struct compose_service *service, const char *section, const char *folder)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *node = service->node;
-    const struct compose_item *declared =
+    const struct yaml_node *node = service->node;
+    const struct yaml_item *declared =
         compose_find_declared(reader, service->top, section,
                               compose_short_or_long(reader, node, "configs or secrets", "source"),
                               node->line);
     compose_check_keys(reader, declared->value, declared->key, "file");
-    const struct compose_node *file = compose_get(declared->value, "file");
+    const struct yaml_node *file = yaml_get(declared->value, "file");
     const char *target = compose_text_at(reader, node, "target");
     struct mount mount = {.type = "bind",
                           .target = target ? target : declared->key,
@@ -290,7 +287,7 @@ static void add_secret(const struct compose_service *service)
 static void add_volume(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    struct mount mount = (service->node->kind == COMPOSE_MAP ? read_long : read_short)(reader, service->node);
+    struct mount mount = (service->node->kind == YAML_MAP ? read_long : read_short)(reader, service->node);
     if (mount.source && strcmp(mount.type, "bind") == 0) {
         if (strcmp(basename(mount.source), "docker.sock") == 0) {
             compose_note(reader, mount.line, COMPOSE_NO_HOST, "docker.sock");
@@ -317,21 +314,20 @@ static void add_tmpfs(const struct compose_service *service)
 }
 
 /* The step gets the item as its `node`. */
-static void try_each(const struct compose_service *service, const struct compose_item *items,
-                     compose_step step)
+static void try_each(const struct compose_service *service, const struct yaml_item *items, compose_step step)
 {
     struct compose_service part = *service;
-    for (const struct compose_item *item = items; item; item = item->next) {
+    for (const struct yaml_item *item = items; item; item = item->next) {
         part.node = item->value;
         compose_try(step, &part);
     }
 }
 
 /* As between files, the last item for a target counts. */
-static const struct compose_item *list_at(const struct compose_service *service, const char *key)
+static const struct yaml_item *list_at(const struct compose_service *service, const char *key)
 {
-    const struct compose_item *items =
-        compose_items(service->reader, compose_get(service->node, key), COMPOSE_LIST, key);
+    const struct yaml_item *items =
+        compose_items(service->reader, yaml_get(service->node, key), YAML_LIST, key);
     return compose_last_mounts(service->reader, items, strcmp(key, "volumes") == 0);
 }
 
@@ -340,7 +336,7 @@ void compose_read_mounts(const struct compose_service *service)
     (void)compose_new_list(service, "mounts");
     (void)compose_new_list(service, "contents");
     try_each(service, list_at(service, "volumes"), add_volume);
-    try_each(service, compose_one_or_more(service->reader, compose_get(service->node, "tmpfs")), add_tmpfs);
+    try_each(service, compose_one_or_more(service->reader, yaml_get(service->node, "tmpfs")), add_tmpfs);
     try_each(service, list_at(service, "configs"), add_config);
     try_each(service, list_at(service, "secrets"), add_secret);
 }

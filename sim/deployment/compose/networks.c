@@ -25,8 +25,7 @@ static uint32_t parse_address(struct compose_reader *reader, uint32_t line, cons
     return address;
 }
 
-static struct subnet read_subnet(struct compose_reader *reader, const struct compose_node *node,
-                                 const char *key)
+static struct subnet read_subnet(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     char *text = compose_format(reader, "%s", compose_text(reader, node, key));
     const char *bits = compose_split(text, '/');
@@ -41,13 +40,13 @@ static struct subnet read_subnet(struct compose_reader *reader, const struct com
 }
 
 /* The network's first pool of IPv4 addresses that has `address`, or its very first if that is 0. */
-static const struct compose_node *find_pool(struct compose_reader *reader, const struct compose_node *network,
-                                            uint32_t address)
+static const struct yaml_node *find_pool(struct compose_reader *reader, const struct yaml_node *network,
+                                         uint32_t address)
 {
-    const struct compose_node *pools = compose_get(compose_section(reader, network, "ipam"), "config");
-    for (const struct compose_item *item = compose_items(reader, pools, COMPOSE_LIST, "config"); item;
+    const struct yaml_node *pools = yaml_get(compose_section(reader, network, "ipam"), "config");
+    for (const struct yaml_item *item = compose_items(reader, pools, YAML_LIST, "config"); item;
          item = item->next) {
-        const struct compose_node *node = compose_get(item->value, "subnet");
+        const struct yaml_node *node = yaml_get(item->value, "subnet");
         compose_check_keys(reader, item->value, "config", "pool");
         if (node && !strchr(compose_text(reader, node, "subnet"), ':')) {
             struct subnet subnet = read_subnet(reader, node, "subnet");
@@ -59,10 +58,10 @@ static const struct compose_node *find_pool(struct compose_reader *reader, const
     return NULL;
 }
 
-static void set_address(struct compose_reader *reader, json_t *attachment, const struct compose_node *pool,
+static void set_address(struct compose_reader *reader, json_t *attachment, const struct yaml_node *pool,
                         uint32_t address)
 {
-    const struct compose_node *subnet = compose_get(pool, "subnet");
+    const struct yaml_node *subnet = yaml_get(pool, "subnet");
     (void)json_object_set_new(attachment, "address", json_integer(address));
     if (subnet) {
         (void)json_object_set_new(attachment, "prefix",
@@ -81,13 +80,13 @@ static const char *reserve(struct compose_reader *reader, uint32_t address, cons
     return earlier;
 }
 
-static void read_fixed_address(const struct compose_service *service, const struct compose_node *network,
-                               const struct compose_node *node, json_t *attachment)
+static void read_fixed_address(const struct compose_service *service, const struct yaml_node *network,
+                               const struct yaml_node *node, json_t *attachment)
 {
     struct compose_reader *reader = service->reader;
     uint32_t address =
         parse_address(reader, node->line, compose_text(reader, node, "ipv4_address"), "ipv4_address");
-    const struct compose_node *pool = find_pool(reader, network, address);
+    const struct yaml_node *pool = find_pool(reader, network, address);
     const char *other = reserve(reader, address, service->entry->key);
     if (other) {
         compose_fail(reader, node->line, "%s and %s have the same ipv4_address", other, service->entry->key);
@@ -101,17 +100,17 @@ static void read_fixed_address(const struct compose_service *service, const stru
     set_address(reader, attachment, pool, address);
 }
 
-static void join(const struct compose_service *service, const char *key, const struct compose_node *settings,
+static void join(const struct compose_service *service, const char *key, const struct yaml_node *settings,
                  uint32_t line)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *network = compose_get(compose_get(service->top, "networks"), key);
+    const struct yaml_node *network = yaml_get(yaml_get(service->top, "networks"), key);
     if (strcmp(key, "default") != 0) {
         (void)compose_find_declared(reader, service->top, "networks", key, line);
     }
     compose_check_keys(reader, network, key, "network");
     compose_check_keys(reader, settings, "networks", "attachment");
-    json_t *aliases = compose_texts(reader, compose_get(settings, "aliases"), "aliases");
+    json_t *aliases = compose_texts(reader, yaml_get(settings, "aliases"), "aliases");
     for (size_t i = 0; i < json_array_size(aliases); i++) {
         (void)compose_host_name(reader, line, json_string_value(json_array_get(aliases, i)));
     }
@@ -119,18 +118,18 @@ static void join(const struct compose_service *service, const char *key, const s
     json_t *attachment = json_pack("{s:O, s:s*, s:O}", "key", compose_string(reader, line, key), "name", name,
                                    "aliases", aliases);
     (void)json_array_append_new(json_object_get(service->out, "networks"), attachment);
-    const struct compose_node *address = compose_get(settings, "ipv4_address");
+    const struct yaml_node *address = yaml_get(settings, "ipv4_address");
     if (address && compose_text(reader, address, "ipv4_address")[0] != '\0') {
         read_fixed_address(service, network, address, attachment);
     }
 }
 
-static void read_mode(const struct compose_service *service, const struct compose_node *node)
+static void read_mode(const struct compose_service *service, const struct yaml_node *node)
 {
     struct compose_reader *reader = service->reader;
     const char *mode = compose_text(reader, node, "network_mode");
-    const struct compose_item *first =
-        compose_items(reader, compose_get(service->top, "services"), COMPOSE_MAP, "services");
+    const struct yaml_item *first =
+        compose_items(reader, yaml_get(service->top, "services"), YAML_MAP, "services");
     bool is_alone =
         first && !first->next && json_integer_value(json_object_get(service->out, "replicas")) <= 1;
     if (compose_is_among(mode, "bridge default") || (strcmp(mode, "host") == 0 && is_alone)) {
@@ -148,10 +147,10 @@ static void read_mode(const struct compose_service *service, const struct compos
 void compose_read_networks(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *mode = compose_get(service->node, "network_mode");
-    const struct compose_node *networks = compose_get(service->node, "networks");
-    enum compose_kind kind = networks && networks->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
-    const struct compose_item *item = compose_items(reader, networks, kind, "networks");
+    const struct yaml_node *mode = yaml_get(service->node, "network_mode");
+    const struct yaml_node *networks = yaml_get(service->node, "networks");
+    enum yaml_kind kind = networks && networks->kind == YAML_LIST ? YAML_LIST : YAML_MAP;
+    const struct yaml_item *item = compose_items(reader, networks, kind, "networks");
     const json_t *list = compose_new_list(service, "networks");
     if (mode && compose_text(reader, mode, "network_mode")[0] != '\0') {
         if (item) {
@@ -174,17 +173,17 @@ void compose_read_networks(const struct compose_service *service)
     }
 }
 
-static uint32_t allocate(struct compose_reader *reader, const struct compose_node *pool)
+static uint32_t allocate(struct compose_reader *reader, const struct yaml_node *pool)
 {
-    const struct compose_node *narrower = compose_get(pool, "ip_range");
+    const struct yaml_node *narrower = yaml_get(pool, "ip_range");
     const char *gateway = compose_text_at(reader, pool, "gateway");
-    struct subnet subnet = read_subnet(reader, compose_get(pool, "subnet"), "subnet");
+    struct subnet subnet = read_subnet(reader, yaml_get(pool, "subnet"), "subnet");
     struct subnet range = narrower ? read_subnet(reader, narrower, "ip_range") : subnet;
     uint32_t address = range.first > subnet.first ? range.first : subnet.first + 1;
     (void)reserve(reader, gateway ? parse_address(reader, pool->line, gateway, "gateway") : address,
                   "gateway");
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(pool, "aux_addresses"), COMPOSE_MAP, "aux_addresses");
+    for (const struct yaml_item *item =
+             compose_items(reader, yaml_get(pool, "aux_addresses"), YAML_MAP, "aux_addresses");
          item; item = item->next) {
         (void)reserve(reader,
                       parse_address(reader, item->line, compose_text(reader, item->value, item->key),
@@ -205,8 +204,8 @@ void compose_assign_addresses(const struct compose_service *service)
     for (size_t i = 0; i < json_array_size(list); i++) {
         json_t *attachment = json_array_get(list, i);
         const char *key = json_string_value(json_object_get(attachment, "key"));
-        const struct compose_node *pool =
-            find_pool(service->reader, compose_get(compose_get(service->top, "networks"), key), 0);
+        const struct yaml_node *pool =
+            find_pool(service->reader, yaml_get(yaml_get(service->top, "networks"), key), 0);
         if (pool && !json_object_get(attachment, "address")) {
             set_address(service->reader, attachment, pool, allocate(service->reader, pool));
         }
@@ -231,10 +230,9 @@ static const char *read_host_address(struct compose_reader *reader, uint32_t lin
 void compose_read_hosts(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *node =
-        compose_hosts_as_list(reader, compose_get(service->node, "extra_hosts"));
+    const struct yaml_node *node = compose_hosts_as_list(reader, yaml_get(service->node, "extra_hosts"));
     json_t *lines = compose_new_list(service, "hosts");
-    for (const struct compose_item *item = compose_items(reader, node, COMPOSE_LIST, "extra_hosts"); item;
+    for (const struct yaml_item *item = compose_items(reader, node, YAML_LIST, "extra_hosts"); item;
          item = item->next) {
         char *rest = compose_format(reader, "%s", compose_text(reader, item->value, "extra_hosts"));
         const char *name = json_string_value(compose_host_name(reader, item->line, strsep(&rest, ":=")));

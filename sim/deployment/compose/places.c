@@ -23,10 +23,9 @@ static void add_place(struct compose_reader *reader, json_t *places, const char 
     compose_set_place(reader, place, line);
 }
 
-static void add_flags(struct compose_reader *reader, json_t *places, const struct compose_node *node)
+static void add_flags(struct compose_reader *reader, json_t *places, const struct yaml_node *node)
 {
-    for (const char *at = node->kind == COMPOSE_TEXT ? node->text : ""; *at != '\0';
-         at += strspn(at, SPACES)) {
+    for (const char *at = node->kind == YAML_TEXT ? node->text : ""; *at != '\0'; at += strspn(at, SPACES)) {
         if (*at == '-') {
             add_place(reader, places, at + strspn(at, "-"), node->line);
         }
@@ -35,30 +34,30 @@ static void add_flags(struct compose_reader *reader, json_t *places, const struc
 }
 
 /* An entry of a map, NAME=VALUE, or a manifest's {name, value}. */
-static void add_variable(struct compose_reader *reader, json_t *places, const struct compose_item *item)
+static void add_variable(struct compose_reader *reader, json_t *places, const struct yaml_item *item)
 {
-    const struct compose_node *name =
-        item->value->kind == COMPOSE_MAP ? compose_get(item->value, "name") : item->value;
+    const struct yaml_node *name =
+        item->value->kind == YAML_MAP ? yaml_get(item->value, "name") : item->value;
     if (item->key) {
         add_place(reader, places, item->key, item->line);
-    } else if (name && name->kind == COMPOSE_TEXT) {
+    } else if (name && name->kind == YAML_TEXT) {
         add_place(reader, places, name->text, item->line);
     }
 }
 
-void compose_place_settings(struct compose_reader *reader, const struct compose_node *container, json_t *out)
+void compose_place_settings(struct compose_reader *reader, const struct yaml_node *container, json_t *out)
 {
     json_t *places = json_object();
     (void)json_object_set_new(out, "setting_places", places);
-    for (const struct compose_item *entry = container->kind == COMPOSE_MAP ? container->items : NULL; entry;
+    for (const struct yaml_item *entry = container->kind == YAML_MAP ? container->items : NULL; entry;
          entry = entry->next) {
         if (compose_is_among(entry->key, "entrypoint command args")) {
             add_flags(reader, places, entry->value);
-            for (const struct compose_item *item = entry->value->items; item; item = item->next) {
+            for (const struct yaml_item *item = entry->value->items; item; item = item->next) {
                 add_flags(reader, places, item->value);
             }
         } else if (compose_is_among(entry->key, "environment env")) {
-            for (const struct compose_item *item = entry->value->items; item; item = item->next) {
+            for (const struct yaml_item *item = entry->value->items; item; item = item->next) {
                 add_variable(reader, places, item);
             }
         }

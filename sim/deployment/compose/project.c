@@ -18,9 +18,9 @@ static uint32_t line_of(const json_t *object)
     return (uint32_t)json_integer_value(json_object_get(object, "line"));
 }
 
-static bool is_enabled(struct compose_reader *reader, const struct compose_node *service)
+static bool is_enabled(struct compose_reader *reader, const struct yaml_node *service)
 {
-    const json_t *profiles = compose_texts(reader, compose_get(service, "profiles"), "profiles");
+    const json_t *profiles = compose_texts(reader, yaml_get(service, "profiles"), "profiles");
     reader->dotenv = reader->sources[COMPOSE_MAIN_SOURCE].dotenv;
     const char *active = json_array_size(profiles) > 0 ? compose_variable(reader, "COMPOSE_PROFILES") : "*";
     char *list = compose_format(reader, "%s", active ? active : "");
@@ -72,7 +72,7 @@ static void check_dependencies(struct compose_reader *reader, const json_t *serv
 static void add_replicas(const struct compose_service *service, json_t *containers)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_item *entry = service->entry;
+    const struct yaml_item *entry = service->entry;
     int count = compose_replica_count(service);
     for (int number = 1; number <= count; number++) {
         if (json_array_size(containers) == COMPOSE_SERVICES_MAX) {
@@ -118,12 +118,12 @@ static void depend_on_replicas(struct compose_reader *reader, const json_t *cont
 static json_t *read_project(struct compose_reader *reader, const void *context)
 {
     (void)context;
-    const struct compose_node *top = compose_load(reader);
+    const struct yaml_node *top = compose_load(reader);
     struct compose_service read[COMPOSE_SERVICES_MAX];
     json_t *services = compose_own(reader, json_array());
     size_t count = 0;
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(top, "services"), COMPOSE_MAP, "services");
+    for (const struct yaml_item *item =
+             compose_items(reader, yaml_get(top, "services"), YAML_MAP, "services");
          item; item = item->next) {
         if (!is_enabled(reader, item->value)) {
             continue;

@@ -3,7 +3,6 @@
 #include "sim/deployment/compose/inside.h"
 
 #include "sim/base/file_guard.h"
-#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,15 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-struct compose_block {
-    struct compose_block *next;
-    max_align_t bytes[];
-};
-
 static void charge(struct compose_reader *reader, size_t size)
 {
-    reader->used_bytes += size;
-    if (reader->used_bytes > COMPOSE_MEMORY_BYTES_MAX) {
+    reader->tree.used_bytes += size;
+    if (reader->tree.used_bytes > COMPOSE_MEMORY_BYTES_MAX) {
         compose_fail(reader, 0, "its variables and aliases expand to more than %d MiB, which is the limit",
                      COMPOSE_MEMORY_BYTES_MAX >> 20);
     }
@@ -29,11 +23,9 @@ static void charge(struct compose_reader *reader, size_t size)
 
 void *compose_allocate(struct compose_reader *reader, size_t size)
 {
-    charge(reader, size + sizeof(struct compose_block));
-    struct compose_block *block = sim_allocate(sizeof *block + size);
-    block->next = reader->blocks;
-    reader->blocks = block;
-    return block->bytes;
+    charge(reader, size); /* Before the memory is taken. */
+    reader->tree.used_bytes -= size;
+    return yaml_tree_allocate(&reader->tree, size);
 }
 
 char *compose_format(struct compose_reader *reader, const char *format, ...)
@@ -159,9 +151,40 @@ const char *compose_host_path(struct compose_reader *reader, uint32_t line, cons
 void compose_reader_release(struct compose_reader *reader)
 {
     json_decref(reader->values);
-    while (reader->blocks) {
-        struct compose_block *block = reader->blocks;
-        reader->blocks = block->next;
-        free(block);
+    yaml_tree_release(&reader->tree);
+}
+
+static const struct yaml_node *parse(struct compose_reader *reader, enum yaml_dialect dialect,
+                                     const char *bytes, size_t size, uint32_t first_line)
+{
+    const struct yaml_node *documents = yaml_tree_parse(&reader->tree, dialect, bytes, size, first_line);
+    if (!documents) {
+        compose_fail(reader, reader->tree.error_line, "%s", reader->tree.error);
     }
+    charge(reader, 0);
+    return documents;
+}
+
+const struct yaml_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source)
+{
+    const struct yaml_node *documents =
+        parse(reader, YAML_OF_COMPOSE, text, strlen(text), source << COMPOSE_LINE_BITS | 1);
+    const struct yaml_node *top = NULL;
+    if (!documents->items) {
+        compose_fail(reader, documents->line, "the file is empty");
+    }
+    for (const struct yaml_item *item = documents->items; item; item = item->next) {
+        top = compose_merge(reader, top, item->value, ""); /* A further document overrides. */
+    }
+    return top;
+}
+
+const struct yaml_node *compose_parse_documents(struct compose_reader *reader, const char *bytes, size_t size,
+                                                uint32_t first_line)
+{
+    const struct yaml_node *documents = parse(reader, YAML_OF_KUBECTL, bytes, size, first_line);
+    for (const struct yaml_item *item = reader->tree.repeats; item; item = item->next) {
+        compose_note(reader, item->line, "repeated keys, of which the last counts", item->key);
+    }
+    return documents;
 }

@@ -1,4 +1,4 @@
-/* YAML files as trees, with limits and messages: what the readers of Compose files and of manifests share. An error jumps
+/* Files, limits and messages: what the readers of Compose files and of manifests share. An error jumps
  * out of any function, so the reader owns all memory.
  *
  * A `line` here is a whole place: above COMPOSE_LINE_BITS it has the number of its source. Without one, it belongs to
@@ -8,6 +8,7 @@
 #define SIM_COMPOSE_READER_H
 
 #include "sim/deployment/compose/compose.h"
+#include "sim/yaml/tree.h"
 
 #include <setjmp.h>
 #include <stdint.h>
@@ -16,35 +17,9 @@
 enum {
     COMPOSE_FILE_BYTES_MAX = 1 << 20,
     COMPOSE_MEMORY_BYTES_MAX = 64 << 20, /* With variables and aliases expanded. */
-    COMPOSE_NODES_MAX = 100000,          /* With aliases expanded. */
-    COMPOSE_DEPTH_MAX = 64,
     COMPOSE_LINE_BITS = 21,
     COMPOSE_MAIN_SOURCE = 1,
     COMPOSE_SOURCES_MAX = 1000
-};
-
-enum compose_kind { COMPOSE_NULL, COMPOSE_TEXT, COMPOSE_LIST, COMPOSE_MAP };
-
-/* An item of a list, or an entry of a map. */
-struct compose_item {
-    struct compose_item *next;
-    const char *key;
-    uint32_t line;
-    const struct compose_node *value;
-};
-
-struct compose_node {
-    enum compose_kind kind;
-    uint32_t line;
-    const char *text; /* Before interpolation. */
-    struct compose_item *items;
-    uint64_t size;  /* Nodes in it, with aliases expanded. */
-    json_t *resets; /* NULL, or an object of the keys with the tag !reset, which are not among the items. */
-    bool is_reset;
-    bool is_listed;  /* Compose keeps this map as a list of NAME=VALUE, in which !reset finds no key. */
-    bool overrides;  /* It has the tag !override. */
-    bool is_plain;   /* Without quotes. */
-    bool is_literal; /* Interpolated already. */
 };
 
 /* One use of a YAML file. */
@@ -54,8 +29,6 @@ struct compose_source {
     const char *folder; /* Where its relative paths start. */
     json_t *dotenv;     /* From .env. */
 };
-
-struct compose_block;
 
 struct compose_reader {
     const struct compose_options *options;
@@ -72,9 +45,8 @@ struct compose_reader {
     json_t *dotenv_inputs;  /* For each name in the main .env, the outside variables that its value uses. */
     json_t *pending_inputs; /* Those of the line of that file that is being read, or NULL. */
 
-    json_t *values; /* Holds every JSON value until the end. */
-    struct compose_block *blocks;
-    size_t used_bytes;
+    json_t *values;        /* Holds every JSON value until the end. */
+    struct yaml_tree tree; /* Holds all other memory. */
     jmp_buf failure;
     json_t *refusals;       /* The keys are the messages. */
     json_t *notes;          /* By reason and subject. */
@@ -85,9 +57,9 @@ struct compose_reader {
 /* A service that is being read into `out`. */
 struct compose_service {
     struct compose_reader *reader;
-    const struct compose_node *top;
-    const struct compose_item *entry;
-    const struct compose_node *node;
+    const struct yaml_node *top;
+    const struct yaml_item *entry;
+    const struct yaml_node *node;
     json_t *out;
 };
 
@@ -117,7 +89,7 @@ void compose_set_place(struct compose_reader *reader, json_t *object, uint32_t p
 /* --- places.c --- */
 
 /* Sets `setting_places` from a service, or from a manifest's container. */
-void compose_place_settings(struct compose_reader *reader, const struct compose_node *container, json_t *out);
+void compose_place_settings(struct compose_reader *reader, const struct yaml_node *container, json_t *out);
 
 /* --- project.c --- */
 
@@ -142,16 +114,11 @@ char *compose_read_file(struct compose_reader *reader, const char *path);
 /* Makes a path of the host absolute and free of links. It need not exist, but must lie in an allowed folder. */
 const char *compose_host_path(struct compose_reader *reader, uint32_t line, const char *path);
 void compose_reader_release(struct compose_reader *reader);
-
-/* --- yaml.c --- */
-
-const struct compose_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source);
+const struct yaml_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source);
 /* Returns a list of the documents, as kubectl reads them: in UTF-8 or UTF-16, without variables, and with the last value of
  * a repeated key. */
-const struct compose_node *compose_parse_documents(struct compose_reader *reader, const char *bytes,
-                                                   size_t size, uint32_t first_line);
-/* NULL if the entry is missing or null, or `map` is. */
-const struct compose_node *compose_get(const struct compose_node *map, const char *key);
+const struct yaml_node *compose_parse_documents(struct compose_reader *reader, const char *bytes, size_t size,
+                                                uint32_t first_line);
 
 /* --- files.c, merge.c --- */
 
@@ -159,14 +126,14 @@ const struct compose_node *compose_get(const struct compose_node *map, const cha
 void compose_find_folder(struct compose_reader *reader);
 /* Returns its number. `line` is where another file names it, or 0. */
 uint32_t compose_add_source(struct compose_reader *reader, uint32_t line, struct compose_source source);
-struct compose_node *compose_new_node(struct compose_reader *reader, struct compose_node from);
+struct yaml_node *compose_new_node(struct compose_reader *reader, struct yaml_node from);
 
 /* --- values.c, scalars.c --- */
 
 /* Is the word in the list, which is separated by spaces? */
 bool compose_is_among(const char *word, const char *list);
 /* The canonical form of an unquoted number, or NULL for any other node. */
-const char *compose_number(struct compose_reader *reader, const struct compose_node *node);
+const char *compose_number(struct compose_reader *reader, const struct yaml_node *node);
 /* Cuts the text at the first separator. Returns what follows it, or NULL. */
 char *compose_split(char *text, char separator);
 

@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 
 /* Docker's notation, as in "1.5g" or "512MiB". All units are powers of 1024, and 0 or -1 means no limit. */
-static json_int_t read_bytes(struct compose_reader *reader, const struct compose_node *node, const char *key)
+static json_int_t read_bytes(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     static const char units[] = "kmgt";
     const char *text = compose_scalar(reader, node, key);
@@ -31,19 +31,18 @@ static json_int_t read_bytes(struct compose_reader *reader, const struct compose
     return (json_int_t)bytes;
 }
 
-static json_int_t read_count(struct compose_reader *reader, const struct compose_node *node, const char *key)
+static json_int_t read_count(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     return json_integer_value(compose_count(reader, node->line, compose_scalar(reader, node, key), key));
 }
 
 /* Sets `key` from the key of that name under `deploy`, or from its older form in the service itself. */
-static void read_either(const struct compose_service *service, const struct compose_node *section,
+static void read_either(const struct compose_service *service, const struct yaml_node *section,
                         const char *key, const char *older_key,
-                        json_int_t (*read)(struct compose_reader *, const struct compose_node *,
-                                           const char *))
+                        json_int_t (*read)(struct compose_reader *, const struct yaml_node *, const char *))
 {
-    const struct compose_node *newer = compose_get(section, key);
-    const struct compose_node *older = compose_get(service->node, older_key);
+    const struct yaml_node *newer = yaml_get(section, key);
+    const struct yaml_node *older = yaml_get(service->node, older_key);
     if (!newer && !older) {
         return;
     }
@@ -64,7 +63,7 @@ void compose_read_replicas(const struct compose_service *service)
 {
     read_either(service, compose_section(service->reader, service->node, "deploy"), "replicas", "scale",
                 read_count);
-    const struct compose_node *name = compose_get(service->node, "container_name");
+    const struct yaml_node *name = yaml_get(service->node, "container_name");
     if (name && compose_replica_count(service) > 1) {
         compose_fail(service->reader, name->line, "container_name: replicas cannot share a name");
     }
@@ -73,18 +72,18 @@ void compose_read_replicas(const struct compose_service *service)
 void compose_read_memory(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *resources =
-        compose_section(reader, compose_get(service->node, "deploy"), "resources");
+    const struct yaml_node *resources =
+        compose_section(reader, yaml_get(service->node, "deploy"), "resources");
     (void)compose_section(reader, resources, "reservations");
     read_either(service, compose_section(reader, resources, "limits"), "memory", "mem_limit", read_bytes);
 }
 
-static json_int_t read_limit(struct compose_reader *reader, const struct compose_item *item, const char *side)
+static json_int_t read_limit(struct compose_reader *reader, const struct yaml_item *item, const char *side)
 {
-    const struct compose_node *node = item->value;
-    if (node->kind == COMPOSE_MAP) {
+    const struct yaml_node *node = item->value;
+    if (node->kind == YAML_MAP) {
         compose_check_keys(reader, node, item->key, "ulimit");
-        node = compose_get(node, side);
+        node = yaml_get(node, side);
     }
     const char *text = node ? compose_scalar(reader, node, item->key) : "";
     char *end;
@@ -109,8 +108,8 @@ void compose_read_ulimits(const struct compose_service *service)
     enum { NAME_COUNT = sizeof names / sizeof names[0] };
     struct compose_reader *reader = service->reader;
     json_t *list = compose_new_list(service, "ulimits");
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(service->node, "ulimits"), COMPOSE_MAP, "ulimits");
+    for (const struct yaml_item *item =
+             compose_items(reader, yaml_get(service->node, "ulimits"), YAML_MAP, "ulimits");
          item; item = item->next) {
         int resource = 0;
         while (resource < NAME_COUNT && strcmp(names[resource], item->key) != 0) {
@@ -137,8 +136,8 @@ void compose_read_ulimits(const struct compose_service *service)
 void compose_check_isolation(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    for (const struct compose_item *item = service->node->items; item; item = item->next) {
-        if (!compose_is_among(item->key, "ipc pid runtime") || item->value->kind == COMPOSE_NULL) {
+    for (const struct yaml_item *item = service->node->items; item; item = item->next) {
+        if (!compose_is_among(item->key, "ipc pid runtime") || item->value->kind == YAML_NULL) {
             continue;
         }
         const char *value = compose_text(reader, item->value, item->key);

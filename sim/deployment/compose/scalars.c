@@ -49,10 +49,10 @@ static const char *as_real(struct compose_reader *reader, const char *text)
     return compose_format(reader, "%.*f", decimals > exponent ? decimals - exponent : 0, number);
 }
 
-const char *compose_number(struct compose_reader *reader, const struct compose_node *node)
+const char *compose_number(struct compose_reader *reader, const struct yaml_node *node)
 {
     const char *text = node->text;
-    if (node->kind != COMPOSE_TEXT || !node->is_plain || text[0] == '_') {
+    if (node->kind != YAML_TEXT || !node->is_plain || text[0] == '_') {
         return NULL;
     }
     char *bare = compose_allocate(reader, strlen(text) + 1);
@@ -65,7 +65,7 @@ const char *compose_number(struct compose_reader *reader, const struct compose_n
     return number ? number : as_real(reader, bare);
 }
 
-const char *compose_scalar(struct compose_reader *reader, const struct compose_node *node, const char *key)
+const char *compose_scalar(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     const char *text = compose_text(reader, node, key);
     if (!node->is_plain || strchr(node->text, '$')) {

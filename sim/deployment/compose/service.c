@@ -16,7 +16,7 @@ json_t *compose_new_list(const struct compose_service *service, const char *key)
     return list;
 }
 
-static json_t *read_string(const struct compose_service *service, const struct compose_node *node,
+static json_t *read_string(const struct compose_service *service, const struct yaml_node *node,
                            const char *key)
 {
     return compose_string(service->reader, node->line, compose_text(service->reader, node, key));
@@ -27,33 +27,31 @@ static void read_process(const struct compose_service *service)
     static const char *const texts[] = {"image", "user", "working_dir", "stop_signal"};
     static const char *const commands[] = {"entrypoint", "command"};
     struct compose_reader *reader = service->reader;
-    const struct compose_node *node;
+    const struct yaml_node *node;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if ((node = compose_get(service->node, texts[i])) &&
-            compose_text(reader, node, texts[i])[0] != '\0') {
+        if ((node = yaml_get(service->node, texts[i])) && compose_text(reader, node, texts[i])[0] != '\0') {
             set(service, texts[i], read_string(service, node, texts[i]));
         }
     }
     for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
-        if ((node = compose_get(service->node, commands[i]))) {
+        if ((node = yaml_get(service->node, commands[i]))) {
             set(service, commands[i], compose_words(reader, node, commands[i]));
         }
     }
-    if ((node = compose_get(service->node, "stop_grace_period"))) {
+    if ((node = yaml_get(service->node, "stop_grace_period"))) {
         set(service, "stop_grace_period", compose_seconds(reader, node, "stop_grace_period"));
     }
-    set(service, "groups", compose_texts(reader, compose_get(service->node, "group_add"), "group_add"));
+    set(service, "groups", compose_texts(reader, yaml_get(service->node, "group_add"), "group_add"));
     set(service, "read_only",
-        json_boolean(compose_boolean(reader, compose_get(service->node, "read_only"), "read_only")));
-    (void)compose_boolean(reader, compose_get(service->node, "init"),
-                          "init"); /* Orphans are always reaped. */
+        json_boolean(compose_boolean(reader, yaml_get(service->node, "read_only"), "read_only")));
+    (void)compose_boolean(reader, yaml_get(service->node, "init"), "init"); /* Orphans are always reaped. */
 }
 
-static void read_environment_file(const struct compose_service *service, const struct compose_node *node,
+static void read_environment_file(const struct compose_service *service, const struct yaml_node *node,
                                   json_t *into)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *required = compose_get(node, "required");
+    const struct yaml_node *required = yaml_get(node, "required");
     const char *path = compose_short_or_long(reader, node, "env_file", "path");
     const char *format = compose_text_at(reader, node, "format");
     if (format && strcmp(format, "raw") != 0) {
@@ -70,8 +68,7 @@ static void read_environment_file(const struct compose_service *service, const s
 static json_t *read_environment_files(const struct compose_service *service, const char *key)
 {
     json_t *all = compose_own(service->reader, json_object());
-    for (const struct compose_item *item =
-             compose_one_or_more(service->reader, compose_get(service->node, key));
+    for (const struct yaml_item *item = compose_one_or_more(service->reader, yaml_get(service->node, key));
          item; item = item->next) {
         read_environment_file(service, item->value, all);
     }
@@ -82,7 +79,7 @@ static void read_environment(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
     json_t *all = read_environment_files(service, "env_file");
-    json_t *given = compose_pairs(reader, compose_get(service->node, "environment"), "environment");
+    json_t *given = compose_pairs(reader, yaml_get(service->node, "environment"), "environment");
     reader->dotenv = compose_source_at(reader, service->entry->line)->dotenv;
     for (void *at = json_object_iter(given); at; at = json_object_iter_next(given, at)) {
         const char *name = json_object_iter_key(at);
@@ -98,8 +95,8 @@ static void read_health(const struct compose_service *service)
 {
     static const char *const times[] = {"interval", "timeout", "start_period", "start_interval"};
     struct compose_reader *reader = service->reader;
-    const struct compose_node *map = compose_get(service->node, "healthcheck");
-    const struct compose_node *node;
+    const struct yaml_node *map = yaml_get(service->node, "healthcheck");
+    const struct yaml_node *node;
     if (!map) {
         return;
     }
@@ -107,18 +104,18 @@ static void read_health(const struct compose_service *service)
     json_t *health = compose_own(reader, json_object());
     set(service, "health", health);
     for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
-        if ((node = compose_get(map, times[i]))) {
+        if ((node = yaml_get(map, times[i]))) {
             (void)json_object_set(health, times[i], compose_seconds(reader, node, times[i]));
         }
     }
-    if ((node = compose_get(map, "retries"))) {
+    if ((node = yaml_get(map, "retries"))) {
         (void)json_object_set(health, "retries",
                               compose_count(reader, node->line, compose_text(reader, node, "retries"),
                                             "retries"));
     }
-    if ((node = compose_get(map, "test"))) {
+    if ((node = yaml_get(map, "test"))) {
         json_t *test = compose_texts(reader, node, "test");
-        if (node->kind == COMPOSE_TEXT) {
+        if (node->kind == YAML_TEXT) {
             (void)json_array_insert_new(test, 0, json_string("CMD-SHELL"));
         }
         const char *kind = json_string_value(json_array_get(test, 0));
@@ -128,7 +125,7 @@ static void read_health(const struct compose_service *service)
         }
         (void)json_object_set(health, "test", test);
     }
-    if (compose_boolean(reader, compose_get(map, "disable"), "disable")) {
+    if (compose_boolean(reader, yaml_get(map, "disable"), "disable")) {
         (void)json_object_set_new(health, "test", json_pack("[s]", "NONE"));
     }
 }
@@ -136,13 +133,13 @@ static void read_health(const struct compose_service *service)
 static void read_dependencies(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *node = compose_get(service->node, "depends_on");
+    const struct yaml_node *node = yaml_get(service->node, "depends_on");
     json_t *list = compose_new_list(service, "depends_on");
-    enum compose_kind kind = node && node->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
-    for (const struct compose_item *item = compose_items(reader, node, kind, "depends_on"); item;
+    enum yaml_kind kind = node && node->kind == YAML_LIST ? YAML_LIST : YAML_MAP;
+    for (const struct yaml_item *item = compose_items(reader, node, kind, "depends_on"); item;
          item = item->next) {
-        const struct compose_node *given = compose_get(item->value, "condition");
-        const struct compose_node *required = compose_get(item->value, "required");
+        const struct yaml_node *given = yaml_get(item->value, "condition");
+        const struct yaml_node *required = yaml_get(item->value, "required");
         const char *condition = given ? compose_text(reader, given, "condition") : "service_started";
         /* `restart` concerns only the commands of Compose. */
         compose_check_keys(reader, item->key ? item->value : NULL, "depends_on", "depends_on");
@@ -162,8 +159,8 @@ static void read_dependencies(const struct compose_service *service)
     }
     json_t *links = compose_own(reader, json_object());
     set(service, "links", links);
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(service->node, "links"), COMPOSE_LIST, "links");
+    for (const struct yaml_item *item =
+             compose_items(reader, yaml_get(service->node, "links"), YAML_LIST, "links");
          item; item = item->next) {
         char *name = compose_format(reader, "%s", compose_text(reader, item->value, "links"));
         const char *alias = compose_split(name, ':');
@@ -179,7 +176,7 @@ static void read_restart(const struct compose_service *service)
 {
     static const char limited[] = "on-failure:";
     struct compose_reader *reader = service->reader;
-    const struct compose_node *node = compose_get(service->node, "restart");
+    const struct yaml_node *node = yaml_get(service->node, "restart");
     const char *policy = node ? compose_text(reader, node, "restart") : "no";
     if (policy[0] == '\0') {
         policy = "no";
@@ -200,8 +197,8 @@ static void read_restart(const struct compose_service *service)
 static void read_restart_policy(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *map =
-        compose_section(reader, compose_get(service->node, "deploy"), "restart_policy");
+    const struct yaml_node *map =
+        compose_section(reader, yaml_get(service->node, "deploy"), "restart_policy");
     if (!map) {
         return;
     }
@@ -225,11 +222,11 @@ static void read_hooks(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
     json_t *list = compose_new_list(service, "post_start");
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(service->node, "post_start"), COMPOSE_LIST, "post_start");
+    for (const struct yaml_item *item =
+             compose_items(reader, yaml_get(service->node, "post_start"), YAML_LIST, "post_start");
          item; item = item->next) {
         compose_check_keys(reader, item->value, "post_start", "post_start");
-        const struct compose_node *command = compose_get(item->value, "command");
+        const struct yaml_node *command = yaml_get(item->value, "command");
         json_t *words = command ? compose_words(reader, command, "command") : NULL;
         if (json_array_size(words) == 0) {
             compose_fail(reader, item->line, "post_start: expected a command");
@@ -247,7 +244,7 @@ static void read_names(const struct compose_service *service)
     struct compose_reader *reader = service->reader;
     json_t *names = compose_new_list(service, "names");
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        const struct compose_node *node = compose_get(service->node, keys[i]);
+        const struct yaml_node *node = yaml_get(service->node, keys[i]);
         if (node && compose_text(reader, node, keys[i])[0] != '\0') {
             json_t *name = compose_host_name(reader, node->line, compose_text(reader, node, keys[i]));
             (void)json_array_append(names, name);
@@ -264,7 +261,7 @@ static void read_exclusions(const struct compose_service *service, const char *k
                                         "com.antithesis.exclude.faults"};
     static const char *const kinds[] = {"network", "kill", "pause", "stop"};
     struct compose_reader *reader = service->reader;
-    const struct compose_node *node = compose_get(service->node, key);
+    const struct yaml_node *node = yaml_get(service->node, key);
     (void)json_object_update(pairs, compose_pairs(reader, node, key));
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         const char *at = json_string_value(json_object_get(pairs, names[i]));
@@ -285,7 +282,7 @@ static void read_exclusions(const struct compose_service *service, const char *k
     }
 }
 
-static json_t *read_stop_statuses(struct compose_reader *reader, const struct compose_node *node)
+static json_t *read_stop_statuses(struct compose_reader *reader, const struct yaml_node *node)
 {
     json_t *list = compose_texts(reader, node, "stop");
     for (size_t i = 0; i < json_array_size(list); i++) {
@@ -300,7 +297,7 @@ static json_t *read_stop_statuses(struct compose_reader *reader, const struct co
     return list;
 }
 
-static json_t *read_exit_messages(struct compose_reader *reader, const struct compose_item *item)
+static json_t *read_exit_messages(struct compose_reader *reader, const struct yaml_item *item)
 {
     json_t *list = compose_texts(reader, item->value, item->key);
     for (size_t i = 0; i < json_array_size(list); i++) {
@@ -317,15 +314,15 @@ static json_t *read_exit_messages(struct compose_reader *reader, const struct co
 static void read_exits(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *extension = compose_get(service->node, "x-faultline");
-    const struct compose_node *map = compose_get(extension, "exits");
+    const struct yaml_node *extension = yaml_get(service->node, "x-faultline");
+    const struct yaml_node *map = yaml_get(extension, "exits");
     if (!map) {
         return;
     }
     compose_check_keys(reader, map, "exits", "exits");
     json_t *exits = compose_own(reader, json_object());
     set(service, "exits", exits);
-    for (const struct compose_item *item = map->items; item; item = item->next) {
+    for (const struct yaml_item *item = map->items; item; item = item->next) {
         if (strcmp(item->key, "final") == 0) {
             const char *state = compose_text(reader, item->value, "final");
             if (!compose_is_among(state, "running completed any")) {
@@ -344,16 +341,16 @@ static void read_exits(const struct compose_service *service)
 static void read_membership(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_node *extension = compose_section(reader, service->node, "x-faultline");
-    const struct compose_node *member = compose_get(extension, "member");
-    const struct compose_node *client = compose_get(extension, "client");
+    const struct yaml_node *extension = compose_section(reader, service->node, "x-faultline");
+    const struct yaml_node *member = yaml_get(extension, "member");
+    const struct yaml_node *client = yaml_get(extension, "client");
     if (member) {
         set(service, "member", json_boolean(compose_boolean(reader, member, "member")));
     }
     if (client) {
         set(service, "client", compose_own(reader, json_object()));
     }
-    for (const struct compose_item *item = compose_items(reader, client, COMPOSE_MAP, "client"); item;
+    for (const struct yaml_item *item = compose_items(reader, client, YAML_MAP, "client"); item;
          item = item->next) {
         (void)json_object_set(json_object_get(service->out, "client"), item->key,
                               read_string(service, item->value, item->key));
@@ -377,12 +374,12 @@ static void read_labels(const struct compose_service *service)
 static void name_built_image(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const struct compose_item *entry = service->entry;
+    const struct yaml_item *entry = service->entry;
     const char *image = compose_text_at(reader, service->node, "image");
     if (image && image[0] != '\0') {
         return;
     }
-    if (!compose_get(service->node, "build")) {
+    if (!yaml_get(service->node, "build")) {
         compose_fail(reader, entry->line, "%s: found neither image nor build", entry->key);
     }
     set(service, "image",
@@ -393,7 +390,7 @@ static void list_places(const struct compose_service *service)
 {
     json_t *lines = compose_own(service->reader, json_object());
     json_t *files = compose_own(service->reader, json_object());
-    for (const struct compose_item *item = service->node->items; item; item = item->next) {
+    for (const struct yaml_item *item = service->node->items; item; item = item->next) {
         json_t *place = compose_own(service->reader, json_object());
         compose_set_place(service->reader, place, item->line);
         (void)json_object_set(lines, item->key, json_object_get(place, "line"));

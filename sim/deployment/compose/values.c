@@ -7,7 +7,7 @@
 
 static const char *const kind_names[] = {"nothing", "text", "a list", "a map"};
 
-static void check_kind(struct compose_reader *reader, const struct compose_node *node, enum compose_kind kind,
+static void check_kind(struct compose_reader *reader, const struct yaml_node *node, enum yaml_kind kind,
                        const char *key)
 {
     if (node->kind != kind) {
@@ -27,14 +27,14 @@ bool compose_is_among(const char *word, const char *list)
     return false;
 }
 
-const char *compose_text(struct compose_reader *reader, const struct compose_node *node, const char *key)
+const char *compose_text(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
-    check_kind(reader, node, COMPOSE_TEXT, key);
+    check_kind(reader, node, YAML_TEXT, key);
     reader->dotenv = compose_source_at(reader, node->line)->dotenv;
     return node->is_literal ? node->text : compose_interpolate(reader, node->line, node->text, NULL);
 }
 
-bool compose_boolean(struct compose_reader *reader, const struct compose_node *node, const char *key)
+bool compose_boolean(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     const char *text = node ? compose_text(reader, node, key) : "false";
     char *lower = compose_format(reader, "%s", text);
@@ -58,7 +58,7 @@ json_t *compose_count(struct compose_reader *reader, uint32_t line, const char *
 }
 
 /* Go's notation, as in "1m30s", with days and weeks. */
-json_t *compose_seconds(struct compose_reader *reader, const struct compose_node *node, const char *key)
+json_t *compose_seconds(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     static const struct {
         const char *name;
@@ -85,22 +85,22 @@ json_t *compose_seconds(struct compose_reader *reader, const struct compose_node
     return compose_own(reader, json_real(sum));
 }
 
-const struct compose_item *compose_items(struct compose_reader *reader, const struct compose_node *node,
-                                         enum compose_kind kind, const char *key)
+const struct yaml_item *compose_items(struct compose_reader *reader, const struct yaml_node *node,
+                                      enum yaml_kind kind, const char *key)
 {
-    if (!node || node->kind == COMPOSE_NULL) {
+    if (!node || node->kind == YAML_NULL) {
         return NULL;
     }
     check_kind(reader, node, kind, key);
     return node->items;
 }
 
-json_t *compose_texts(struct compose_reader *reader, const struct compose_node *node, const char *key)
+json_t *compose_texts(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     json_t *list = compose_own(reader, json_array());
-    const struct compose_item one = {.value = node};
-    const struct compose_item *item =
-        node && node->kind == COMPOSE_TEXT ? &one : compose_items(reader, node, COMPOSE_LIST, key);
+    const struct yaml_item one = {.value = node};
+    const struct yaml_item *item =
+        node && node->kind == YAML_TEXT ? &one : compose_items(reader, node, YAML_LIST, key);
     for (; item; item = item->next) {
         (void)json_array_append(list, compose_string(reader, item->value->line,
                                                      compose_text(reader, item->value, key)));
@@ -109,9 +109,9 @@ json_t *compose_texts(struct compose_reader *reader, const struct compose_node *
 }
 
 /* Compose runs no shell for such a string, and silently drops everything from the first operator on. */
-json_t *compose_words(struct compose_reader *reader, const struct compose_node *node, const char *key)
+json_t *compose_words(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
-    if (node->kind != COMPOSE_TEXT) {
+    if (node->kind != YAML_TEXT) {
         return compose_texts(reader, node, key);
     }
     json_t *list = compose_own(reader, json_array());
@@ -141,14 +141,14 @@ json_t *compose_words(struct compose_reader *reader, const struct compose_node *
     return list;
 }
 
-json_t *compose_pairs(struct compose_reader *reader, const struct compose_node *node, const char *key)
+json_t *compose_pairs(struct compose_reader *reader, const struct yaml_node *node, const char *key)
 {
     json_t *pairs = compose_own(reader, json_object());
-    enum compose_kind kind = node && node->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
-    for (const struct compose_item *item = compose_items(reader, node, kind, key); item; item = item->next) {
+    enum yaml_kind kind = node && node->kind == YAML_LIST ? YAML_LIST : YAML_MAP;
+    for (const struct yaml_item *item = compose_items(reader, node, kind, key); item; item = item->next) {
         const char *name = item->key;
         const char *value =
-            name && item->value->kind == COMPOSE_NULL ? NULL : compose_scalar(reader, item->value, key);
+            name && item->value->kind == YAML_NULL ? NULL : compose_scalar(reader, item->value, key);
         if (!name) {
             name = compose_format(reader, "%.*s", (int)strcspn(value, "="), value);
             value = value[strlen(name)] == '=' ? value + strlen(name) + 1 : NULL;
@@ -170,9 +170,9 @@ char *compose_split(char *text, char separator)
     return at;
 }
 
-const char *compose_text_at(struct compose_reader *reader, const struct compose_node *map, const char *key)
+const char *compose_text_at(struct compose_reader *reader, const struct yaml_node *map, const char *key)
 {
-    const struct compose_node *node = compose_get(map, key);
+    const struct yaml_node *node = yaml_get(map, key);
     return node ? compose_text(reader, node, key) : NULL;
 }
 
@@ -188,10 +188,10 @@ json_t *compose_host_name(struct compose_reader *reader, uint32_t line, const ch
     return compose_string(reader, line, name);
 }
 
-const char *compose_short_or_long(struct compose_reader *reader, const struct compose_node *node,
+const char *compose_short_or_long(struct compose_reader *reader, const struct yaml_node *node,
                                   const char *section, const char *key)
 {
-    if (node->kind != COMPOSE_MAP) {
+    if (node->kind != YAML_MAP) {
         return compose_text(reader, node, section);
     }
     compose_check_keys(reader, node, section, section);
@@ -202,29 +202,29 @@ const char *compose_short_or_long(struct compose_reader *reader, const struct co
     return text;
 }
 
-struct compose_item *compose_one_or_more(struct compose_reader *reader, const struct compose_node *node)
+struct yaml_item *compose_one_or_more(struct compose_reader *reader, const struct yaml_node *node)
 {
-    struct compose_item *items = NULL;
-    if (node && node->kind == COMPOSE_LIST) {
+    struct yaml_item *items = NULL;
+    if (node && node->kind == YAML_LIST) {
         items = node->items;
     } else if (node) {
-        (void)compose_append(reader, &items, (struct compose_item){.line = node->line, .value = node});
+        (void)compose_append(reader, &items, (struct yaml_item){.line = node->line, .value = node});
     }
     return items;
 }
 
-bool compose_is_external(struct compose_reader *reader, const struct compose_node *declared)
+bool compose_is_external(struct compose_reader *reader, const struct yaml_node *declared)
 {
-    const struct compose_node *node = compose_get(declared, "external");
-    return node && (node->kind == COMPOSE_MAP || compose_boolean(reader, node, "external"));
+    const struct yaml_node *node = yaml_get(declared, "external");
+    return node && (node->kind == YAML_MAP || compose_boolean(reader, node, "external"));
 }
 
-const char *compose_declared_name(struct compose_reader *reader, const struct compose_node *declared,
+const char *compose_declared_name(struct compose_reader *reader, const struct yaml_node *declared,
                                   const char *key)
 {
     const char *name = compose_text_at(reader, declared, "name");
     if (!name) {
-        name = compose_text_at(reader, compose_get(declared, "external"), "name");
+        name = compose_text_at(reader, yaml_get(declared, "external"), "name");
     }
     return !name && compose_is_external(reader, declared) ? key : name;
 }

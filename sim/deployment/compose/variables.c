@@ -167,7 +167,7 @@ static const char *expand_braces(struct expansion *out, const char *text, int de
     if (has_colon) {
         sign++;
     }
-    if (!end || name[0] == '\0' || !(is_bare || strchr("-+?", *sign)) || depth > COMPOSE_DEPTH_MAX) {
+    if (!end || name[0] == '\0' || !(is_bare || strchr("-+?", *sign)) || depth > YAML_DEPTH_MAX) {
         compose_fail(out->reader, out->line,
                      "found \"${%.60s\", expected ${NAME} or ${NAME:-default}; write $$ for a dollar sign",
                      text);

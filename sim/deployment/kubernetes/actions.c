@@ -2,13 +2,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
 
-json_int_t kubernetes_port(struct compose_reader *reader, const struct compose_node *container,
-                           const struct compose_node *port)
+json_int_t kubernetes_port(struct compose_reader *reader, const struct yaml_node *container,
+                           const struct yaml_node *port)
 {
     json_int_t number = kubernetes_count_of(reader, port);
-    const char *name = kubernetes_text_of(port);
+    const char *name = yaml_text_of(port);
     if (number < 0 && name[0] != '\0') {
-        number = kubernetes_count(reader, kubernetes_named(kubernetes_list(container, "ports"), name),
+        number = kubernetes_count(reader, kubernetes_named(yaml_list(container, "ports"), name),
                                   "containerPort", -1);
     }
     return number > 0 && number <= UINT16_MAX ? number : -1;
@@ -18,22 +18,21 @@ json_int_t kubernetes_port(struct compose_reader *reader, const struct compose_n
 static json_t *written_variables(const struct kubernetes_container *container)
 {
     json_t *variables = compose_own(container->reader, json_object());
-    for (const struct compose_item *item = kubernetes_list(container->node, "env"); item; item = item->next) {
+    for (const struct yaml_item *item = yaml_list(container->node, "env"); item; item = item->next) {
         kubernetes_set_text(container->reader, variables, kubernetes_text(item->value, "name", ""),
                             kubernetes_text(item->value, "value", ""));
     }
     return variables;
 }
 
-static void read_command(const struct kubernetes_container *container, const struct compose_item *handler,
+static void read_command(const struct kubernetes_container *container, const struct yaml_item *handler,
                          bool is_probe, json_t *out)
 {
     struct compose_reader *reader = container->reader;
     const json_t *variables = written_variables(container);
     json_t *words = kubernetes_add_list(out, "command");
-    for (const struct compose_item *item = kubernetes_list(handler->value, "command"); item;
-         item = item->next) {
-        const char *word = kubernetes_text_of(item->value);
+    for (const struct yaml_item *item = yaml_list(handler->value, "command"); item; item = item->next) {
+        const char *word = yaml_text_of(item->value);
         (void)json_array_append(words,
                                 compose_string(reader, item->line,
                                                is_probe ? kubernetes_expand(reader, word, variables) : word));
@@ -43,18 +42,18 @@ static void read_command(const struct kubernetes_container *container, const str
     }
 }
 
-static void read_address(const struct kubernetes_container *container, const struct compose_node *handler,
+static void read_address(const struct kubernetes_container *container, const struct yaml_node *handler,
                          json_t *out)
 {
     struct compose_reader *reader = container->reader;
-    const struct compose_node *port = compose_get(handler, "port");
+    const struct yaml_node *port = yaml_get(handler, "port");
     const char *host = kubernetes_text(handler, "host", NULL);
     json_int_t number = kubernetes_port(reader, container->node, port);
     if (number < 0) {
         compose_refuse(reader, kubernetes_line(handler, "port"),
                        "port: found \"%.60s\", expected a number from 1 to 65535 without quotes, or a name "
                        "from this container's ports",
-                       kubernetes_text_of(port));
+                       yaml_text_of(port));
     }
     kubernetes_set_number(out, "port", number);
     if (host) {
@@ -62,28 +61,28 @@ static void read_address(const struct kubernetes_container *container, const str
     }
 }
 
-static void read_request(struct compose_reader *reader, const struct compose_node *handler, json_t *out)
+static void read_request(struct compose_reader *reader, const struct yaml_node *handler, json_t *out)
 {
     const char *path = kubernetes_text(handler, "path", "/");
     kubernetes_set_text(reader, out, "path", compose_format(reader, "%s%s", path[0] == '/' ? "" : "/", path));
     kubernetes_set_text(reader, out, "scheme", kubernetes_text(handler, "scheme", "HTTP"));
     json_t *headers = kubernetes_add_object(out, "headers");
-    for (const struct compose_item *item = kubernetes_list(handler, "httpHeaders"); item; item = item->next) {
+    for (const struct yaml_item *item = yaml_list(handler, "httpHeaders"); item; item = item->next) {
         kubernetes_set_text(reader, headers, kubernetes_required(reader, item->value, "name", "httpHeaders"),
                             kubernetes_text(item->value, "value", ""));
     }
 }
 
 /* The entry that says what a probe or hook does, or NULL after a refusal. */
-static const struct compose_item *find_handler(struct compose_reader *reader,
-                                               const struct compose_item *entry, bool is_probe)
+static const struct yaml_item *find_handler(struct compose_reader *reader, const struct yaml_item *entry,
+                                            bool is_probe)
 {
-    const struct compose_item *handler = NULL;
+    const struct yaml_item *handler = NULL;
     int count = 0;
-    for (const struct compose_item *item = entry->value->kind == COMPOSE_MAP ? entry->value->items : NULL;
-         item; item = item->next) {
+    for (const struct yaml_item *item = entry->value->kind == YAML_MAP ? entry->value->items : NULL; item;
+         item = item->next) {
         if (compose_is_among(item->key, "exec httpGet tcpSocket grpc sleep") &&
-            item->value->kind != COMPOSE_NULL) {
+            item->value->kind != YAML_NULL) {
             handler = item;
             count++;
         }
@@ -101,11 +100,11 @@ static const struct compose_item *find_handler(struct compose_reader *reader,
 }
 
 /* Returns NULL if it is refused or left out. */
-static json_t *read_action(const struct kubernetes_container *container, const struct compose_item *entry,
+static json_t *read_action(const struct kubernetes_container *container, const struct yaml_item *entry,
                            bool is_probe)
 {
     struct compose_reader *reader = container->reader;
-    const struct compose_item *handler = find_handler(reader, entry, is_probe);
+    const struct yaml_item *handler = find_handler(reader, entry, is_probe);
     if (!handler) {
         return NULL;
     }
@@ -146,8 +145,7 @@ static void read_probe(const struct kubernetes_container *container, const char 
                    {"failureThreshold", "failure_threshold", 3},
                    {"successThreshold", "success_threshold", 1}};
     struct compose_reader *reader = container->reader;
-    const struct compose_item *entry =
-        kubernetes_entry(container->node, compose_format(reader, "%sProbe", name));
+    const struct yaml_item *entry = yaml_entry(container->node, compose_format(reader, "%sProbe", name));
     json_t *out = entry ? read_action(container, entry, true) : NULL;
     if (!out) {
         return;
@@ -177,8 +175,7 @@ void kubernetes_read_actions(const struct kubernetes_container *container)
         read_probe(container, probe_names[i], probes);
     }
     for (size_t i = 0; i < sizeof hook_names / sizeof hook_names[0]; i++) {
-        const struct compose_item *entry =
-            kubernetes_entry(compose_get(container->node, "lifecycle"), hook_names[i][0]);
+        const struct yaml_item *entry = yaml_entry(yaml_get(container->node, "lifecycle"), hook_names[i][0]);
         json_t *hook = entry ? read_action(container, entry, false) : NULL;
         if (hook) {
             (void)json_object_set(hooks, hook_names[i][1], hook);

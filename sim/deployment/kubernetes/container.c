@@ -8,10 +8,10 @@ static void read_words(const struct kubernetes_container *container, const char 
 {
     struct compose_reader *reader = container->reader;
     const json_t *variables = json_object_get(container->out, "environment");
-    const struct compose_item *item = kubernetes_list(container->node, field);
+    const struct yaml_item *item = yaml_list(container->node, field);
     json_t *words = item ? kubernetes_add_list(container->out, key) : NULL;
     for (; item; item = item->next) {
-        const char *word = kubernetes_expand(reader, kubernetes_text_of(item->value), variables);
+        const char *word = kubernetes_expand(reader, yaml_text_of(item->value), variables);
         (void)json_array_append(words, compose_string(reader, item->line, word));
     }
 }
@@ -19,12 +19,12 @@ static void read_words(const struct kubernetes_container *container, const char 
 static void read_process(const struct kubernetes_container *container)
 {
     struct compose_reader *reader = container->reader;
-    const struct compose_node *node = container->node;
+    const struct yaml_node *node = container->node;
     const char *image = kubernetes_required(reader, node, "image", "container");
     const char *folder = kubernetes_text(node, "workingDir", NULL);
-    const char *signal = kubernetes_text(compose_get(node, "lifecycle"), "stopSignal", NULL);
+    const char *signal = kubernetes_text(yaml_get(node, "lifecycle"), "stopSignal", NULL);
     double memory =
-        kubernetes_quantity_of(compose_get(compose_get(compose_get(node, "resources"), "limits"), "memory"));
+        kubernetes_quantity_of(yaml_get(yaml_get(yaml_get(node, "resources"), "limits"), "memory"));
     if (image[strspn(image, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/:@")] !=
             '\0' ||
         image[0] == '-') {
@@ -48,25 +48,24 @@ static void read_process(const struct kubernetes_container *container)
     } else if (memory > 0) {
         kubernetes_set_number(container->out, "memory", (json_int_t)memory);
     }
-    if (kubernetes_list(node, "volumeDevices")) {
+    if (yaml_list(node, "volumeDevices")) {
         compose_refuse(reader, kubernetes_line(node, "volumeDevices"),
                        "volumeDevices: block devices are not supported; use volumeMounts");
     }
-    if (kubernetes_list(node, "restartPolicyRules") || kubernetes_text(node, "restartPolicy", NULL)) {
+    if (yaml_list(node, "restartPolicyRules") || kubernetes_text(node, "restartPolicy", NULL)) {
         compose_refuse(reader, kubernetes_line(node, "restartPolicy"),
                        "restartPolicy: only a sidecar may have its own; remove it");
     }
 }
 
 /* The container's securityContext if it has the field, or else the pod's. */
-static const struct compose_node *context_with(const struct kubernetes_container *container,
-                                               const char *field)
+static const struct yaml_node *context_with(const struct kubernetes_container *container, const char *field)
 {
-    const struct compose_node *own = compose_get(container->node, "securityContext");
-    return compose_get(own, field) ? own : compose_get(container->pod->spec, "securityContext");
+    const struct yaml_node *own = yaml_get(container->node, "securityContext");
+    return yaml_get(own, field) ? own : yaml_get(container->pod->spec, "securityContext");
 }
 
-static void add_group(struct compose_reader *reader, json_t *groups, const struct compose_node *node)
+static void add_group(struct compose_reader *reader, json_t *groups, const struct yaml_node *node)
 {
     json_int_t group = kubernetes_count_of(reader, node);
     if (group >= 0) {
@@ -77,7 +76,7 @@ static void add_group(struct compose_reader *reader, json_t *groups, const struc
 static void read_user(const struct kubernetes_container *container)
 {
     struct compose_reader *reader = container->reader;
-    const struct compose_node *shared = compose_get(container->pod->spec, "securityContext");
+    const struct yaml_node *shared = yaml_get(container->pod->spec, "securityContext");
     int user = (int)kubernetes_count(reader, context_with(container, "runAsUser"), "runAsUser", -1);
     int group = (int)kubernetes_count(reader, context_with(container, "runAsGroup"), "runAsGroup", -1);
     if (user >= 0 && group >= 0) {
@@ -88,15 +87,14 @@ static void read_user(const struct kubernetes_container *container)
         kubernetes_set_number(container->out, "group", group);
     }
     json_t *groups = kubernetes_add_list(container->out, "groups");
-    add_group(reader, groups, compose_get(shared, "fsGroup"));
-    for (const struct compose_item *item = kubernetes_list(shared, "supplementalGroups"); item;
-         item = item->next) {
+    add_group(reader, groups, yaml_get(shared, "fsGroup"));
+    for (const struct yaml_item *item = yaml_list(shared, "supplementalGroups"); item; item = item->next) {
         add_group(reader, groups, item->value);
     }
     kubernetes_set_flag(container->out, "must_not_be_root",
                         kubernetes_is_true(context_with(container, "runAsNonRoot"), "runAsNonRoot"));
     kubernetes_set_flag(container->out, "read_only",
-                        kubernetes_is_true(compose_get(container->node, "securityContext"),
+                        kubernetes_is_true(yaml_get(container->node, "securityContext"),
                                            "readOnlyRootFilesystem"));
 }
 
@@ -104,16 +102,15 @@ static void read_hosts(const struct kubernetes_container *container)
 {
     struct compose_reader *reader = container->reader;
     json_t *lines = kubernetes_add_list(container->out, "hosts");
-    for (const struct compose_item *item = kubernetes_list(container->pod->spec, "hostAliases"); item;
+    for (const struct yaml_item *item = yaml_list(container->pod->spec, "hostAliases"); item;
          item = item->next) {
         const char *line = kubernetes_text(item->value, "ip", "");
         struct in6_addr parsed;
         if (inet_pton(strchr(line, ':') ? AF_INET6 : AF_INET, line, &parsed) != 1) {
             compose_refuse(reader, item->line, "ip: found \"%.60s\", expected an IP address", line);
         }
-        for (const struct compose_item *name = kubernetes_list(item->value, "hostnames"); name;
-             name = name->next) {
-            line = compose_format(reader, "%s %s", line, kubernetes_text_of(name->value));
+        for (const struct yaml_item *name = yaml_list(item->value, "hostnames"); name; name = name->next) {
+            line = compose_format(reader, "%s %s", line, yaml_text_of(name->value));
         }
         (void)json_array_append(lines, compose_string(reader, item->line, line));
     }
@@ -140,7 +137,7 @@ static void add_compose_places(const struct kubernetes_container *container)
     }
 }
 
-json_t *kubernetes_read_container(const struct kubernetes_pod *pod, const struct compose_node *node)
+json_t *kubernetes_read_container(const struct kubernetes_pod *pod, const struct yaml_node *node)
 {
     static const char *const empty_lists[] = {"names", "depends_on", "post_start", "ulimits"};
     struct compose_reader *reader = pod->manifest->reader;

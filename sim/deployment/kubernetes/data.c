@@ -78,8 +78,8 @@ static void add_values(struct compose_reader *reader, const struct kubernetes_ob
                        bool is_encoded)
 {
     static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
-    for (const struct compose_item *item = kubernetes_entries(object->node, key); item; item = item->next) {
-        const char *text = kubernetes_text_of(item->value);
+    for (const struct yaml_item *item = yaml_entries(object->node, key); item; item = item->next) {
+        const char *text = yaml_text_of(item->value);
         json_t *value = is_encoded ? decode(reader, text) : compose_string(reader, item->line, text);
         if (item->key[strspn(item->key, allowed)] != '\0' || item->key[0] == '\0' ||
             strcmp(item->key, ".") == 0 || strncmp(item->key, "..", 2) == 0) {
@@ -94,8 +94,8 @@ static void add_values(struct compose_reader *reader, const struct kubernetes_ob
     }
 }
 
-json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind,
-                        const struct compose_node *reference, const char *key)
+json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind, const struct yaml_node *reference,
+                        const char *key)
 {
     struct compose_reader *reader = pod->manifest->reader;
     const char *name = kubernetes_required(reader, reference, key, kind);
@@ -123,7 +123,7 @@ json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind,
 }
 
 const json_t *kubernetes_datum(struct compose_reader *reader, const json_t *data,
-                               const struct compose_node *reference, const struct compose_node *selector)
+                               const struct yaml_node *reference, const struct yaml_node *selector)
 {
     const char *key = kubernetes_text(selector, "key", "");
     const json_t *value = json_object_get(data, key);

@@ -67,7 +67,7 @@ static const char *select_from(struct compose_reader *reader, const char *path, 
     return *rest == '\0' ? lines : NULL;
 }
 
-static const char *field_value(const struct kubernetes_container *container, const struct compose_node *field)
+static const char *field_value(const struct kubernetes_container *container, const struct yaml_node *field)
 {
     struct compose_reader *reader = container->reader;
     const struct kubernetes_pod *pod = container->pod;
@@ -89,9 +89,8 @@ static const char *field_value(const struct kubernetes_container *container, con
         }
     }
     json_t *annotations = compose_own(reader, json_object());
-    for (const struct compose_item *item = kubernetes_entries(pod->metadata, "annotations"); item;
-         item = item->next) {
-        kubernetes_set_text(reader, annotations, item->key, kubernetes_text_of(item->value));
+    for (const struct yaml_item *item = yaml_entries(pod->metadata, "annotations"); item; item = item->next) {
+        kubernetes_set_text(reader, annotations, item->key, yaml_text_of(item->value));
     }
     const char *value = select_from(reader, path, "metadata.labels", json_object_get(pod->out, "labels"));
     if (!value) {
@@ -106,15 +105,14 @@ static const char *field_value(const struct kubernetes_container *container, con
 }
 
 /* A missing request is the limit, or else 0. A missing limit is what the node has. */
-static const char *resource_value(const struct kubernetes_container *container,
-                                  const struct compose_node *field)
+static const char *resource_value(const struct kubernetes_container *container, const struct yaml_node *field)
 {
     static const double node_bytes = 0x1p32;
     struct compose_reader *reader = container->reader;
     const char *owner_name = kubernetes_text(field, "containerName", NULL);
-    const struct compose_node *owner =
-        owner_name ? kubernetes_named(kubernetes_list(container->pod->spec, "containers"), owner_name) : NULL;
-    const struct compose_node *resources = compose_get(owner ? owner : container->node, "resources");
+    const struct yaml_node *owner =
+        owner_name ? kubernetes_named(yaml_list(container->pod->spec, "containers"), owner_name) : NULL;
+    const struct yaml_node *resources = yaml_get(owner ? owner : container->node, "resources");
     char *side = compose_format(reader, "%s", kubernetes_text(field, "resource", ""));
     const char *name = compose_split(side, '.');
     if (!name || !compose_is_among(side, "limits requests") ||
@@ -123,26 +121,26 @@ static const char *resource_value(const struct kubernetes_container *container,
                        "resource: expected one such as limits.memory or requests.cpu");
         return "";
     }
-    double amount = kubernetes_quantity_of(compose_get(compose_get(resources, side), name));
+    double amount = kubernetes_quantity_of(yaml_get(yaml_get(resources, side), name));
     if (amount < 0) {
-        amount = kubernetes_quantity_of(compose_get(compose_get(resources, "limits"), name));
+        amount = kubernetes_quantity_of(yaml_get(yaml_get(resources, "limits"), name));
     }
     if (amount <= 0 && strcmp(side, "limits") == 0) {
         amount = strcmp(name, "cpu") == 0 ? 1 : node_bytes;
     }
-    double divisor = kubernetes_quantity_of(compose_get(field, "divisor"));
+    double divisor = kubernetes_quantity_of(yaml_get(field, "divisor"));
     double quotient = (amount > 0 ? amount : 0) / (divisor > 0 ? divisor : 1);
     return compose_format(reader, "%.0f", quotient + 0.499999); /* Rounded up, despite 0.1 / 0.001. */
 }
 
 const char *kubernetes_downward_value(const struct kubernetes_container *container,
-                                      const struct compose_node *map)
+                                      const struct yaml_node *map)
 {
-    const struct compose_node *field = compose_get(map, "fieldRef");
+    const struct yaml_node *field = yaml_get(map, "fieldRef");
     if (field) {
         return field_value(container, field);
     }
-    field = compose_get(map, "resourceFieldRef");
+    field = yaml_get(map, "resourceFieldRef");
     return field ? resource_value(container, field) : NULL;
 }
 
@@ -162,11 +160,11 @@ static void set_variable(const struct kubernetes_container *container, uint32_t 
     }
 }
 
-static void add_all(const struct kubernetes_container *container, const struct compose_node *entry)
+static void add_all(const struct kubernetes_container *container, const struct yaml_node *entry)
 {
-    const struct compose_node *secret = compose_get(entry, "secretRef");
-    const struct compose_node *reference = secret ? secret : compose_get(entry, "configMapRef");
-    if (!reference || (secret && compose_get(entry, "configMapRef"))) {
+    const struct yaml_node *secret = yaml_get(entry, "secretRef");
+    const struct yaml_node *reference = secret ? secret : yaml_get(entry, "configMapRef");
+    if (!reference || (secret && yaml_get(entry, "configMapRef"))) {
         compose_refuse(container->reader, entry->line, "envFrom: expected either configMapRef or secretRef");
         return;
     }
@@ -180,10 +178,10 @@ static void add_all(const struct kubernetes_container *container, const struct c
 }
 
 /* NULL leaves the variable as it is. */
-static const json_t *value_of(const struct kubernetes_container *container, const struct compose_node *entry)
+static const json_t *value_of(const struct kubernetes_container *container, const struct yaml_node *entry)
 {
     struct compose_reader *reader = container->reader;
-    const struct compose_node *source = compose_get(entry, "valueFrom");
+    const struct yaml_node *source = yaml_get(entry, "valueFrom");
     const char *text = kubernetes_text(entry, "value", "");
     if (!source) {
         return compose_string(reader, entry->line,
@@ -193,8 +191,8 @@ static const json_t *value_of(const struct kubernetes_container *container, cons
     if (text[0] != '\0') {
         compose_refuse(reader, entry->line, "env: found both value and valueFrom; remove one");
     }
-    const struct compose_node *secret = compose_get(source, "secretKeyRef");
-    const struct compose_node *reference = secret ? secret : compose_get(source, "configMapKeyRef");
+    const struct yaml_node *secret = yaml_get(source, "secretKeyRef");
+    const struct yaml_node *reference = secret ? secret : yaml_get(source, "configMapKeyRef");
     if (reference) {
         const json_t *data =
             kubernetes_data(container->pod, secret ? "Secret" : "ConfigMap", reference, "name");
@@ -211,11 +209,10 @@ static const json_t *value_of(const struct kubernetes_container *container, cons
 void kubernetes_read_environment(const struct kubernetes_container *container)
 {
     (void)kubernetes_add_object(container->out, "environment");
-    for (const struct compose_item *item = kubernetes_list(container->node, "envFrom"); item;
-         item = item->next) {
+    for (const struct yaml_item *item = yaml_list(container->node, "envFrom"); item; item = item->next) {
         add_all(container, item->value);
     }
-    for (const struct compose_item *item = kubernetes_list(container->node, "env"); item; item = item->next) {
+    for (const struct yaml_item *item = yaml_list(container->node, "env"); item; item = item->next) {
         const char *name = kubernetes_required(container->reader, item->value, "name", "env");
         set_variable(container, item->line, name, value_of(container, item->value));
     }

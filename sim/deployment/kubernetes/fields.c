@@ -234,15 +234,14 @@ static bool is_section(const char *type)
     return row < rows + ROW_COUNT;
 }
 
-static bool asks_for_nothing(const struct compose_node *value)
+static bool asks_for_nothing(const struct yaml_node *value)
 {
-    return value->kind == COMPOSE_TEXT ? value->text[0] == '\0' || kubernetes_truth_of(value) == 0
-                                       : !value->items;
+    return value->kind == YAML_TEXT ? value->text[0] == '\0' || kubernetes_truth_of(value) == 0
+                                    : !value->items;
 }
 
 /* Returns what was expected, or NULL. The value is never quoted, since it may be a Secret's. */
-static const char *check_scalar(struct compose_reader *reader, const struct compose_node *node,
-                                const char *type)
+static const char *check_scalar(struct compose_reader *reader, const struct yaml_node *node, const char *type)
 {
     if (strcmp(type, "flag") == 0) {
         return kubernetes_truth_of(node) < 0 ? "true or false, without quotes" : NULL;
@@ -255,7 +254,7 @@ static const char *check_scalar(struct compose_reader *reader, const struct comp
         return kubernetes_count_of(reader, node) < 0 ? "a whole number from 0 to 2147483647, without quotes"
                                                      : NULL;
     }
-    if (node->kind != COMPOSE_TEXT) {
+    if (node->kind != YAML_TEXT) {
         return "text";
     }
     if (is_number || kubernetes_truth_of(node) >= 0) {
@@ -274,13 +273,13 @@ static const char *check_scalar(struct compose_reader *reader, const struct comp
     return compose_is_among(node->text, words) ? NULL : compose_format(reader, "one of: %s", words);
 }
 
-static void check_value(struct compose_reader *reader, const struct compose_item *item, const char *key,
+static void check_value(struct compose_reader *reader, const struct yaml_item *item, const char *key,
                         const char *type);
 
-static void check_section(struct compose_reader *reader, const struct compose_node *map, const char *key,
+static void check_section(struct compose_reader *reader, const struct yaml_node *map, const char *key,
                           const char *section)
 {
-    for (const struct compose_item *item = map->items; item; item = item->next) {
+    for (const struct yaml_item *item = map->items; item; item = item->next) {
         struct field field;
         if (find_field(section, item->key, is_same, &field)) {
             if (!field.row->note) {
@@ -302,21 +301,21 @@ static void check_section(struct compose_reader *reader, const struct compose_no
     }
 }
 
-static void check_value(struct compose_reader *reader, const struct compose_item *item, const char *key,
+static void check_value(struct compose_reader *reader, const struct yaml_item *item, const char *key,
                         const char *type)
 {
-    const struct compose_node *node = item->value;
+    const struct yaml_node *node = item->value;
     const char *expected = NULL;
-    if (node->kind == COMPOSE_NULL || strcmp(type, "any") == 0) {
+    if (node->kind == YAML_NULL || strcmp(type, "any") == 0) {
         return;
     }
-    if (type[0] == '[' && node->kind != COMPOSE_LIST) {
+    if (type[0] == '[' && node->kind != YAML_LIST) {
         expected = "a list";
-    } else if ((type[0] == '{' || is_section(type)) && node->kind != COMPOSE_MAP) {
+    } else if ((type[0] == '{' || is_section(type)) && node->kind != YAML_MAP) {
         expected = "a map";
     } else if (type[0] == '[' || type[0] == '{') {
         const char *inner = compose_format(reader, "%.*s", (int)strlen(type) - 2, type + 1);
-        for (const struct compose_item *part = node->items; part; part = part->next) {
+        for (const struct yaml_item *part = node->items; part; part = part->next) {
             check_value(reader, part, part->key ? part->key : key, inner);
         }
     } else if (is_section(type)) {
@@ -329,9 +328,9 @@ static void check_value(struct compose_reader *reader, const struct compose_item
     }
 }
 
-void kubernetes_check_fields(struct compose_reader *reader, const struct compose_node *node, const char *kind)
+void kubernetes_check_fields(struct compose_reader *reader, const struct yaml_node *node, const char *kind)
 {
-    assert(node->kind == COMPOSE_MAP);
+    assert(node->kind == YAML_MAP);
     assert(is_section(kind));
     check_section(reader, node, kind, kind);
 }

@@ -15,9 +15,9 @@ struct kubernetes_object {
     const char *kind;
     const char *name;
     const char *space; /* Its namespace. */
-    const struct compose_node *node;
-    const struct compose_node *spec; /* May be NULL. */
-    json_t *data;                    /* See kubernetes_data; NULL until it is used. */
+    const struct yaml_node *node;
+    const struct yaml_node *spec; /* May be NULL. */
+    json_t *data;                 /* See kubernetes_data; NULL until it is used. */
 };
 
 struct kubernetes_manifest {
@@ -30,9 +30,9 @@ struct kubernetes_manifest {
 struct kubernetes_pod {
     const struct kubernetes_manifest *manifest;
     const struct kubernetes_object *set;
-    const struct compose_node *metadata; /* Of the template. */
-    const struct compose_node *spec;
-    const struct compose_node *main; /* The container that runs. */
+    const struct yaml_node *metadata; /* Of the template. */
+    const struct yaml_node *spec;
+    const struct yaml_node *main; /* The container that runs. */
     const char *name;
     json_t *out;
 };
@@ -41,7 +41,7 @@ struct kubernetes_pod {
 struct kubernetes_container {
     struct compose_reader *reader;
     const struct kubernetes_pod *pod;
-    const struct compose_node *node;
+    const struct yaml_node *node;
     json_t *out;
 };
 
@@ -55,8 +55,7 @@ struct kubernetes_object *kubernetes_find(const struct kubernetes_pod *pod, cons
 /* --- fields.c --- */
 
 /* Refuses or notes the fields of an object, at all depths. */
-void kubernetes_check_fields(struct compose_reader *reader, const struct compose_node *node,
-                             const char *kind);
+void kubernetes_check_fields(struct compose_reader *reader, const struct yaml_node *node, const char *kind);
 
 /* --- validation.c --- */
 
@@ -64,36 +63,29 @@ void kubernetes_validate(struct compose_reader *reader, const struct kubernetes_
 
 /* --- values.c: `map` may be NULL --- */
 
-/* The entry with this key; NULL if it is missing or null. */
-const struct compose_item *kubernetes_entry(const struct compose_node *map, const char *key);
-/* That entry's line, or else the map's. */
-uint32_t kubernetes_line(const struct compose_node *map, const char *key);
-/* The items of the list, or the entries of the map, at this key. */
-const struct compose_item *kubernetes_list(const struct compose_node *map, const char *key);
-const struct compose_item *kubernetes_entries(const struct compose_node *map, const char *key);
-/* The node's text, or "". */
-const char *kubernetes_text_of(const struct compose_node *node);
+/* The line of the entry, or else the map's. */
+uint32_t kubernetes_line(const struct yaml_node *map, const char *key);
 /* Empty text counts as missing. */
-const char *kubernetes_text(const struct compose_node *map, const char *key, const char *otherwise);
+const char *kubernetes_text(const struct yaml_node *map, const char *key, const char *otherwise);
 /* Refuses a missing one, and returns "" for it. `what` names the map. */
-const char *kubernetes_required(struct compose_reader *reader, const struct compose_node *map,
-                                const char *key, const char *what);
+const char *kubernetes_required(struct compose_reader *reader, const struct yaml_node *map, const char *key,
+                                const char *what);
 /* 1 or 0 for a boolean, and -1 for any other node. */
-int kubernetes_truth_of(const struct compose_node *node);
-bool kubernetes_is_true(const struct compose_node *map, const char *key);
+int kubernetes_truth_of(const struct yaml_node *node);
+bool kubernetes_is_true(const struct yaml_node *map, const char *key);
 /* -1 unless the node is a whole number from 0 to INT32_MAX. */
-json_int_t kubernetes_count_of(struct compose_reader *reader, const struct compose_node *node);
-json_int_t kubernetes_count(struct compose_reader *reader, const struct compose_node *map, const char *key,
+json_int_t kubernetes_count_of(struct compose_reader *reader, const struct yaml_node *node);
+json_int_t kubernetes_count(struct compose_reader *reader, const struct yaml_node *map, const char *key,
                             json_int_t otherwise);
 /* The value of "1.5Gi" or "100m"; negative if the node is no such quantity. */
-double kubernetes_quantity_of(const struct compose_node *node);
+double kubernetes_quantity_of(const struct yaml_node *node);
 /* The first item of a list of maps with this `name`, or NULL. */
-const struct compose_node *kubernetes_named(const struct compose_item *items, const char *name);
+const struct yaml_node *kubernetes_named(const struct yaml_item *items, const char *name);
 
 /* A new object with the place `line`, and the `lines` of the map. */
-json_t *kubernetes_placed(struct compose_reader *reader, uint32_t line, const struct compose_node *map);
+json_t *kubernetes_placed(struct compose_reader *reader, uint32_t line, const struct yaml_node *map);
 /* Adds a map's fields to the `lines` of such an object. */
-void kubernetes_add_lines(json_t *object, const struct compose_node *map);
+void kubernetes_add_lines(json_t *object, const struct yaml_node *map);
 void kubernetes_set_text(struct compose_reader *reader, json_t *object, const char *key, const char *text);
 void kubernetes_set_number(json_t *object, const char *key, json_int_t number);
 void kubernetes_set_flag(json_t *object, const char *key, bool flag);
@@ -105,18 +97,18 @@ json_t *kubernetes_add_object(json_t *object, const char *key);
 
 /* The values of the ConfigMap or Secret that `reference` names under `key`, as strings of any bytes. Returns NULL if it is
  * missing, which is refused unless the reference is optional. */
-json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind,
-                        const struct compose_node *reference, const char *key);
+json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind, const struct yaml_node *reference,
+                        const char *key);
 /* One value of that result. The key is in `selector`, and a missing one is refused likewise. */
 const json_t *kubernetes_datum(struct compose_reader *reader, const json_t *data,
-                               const struct compose_node *reference, const struct compose_node *selector);
+                               const struct yaml_node *reference, const struct yaml_node *selector);
 /* Is the value UTF-8, without zero bytes? */
 bool kubernetes_is_text(const json_t *value);
 
 /* --- selection.c --- */
 
 /* Does a selector with matchLabels and matchExpressions select these labels? */
-bool kubernetes_selects(const struct compose_node *selector, const json_t *labels);
+bool kubernetes_selects(const struct yaml_node *selector, const json_t *labels);
 void kubernetes_find_services(const struct kubernetes_pod *pod);
 /* For the containers of all pods. */
 void kubernetes_find_budgets(const struct kubernetes_manifest *manifest, const json_t *containers);
@@ -124,24 +116,24 @@ void kubernetes_find_budgets(const struct kubernetes_manifest *manifest, const j
 /* --- sidecars.c --- */
 
 /* NULL if the pod has no container. */
-const struct compose_node *kubernetes_choose_container(const struct kubernetes_pod *pod);
-void kubernetes_leave_out(const struct kubernetes_pod *pod, const struct compose_node *container);
+const struct yaml_node *kubernetes_choose_container(const struct kubernetes_pod *pod);
+void kubernetes_leave_out(const struct kubernetes_pod *pod, const struct yaml_node *container);
 /* Does only a sidecar declare this port? */
 bool kubernetes_is_sidecar_port(const struct kubernetes_pod *pod, json_int_t port);
 
 /* --- container.c, and its steps in environment.c, volumes.c and actions.c --- */
 
-json_t *kubernetes_read_container(const struct kubernetes_pod *pod, const struct compose_node *node);
+json_t *kubernetes_read_container(const struct kubernetes_pod *pod, const struct yaml_node *node);
 void kubernetes_read_environment(const struct kubernetes_container *container);
 /* Replaces each $(NAME) that `variables` has. */
 const char *kubernetes_expand(struct compose_reader *reader, const char *text, const json_t *variables);
 /* The value of the map's fieldRef or resourceFieldRef; NULL if it has neither. */
 const char *kubernetes_downward_value(const struct kubernetes_container *container,
-                                      const struct compose_node *map);
+                                      const struct yaml_node *map);
 void kubernetes_read_mounts(const struct kubernetes_container *container);
 void kubernetes_read_actions(const struct kubernetes_container *container);
 /* A port's number, or that of its name in this container; otherwise -1. */
-json_int_t kubernetes_port(struct compose_reader *reader, const struct compose_node *container,
-                           const struct compose_node *port);
+json_int_t kubernetes_port(struct compose_reader *reader, const struct yaml_node *container,
+                           const struct yaml_node *port);
 
 #endif

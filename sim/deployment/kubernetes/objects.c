@@ -27,14 +27,14 @@ struct loading {
     struct kubernetes_manifest *manifest;
     struct kubernetes_object **end;
     uint32_t count;
-    const struct compose_node *workload; /* The first that is no StatefulSet. */
+    const struct yaml_node *workload; /* The first that is no StatefulSet. */
 };
 
 /* --- files --- */
 
 /* Returns NULL after an error. */
-static const struct compose_node *try_parsing(struct compose_reader *reader, const char *bytes, size_t size,
-                                              uint32_t first_line)
+static const struct yaml_node *try_parsing(struct compose_reader *reader, const char *bytes, size_t size,
+                                           uint32_t first_line)
 {
     if (setjmp(reader->failure) != 0) {
         return NULL;
@@ -57,8 +57,7 @@ static void refuse_template(struct compose_reader *reader, const char *text, uin
 }
 
 /* Returns NULL after an error. `text` receives the file's bytes. */
-static const struct compose_node *parse_file(struct compose_reader *reader, const char *path,
-                                             const char **text)
+static const struct yaml_node *parse_file(struct compose_reader *reader, const char *path, const char **text)
 {
     uint32_t start = compose_add_source(reader, 0, (struct compose_source){.path = path})
                      << COMPOSE_LINE_BITS;
@@ -69,7 +68,7 @@ static const struct compose_node *parse_file(struct compose_reader *reader, cons
     }
     jmp_buf outer;
     memcpy(outer, reader->failure, sizeof outer);
-    const struct compose_node *documents = try_parsing(reader, *text, size, start + 1);
+    const struct yaml_node *documents = try_parsing(reader, *text, size, start + 1);
     memcpy(reader->failure, outer, sizeof outer);
     if (!documents) {
         refuse_template(reader, *text, start + 1);
@@ -82,14 +81,14 @@ static json_t *look_for_objects(struct compose_reader *reader, const void *conte
     bool *is_found = *(bool *const *)context;
     const char *text;
     compose_find_folder(reader);
-    const struct compose_node *documents = parse_file(reader, reader->path, &text);
+    const struct yaml_node *documents = parse_file(reader, reader->path, &text);
     if (!documents) {
         *is_found = strncmp(text, "apiVersion:", strlen("apiVersion:")) == 0 ||
                     strstr(text, "\napiVersion:") || strstr(text, "\nkind:") ||
                     strstr(text, "\"apiVersion\":");
     }
-    for (const struct compose_item *item = documents ? documents->items : NULL; item; item = item->next) {
-        *is_found |= compose_get(item->value, "apiVersion") || compose_get(item->value, "kind");
+    for (const struct yaml_item *item = documents ? documents->items : NULL; item; item = item->next) {
+        *is_found |= yaml_get(item->value, "apiVersion") || yaml_get(item->value, "kind");
     }
     return json_null();
 }
@@ -106,7 +105,7 @@ bool kubernetes_is_manifest(const char *paths)
 /* --- objects --- */
 
 /* Kubernetes' own groups have no dot, unless they end in k8s.io. Others may reuse a kind's name. */
-static bool is_read(struct compose_reader *reader, const struct compose_node *node, const char *version,
+static bool is_read(struct compose_reader *reader, const struct yaml_node *node, const char *version,
                     const char *kind)
 {
     for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
@@ -129,10 +128,10 @@ static bool is_read(struct compose_reader *reader, const struct compose_node *no
     return false;
 }
 
-static void note_other(struct loading *loading, const struct compose_node *node, const char *kind)
+static void note_other(struct loading *loading, const struct yaml_node *node, const char *kind)
 {
     struct compose_reader *reader = loading->manifest->reader;
-    const struct compose_node *metadata = compose_get(node, "metadata");
+    const struct yaml_node *metadata = yaml_get(node, "metadata");
     uint32_t line = kubernetes_line(node, "kind");
     if (!compose_is_among(kind, "Pod Deployment DaemonSet ReplicaSet ReplicationController Job CronJob")) {
         compose_note(reader, line, "objects that have no effect in the simulation",
@@ -140,7 +139,7 @@ static void note_other(struct loading *loading, const struct compose_node *node,
         return;
     }
     const char *subject = compose_format(reader, "%s %.100s", kind, kubernetes_text(metadata, "name", ""));
-    if (compose_get(compose_get(metadata, "annotations"), "helm.sh/hook")) {
+    if (yaml_get(yaml_get(metadata, "annotations"), "helm.sh/hook")) {
         compose_note(reader, line, "Helm's hooks, which do not run", subject);
         return;
     }
@@ -150,15 +149,15 @@ static void note_other(struct loading *loading, const struct compose_node *node,
     }
 }
 
-static void add_document(struct loading *loading, const struct compose_node *node)
+static void add_document(struct loading *loading, const struct yaml_node *node)
 {
     struct compose_reader *reader = loading->manifest->reader;
     const char *version = kubernetes_text(node, "apiVersion", NULL);
     const char *kind = kubernetes_text(node, "kind", NULL);
-    if (node->kind == COMPOSE_NULL || (node->kind == COMPOSE_MAP && !node->items)) {
+    if (node->kind == YAML_NULL || (node->kind == YAML_MAP && !node->items)) {
         return;
     }
-    if (version && !kind && compose_get(node, "name") && compose_get(node, "version")) {
+    if (version && !kind && yaml_get(node, "name") && yaml_get(node, "version")) {
         compose_refuse(reader, node->line, "found the description of a Helm chart; " RENDER);
     } else if (!version || !kind) {
         compose_refuse(
@@ -170,8 +169,8 @@ static void add_document(struct loading *loading, const struct compose_node *nod
             reader, node->line,
             "found a Kustomization; render it first, with: kubectl kustomize FOLDER > manifest.yaml");
     } else if (strlen(kind) >= 4 && strcmp(kind + strlen(kind) - 4, "List") == 0 &&
-               kubernetes_list(node, "items")) {
-        for (const struct compose_item *item = kubernetes_list(node, "items"); item; item = item->next) {
+               yaml_list(node, "items")) {
+        for (const struct yaml_item *item = yaml_list(node, "items"); item; item = item->next) {
             add_document(loading, item->value);
         }
     } else if (strcmp(kind, "List") == 0) {
@@ -181,7 +180,7 @@ static void add_document(struct loading *loading, const struct compose_node *nod
     } else if (++loading->count > OBJECTS_MAX) {
         compose_fail(reader, node->line, "found more than %d objects, which is the limit", OBJECTS_MAX);
     } else {
-        const struct compose_node *metadata = compose_get(node, "metadata");
+        const struct yaml_node *metadata = yaml_get(node, "metadata");
         struct kubernetes_object *object = compose_allocate(reader, sizeof *object);
         kubernetes_check_fields(reader, node, kind);
         *object = (struct kubernetes_object){.kind = kind,
@@ -189,7 +188,7 @@ static void add_document(struct loading *loading, const struct compose_node *nod
                                                                          "name", "metadata"),
                                              .space = kubernetes_text(metadata, "namespace", NULL),
                                              .node = node,
-                                             .spec = compose_get(node, "spec")};
+                                             .spec = yaml_get(node, "spec")};
         kubernetes_validate(reader, object);
         *loading->end = object;
         loading->end = &object->next;
@@ -199,10 +198,10 @@ static void add_document(struct loading *loading, const struct compose_node *nod
 /* --- namespaces --- */
 
 /* The namespace in the first SERVICE.NAMESPACE.svc of any text in the tree, or NULL. */
-static const char *find_mention(struct compose_reader *reader, const struct compose_node *node,
+static const char *find_mention(struct compose_reader *reader, const struct yaml_node *node,
                                 const char *prefix)
 {
-    for (const char *at = kubernetes_text_of(node); (at = strstr(at, prefix));) {
+    for (const char *at = yaml_text_of(node); (at = strstr(at, prefix));) {
         at += strlen(prefix);
         size_t size = strspn(at, "abcdefghijklmnopqrstuvwxyz0123456789-");
         if (size > 0 && strncmp(at + size, ".svc", 4) == 0) {
@@ -210,7 +209,7 @@ static const char *find_mention(struct compose_reader *reader, const struct comp
         }
     }
     const char *found = NULL;
-    for (const struct compose_item *item = node->items; item && !found; item = item->next) {
+    for (const struct yaml_item *item = node->items; item && !found; item = item->next) {
         found = find_mention(reader, item->value, prefix);
     }
     return found;
@@ -301,12 +300,12 @@ void kubernetes_load(struct kubernetes_manifest *manifest)
     do {
         size_t size = compose_first_path_size(paths);
         const char *text;
-        const struct compose_node *documents =
+        const struct yaml_node *documents =
             parse_file(reader, compose_format(reader, "%.*s", (int)size, paths), &text);
         if (!documents) {
             longjmp(reader->failure, 1);
         }
-        for (const struct compose_item *item = documents->items; item; item = item->next) {
+        for (const struct yaml_item *item = documents->items; item; item = item->next) {
             add_document(&loading, item->value);
         }
         paths += size;

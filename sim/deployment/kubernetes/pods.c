@@ -20,18 +20,18 @@ static void check_name(struct compose_reader *reader, uint32_t line, const char 
 
 static json_t *read_set(struct compose_reader *reader, const struct kubernetes_object *set)
 {
-    const struct compose_node *spec = set->spec;
-    const struct compose_node *strategy = compose_get(spec, "updateStrategy");
+    const struct yaml_node *spec = set->spec;
+    const struct yaml_node *strategy = yaml_get(spec, "updateStrategy");
     json_t *out = kubernetes_placed(reader, kubernetes_line(set->node, "spec"), spec);
     kubernetes_set_text(reader, out, "name", set->name);
     kubernetes_set_number(out, "replicas", kubernetes_count(reader, spec, "replicas", 1));
     kubernetes_set_number(out, "first_ordinal",
-                          kubernetes_count(reader, compose_get(spec, "ordinals"), "start", 0));
+                          kubernetes_count(reader, yaml_get(spec, "ordinals"), "start", 0));
     kubernetes_set_text(reader, out, "policy", kubernetes_text(spec, "podManagementPolicy", "OrderedReady"));
     kubernetes_set_number(out, "min_ready", kubernetes_count(reader, spec, "minReadySeconds", 0));
     kubernetes_set_text(reader, out, "update", kubernetes_text(strategy, "type", "RollingUpdate"));
     kubernetes_set_number(out, "partition",
-                          kubernetes_count(reader, compose_get(strategy, "rollingUpdate"), "partition", 0));
+                          kubernetes_count(reader, yaml_get(strategy, "rollingUpdate"), "partition", 0));
     return out;
 }
 
@@ -39,11 +39,10 @@ static void read_labels(const struct kubernetes_pod *pod, json_int_t ordinal)
 {
     struct compose_reader *reader = pod->manifest->reader;
     json_t *labels = kubernetes_add_object(pod->out, "labels");
-    for (const struct compose_item *item = kubernetes_entries(pod->metadata, "labels"); item;
-         item = item->next) {
-        kubernetes_set_text(reader, labels, item->key, kubernetes_text_of(item->value));
+    for (const struct yaml_item *item = yaml_entries(pod->metadata, "labels"); item; item = item->next) {
+        kubernetes_set_text(reader, labels, item->key, yaml_text_of(item->value));
     }
-    if (!kubernetes_selects(compose_get(pod->set->spec, "selector"), labels)) {
+    if (!kubernetes_selects(yaml_get(pod->set->spec, "selector"), labels)) {
         compose_refuse(reader, kubernetes_line(pod->set->spec, "selector"),
                        "selector: expected one that matches the labels of the template");
     }
@@ -63,9 +62,9 @@ static void refuse_unsupported(const struct kubernetes_pod *pod)
         {"ephemeralContainers", "remove it, as a StatefulSet requires"}};
     struct compose_reader *reader = pod->manifest->reader;
     for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
-        const struct compose_item *entry = kubernetes_entry(pod->spec, fields[i][0]);
-        if (entry && (entry->value->items || (kubernetes_text_of(entry->value)[0] != '\0' &&
-                                              kubernetes_truth_of(entry->value) != 0))) {
+        const struct yaml_item *entry = yaml_entry(pod->spec, fields[i][0]);
+        if (entry && (entry->value->items ||
+                      (yaml_text_of(entry->value)[0] != '\0' && kubernetes_truth_of(entry->value) != 0))) {
             compose_refuse(reader, entry->line, "%s is not supported; %s", entry->key, fields[i][1]);
         }
     }
@@ -79,17 +78,16 @@ static void read_resolver(const struct kubernetes_pod *pod)
 {
     enum { NDOTS_USUAL = 5, NDOTS_MAX = 15 };
     struct compose_reader *reader = pod->manifest->reader;
-    const struct compose_node *config = compose_get(pod->spec, "dnsConfig");
+    const struct yaml_node *config = yaml_get(pod->spec, "dnsConfig");
     json_t *searches = kubernetes_add_list(pod->out, "searches");
     (void)json_array_append_new(searches, json_sprintf("%s.svc." KUBERNETES_DOMAIN, pod->set->space));
     (void)json_array_append_new(searches, json_string("svc." KUBERNETES_DOMAIN));
     (void)json_array_append_new(searches, json_string(KUBERNETES_DOMAIN));
-    for (const struct compose_item *item = kubernetes_list(config, "searches"); item; item = item->next) {
-        (void)json_array_append(searches,
-                                compose_string(reader, item->line, kubernetes_text_of(item->value)));
+    for (const struct yaml_item *item = yaml_list(config, "searches"); item; item = item->next) {
+        (void)json_array_append(searches, compose_string(reader, item->line, yaml_text_of(item->value)));
     }
     kubernetes_set_number(pod->out, "ndots", NDOTS_USUAL);
-    for (const struct compose_item *item = kubernetes_list(config, "options"); item; item = item->next) {
+    for (const struct yaml_item *item = yaml_list(config, "options"); item; item = item->next) {
         const char *name = kubernetes_required(reader, item->value, "name", "options");
         unsigned long value = strtoul(kubernetes_text(item->value, "value", ""), NULL, 10);
         if (strcmp(name, "ndots") == 0) {
@@ -104,8 +102,7 @@ static void read_other_containers(const struct kubernetes_pod *pod)
 {
     json_t *list = kubernetes_add_list(pod->out, "init_containers");
     (void)kubernetes_add_list(pod->out, "sidecars");
-    for (const struct compose_item *item = kubernetes_list(pod->spec, "initContainers"); item;
-         item = item->next) {
+    for (const struct yaml_item *item = yaml_list(pod->spec, "initContainers"); item; item = item->next) {
         if (strcmp(kubernetes_text(item->value, "restartPolicy", ""), "Always") == 0) {
             kubernetes_leave_out(pod, item->value);
         } else if (json_array_size(list) == INIT_CONTAINERS_MAX) {
@@ -115,8 +112,7 @@ static void read_other_containers(const struct kubernetes_pod *pod)
             (void)json_array_append(list, kubernetes_read_container(pod, item->value));
         }
     }
-    for (const struct compose_item *item = kubernetes_list(pod->spec, "containers"); item;
-         item = item->next) {
+    for (const struct yaml_item *item = yaml_list(pod->spec, "containers"); item; item = item->next) {
         if (item->value != pod->main) {
             kubernetes_leave_out(pod, item->value);
         }
@@ -127,16 +123,15 @@ static void read_other_containers(const struct kubernetes_pod *pod)
 static void read_extension(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const char *text = kubernetes_text_of(service->node);
+    const char *text = yaml_text_of(service->node);
     uint32_t first_line = service->node->line + (strchr(text, '\n') != NULL);
-    const struct compose_item *document =
-        compose_parse_documents(reader, text, strlen(text), first_line)->items;
+    const struct yaml_item *document = compose_parse_documents(reader, text, strlen(text), first_line)->items;
     if (!document) {
         return;
     }
-    struct compose_item entry = {.key = "x-faultline", .line = first_line, .value = document->value};
+    struct yaml_item entry = {.key = "x-faultline", .line = first_line, .value = document->value};
     struct compose_service parsed = *service;
-    parsed.node = compose_new_node(reader, (struct compose_node){.kind = COMPOSE_MAP, .items = &entry});
+    parsed.node = compose_new_node(reader, (struct yaml_node){.kind = YAML_MAP, .items = &entry});
     compose_read_extension(&parsed);
     json_t *client = json_object_get(service->out, "client");
     for (void *at = json_object_iter(client); at; at = json_object_iter_next(client, at)) {
@@ -148,9 +143,9 @@ static void read_extension(const struct compose_service *service)
 
 static void read_annotations(const struct kubernetes_pod *pod, json_t *container)
 {
-    const struct compose_node *const owners[] = {compose_get(pod->set->node, "metadata"), pod->metadata};
+    const struct yaml_node *const owners[] = {yaml_get(pod->set->node, "metadata"), pod->metadata};
     for (size_t i = 0; i < sizeof owners / sizeof owners[0]; i++) {
-        const struct compose_node *node = compose_get(compose_get(owners[i], "annotations"), "x-faultline");
+        const struct yaml_node *node = yaml_get(yaml_get(owners[i], "annotations"), "x-faultline");
         if (node) {
             compose_try(read_extension, &(struct compose_service){.reader = pod->manifest->reader,
                                                                   .node = node,
@@ -165,7 +160,7 @@ static json_t *read_pod(const struct kubernetes_pod *pod, json_int_t ordinal)
     enum { GRACE_SECONDS = 30 };
     struct compose_reader *reader = pod->manifest->reader;
     const char *subdomain = kubernetes_text(pod->set->spec, "serviceName", "");
-    json_int_t group = kubernetes_count(reader, compose_get(pod->spec, "securityContext"), "fsGroup", -1);
+    json_int_t group = kubernetes_count(reader, yaml_get(pod->spec, "securityContext"), "fsGroup", -1);
     check_name(reader, kubernetes_line(pod->set->spec, "serviceName"), "serviceName", subdomain);
     kubernetes_set_text(reader, pod->out, "name", pod->name);
     kubernetes_set_text(reader, pod->out, "namespace", pod->set->space);
@@ -213,13 +208,13 @@ static void add_pods(const struct kubernetes_manifest *manifest, const struct ku
                      json_t *containers)
 {
     struct compose_reader *reader = manifest->reader;
-    const struct compose_node *template = compose_get(set->spec, "template");
-    const struct compose_node *metadata = compose_get(set->node, "metadata");
+    const struct yaml_node *template = yaml_get(set->spec, "template");
+    const struct yaml_node *metadata = yaml_get(set->node, "metadata");
     uint32_t line = kubernetes_line(metadata ? metadata : set->node, "name");
     struct kubernetes_pod pod = {.manifest = manifest,
                                  .set = set,
-                                 .metadata = compose_get(template, "metadata"),
-                                 .spec = compose_get(template, "spec")};
+                                 .metadata = yaml_get(template, "metadata"),
+                                 .spec = yaml_get(template, "spec")};
     json_t *settings = read_set(reader, set);
     json_int_t count = json_integer_value(json_object_get(settings, "replicas"));
     json_int_t first = json_integer_value(json_object_get(settings, "first_ordinal"));

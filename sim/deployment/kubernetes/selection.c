@@ -4,18 +4,18 @@
 
 #include <stdlib.h>
 
-static bool has_labels(const struct compose_item *wanted, const json_t *labels)
+static bool has_labels(const struct yaml_item *wanted, const json_t *labels)
 {
     for (; wanted; wanted = wanted->next) {
         const char *value = json_string_value(json_object_get(labels, wanted->key));
-        if (!value || strcmp(value, kubernetes_text_of(wanted->value)) != 0) {
+        if (!value || strcmp(value, yaml_text_of(wanted->value)) != 0) {
             return false;
         }
     }
     return true;
 }
 
-static bool meets(const struct compose_node *expression, const json_t *labels)
+static bool meets(const struct yaml_node *expression, const json_t *labels)
 {
     const char *value = json_string_value(json_object_get(labels, kubernetes_text(expression, "key", "")));
     const char *test = kubernetes_text(expression, "operator", "");
@@ -23,17 +23,16 @@ static bool meets(const struct compose_node *expression, const json_t *labels)
         return (value != NULL) == (strcmp(test, "Exists") == 0);
     }
     bool is_listed = false;
-    for (const struct compose_item *item = kubernetes_list(expression, "values"); item; item = item->next) {
-        is_listed |= value && strcmp(value, kubernetes_text_of(item->value)) == 0;
+    for (const struct yaml_item *item = yaml_list(expression, "values"); item; item = item->next) {
+        is_listed |= value && strcmp(value, yaml_text_of(item->value)) == 0;
     }
     return is_listed == (strcmp(test, "In") == 0);
 }
 
-bool kubernetes_selects(const struct compose_node *selector, const json_t *labels)
+bool kubernetes_selects(const struct yaml_node *selector, const json_t *labels)
 {
-    bool is_selected = selector && has_labels(kubernetes_entries(selector, "matchLabels"), labels);
-    for (const struct compose_item *item = kubernetes_list(selector, "matchExpressions"); item;
-         item = item->next) {
+    bool is_selected = selector && has_labels(yaml_entries(selector, "matchLabels"), labels);
+    for (const struct yaml_item *item = yaml_list(selector, "matchExpressions"); item; item = item->next) {
         is_selected &= meets(item->value, labels);
     }
     return is_selected;
@@ -42,23 +41,23 @@ bool kubernetes_selects(const struct compose_node *selector, const json_t *label
 /* --- Services --- */
 
 /* A pod is no endpoint of a port whose target it does not name. */
-static void add_port(const struct kubernetes_pod *pod, const struct compose_node *node, json_t *ports)
+static void add_port(const struct kubernetes_pod *pod, const struct yaml_node *node, json_t *ports)
 {
     struct compose_reader *reader = pod->manifest->reader;
-    const struct compose_node *given = compose_get(node, "targetPort");
+    const struct yaml_node *given = yaml_get(node, "targetPort");
     json_int_t port = kubernetes_count(reader, node, "port", 0);
     if (port == 0 || port > UINT16_MAX) {
         compose_refuse(reader, kubernetes_line(node, "port"), "port: expected a number from 1 to 65535");
     }
-    bool is_given = kubernetes_text_of(given)[0] != '\0' && kubernetes_count_of(reader, given) != 0;
+    bool is_given = yaml_text_of(given)[0] != '\0' && kubernetes_count_of(reader, given) != 0;
     json_int_t target = is_given ? -1 : port;
-    for (const struct compose_item *item = kubernetes_list(pod->spec, "containers"); item && target < 0;
+    for (const struct yaml_item *item = yaml_list(pod->spec, "containers"); item && target < 0;
          item = item->next) {
         target = kubernetes_port(reader, item->value, given);
     }
     if (target < 0) {
         compose_note(reader, node->line, "ports of Services whose targetPort no container has",
-                     kubernetes_text_of(given));
+                     yaml_text_of(given));
         return;
     }
     json_t *out = kubernetes_placed(reader, node->line, NULL);
@@ -71,19 +70,17 @@ static void add_port(const struct kubernetes_pod *pod, const struct compose_node
     (void)json_array_append(ports, out);
 }
 
-static bool is_headless(const struct compose_node *spec)
+static bool is_headless(const struct yaml_node *spec)
 {
-    const struct compose_item *first = kubernetes_list(spec, "clusterIPs");
-    return strcmp(kubernetes_text(spec, "clusterIP", first ? kubernetes_text_of(first->value) : ""),
-                  "None") == 0;
+    const struct yaml_item *first = yaml_list(spec, "clusterIPs");
+    return strcmp(kubernetes_text(spec, "clusterIP", first ? yaml_text_of(first->value) : ""), "None") == 0;
 }
 
 static json_t *read_service(const struct kubernetes_pod *pod, const struct kubernetes_object *service)
 {
     static const char obsolete[] = "service.alpha.kubernetes.io/tolerate-unready-endpoints";
     struct compose_reader *reader = pod->manifest->reader;
-    const struct compose_node *annotations =
-        compose_get(compose_get(service->node, "metadata"), "annotations");
+    const struct yaml_node *annotations = yaml_get(yaml_get(service->node, "metadata"), "annotations");
     json_t *out = kubernetes_placed(reader, kubernetes_line(service->node, "spec"), service->spec);
     bool publishes = kubernetes_is_true(service->spec, "publishNotReadyAddresses");
     kubernetes_set_text(reader, out, "name", service->name);
@@ -92,7 +89,7 @@ static json_t *read_service(const struct kubernetes_pod *pod, const struct kuber
                         strcmp(service->name, kubernetes_text(pod->set->spec, "serviceName", "")) == 0);
     kubernetes_set_flag(out, "publishes_unready", publishes);
     json_t *ports = kubernetes_add_list(out, "ports");
-    for (const struct compose_item *item = kubernetes_list(service->spec, "ports"); item; item = item->next) {
+    for (const struct yaml_item *item = yaml_list(service->spec, "ports"); item; item = item->next) {
         add_port(pod, item->value, ports);
     }
     if (!is_headless(service->spec)) {
@@ -100,7 +97,7 @@ static json_t *read_service(const struct kubernetes_pod *pod, const struct kuber
                      "Services without an address of their own here, whose names resolve to their ready pods",
                      service->name);
     }
-    if (!publishes && compose_get(annotations, obsolete)) {
+    if (!publishes && yaml_get(annotations, obsolete)) {
         compose_note(reader, kubernetes_line(annotations, obsolete),
                      "ignored, as by current Kubernetes; use publishNotReadyAddresses",
                      "tolerate-unready-endpoints");
@@ -113,7 +110,7 @@ void kubernetes_find_services(const struct kubernetes_pod *pod)
     json_t *list = kubernetes_add_list(pod->out, "services");
     bool is_governed = false;
     for (const struct kubernetes_object *object = pod->manifest->objects; object; object = object->next) {
-        const struct compose_item *selector = kubernetes_entries(object->spec, "selector");
+        const struct yaml_item *selector = yaml_entries(object->spec, "selector");
         if (strcmp(object->kind, "Service") == 0 && strcmp(object->space, pod->set->space) == 0 && selector &&
             has_labels(selector, json_object_get(pod->out, "labels")) &&
             strcmp(kubernetes_text(object->spec, "type", ""), "ExternalName") != 0) {
@@ -133,14 +130,13 @@ void kubernetes_find_services(const struct kubernetes_pod *pod)
 /* --- budgets --- */
 
 /* A percentage is rounded up. */
-static json_int_t read_amount(struct compose_reader *reader, const struct compose_item *entry,
-                              json_int_t total)
+static json_int_t read_amount(struct compose_reader *reader, const struct yaml_item *entry, json_int_t total)
 {
     json_int_t count = kubernetes_count_of(reader, entry->value);
     if (count >= 0) {
         return count;
     }
-    const char *text = kubernetes_text_of(entry->value);
+    const char *text = yaml_text_of(entry->value);
     size_t size = strspn(text, "0123456789");
     long percent = strtol(text, NULL, 10);
     if (size == 0 || strcmp(text + size, "%") != 0 || percent > 100) {
@@ -154,15 +150,15 @@ static json_int_t read_amount(struct compose_reader *reader, const struct compos
 static void read_budget(struct compose_reader *reader, const struct kubernetes_object *budget,
                         const json_t *containers)
 {
-    const struct compose_item *least = kubernetes_entry(budget->spec, "minAvailable");
-    const struct compose_item *most = kubernetes_entry(budget->spec, "maxUnavailable");
+    const struct yaml_item *least = yaml_entry(budget->spec, "minAvailable");
+    const struct yaml_item *most = yaml_entry(budget->spec, "maxUnavailable");
     uint32_t line = kubernetes_line(budget->node, "spec");
     json_t *out = kubernetes_placed(reader, line, budget->spec);
     json_int_t expected = 0;
     for (size_t i = 0; i < json_array_size(containers); i++) {
         const json_t *pod = json_object_get(json_array_get(containers, i), "pod");
         if (strcmp(json_string_value(json_object_get(pod, "namespace")), budget->space) == 0 &&
-            kubernetes_selects(compose_get(budget->spec, "selector"), json_object_get(pod, "labels"))) {
+            kubernetes_selects(yaml_get(budget->spec, "selector"), json_object_get(pod, "labels"))) {
             (void)json_array_append(json_object_get(pod, "budgets"), out);
             expected++;
         }

@@ -7,20 +7,20 @@
 
 #define DEFAULT_CONTAINER "kubectl.kubernetes.io/default-container"
 
-static bool mentions(const struct compose_item *words, const char *server)
+static bool mentions(const struct yaml_item *words, const char *server)
 {
-    while (words && !strcasestr(kubernetes_text_of(words->value), server)) {
+    while (words && !strcasestr(yaml_text_of(words->value), server)) {
         words = words->next;
     }
     return words != NULL;
 }
 
-static bool mounts_claim(const struct kubernetes_pod *pod, const struct compose_node *container)
+static bool mounts_claim(const struct kubernetes_pod *pod, const struct yaml_node *container)
 {
-    for (const struct compose_item *item = kubernetes_list(pod->set->spec, "volumeClaimTemplates"); item;
+    for (const struct yaml_item *item = yaml_list(pod->set->spec, "volumeClaimTemplates"); item;
          item = item->next) {
-        if (kubernetes_named(kubernetes_list(container, "volumeMounts"),
-                             kubernetes_text(compose_get(item->value, "metadata"), "name", ""))) {
+        if (kubernetes_named(yaml_list(container, "volumeMounts"),
+                             kubernetes_text(yaml_get(item->value, "metadata"), "name", ""))) {
             return true;
         }
     }
@@ -28,7 +28,7 @@ static bool mounts_claim(const struct kubernetes_pod *pod, const struct compose_
 }
 
 /* Each sign outweighs all those after it. An exporter's image usually has the server's name too. */
-static int likeness(const struct kubernetes_pod *pod, const struct compose_node *container)
+static int likeness(const struct kubernetes_pod *pod, const struct yaml_node *container)
 {
     static const char *const helpers[] = {"exporter", "metrics", "monitor", "reloader", "sidecar",
                                           "sentinel", "backup",  "proxy",   "agent",    "defrag"};
@@ -42,10 +42,10 @@ static int likeness(const struct kubernetes_pod *pod, const struct compose_node 
     const bool signs[] = {!is_helper,
                           strcmp(name, server) == 0,
                           strstr(name, server) || strstr(image, server) ||
-                              mentions(kubernetes_list(container, "command"), server),
+                              mentions(yaml_list(container, "command"), server),
                           mounts_claim(pod, container),
-                          compose_get(container, "readinessProbe") || compose_get(container, "livenessProbe"),
-                          kubernetes_list(container, "ports") != NULL};
+                          yaml_get(container, "readinessProbe") || yaml_get(container, "livenessProbe"),
+                          yaml_list(container, "ports") != NULL};
     int score = 0;
     for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++) {
         score = 2 * score + signs[i];
@@ -53,12 +53,12 @@ static int likeness(const struct kubernetes_pod *pod, const struct compose_node 
     return score;
 }
 
-const struct compose_node *kubernetes_choose_container(const struct kubernetes_pod *pod)
+const struct yaml_node *kubernetes_choose_container(const struct kubernetes_pod *pod)
 {
-    const struct compose_item *containers = kubernetes_list(pod->spec, "containers");
-    const struct compose_node *annotations = compose_get(pod->metadata, "annotations");
+    const struct yaml_item *containers = yaml_list(pod->spec, "containers");
+    const struct yaml_node *annotations = yaml_get(pod->metadata, "annotations");
     const char *name = kubernetes_text(annotations, DEFAULT_CONTAINER, NULL);
-    const struct compose_node *best = name ? kubernetes_named(containers, name) : NULL;
+    const struct yaml_node *best = name ? kubernetes_named(containers, name) : NULL;
     if (best) {
         return best;
     }
@@ -67,7 +67,7 @@ const struct compose_node *kubernetes_choose_container(const struct kubernetes_p
                      "ignored, as it names no container", DEFAULT_CONTAINER);
     }
     int best_score = -1;
-    for (const struct compose_item *item = containers; item; item = item->next) {
+    for (const struct yaml_item *item = containers; item; item = item->next) {
         int score = likeness(pod, item->value);
         if (score > best_score) {
             best = item->value;
@@ -77,7 +77,7 @@ const struct compose_node *kubernetes_choose_container(const struct kubernetes_p
     return best;
 }
 
-void kubernetes_leave_out(const struct kubernetes_pod *pod, const struct compose_node *container)
+void kubernetes_leave_out(const struct kubernetes_pod *pod, const struct yaml_node *container)
 {
     struct compose_reader *reader = pod->manifest->reader;
     const char *name = kubernetes_required(reader, container, "name", "container");
@@ -91,9 +91,9 @@ void kubernetes_leave_out(const struct kubernetes_pod *pod, const struct compose
                  name);
 }
 
-static bool declares(struct compose_reader *reader, const struct compose_node *container, json_int_t port)
+static bool declares(struct compose_reader *reader, const struct yaml_node *container, json_int_t port)
 {
-    const struct compose_item *item = kubernetes_list(container, "ports");
+    const struct yaml_item *item = yaml_list(container, "ports");
     while (item && kubernetes_count(reader, item->value, "containerPort", 0) != port) {
         item = item->next;
     }
@@ -106,8 +106,7 @@ bool kubernetes_is_sidecar_port(const struct kubernetes_pod *pod, json_int_t por
     struct compose_reader *reader = pod->manifest->reader;
     bool is_declared = false;
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
-        for (const struct compose_item *item = kubernetes_list(pod->spec, lists[i]); item;
-             item = item->next) {
+        for (const struct yaml_item *item = yaml_list(pod->spec, lists[i]); item; item = item->next) {
             bool is_long_lived = i == 0 || kubernetes_text(item->value, "restartPolicy", NULL);
             is_declared |= is_long_lived && declares(reader, item->value, port);
         }

@@ -18,7 +18,7 @@ static bool is_name(const char *text, const char *characters, size_t size_max)
                          isalnum((unsigned char)text[0]) && isalnum((unsigned char)text[size - 1]));
 }
 
-static void check_name(struct compose_reader *reader, const struct compose_node *map, size_t size_max)
+static void check_name(struct compose_reader *reader, const struct yaml_node *map, size_t size_max)
 {
     const char *name = kubernetes_text(map, "name", "");
     if (!is_name(name, DNS_CHARACTERS, size_max)) {
@@ -29,7 +29,7 @@ static void check_name(struct compose_reader *reader, const struct compose_node 
     }
 }
 
-static void check_unique(struct compose_reader *reader, json_t *seen, const struct compose_node *map,
+static void check_unique(struct compose_reader *reader, json_t *seen, const struct yaml_node *map,
                          const char *key, const char *value)
 {
     if (value[0] != '\0' && json_object_get(seen, value)) {
@@ -39,20 +39,20 @@ static void check_unique(struct compose_reader *reader, json_t *seen, const stru
     (void)json_object_set_new_nocheck(seen, value, json_true());
 }
 
-static void check_names(struct compose_reader *reader, json_t *seen, const struct compose_item *items,
+static void check_names(struct compose_reader *reader, json_t *seen, const struct yaml_item *items,
                         size_t size_max)
 {
-    for (const struct compose_item *item = items; item; item = item->next) {
+    for (const struct yaml_item *item = items; item; item = item->next) {
         check_name(reader, item->value, size_max);
         check_unique(reader, seen, item->value, "name", kubernetes_text(item->value, "name", ""));
     }
 }
 
-static void check_labels(struct compose_reader *reader, const struct compose_node *object)
+static void check_labels(struct compose_reader *reader, const struct yaml_node *object)
 {
-    for (const struct compose_item *label = kubernetes_entries(compose_get(object, "metadata"), "labels");
-         label; label = label->next) {
-        if (!is_name(kubernetes_text_of(label->value), DNS_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ_.",
+    for (const struct yaml_item *label = yaml_entries(yaml_get(object, "metadata"), "labels"); label;
+         label = label->next) {
+        if (!is_name(yaml_text_of(label->value), DNS_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ_.",
                      NAME_BYTES_MAX)) {
             compose_refuse(
                 reader, label->line,
@@ -62,9 +62,9 @@ static void check_labels(struct compose_reader *reader, const struct compose_nod
     }
 }
 
-static void check_service(struct compose_reader *reader, const struct compose_node *spec)
+static void check_service(struct compose_reader *reader, const struct yaml_node *spec)
 {
-    const struct compose_item *ports = kubernetes_list(spec, "ports");
+    const struct yaml_item *ports = yaml_list(spec, "ports");
     if (strcmp(kubernetes_text(spec, "clusterIP", ""), "None") == 0 &&
         compose_is_among(kubernetes_text(spec, "type", "ClusterIP"), "NodePort LoadBalancer")) {
         compose_refuse(
@@ -73,7 +73,7 @@ static void check_service(struct compose_reader *reader, const struct compose_no
     }
     check_names(reader, compose_own(reader, json_object()), ports, NAME_BYTES_MAX);
     json_t *numbers = compose_own(reader, json_object());
-    for (const struct compose_item *port = ports; port; port = port->next) {
+    for (const struct yaml_item *port = ports; port; port = port->next) {
         if (ports->next && !kubernetes_text(port->value, "name", NULL)) {
             compose_refuse(reader, port->value->line, "ports: found several, so each needs a name");
         }
@@ -83,22 +83,22 @@ static void check_service(struct compose_reader *reader, const struct compose_no
     }
 }
 
-static void check_claim(struct compose_reader *reader, const struct compose_node *claim)
+static void check_claim(struct compose_reader *reader, const struct yaml_node *claim)
 {
-    const struct compose_node *spec = compose_get(claim, "spec");
-    if (!compose_get(compose_get(compose_get(spec, "resources"), "requests"), "storage")) {
+    const struct yaml_node *spec = yaml_get(claim, "spec");
+    if (!yaml_get(yaml_get(yaml_get(spec, "resources"), "requests"), "storage")) {
         compose_refuse(reader, kubernetes_line(claim, "spec"),
                        "spec: a claim needs a size; set resources.requests.storage");
     }
 }
 
-static void check_requests(struct compose_reader *reader, const struct compose_node *resources)
+static void check_requests(struct compose_reader *reader, const struct yaml_node *resources)
 {
     static const char *const names[] = {"cpu", "memory", "ephemeral-storage", NULL};
     const double rounding = 1 + 1e-9; /* 700m and 0.7 are equal. */
     for (const char *const *name = names; *name; name++) {
-        const struct compose_node *request = compose_get(compose_get(resources, "requests"), *name);
-        const struct compose_node *limit = compose_get(compose_get(resources, "limits"), *name);
+        const struct yaml_node *request = yaml_get(yaml_get(resources, "requests"), *name);
+        const struct yaml_node *limit = yaml_get(yaml_get(resources, "limits"), *name);
         if (request && limit && kubernetes_quantity_of(limit) >= 0 &&
             kubernetes_quantity_of(request) > rounding * kubernetes_quantity_of(limit)) {
             compose_refuse(reader, request->line, "requests: %s exceeds its limit; lower it", *name);
@@ -106,21 +106,19 @@ static void check_requests(struct compose_reader *reader, const struct compose_n
     }
 }
 
-static void check_container(struct compose_reader *reader, const struct compose_node *pod,
-                            const struct compose_node *container, const json_t *volumes)
+static void check_container(struct compose_reader *reader, const struct yaml_node *pod,
+                            const struct yaml_node *container, const json_t *volumes)
 {
-    check_names(reader, compose_own(reader, json_object()), kubernetes_list(container, "ports"),
+    check_names(reader, compose_own(reader, json_object()), yaml_list(container, "ports"),
                 PORT_NAME_BYTES_MAX);
-    check_requests(reader, compose_get(container, "resources"));
-    for (const struct compose_item *hook = kubernetes_entries(container, "lifecycle"); hook;
-         hook = hook->next) {
-        if (kubernetes_count(reader, compose_get(hook->value, "sleep"), "seconds", 0) >
+    check_requests(reader, yaml_get(container, "resources"));
+    for (const struct yaml_item *hook = yaml_entries(container, "lifecycle"); hook; hook = hook->next) {
+        if (kubernetes_count(reader, yaml_get(hook->value, "sleep"), "seconds", 0) >
             kubernetes_count(reader, pod, "terminationGracePeriodSeconds", DEFAULT_GRACE_S)) {
             compose_refuse(reader, hook->line, "sleep: it exceeds terminationGracePeriodSeconds; raise that");
         }
     }
-    for (const struct compose_item *mount = kubernetes_list(container, "volumeMounts"); mount;
-         mount = mount->next) {
+    for (const struct yaml_item *mount = yaml_list(container, "volumeMounts"); mount; mount = mount->next) {
         const char *name = kubernetes_text(mount->value, "name", NULL);
         if (name && !json_object_get(volumes, name)) {
             compose_refuse(
@@ -130,30 +128,30 @@ static void check_container(struct compose_reader *reader, const struct compose_
     }
 }
 
-static void check_set(struct compose_reader *reader, const struct compose_node *spec)
+static void check_set(struct compose_reader *reader, const struct yaml_node *spec)
 {
     static const char *const lists[] = {"initContainers", "containers", NULL};
-    const struct compose_node *pod = compose_get(compose_get(spec, "template"), "spec");
-    const struct compose_node *strategy = compose_get(spec, "updateStrategy");
+    const struct yaml_node *pod = yaml_get(yaml_get(spec, "template"), "spec");
+    const struct yaml_node *strategy = yaml_get(spec, "updateStrategy");
     if (strcmp(kubernetes_text(strategy, "type", ""), "OnDelete") == 0 &&
-        compose_get(strategy, "rollingUpdate")) {
+        yaml_get(strategy, "rollingUpdate")) {
         compose_refuse(reader, kubernetes_line(strategy, "rollingUpdate"),
                        "rollingUpdate: the type is OnDelete; remove it");
     }
-    check_labels(reader, compose_get(spec, "template"));
+    check_labels(reader, yaml_get(spec, "template"));
     json_t *volumes = compose_own(reader, json_object());
-    check_names(reader, volumes, kubernetes_list(pod, "volumes"), NAME_BYTES_MAX);
-    for (const struct compose_item *claim = kubernetes_list(spec, "volumeClaimTemplates"); claim;
+    check_names(reader, volumes, yaml_list(pod, "volumes"), NAME_BYTES_MAX);
+    for (const struct yaml_item *claim = yaml_list(spec, "volumeClaimTemplates"); claim;
          claim = claim->next) {
-        const struct compose_node *metadata = compose_get(claim->value, "metadata");
+        const struct yaml_node *metadata = yaml_get(claim->value, "metadata");
         check_name(reader, metadata, NAME_BYTES_MAX);
         check_claim(reader, claim->value);
         (void)json_object_set_new_nocheck(volumes, kubernetes_text(metadata, "name", ""), json_true());
     }
     json_t *containers = compose_own(reader, json_object());
     for (const char *const *list = lists; *list; list++) {
-        check_names(reader, containers, kubernetes_list(pod, *list), NAME_BYTES_MAX);
-        for (const struct compose_item *item = kubernetes_list(pod, *list); item; item = item->next) {
+        check_names(reader, containers, yaml_list(pod, *list), NAME_BYTES_MAX);
+        for (const struct yaml_item *item = yaml_list(pod, *list); item; item = item->next) {
             check_container(reader, pod, item->value, volumes);
         }
     }

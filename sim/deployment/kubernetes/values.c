@@ -4,49 +4,23 @@
 
 #include <stdlib.h>
 
-const struct compose_item *kubernetes_entry(const struct compose_node *map, const char *key)
+uint32_t kubernetes_line(const struct yaml_node *map, const char *key)
 {
-    const struct compose_item *item = map && map->kind == COMPOSE_MAP ? map->items : NULL;
-    while (item && strcmp(item->key, key) != 0) {
-        item = item->next;
-    }
-    return item && item->value->kind != COMPOSE_NULL ? item : NULL;
-}
-
-uint32_t kubernetes_line(const struct compose_node *map, const char *key)
-{
-    const struct compose_item *entry = kubernetes_entry(map, key);
+    const struct yaml_item *entry = yaml_entry(map, key);
     if (entry) {
         return entry->line;
     }
     return map ? map->line : 0;
 }
 
-const struct compose_item *kubernetes_list(const struct compose_node *map, const char *key)
+const char *kubernetes_text(const struct yaml_node *map, const char *key, const char *otherwise)
 {
-    const struct compose_node *node = compose_get(map, key);
-    return node && node->kind == COMPOSE_LIST ? node->items : NULL;
-}
-
-const struct compose_item *kubernetes_entries(const struct compose_node *map, const char *key)
-{
-    const struct compose_node *node = compose_get(map, key);
-    return node && node->kind == COMPOSE_MAP ? node->items : NULL;
-}
-
-const char *kubernetes_text_of(const struct compose_node *node)
-{
-    return node && node->kind == COMPOSE_TEXT ? node->text : "";
-}
-
-const char *kubernetes_text(const struct compose_node *map, const char *key, const char *otherwise)
-{
-    const char *text = kubernetes_text_of(compose_get(map, key));
+    const char *text = yaml_text_of(yaml_get(map, key));
     return text[0] != '\0' ? text : otherwise;
 }
 
-const char *kubernetes_required(struct compose_reader *reader, const struct compose_node *map,
-                                const char *key, const char *what)
+const char *kubernetes_required(struct compose_reader *reader, const struct yaml_node *map, const char *key,
+                                const char *what)
 {
     const char *text = kubernetes_text(map, key, "");
     if (text[0] == '\0') {
@@ -55,9 +29,9 @@ const char *kubernetes_required(struct compose_reader *reader, const struct comp
     return text;
 }
 
-int kubernetes_truth_of(const struct compose_node *node)
+int kubernetes_truth_of(const struct yaml_node *node)
 {
-    if (!node || node->kind != COMPOSE_TEXT || !node->is_plain) {
+    if (!node || node->kind != YAML_TEXT || !node->is_plain) {
         return -1;
     }
     if (compose_is_among(node->text, "true True TRUE y Y yes Yes YES on On ON")) {
@@ -66,12 +40,12 @@ int kubernetes_truth_of(const struct compose_node *node)
     return compose_is_among(node->text, "false False FALSE n N no No NO off Off OFF") ? 0 : -1;
 }
 
-bool kubernetes_is_true(const struct compose_node *map, const char *key)
+bool kubernetes_is_true(const struct yaml_node *map, const char *key)
 {
-    return kubernetes_truth_of(compose_get(map, key)) == 1;
+    return kubernetes_truth_of(yaml_get(map, key)) == 1;
 }
 
-json_int_t kubernetes_count_of(struct compose_reader *reader, const struct compose_node *node)
+json_int_t kubernetes_count_of(struct compose_reader *reader, const struct yaml_node *node)
 {
     const char *text = node ? compose_number(reader, node) : NULL;
     double number = text ? strtod(text, NULL) : -1;
@@ -81,14 +55,14 @@ json_int_t kubernetes_count_of(struct compose_reader *reader, const struct compo
     return (json_int_t)number;
 }
 
-json_int_t kubernetes_count(struct compose_reader *reader, const struct compose_node *map, const char *key,
+json_int_t kubernetes_count(struct compose_reader *reader, const struct yaml_node *map, const char *key,
                             json_int_t otherwise)
 {
-    json_int_t count = kubernetes_count_of(reader, compose_get(map, key));
+    json_int_t count = kubernetes_count_of(reader, yaml_get(map, key));
     return count >= 0 ? count : otherwise;
 }
 
-double kubernetes_quantity_of(const struct compose_node *node)
+double kubernetes_quantity_of(const struct yaml_node *node)
 {
     static const struct {
         const char *suffix;
@@ -97,7 +71,7 @@ double kubernetes_quantity_of(const struct compose_node *node)
                  {"k", 1e3},     {"M", 1e6},     {"G", 1e9},     {"T", 1e12},
                  {"P", 1e15},    {"E", 1e18},    {"Ki", 0x1p10}, {"Mi", 0x1p20},
                  {"Gi", 0x1p30}, {"Ti", 0x1p40}, {"Pi", 0x1p50}, {"Ei", 0x1p60}};
-    const char *text = kubernetes_text_of(node);
+    const char *text = yaml_text_of(node);
     char *end;
     double number = strtod(text, &end);
     if (end == text || strspn(text, "0123456789.+-eE") < (size_t)(end - text)) {
@@ -111,7 +85,7 @@ double kubernetes_quantity_of(const struct compose_node *node)
     return -1;
 }
 
-const struct compose_node *kubernetes_named(const struct compose_item *items, const char *name)
+const struct yaml_node *kubernetes_named(const struct yaml_item *items, const char *name)
 {
     while (items && strcmp(kubernetes_text(items->value, "name", ""), name) != 0) {
         items = items->next;
@@ -121,11 +95,11 @@ const struct compose_node *kubernetes_named(const struct compose_item *items, co
 
 /* --- the result --- */
 
-json_t *kubernetes_placed(struct compose_reader *reader, uint32_t line, const struct compose_node *map)
+json_t *kubernetes_placed(struct compose_reader *reader, uint32_t line, const struct yaml_node *map)
 {
     enum { OBJECT_BYTES = 1024 };
     json_t *object = compose_own(reader, json_object());
-    reader->used_bytes += OBJECT_BYTES; /* Replicas multiply these, so they count towards the limit. */
+    reader->tree.used_bytes += OBJECT_BYTES; /* Replicas multiply these, so they count towards the limit. */
     (void)compose_allocate(reader, 0);
     compose_set_place(reader, object, line);
     (void)kubernetes_add_object(object, "lines");
@@ -133,11 +107,11 @@ json_t *kubernetes_placed(struct compose_reader *reader, uint32_t line, const st
     return object;
 }
 
-void kubernetes_add_lines(json_t *object, const struct compose_node *map)
+void kubernetes_add_lines(json_t *object, const struct yaml_node *map)
 {
-    for (const struct compose_item *item = map && map->kind == COMPOSE_MAP ? map->items : NULL; item;
+    for (const struct yaml_item *item = map && map->kind == YAML_MAP ? map->items : NULL; item;
          item = item->next) {
-        if (item->value->kind != COMPOSE_NULL) {
+        if (item->value->kind != YAML_NULL) {
             kubernetes_set_number(json_object_get(object, "lines"), item->key,
                                   item->line & ((UINT32_C(1) << COMPOSE_LINE_BITS) - 1));
         }

@@ -10,7 +10,7 @@
 
 struct mount {
     const struct kubernetes_container *container;
-    const struct compose_node *node;
+    const struct yaml_node *node;
     const char *name;
     const char *target;
     const char *sub_path; /* Or "". */
@@ -91,7 +91,7 @@ static bool add_file(const struct mount *mount, const char *path, const json_t *
     return *rest == '\0';
 }
 
-static json_int_t read_mode(struct compose_reader *reader, const struct compose_node *map, const char *key,
+static json_int_t read_mode(struct compose_reader *reader, const struct yaml_node *map, const char *key,
                             json_int_t otherwise)
 {
     json_int_t mode = kubernetes_count(reader, map, key, otherwise);
@@ -103,12 +103,12 @@ static json_int_t read_mode(struct compose_reader *reader, const struct compose_
 }
 
 /* Adds the files of a configMap, secret or downwardAPI. Returns as add_file does. */
-static bool add_files(const struct mount *mount, const struct compose_item *source, const char *name_key,
+static bool add_files(const struct mount *mount, const struct yaml_item *source, const char *name_key,
                       json_int_t mode)
 {
     const struct kubernetes_container *container = mount->container;
     struct compose_reader *reader = container->reader;
-    const struct compose_item *items = kubernetes_list(source->value, "items");
+    const struct yaml_item *items = yaml_list(source->value, "items");
     bool is_downward = strcmp(source->key, "downwardAPI") == 0;
     bool is_file = false;
     json_t *data = NULL;
@@ -119,7 +119,7 @@ static bool add_files(const struct mount *mount, const struct compose_item *sour
     for (void *at = items ? NULL : json_object_iter(data); at; at = json_object_iter_next(data, at)) {
         is_file |= add_file(mount, json_object_iter_key(at), json_object_iter_value(at), mode);
     }
-    for (const struct compose_item *item = items; item; item = item->next) {
+    for (const struct yaml_item *item = items; item; item = item->next) {
         const char *path = clean_relative(reader, item->line, "path",
                                           kubernetes_required(reader, item->value, "path", "items"));
         const char *text = is_downward ? kubernetes_downward_value(container, item->value) : NULL;
@@ -132,13 +132,13 @@ static bool add_files(const struct mount *mount, const struct compose_item *sour
     return is_file;
 }
 
-static bool add_projections(const struct mount *mount, const struct compose_node *projected, json_int_t mode)
+static bool add_projections(const struct mount *mount, const struct yaml_node *projected, json_int_t mode)
 {
     static const char *const kinds[] = {"configMap", "secret", "downwardAPI"};
     bool is_file = false;
-    for (const struct compose_item *item = kubernetes_list(projected, "sources"); item; item = item->next) {
+    for (const struct yaml_item *item = yaml_list(projected, "sources"); item; item = item->next) {
         for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-            const struct compose_item *source = kubernetes_entry(item->value, kinds[i]);
+            const struct yaml_item *source = yaml_entry(item->value, kinds[i]);
             is_file |= source && add_files(mount, source, "name", mode);
         }
     }
@@ -146,7 +146,7 @@ static bool add_projections(const struct mount *mount, const struct compose_node
 }
 
 /* Returns whether a folder is mounted. */
-static bool read_files(const struct mount *mount, const struct compose_item *source)
+static bool read_files(const struct mount *mount, const struct yaml_item *source)
 {
     struct compose_reader *reader = mount->container->reader;
     json_int_t mode = read_mode(reader, source->value, "defaultMode", 0644);
@@ -160,16 +160,16 @@ static bool read_files(const struct mount *mount, const struct compose_item *sou
 
 /* --- volumes --- */
 
-static void check_claim(struct compose_reader *reader, const struct compose_node *claim)
+static void check_claim(struct compose_reader *reader, const struct yaml_node *claim)
 {
-    const struct compose_node *spec = compose_get(claim, "spec");
+    const struct yaml_node *spec = yaml_get(claim, "spec");
     if (strcmp(kubernetes_text(spec, "volumeMode", ""), "Block") == 0) {
         compose_refuse(reader, kubernetes_line(spec, "volumeMode"),
                        "volumeMode: Block is not supported; use Filesystem");
     }
 }
 
-static void read_claim(const struct mount *mount, const struct compose_node *source)
+static void read_claim(const struct mount *mount, const struct yaml_node *source)
 {
     struct compose_reader *reader = mount->container->reader;
     const char *name = kubernetes_required(reader, source, "claimName", "persistentVolumeClaim");
@@ -187,12 +187,12 @@ static void read_claim(const struct mount *mount, const struct compose_node *sou
 }
 
 /* Returns whether a folder is mounted. A volume without a source is an emptyDir. */
-static bool read_volume(const struct mount *mount, const struct compose_node *volume)
+static bool read_volume(const struct mount *mount, const struct yaml_node *volume)
 {
     struct compose_reader *reader = mount->container->reader;
-    const struct compose_item *source = NULL;
-    for (const struct compose_item *item = volume->items; item; item = item->next) {
-        if (strcmp(item->key, "name") == 0 || item->value->kind == COMPOSE_NULL) {
+    const struct yaml_item *source = NULL;
+    for (const struct yaml_item *item = volume->items; item; item = item->next) {
+        if (strcmp(item->key, "name") == 0 || item->value->kind == YAML_NULL) {
             continue;
         }
         if (source) {
@@ -202,7 +202,7 @@ static bool read_volume(const struct mount *mount, const struct compose_node *vo
         source = item;
     }
     if (!source || compose_is_among(source->key, "emptyDir ephemeral")) {
-        const char *medium = kubernetes_text(compose_get(volume, "emptyDir"), "medium", "");
+        const char *medium = kubernetes_text(yaml_get(volume, "emptyDir"), "medium", "");
         set_kind(mount, "pod", compose_format(reader, "%s/%s", mount->container->pod->name, mount->name));
         kubernetes_set_flag(mount->out, "is_memory", medium[0] != '\0');
     } else if (strcmp(source->key, "persistentVolumeClaim") == 0) {
@@ -218,11 +218,11 @@ static bool read_volume(const struct mount *mount, const struct compose_node *vo
     return true;
 }
 
-static const struct compose_node *find_claim_template(const struct kubernetes_pod *pod, const char *name)
+static const struct yaml_node *find_claim_template(const struct kubernetes_pod *pod, const char *name)
 {
-    for (const struct compose_item *item = kubernetes_list(pod->set->spec, "volumeClaimTemplates"); item;
+    for (const struct yaml_item *item = yaml_list(pod->set->spec, "volumeClaimTemplates"); item;
          item = item->next) {
-        if (strcmp(kubernetes_text(compose_get(item->value, "metadata"), "name", ""), name) == 0) {
+        if (strcmp(kubernetes_text(yaml_get(item->value, "metadata"), "name", ""), name) == 0) {
             return item->value;
         }
     }
@@ -255,7 +255,7 @@ static bool read_paths(struct mount *mount, json_t *targets)
     return true;
 }
 
-static void read_mount(const struct kubernetes_container *container, const struct compose_node *node,
+static void read_mount(const struct kubernetes_container *container, const struct yaml_node *node,
                        json_t *targets)
 {
     struct compose_reader *reader = container->reader;
@@ -267,9 +267,9 @@ static void read_mount(const struct kubernetes_container *container, const struc
     if (mount.name[0] == '\0' || !read_paths(&mount, targets)) {
         return;
     }
-    const struct compose_node *claim = find_claim_template(pod, mount.name); /* It replaces a volume. */
-    const struct compose_node *volume =
-        claim ? claim : kubernetes_named(kubernetes_list(pod->spec, "volumes"), mount.name);
+    const struct yaml_node *claim = find_claim_template(pod, mount.name); /* It replaces a volume. */
+    const struct yaml_node *volume =
+        claim ? claim : kubernetes_named(yaml_list(pod->spec, "volumes"), mount.name);
     if (!volume) {
         return; /* validation.c has refused it. */
     }
@@ -293,8 +293,7 @@ void kubernetes_read_mounts(const struct kubernetes_container *container)
     json_t *targets = compose_own(container->reader, json_object());
     (void)kubernetes_add_list(container->out, "mounts");
     (void)kubernetes_add_list(container->out, "contents");
-    for (const struct compose_item *item = kubernetes_list(container->node, "volumeMounts"); item;
-         item = item->next) {
+    for (const struct yaml_item *item = yaml_list(container->node, "volumeMounts"); item; item = item->next) {
         read_mount(container, item->value, targets);
     }
 }

@@ -6,6 +6,7 @@
 #include "sim/server/etcd/etcd.h"
 
 #include "sim/server/members/members.h"
+#include "sim/yaml/tree.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -13,14 +14,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <yaml.h>
 
 enum { USUAL_ELECTION_MS = 1000, USUAL_HEARTBEAT_MS = 100, SHORT_ELECTION_MS = 250, LONGEST_MS = 50000 };
 
 struct source {
     const struct linux_execution *execution;
     bool has_file;
-    yaml_document_t file;
+    struct yaml_tree tree;
+    const struct yaml_node *file; /* NULL if it is empty. */
 };
 
 /* Returns what follows "-NAME" or "--NAME" in the word, or NULL if it is not that flag. */
@@ -69,32 +70,11 @@ static const char *variable_value(const struct linux_execution *execution, const
     return NULL;
 }
 
-static const char *scalar_at(yaml_document_t *file, int index)
-{
-    const yaml_node_t *node = yaml_document_get_node(file, index);
-    return node && node->type == YAML_SCALAR_NODE ? (const char *)node->data.scalar.value : "";
-}
-
-static const char *file_value(yaml_document_t *file, const char *name)
-{
-    const yaml_node_t *top = yaml_document_get_root_node(file);
-    const char *value = NULL;
-    if (!top || top->type != YAML_MAPPING_NODE) {
-        return NULL;
-    }
-    for (const yaml_node_pair_t *pair = top->data.mapping.pairs.start; pair < top->data.mapping.pairs.top;
-         pair++) {
-        if (strcmp(scalar_at(file, pair->key), name) == 0) {
-            value = scalar_at(file, pair->value);
-        }
-    }
-    return value;
-}
-
 static const char *find_value(struct source *source, const char *name, bool is_switch)
 {
     if (source->has_file) {
-        return file_value(&source->file, name);
+        const struct yaml_node *node = yaml_get(source->file, name);
+        return node ? yaml_text_of(node) : NULL;
     }
     const char *value = flag_value(source->execution, name, is_switch);
     return value ? value : variable_value(source->execution, name);
@@ -265,17 +245,15 @@ static void open_file(const struct server_node *node, struct source *source)
 {
     const char *name = text_of(source, "config-file", NULL);
     char path[SERVER_FOLDER_MAX];
-    yaml_parser_t parser;
     if (!name) {
         return;
     }
     server_execution_path(source->execution, name, path);
     char *text = server_inspect_text(node, path);
-    if (text && yaml_parser_initialize(&parser)) {
-        yaml_parser_set_input_string(&parser, (const unsigned char *)text, strlen(text));
-        source->has_file = yaml_parser_load(&parser, &source->file) != 0;
-        yaml_parser_delete(&parser);
-    }
+    const struct yaml_node *documents =
+        text ? yaml_tree_parse(&source->tree, YAML_OF_ETCD, text, strlen(text), 1) : NULL;
+    source->has_file = documents != NULL;
+    source->file = documents && documents->items ? documents->items->value : NULL;
     free(text);
 }
 
@@ -294,9 +272,7 @@ bool etcd_recognise(void *context, struct server_node *node, const struct linux_
     read_listeners(&source, out);
     const char *proxy = text_of(&source, "proxy", "off");
     bool is_proxy = strcmp(proxy, "on") == 0 || strcmp(proxy, "readonly") == 0;
-    if (source.has_file) {
-        yaml_document_delete(&source.file);
-    }
+    yaml_tree_release(&source.tree);
     return !is_proxy;
 }
 

@@ -1,6 +1,6 @@
 /* Follows server/embed/config.go. The keys are the names of flags, except that some are in sections and that durations
  * are nanoseconds. etcd converts the YAML to JSON for Go's decoder, so the last of two equal keys counts, and case does
- * not. Aliases and merge keys are expanded here, so that each setting has one place in the tree. */
+ * not. Aliases are expanded here, so that each setting has one place in the tree. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/config/document.h"
 
@@ -16,7 +16,7 @@
 #define CATCH_UP_KEY "experimental-snapshot-catch-up-entries"
 #define CATCH_UP_FLAG "experimental-snapshot-catchup-entries"
 
-/* Aliases can multiply a small file, or form a cycle. */
+/* Aliases can multiply a small file. */
 enum { DEPTH_MAX = 32, EXPANDED_BYTES_MAX = 1 << 20 };
 
 static const struct section {
@@ -28,19 +28,12 @@ static const struct section {
 
 struct reading {
     struct etcd_file *file;
-    yaml_document_t *yaml;
-    const char *text;
     size_t size_bytes;
 };
 
-static uint32_t line_of(const yaml_node_t *node)
+static const char *text_of(const struct yaml_node *node)
 {
-    return (uint32_t)node->start_mark.line + 1;
-}
-
-static const char *text_of(const yaml_node_t *node)
-{
-    return node->type == YAML_SCALAR_NODE ? (const char *)node->data.scalar.value : "";
+    return node->text ? node->text : "";
 }
 
 /* JSON's strings are YAML's too. */
@@ -56,22 +49,16 @@ static json_t *quote(const char *text)
 
 /* --- scalars --- */
 
-/* libyaml gives every scalar the tag of a string, so only the text shows whether the user wrote it. */
-static bool is_tagged_as_string(const struct reading *reading, const yaml_node_t *node)
+/* Whether a tag gives it another type than a string. */
+static bool is_typed(const struct yaml_node *node)
 {
-    const char *at = reading->text;
-    for (size_t index = 0; index < node->start_mark.index && *at != '\0'; index++) {
-        do {
-            at++;
-        } while ((*at & 0xc0) == 0x80);
-    }
-    return strncmp(at, "!!str", strlen("!!str")) == 0;
+    static const char *const types[] = {"tag:*:bool", "tag:*:int", "tag:*:float", "tag:*:null", NULL};
+    return node->text && node->tag && etcd_name_matches(node->tag, types);
 }
 
-static bool is_plain(const struct reading *reading, const yaml_node_t *node)
+static bool is_plain(const struct yaml_node *node)
 {
-    return node->type == YAML_SCALAR_NODE && node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
-           !strchr(text_of(node), '\n') && !is_tagged_as_string(reading, node);
+    return node->is_plain && !strchr(text_of(node), '\n');
 }
 
 /* Writes a plain scalar of YAML 1.1 as a flag takes it. Returns false if it is a string. */
@@ -122,33 +109,32 @@ static bool is_in_nanoseconds(const char *name, const char *value)
 /* --- reading --- */
 
 static bool add_setting(struct reading *reading, const struct section *section, const char *key,
-                        uint32_t line, const yaml_node_t *node)
+                        uint32_t line, const struct yaml_node *node)
 {
     char name[2 * ETCD_NAME_MAX];
     char value[ETCD_VALUE_MAX + 1];
     (void)snprintf(name, sizeof name, "%s%s", section ? section->prefix : "",
                    strcmp(key, CATCH_UP_KEY) == 0 ? CATCH_UP_FLAG : key);
-    (void)snprintf(value, sizeof value, "%s", node->type == YAML_MAPPING_NODE ? "{}" : text_of(node));
-    bool is_text = node->type == YAML_SCALAR_NODE;
-    if (is_plain(reading, node) && convert_plain(text_of(node), value)) {
+    (void)snprintf(value, sizeof value, "%s", node->kind == YAML_MAP ? "{}" : text_of(node));
+    bool is_text = node->text != NULL;
+    if ((is_plain(node) || is_typed(node)) && convert_plain(text_of(node), value)) {
         is_text = false;
         if (is_in_nanoseconds(name, value)) {
             memcpy(value + strlen(value), "ns", sizeof "ns");
         }
     }
-    if (node->type == YAML_SEQUENCE_NODE) {
-        for (const int *item = node->data.sequence.items.start; item < node->data.sequence.items.top;
-             item++) {
+    if (node->kind == YAML_LIST) {
+        for (const struct yaml_item *item = node->items; item; item = item->next) {
             size_t used = strlen(value);
             (void)snprintf(value + used, sizeof value - used, "%s%s", used > 0 ? "," : "",
-                           text_of(yaml_document_get_node(reading->yaml, *item)));
+                           text_of(item->value));
         }
     }
     struct etcd_setting *setting =
         etcd_file_add_key(reading->file, line, section ? section->name : NULL, key, name, value);
     if (setting) {
         setting->is_text = is_text;
-        setting->is_list = node->type == YAML_SEQUENCE_NODE;
+        setting->is_list = node->kind == YAML_LIST;
     }
     return setting != NULL;
 }
@@ -182,104 +168,62 @@ struct place {
     const struct section *section;
 };
 
-static json_t *read_node(struct reading *reading, const yaml_node_t *node, struct place place);
+static json_t *read_node(struct reading *reading, const struct yaml_node *node, struct place place);
 
-static bool count_node(struct reading *reading, const yaml_node_t *node, struct place place)
+static bool count_node(struct reading *reading, const struct yaml_node *node, struct place place)
 {
     reading->size_bytes += strlen(text_of(node)) + ETCD_NAME_MAX;
     return (place.depth <= DEPTH_MAX && reading->size_bytes <= EXPANDED_BYTES_MAX) ||
-           etcd_file_fail(reading->file, line_of(node), "found too many or too deeply nested values");
+           etcd_file_fail(reading->file, node->line, "found too many or too deeply nested values");
 }
 
-static bool read_entries(struct reading *reading, const yaml_node_t *map, struct place place, json_t *into);
-
-static bool read_merged(struct reading *reading, const yaml_node_t *node, struct place place, json_t *into)
+static bool read_entry(struct reading *reading, const struct yaml_item *entry, struct place place,
+                       json_t *into)
 {
-    place.depth++;
-    if (!count_node(reading, node, place)) {
-        return false;
-    }
-    if (node->type == YAML_MAPPING_NODE) {
-        return read_entries(reading, node, place, into);
-    }
-    if (node->type != YAML_SEQUENCE_NODE) {
-        return etcd_file_fail(reading->file, line_of(node), "<<: expected a map or a list of maps");
-    }
-    bool is_good = true;
-    for (const int *item = node->data.sequence.items.top;
-         is_good && item > node->data.sequence.items.start;) {
-        is_good = read_merged(reading, yaml_document_get_node(reading->yaml, *--item), place, into);
-    }
-    return is_good;
-}
-
-static bool read_entry(struct reading *reading, const yaml_node_t *name, const yaml_node_t *value,
-                       struct place place, json_t *into)
-{
+    const struct yaml_node *value = entry->value;
     char key[ETCD_NAME_MAX / 2 + 16];
-    if (name->type != YAML_SCALAR_NODE) {
-        return etcd_file_fail(reading->file, line_of(name), "found a list or map as a key, expected a name");
-    }
-    if (strcmp(text_of(name), "<<") == 0) {
-        return read_merged(reading, value, place, into);
-    }
-    normalise_key(text_of(name), key);
+    normalise_key(entry->key, key);
     struct place inner = {.depth = place.depth + 1};
     if (place.has_settings && !place.section && section_named(key)) {
         etcd_file_remove_section(reading->file, key);
         inner.section = section_named(key);
-        inner.has_settings = value->type == YAML_MAPPING_NODE;
+        inner.has_settings = value->kind == YAML_MAP;
     }
     if (place.has_settings && !inner.has_settings &&
-        !add_setting(reading, place.section, key, line_of(name), value)) {
+        !add_setting(reading, place.section, key, entry->line, value)) {
         return false;
     }
     return json_object_set_new(into, key, read_node(reading, value, inner)) == 0;
 }
 
-static bool read_entries(struct reading *reading, const yaml_node_t *map, struct place place, json_t *into)
+static json_t *read_scalar(const struct yaml_node *node)
 {
-    bool is_good = true;
-    for (const yaml_node_pair_t *pair = map->data.mapping.pairs.start;
-         is_good && pair < map->data.mapping.pairs.top; pair++) {
-        is_good = read_entry(reading, yaml_document_get_node(reading->yaml, pair->key),
-                             yaml_document_get_node(reading->yaml, pair->value), place, into);
-    }
-    return is_good;
-}
-
-static json_t *read_scalar(const struct reading *reading, const yaml_node_t *node)
-{
-    static const char *const types[] = {YAML_BOOL_TAG, YAML_INT_TAG, YAML_FLOAT_TAG, YAML_NULL_TAG, NULL};
-    const char *tag = (const char *)node->tag;
-    json_t *leaf = is_plain(reading, node) ? json_string_nocheck(text_of(node)) : quote(text_of(node));
-    if (!etcd_name_matches(tag, types)) {
+    json_t *leaf = is_plain(node) ? json_string_nocheck(text_of(node)) : quote(text_of(node));
+    if (!is_typed(node)) {
         return leaf;
     }
-    json_t *tagged = json_sprintf("!!%s %s", strrchr(tag, ':') + 1, json_string_value(leaf));
+    json_t *tagged = json_sprintf("!!%s %s", strrchr(node->tag, ':') + 1, json_string_value(leaf));
     json_decref(leaf);
     return tagged;
 }
 
 /* Returns NULL with the file's error set. */
-static json_t *read_node(struct reading *reading, const yaml_node_t *node, struct place place)
+static json_t *read_node(struct reading *reading, const struct yaml_node *node, struct place place)
 {
     if (!count_node(reading, node, place)) {
         return NULL;
     }
-    if (node->type == YAML_SCALAR_NODE) {
-        return read_scalar(reading, node);
+    if (node->text != NULL) {
+        return read_scalar(node);
     }
-    bool is_map = node->type == YAML_MAPPING_NODE;
+    bool is_map = node->kind == YAML_MAP;
     json_t *tree = is_map ? json_object() : json_array();
     bool is_good = true;
-    if (is_map) {
-        is_good = read_entries(reading, node, place, tree);
-    } else {
-        for (const int *item = node->data.sequence.items.start;
-             is_good && item < node->data.sequence.items.top; item++) {
-            json_t *value = read_node(reading, yaml_document_get_node(reading->yaml, *item),
-                                      (struct place){.depth = place.depth + 1});
+    for (const struct yaml_item *item = node->items; is_good && item; item = item->next) {
+        if (is_map) {
+            is_good = read_entry(reading, item, place, tree);
+        } else {
+            json_t *value = read_node(reading, item->value, (struct place){.depth = place.depth + 1});
             is_good = json_array_append_new(tree, value) == 0;
         }
     }
@@ -290,11 +234,10 @@ static json_t *read_node(struct reading *reading, const yaml_node_t *node, struc
     return tree;
 }
 
-bool etcd_document_read(struct etcd_file *file, yaml_document_t *yaml, const char *text)
+bool etcd_document_read(struct etcd_file *file, const struct yaml_node *top)
 {
-    struct reading reading = {.file = file, .yaml = yaml, .text = text};
-    file->document =
-        read_node(&reading, yaml_document_get_root_node(yaml), (struct place){.has_settings = true});
+    struct reading reading = {.file = file};
+    file->document = read_node(&reading, top, (struct place){.has_settings = true});
     return file->document != NULL;
 }
 

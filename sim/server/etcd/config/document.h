@@ -5,11 +5,10 @@
 #define SIM_SERVER_ETCD_CONFIG_DOCUMENT_H
 
 #include "sim/server/etcd/config/file.h"
+#include "sim/yaml/tree.h"
 
-#include <yaml.h>
-
-/* Sets the file's document and settings. `text` is what `yaml` was parsed from. */
-bool etcd_document_read(struct etcd_file *file, yaml_document_t *yaml, const char *text);
+/* Sets the file's document and settings. */
+bool etcd_document_read(struct etcd_file *file, const struct yaml_node *top);
 void etcd_document_remove(json_t *document, const struct etcd_setting *setting);
 /* Gives the setting a string as its value. */
 void etcd_document_replace(json_t *document, const struct etcd_setting *setting, const char *text);
