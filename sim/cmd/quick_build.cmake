@@ -11,7 +11,7 @@ string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|expl
     "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|etcd/config|host|kubernetes|members)/")
 
 foreach(target faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
-        faultline_kubernetes faultline_symbols)
+        faultline_deployment faultline_kubernetes faultline_symbols)
     get_target_property(sources ${target} SOURCES)
     get_target_property(folder ${target} SOURCE_DIR)
     foreach(source ${sources})

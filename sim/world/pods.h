@@ -23,8 +23,7 @@ struct sim_pod_view {
 
 struct sim_pod_action {
     sim_machine_number machine;
-    const char *group; /* "probes" or "hooks", */
-    const char *name;  /* and a key of that object in sim/deployment/kubernetes/kubernetes.h. */
+    const char *name; /* That of a deployment_action. */
     uint64_t timeout_ns;
     /* `outcome` says in words what has happened, such as "HTTP 503". */
     void (*done)(void *context, bool has_passed, const char *outcome);

@@ -42,6 +42,7 @@ size_t compose_first_path_size(const char *paths);
  *                                  PROJECT_KEY. The last two are numbers, and missing if the simulation decides
  *   links                          an object of services, by the alias under which this one knows them
  *   memory, ulimits                bytes, if given; a list of {resource, soft, hard}, in which -1 is unlimited
+ *   cpus                           its limit in thousandths of a processor, if given
  *   contents                       a list of {target, text, mode, uid, gid}: files that the host does not have
  *   post_start                     a list of {command, user, line}
  *   member, client                 from x-faultline, if given: a boolean; an object of strings

@@ -36,6 +36,18 @@ static json_int_t read_count(struct compose_reader *reader, const struct yaml_no
     return json_integer_value(compose_count(reader, node->line, compose_scalar(reader, node, key), key));
 }
 
+/* In thousandths of a processor; 0 means no limit. */
+static json_int_t read_cpus(struct compose_reader *reader, const struct yaml_node *node, const char *key)
+{
+    const char *text = compose_scalar(reader, node, key);
+    char *end;
+    double count = strtod(text, &end);
+    if (*end != '\0' || !(count >= 0 && count <= 1e6)) {
+        compose_fail(reader, node->line, "%s: found \"%.60s\", expected a number such as 0.5", key, text);
+    }
+    return (json_int_t)(count * 1000 + 0.5);
+}
+
 /* Sets `key` from the key of that name under `deploy`, or from its older form in the service itself. */
 static void read_either(const struct compose_service *service, const struct yaml_node *section,
                         const char *key, const char *older_key,
@@ -76,6 +88,7 @@ void compose_read_memory(const struct compose_service *service)
         compose_section(reader, yaml_get(service->node, "deploy"), "resources");
     (void)compose_section(reader, resources, "reservations");
     read_either(service, compose_section(reader, resources, "limits"), "memory", "mem_limit", read_bytes);
+    read_either(service, yaml_get(resources, "limits"), "cpus", "cpus", read_cpus);
 }
 
 static json_int_t read_limit(struct compose_reader *reader, const struct yaml_item *item, const char *side)

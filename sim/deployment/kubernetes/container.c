@@ -23,8 +23,9 @@ static void read_process(const struct kubernetes_container *container)
     const char *image = kubernetes_required(reader, node, "image", "container");
     const char *folder = kubernetes_text(node, "workingDir", NULL);
     const char *signal = kubernetes_text(yaml_get(node, "lifecycle"), "stopSignal", NULL);
-    double memory =
-        kubernetes_quantity_of(yaml_get(yaml_get(yaml_get(node, "resources"), "limits"), "memory"));
+    const struct yaml_node *limits = yaml_get(yaml_get(node, "resources"), "limits");
+    double memory = kubernetes_quantity_of(yaml_get(limits, "memory"));
+    double cpus = kubernetes_quantity_of(yaml_get(limits, "cpu"));
     if (image[strspn(image, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/:@")] !=
             '\0' ||
         image[0] == '-') {
@@ -47,6 +48,9 @@ static void read_process(const struct kubernetes_container *container)
                        "memory: found a limit below 6Mi; the suffix m means thousandths, so use Mi");
     } else if (memory > 0) {
         kubernetes_set_number(container->out, "memory", (json_int_t)memory);
+    }
+    if (cpus > 0 && cpus <= 1e6) {
+        kubernetes_set_number(container->out, "cpus", (json_int_t)(cpus * 1000 + 0.5));
     }
     if (yaml_list(node, "volumeDevices")) {
         compose_refuse(reader, kubernetes_line(node, "volumeDevices"),

@@ -10,7 +10,7 @@
  * CONTAINER @ has these keys of compose.h. Its `lines` and `files` also know the keys of a Compose service.
  *
  *   name, hostname, service, replica     the pod's name, twice; the StatefulSet's name; a number from 1
- *   image, entrypoint, command, environment, working_dir, stop_signal, stop_grace_period, read_only, memory, hosts
+ *   image, entrypoint, command, environment, working_dir, stop_signal, stop_grace_period, read_only, memory, cpus, hosts
  *   user, groups             "UID" or "UID:GID"; fsGroup and supplementalGroups
  *   restart                  "always"; "on-failure" for an init container
  *   networks                 one network, without aliases: a pod's names come from `pod.services`

@@ -99,7 +99,7 @@ end
 local function run_hook(pod, name, limit, is_current)
   local hook = pod.hooks[name]
   if hook.kind == "sleep" then return sleep_until(pod, now() + min(hook.seconds, limit), is_current, TICK) end
-  local has_passed, outcome = native.act(pod.number, "hooks", name, limit)
+  local has_passed, outcome = native.act(pod.number, name, limit)
   pod.hook_failures[name] = not has_passed and (outcome or "a missing program") or nil
   native.tell(pod.number, format("%s ends with %s", findings.FIELDS[name], outcome or "a missing program"))
   if has_passed == nil then native.note(findings.missing_program(pod, hook, name)) end
@@ -140,7 +140,7 @@ end
 local function probe_once(pod, name, is_current)
   local probe, record, began = pod.probes[name], pod.records[name], now()
   local lacked_quorum = findings.lacks_only_quorum(pod)
-  local has_passed, outcome = native.act(pod.number, "probes", name, probe.timeout)
+  local has_passed, outcome = native.act(pod.number, name, probe.timeout)
   if has_passed == nil then
     record.outcome = "a missing program"
     native.note(findings.missing_program(pod, probe, name))

@@ -234,15 +234,14 @@ static int push_outcome(lua_State *lua, int status, lua_KContext context)
     return 2;
 }
 
-/* native.act(pod, group, name, timeout) returns whether it has passed and its outcome, or nothing if its program is
+/* native.act(pod, name, timeout) returns whether it has passed and its outcome, or nothing if its program is
  * missing. */
 static int act(lua_State *lua)
 {
     struct script_wait *wait = script_wait_begin(lua, "c:compose");
     const struct sim_pod_action action = {.machine = pod_at(lua),
-                                          .group = luaL_checkstring(lua, 2),
-                                          .name = luaL_checkstring(lua, 3),
-                                          .timeout_ns = duration_at(lua, 4),
+                                          .name = luaL_checkstring(lua, 2),
+                                          .timeout_ns = duration_at(lua, 3),
                                           .done = on_outcome,
                                           .context = wait};
     return host_of(lua)->act(world_of(lua), &action) ? script_wait(lua, wait, UINT64_MAX, push_outcome) : 0;

@@ -19,4 +19,4 @@ add_dependencies(faultline_server faultline_stop_faults)
 target_sources(faultline_server PRIVATE
     ${program}_bytes.c commands.c container.c networks.c project.c recovery.c settings.c
     templates.c volumes.c)
-target_link_libraries(faultline_server PRIVATE faultline_compose faultline_kubernetes)
+target_link_libraries(faultline_server PRIVATE faultline_deployment)

@@ -35,13 +35,13 @@ static void count_use(struct sim_world *world, const char *name, bool is_used)
 
 void service_declare_commands(struct sim_world *world, const struct server_service *service)
 {
-    const json_t *commands = json_object_get(service->settings, "commands");
+    const json_t *commands = json_object_get(service->exported, "commands");
     for (size_t i = 0; i < json_array_size(commands); i++) {
         service_tally(world, false, SIM_REACHED_COMMAND "%s in %s",
                       service_text(json_array_get(commands, i), "name"), service->name);
         count_use(world, service_text(json_array_get(commands, i), "name"), false);
     }
-    const json_t *strays = json_object_get(service->settings, "stray_commands");
+    const json_t *strays = json_object_get(service->exported, "stray_commands");
     for (size_t i = 0; i < json_array_size(strays); i++) {
         check_limit(
             world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
@@ -140,7 +140,7 @@ static void on_timeout(void *context)
 /* Returns the service's own copy of the name, or NULL. */
 static const char *find_command(const struct server_service *service, const char *name)
 {
-    const json_t *commands = json_object_get(service->settings, "commands");
+    const json_t *commands = json_object_get(service->exported, "commands");
     for (size_t i = 0; i < json_array_size(commands); i++) {
         if (strcmp(service_text(json_array_get(commands, i), "name"), name) == 0) {
             return service_text(json_array_get(commands, i), "name");
@@ -173,8 +173,7 @@ static void start(struct server_node *node, struct sim_service_command request,
         count_use(world, request.name, true);
         return;
     }
-    const json_t *health = json_object_get(server_service_of(node->machine)->settings, "health");
-    double seconds = json_number_value(json_object_get(health, "timeout"));
+    double seconds = server_service_of(node->machine)->health_timeout_s;
     command->timer = sim_world_at(world, world->now_ns + (uint64_t)((seconds < 1e6 ? seconds : 1e6) * 1e9),
                                   on_timeout, command);
 }

@@ -6,7 +6,7 @@
  * Each service has a machine of its own. `create` assigns it: a member's machine if the service runs the driver's
  * server, and otherwise a new one. The first start builds the container from the image and the mounts. Later
  * starts reuse its files, as `docker restart` does, unless `recreate` has discarded them. The command always runs
- * as PID 1. A pod gets a new container at every start; see pods.c.
+ * as PID 1. A pod gets a new container at every start; see ../kubernetes/pods.c.
  *
  * Nothing here restarts a service. server_service_accepts only tells the table of exits whether the restart policy
  * covers an exit, which it never does for a crash. sim/script/deployment/services.lua carries the policy out. */
@@ -92,9 +92,7 @@ const struct server_service *server_service_of(const struct sim_machine *machine
 
 const char *server_service_name(const struct server_service *service, uint32_t slot)
 {
-    return slot == 0
-               ? service->name
-               : json_string_value(json_array_get(json_object_get(service->settings, "names"), slot - 1));
+    return slot < service->names.count ? service->names.items[slot] : NULL;
 }
 
 uint32_t server_service_address(const struct sim_machine *machine)
@@ -110,12 +108,12 @@ int server_service_stop_signal(const struct server_service *service)
 
 bool server_service_restarts(const struct server_service *service)
 {
-    return strcmp(service_text(service->settings, "restart"), "no") != 0;
+    return service->spec->restart != DEPLOYMENT_NEVER;
 }
 
 bool server_service_always_restarts(const struct server_service *service)
 {
-    return strcmp(service_text(service->settings, "restart"), "always") == 0;
+    return service->spec->restart == DEPLOYMENT_ALWAYS;
 }
 
 const char *server_service_check(struct sim_world *world, const struct sim_app_options *options)
@@ -149,7 +147,7 @@ bool server_service_accepts(struct server_exit *exit)
          (exit->end == MEMBER_END_BOOTSTRAP && node->container->loss != SERVER_LOSS_NONE))) {
         return false;
     }
-    json_int_t limit = json_integer_value(json_object_get(service->settings, "restart_limit"));
+    uint32_t limit = service->spec->restart_limit;
     uint32_t count =
         ++server_services_of(node->world)->failure_counts[service - project_of(node->world)->services];
     if (exit->is_crash || !server_service_restarts(service) || (limit > 0 && count > limit)) {
@@ -253,15 +251,14 @@ static bool is_mounted(const struct server_service *service, const char *path)
 static void list_hosts(const struct server_node *node, const struct server_service *service,
                        struct base_buffer *text)
 {
-    const json_t *extra = json_object_get(service->settings, "hosts");
     char line[128];
     uint32_t ip = node->address;
     add_line(text, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback");
-    for (size_t i = 0; i < json_array_size(extra); i++) {
-        add_line(text, json_string_value(json_array_get(extra, i)));
+    for (const char *const *extra = service->spec->hosts; *extra; extra++) {
+        add_line(text, *extra);
     }
     (void)snprintf(line, sizeof line, "%u.%u.%u.%u %s", ip >> 24, ip >> 16 & 255, ip >> 8 & 255, ip & 255,
-                   service->host_name);
+                   service->spec->host_name);
     add_line(text, line);
 }
 
@@ -276,7 +273,7 @@ static void write_names(const struct server_node *node, const struct server_serv
     } else {
         list_hosts(node, service, &texts[0]);
     }
-    add_line(&texts[1], service->host_name);
+    add_line(&texts[1], service->spec->host_name);
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
         if (texts[i].size > 0 && !is_mounted(service, paths[i])) {
             (void)linux_kernel_install_file(node->kernel, paths[i], 0644, base_buffer_view(&texts[i]));
@@ -285,56 +282,33 @@ static void write_names(const struct server_node *node, const struct server_serv
     }
 }
 
-/* Returns the bytes of an element of `contents`, for free(). */
-static char *read_content(const struct server_node *node, const json_t *file, size_t *size)
-{
-    const char *hex = service_text(file, "hex");
-    if (!hex) {
-        char *text = service_pod_expand(node, service_text(file, "text"));
-        *size = strlen(text);
-        return text;
-    }
-    *size = strlen(hex) / 2;
-    char *bytes = sim_allocate(*size + 1);
-    for (size_t i = 0; i < *size; i++) {
-        bytes[i] = (char)strtoul((char[]){hex[2 * i], hex[2 * i + 1], '\0'}, NULL, 16);
-    }
-    return bytes;
-}
-
 /* The configs and secrets that come from no file. */
 static void write_contents(const struct server_node *node, const struct server_service *service)
 {
-    const json_t *contents = json_object_get(service->settings, "contents");
-    for (size_t i = 0; i < json_array_size(contents); i++) {
-        const json_t *file = json_array_get(contents, i);
-        const char *path = service_text(file, "target");
-        uint32_t mode = json_object_get(file, "mode") ? service_number(file, "mode") & 07777 : 0444;
-        size_t size = 0;
-        char *bytes = read_content(node, file, &size);
-        int error = linux_kernel_install_file(node->kernel, path, mode,
-                                              (struct base_bytes){(const uint8_t *)bytes, size});
-        free(bytes);
+    for (uint32_t i = 0; i < service->spec->file_count; i++) {
+        const struct deployment_file *file = &service->spec->files[i];
+        const char *path = file->target;
+        uint32_t mode = file->ownership.has_mode ? file->ownership.mode & 07777 : 0444;
+        char *text = file->is_text ? service_pod_expand(node, file->bytes) : NULL;
+        struct base_bytes bytes = {(const uint8_t *)file->bytes, file->size};
+        int error = linux_kernel_install_file(node->kernel, path, mode, text ? base_bytes_of(text) : bytes);
+        free(text);
         if (error != 0) {
             sim_world_halt(node->world, SIM_HALT_USAGE, "%s: cannot create %.200s: %s", service->name, path,
                            strerror(error));
             return;
         }
-        linux_kernel_set_owner(node->kernel, path, service_number(file, "uid"), service_number(file, "gid"));
+        linux_kernel_set_owner(node->kernel, path, file->ownership.user, file->ownership.group);
     }
 }
 
 static void read_limits(const struct server_service *service, struct linux_limit limits[LINUX_LIMIT_COUNT])
 {
-    const json_t *list = json_object_get(service->settings, "ulimits");
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *limit = json_array_get(list, i);
-        uint32_t resource = service_number(limit, "resource");
-        assert(resource < LINUX_LIMIT_COUNT);
-        limits[resource] =
-            (struct linux_limit){.is_set = true,
-                                 .soft = (uint64_t)json_integer_value(json_object_get(limit, "soft")),
-                                 .hard = (uint64_t)json_integer_value(json_object_get(limit, "hard"))};
+    for (uint32_t i = 0; i < service->spec->ulimit_count; i++) {
+        const struct deployment_ulimit *limit = &service->spec->ulimits[i];
+        assert(limit->resource < LINUX_LIMIT_COUNT);
+        limits[limit->resource] =
+            (struct linux_limit){.is_set = true, .soft = limit->soft, .hard = limit->hard};
     }
 }
 
@@ -351,20 +325,19 @@ static bool make_container(struct server_node *node, const struct server_service
         }
     }
     struct linux_container container = {.root = service->image->image->root,
-                                        .host_name = service->host_name,
+                                        .host_name = service->spec->host_name,
                                         .addresses = service_addresses(node->machine,
                                                                        server_service_of(node->machine)),
                                         .directory = service->directory,
                                         .user = service->user,
                                         .mounts = mounts,
                                         .mount_count = service->mount_count,
-                                        .is_read_only =
-                                            json_is_true(json_object_get(service->settings, "read_only")),
+                                        .is_read_only = service->spec->is_read_only,
                                         .context = node,
                                         .describe = describe_file,
                                         .store_program = store_program,
                                         .denied = note_denial};
-    container.memory_bytes = (uint64_t)json_integer_value(json_object_get(service->settings, "memory"));
+    container.memory_bytes = service->spec->memory_bytes;
     read_limits(service, container.limits);
     bool is_made = linux_kernel_use_container(node->kernel, &container, error);
     free(mounts);
@@ -543,10 +516,8 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     (void)snprintf(note, sizeof note, SIM_SERVICE_NOTE "%s", name);
     sim_app_note(world, machine->number, base_bytes_of(note));
     service_declare_commands(world, service);
-    const json_t *notes = json_object_get(project->services[0].settings, "notes");
-    for (size_t i = 0; i < json_array_size(notes); i++) {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s",
-                    json_string_value(json_array_get(notes, i)));
+    for (uint32_t i = 0; i < project->notes.count; i++) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", project->notes.items[i]);
     }
     *out = machine->number;
     return NULL;

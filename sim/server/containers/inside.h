@@ -3,7 +3,7 @@
 #ifndef SIM_SERVER_SERVICES_INSIDE_H
 #define SIM_SERVER_SERVICES_INSIDE_H
 
-#include "sim/deployment/compose/compose.h"
+#include "sim/deployment/description.h"
 #include "sim/image/catalog.h"
 #include "sim/linux/container.h"
 #include "sim/server/containers/services.h"
@@ -20,43 +20,33 @@ extern const size_t server_stop_faults_size;
 struct service_mount {
     struct linux_container_mount settings; /* Without its share, which belongs to a run. */
     uint32_t share_slot;
-    const json_t *source; /* As the reader gives it. */
-    /* Of a pod. */
-    bool ends_with_pod;
-    const char *volume; /* The kept name of the whole volume. */
+    struct deployment_mount source;
+    bool is_derived;    /* From another service's bind. */
+    const char *volume; /* In a pod, the kept name of the whole volume. */
 };
 
-struct service_network {
-    const char *name;
-    const json_t *aliases;
-    uint32_t address; /* Or 0, if the simulation chooses. */
-    uint8_t prefix;   /* Or 0, without a subnet. */
-    bool has_names;   /* Docker's default bridge has none. */
-};
-
-/* Outlives runs. Its strings belong to `settings` or the image. */
+/* A container, with what its image adds. Outlives runs. Its strings belong to `spec` or the image. */
 struct server_service {
-    json_t *settings; /* As compose_read gives them, with the image's defaults and `commands`. */
+    const struct deployment_container *spec;
+    json_t *
+        exported; /* What scenarios get, with `health`, `commands` and `is_member`. NULL for an init container. */
     const char *name;
     const struct image_details *image;
     struct sim_app_options options;
     struct server_arguments arguments;
     struct server_arguments environment;
-    struct server_arguments health;                               /* Empty without a health check. */
-    struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT]; /* For `options`. */
+    struct server_arguments health; /* Empty without a health check. */
+    double health_timeout_s;
     const char *directory;
-    const char *host_name;
     struct linux_user user;
-    uint32_t address; /* The first that its networks give, or 0. */
-    struct service_network networks[COMPOSE_NETWORKS_MAX];
-    uint32_t network_count;
-    struct server_arguments network_names;
-    uint32_t own_name_count; /* Its further names are aliases, which only one network knows. */
+    uint32_t address;              /* The first that its networks give, or 0. */
+    struct server_arguments names; /* Its host names, on any network. */
     int stop_signal;
     struct service_mount *mounts; /* Outer ones first. */
     uint32_t mount_count;
+    uint32_t mount_capacity;
     struct server_arguments mount_texts; /* Owns the kept names and links. */
-    const json_t *pod;                   /* NULL for a Compose service, and for an init container. */
+    const struct deployment_pod *pod;    /* That of `spec`. */
     struct server_service *inits;
     uint32_t init_count;
 };
@@ -64,7 +54,9 @@ struct server_service {
 struct server_project {
     char *path;        /* Of the first file. */
     const char *paths; /* With its override files, as in compose_options. */
-    json_t *settings;
+    struct deployment deployment;
+    json_t *exported; /* That of each service. */
+    struct server_arguments notes;
     struct server_service services[SIM_APPS_MAX];
     struct image_details images[SIM_APPS_MAX];
     uint32_t image_count;
@@ -112,9 +104,9 @@ static inline uint32_t service_number(const json_t *object, const char *key)
     return (uint32_t)json_integer_value(json_object_get(object, key));
 }
 
-/* project.c: sets "FILE:LINE: SERVICE: cause" and returns false. `place` is an object with a line. */
+/* project.c: sets "FILE:LINE: SERVICE: cause" and returns false. */
 bool service_fail(const struct server_project *project, const struct server_service *service,
-                  const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
+                  const struct deployment_place *place, char error[SERVER_ERROR_MAX], const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
 enum { SERVICE_PLACE_MAX = 512 };
@@ -128,8 +120,8 @@ const char *service_short_place(const struct server_node *node, const char *key,
                                 char buffer[SERVICE_PLACE_MAX]);
 
 /* Likewise for an object of a manifest, and one of its fields or NULL. */
-const char *service_short_place_of(const struct server_node *node, const json_t *object, const char *field,
-                                   char buffer[SERVICE_PLACE_MAX]);
+const char *service_short_place_of(const struct server_node *node, const struct deployment_place *object,
+                                   const char *field, char buffer[SERVICE_PLACE_MAX]);
 
 /* networks.c */
 bool service_plan_networks(struct server_project *project, char error[SERVER_ERROR_MAX]);

@@ -11,33 +11,22 @@
 #include "sim/server/containers/inside.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <strings.h>
 
 static_assert((int)COMPOSE_NETWORKS_MAX <= (int)LINUX_ADDRESS_COUNT_MAX, "each network may give an address");
 
 /* --- the plan --- */
 
-static void plan_network(struct server_service *service, const json_t *settings)
+static void add_names(struct server_service *service, const char *const *names)
 {
-    assert(service->network_count < COMPOSE_NETWORKS_MAX);
-    struct service_network *network = &service->networks[service->network_count++];
-    const char *name = service_text(settings, "name");
-    *network =
-        (struct service_network){.address =
-                                     (uint32_t)json_integer_value(json_object_get(settings, "address")),
-                                 .prefix = (uint8_t)json_integer_value(json_object_get(settings, "prefix")),
-                                 .aliases = json_object_get(settings, "aliases"),
-                                 .has_names = !json_is_true(json_object_get(settings, "has_no_names"))};
-    if (name) {
-        server_arguments_add(&service->network_names, "%s", name);
-    } else {
-        server_arguments_add(&service->network_names, "%s_%s", service_text(service->settings, "project"),
-                             service_text(settings, "key"));
+    for (; *names; names++) {
+        server_arguments_add(&service->names, "%s", *names);
     }
-    network->name = service->network_names.items[service->network_count - 1];
-    (void)json_array_extend(json_object_get(service->settings, "names"),
-                            json_object_get(settings, "aliases"));
+}
+
+static void plan_network(struct server_service *service, const struct deployment_network *network)
+{
+    add_names(service, network->aliases);
     if (service->address == 0) {
         service->address = network->address;
     }
@@ -47,12 +36,12 @@ bool service_plan_networks(struct server_project *project, char error[SERVER_ERR
 {
     for (struct server_service *service = project->services; service < project->services + project->count;
          service++) {
-        const json_t *list = json_object_get(service->settings, "networks");
-        service->own_name_count = 1 + (uint32_t)json_array_size(json_object_get(service->settings, "names"));
-        for (size_t i = 0; i < json_array_size(list); i++) {
-            plan_network(service, json_array_get(list, i));
-            if (service->networks[i].address == LINUX_NAME_SERVER) {
-                return service_fail(project, service, service->settings, error,
+        server_arguments_add(&service->names, "%s", service->name);
+        add_names(service, service->spec->names);
+        for (uint32_t i = 0; i < service->spec->network_count; i++) {
+            plan_network(service, &service->spec->networks[i]);
+            if (service->spec->networks[i].address == LINUX_NAME_SERVER) {
+                return service_fail(project, service, &service->spec->place, error,
                                     "it has the address of the simulation's name server; choose another");
             }
         }
@@ -66,8 +55,8 @@ static bool is_declared(const struct server_project *project, uint32_t address)
 {
     for (const struct server_service *service = project->services;
          service < project->services + project->count; service++) {
-        for (uint32_t i = 0; i < service->network_count; i++) {
-            const struct service_network *network = &service->networks[i];
+        for (uint32_t i = 0; i < service->spec->network_count; i++) {
+            const struct deployment_network *network = &service->spec->networks[i];
             int host_bits = network->prefix != 0 ? 32 - network->prefix : 0;
             if (network->address >> host_bits == address >> host_bits) {
                 return true;
@@ -87,7 +76,7 @@ uint32_t server_free_address(const struct sim_world *world, uint32_t machine, ui
     return address;
 }
 
-static uint32_t address_on(const struct sim_machine *machine, const struct service_network *network)
+static uint32_t address_on(const struct sim_machine *machine, const struct deployment_network *network)
 {
     if (network->address != 0) {
         return network->address;
@@ -98,8 +87,8 @@ static uint32_t address_on(const struct sim_machine *machine, const struct servi
 bool server_service_has_address(const struct sim_machine *machine, uint32_t address)
 {
     const struct server_service *service = server_service_of(machine);
-    for (uint32_t i = 0; service && i < service->network_count; i++) {
-        if (address_on(machine, &service->networks[i]) == address) {
+    for (uint32_t i = 0; service && i < service->spec->network_count; i++) {
+        if (address_on(machine, &service->spec->networks[i]) == address) {
             return true;
         }
     }
@@ -110,9 +99,9 @@ struct linux_addresses service_addresses(const struct sim_machine *machine,
                                          const struct server_service *service)
 {
     struct linux_addresses list = {0};
-    const struct service_network *undeclared = NULL;
-    for (uint32_t i = 0; i < service->network_count; i++) {
-        const struct service_network *network = &service->networks[i];
+    const struct deployment_network *undeclared = NULL;
+    for (uint32_t i = 0; i < service->spec->network_count; i++) {
+        const struct deployment_network *network = &service->spec->networks[i];
         if (network->address == 0) {
             undeclared = network;
         } else {
@@ -146,10 +135,10 @@ const struct sim_machine *server_next_service(const struct sim_world *world, con
     return NULL;
 }
 
-static bool has_joined(const struct server_service *service, const struct service_network *network)
+static bool has_joined(const struct server_service *service, const struct deployment_network *network)
 {
-    for (uint32_t i = 0; i < service->network_count; i++) {
-        if (strcmp(service->networks[i].name, network->name) == 0) {
+    for (uint32_t i = 0; i < service->spec->network_count; i++) {
+        if (strcmp(service->spec->networks[i].name, network->name) == 0) {
             return true;
         }
     }
@@ -163,8 +152,8 @@ bool server_can_reach(const struct sim_machine *from, const struct sim_machine *
     if (!sender || !receiver || sender == receiver) {
         return true;
     }
-    for (uint32_t i = 0; i < receiver->network_count; i++) {
-        if (has_joined(sender, &receiver->networks[i])) {
+    for (uint32_t i = 0; i < receiver->spec->network_count; i++) {
+        if (has_joined(sender, &receiver->spec->networks[i])) {
             return true;
         }
     }
@@ -174,7 +163,7 @@ bool server_can_reach(const struct sim_machine *from, const struct sim_machine *
 /* --- names --- */
 
 /* Docker also resolves NAME.NETWORK. */
-static bool is_name(const char *wanted, const char *name, const struct service_network *network)
+static bool is_name(const char *wanted, const char *name, const struct deployment_network *network)
 {
     size_t size = strlen(name);
     if (strncasecmp(wanted, name, size) != 0) {
@@ -183,24 +172,20 @@ static bool is_name(const char *wanted, const char *name, const struct service_n
     return wanted[size] == '\0' || (wanted[size] == '.' && strcasecmp(wanted + size + 1, network->name) == 0);
 }
 
-static bool is_named_on(const struct server_service *service, const struct service_network *network,
+static bool is_among(const char *wanted, const char *const *names, const struct deployment_network *network)
+{
+    while (*names && !is_name(wanted, *names, network)) {
+        names++;
+    }
+    return *names != NULL;
+}
+
+static bool is_named_on(const struct server_service *service, const struct deployment_network *network,
                         const char *wanted)
 {
-    for (uint32_t slot = 0; slot < service->own_name_count; slot++) {
-        if (is_name(wanted, server_service_name(service, slot), network)) {
-            return true;
-        }
-    }
-    for (size_t i = 0; i < json_array_size(network->aliases); i++) {
-        if (is_name(wanted, json_string_value(json_array_get(network->aliases, i)), network)) {
-            return true;
-        }
-    }
-    char generated[256];
-    (void)snprintf(generated, sizeof generated, "%.150s-%.80s-%d", service_text(service->settings, "project"),
-                   service_text(service->settings, "service"),
-                   (int)json_integer_value(json_object_get(service->settings, "replica")));
-    return !json_object_get(service->settings, "container_name") && is_name(wanted, generated, network);
+    const char *const own[] = {service->name, service->spec->generated_name, NULL};
+    return is_among(wanted, own, network) || is_among(wanted, service->spec->names, network) ||
+           is_among(wanted, network->aliases, network);
 }
 
 uint32_t server_service_look_up(const struct sim_machine *asker, const struct sim_machine *machine,
@@ -209,10 +194,10 @@ uint32_t server_service_look_up(const struct sim_machine *asker, const struct si
     const struct server_service *client = server_service_of(asker);
     const struct server_service *service = server_service_of(machine);
     assert(service);
-    bool is_linked = client && json_equal(json_object_get(json_object_get(client->settings, "links"), name),
-                                          json_object_get(service->settings, "service"));
-    for (uint32_t i = 0; i < service->network_count; i++) {
-        const struct service_network *network = &service->networks[i];
+    const char *linked = client ? deployment_value(client->spec->links, name) : NULL;
+    bool is_linked = linked && strcmp(linked, service->spec->set) == 0;
+    for (uint32_t i = 0; i < service->spec->network_count; i++) {
+        const struct deployment_network *network = &service->spec->networks[i];
         bool is_named = is_named_on(service, network, name);
         if (!client && is_named) {
             return server_address_of(machine);

@@ -6,8 +6,6 @@
 #include "sim/base/environment.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
-#include "sim/deployment/compose/compose.h"
-#include "sim/deployment/kubernetes/kubernetes.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/mounts.h"
@@ -21,52 +19,45 @@
 static_assert((int)COMPOSE_SERVICES_MAX <= (int)SIM_APPS_MAX, "each service is an application");
 static_assert((int)COMPOSE_ERROR_MAX <= (int)SERVER_ERROR_MAX, "its errors are passed on");
 
-static void format_place(const struct server_project *project, const char *file, const json_t *line,
-                         char out[SERVICE_PLACE_MAX])
+/* Of the field, or of the object if the field is NULL or missing. */
+static void format_place(const struct server_project *project, const struct deployment_place *object,
+                         const char *field, char out[SERVICE_PLACE_MAX])
 {
+    const struct deployment_place *own = deployment_field(object, field);
+    const struct deployment_place *place = own ? own : object;
     enum { FOLDER_BYTES_MAX = 300 };
     const char *first = basename(project->path);
     int folder = first - project->path <= FOLDER_BYTES_MAX ? (int)(first - project->path) : 0;
-    (void)snprintf(out, SERVICE_PLACE_MAX, "%.*s%.190s:%d", folder, project->path, file ? file : first,
-                   (int)json_integer_value(line));
+    (void)snprintf(out, SERVICE_PLACE_MAX, "%.*s%.190s:%d", folder, project->path,
+                   place->file ? place->file : first, (int)place->line);
 }
 
 void service_place(const struct server_project *project, const struct server_service *service,
                    const char *key, char out[SERVICE_PLACE_MAX])
 {
-    const json_t *settings = service->settings;
-    const json_t *line = json_object_get(json_object_get(settings, "lines"), key);
-    if (line) {
-        format_place(project, service_text(json_object_get(settings, "files"), key), line, out);
-    } else {
-        format_place(project, service_text(settings, "file"), json_object_get(settings, "line"), out);
-    }
+    format_place(project, &service->spec->place, key, out);
 }
 
 const char *service_short_place(const struct server_node *node, const char *key,
                                 char buffer[SERVICE_PLACE_MAX])
 {
-    service_place(node->server->project, server_service_of(node->machine), key, buffer);
-    const char *slash = strrchr(buffer, '/');
-    return slash ? slash + 1 : buffer;
+    return service_short_place_of(node, &server_service_of(node->machine)->spec->place, key, buffer);
 }
 
-const char *service_short_place_of(const struct server_node *node, const json_t *object, const char *field,
-                                   char buffer[SERVICE_PLACE_MAX])
+const char *service_short_place_of(const struct server_node *node, const struct deployment_place *object,
+                                   const char *field, char buffer[SERVICE_PLACE_MAX])
 {
-    const json_t *line = json_object_get(json_object_get(object, "lines"), field);
-    format_place(node->server->project, service_text(object, "file"),
-                 line ? line : json_object_get(object, "line"), buffer);
+    format_place(node->server->project, object, field, buffer);
     const char *slash = strrchr(buffer, '/');
     return slash ? slash + 1 : buffer;
 }
 
 bool service_fail(const struct server_project *project, const struct server_service *service,
-                  const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
+                  const struct deployment_place *place, char error[SERVER_ERROR_MAX], const char *format, ...)
 {
     va_list list;
     char where[SERVICE_PLACE_MAX];
-    format_place(project, service_text(place, "file"), json_object_get(place, "line"), where);
+    format_place(project, place, NULL, where);
     int used = snprintf(error, SERVER_ERROR_MAX, "%s: %s: ", where, service->name);
     va_start(list, format);
     (void)vsnprintf(error + used, SERVER_ERROR_MAX - (size_t)used, format, list);
@@ -75,23 +66,16 @@ bool service_fail(const struct server_project *project, const struct server_serv
     return false;
 }
 
-/* The container itself for slot 0, and then its pod's init containers; NULL after the last. */
-static const json_t *container_at(const json_t *settings, size_t slot)
-{
-    const json_t *others = json_object_get(json_object_get(settings, "pod"), "init_containers");
-    return slot == 0 ? settings : json_array_get(others, slot - 1);
-}
-
 /* No tool lists the images of a manifest, so the message does. */
 static bool refuse_missing_in_pod(const struct server_project *project, const struct server_service *service,
-                                  const json_t *missing, char error[SERVER_ERROR_MAX])
+                                  char error[SERVER_ERROR_MAX])
 {
     char names[600] = "";
     json_t *listed = json_object();
     for (uint32_t i = 0; i < project->count; i++) {
-        const json_t *container;
-        for (size_t slot = 0; (container = container_at(project->services[i].settings, slot)); slot++) {
-            const char *name = service_text(container, "image");
+        const struct server_service *pod = &project->services[i];
+        for (uint32_t slot = 0; slot <= pod->init_count; slot++) {
+            const char *name = (slot == 0 ? pod : &pod->inits[slot - 1])->spec->image;
             size_t used = strlen(names);
             if (json_object_get(listed, name) || strstr(names, "…")) {
                 continue;
@@ -102,15 +86,11 @@ static bool refuse_missing_in_pod(const struct server_project *project, const st
         }
     }
     json_decref(listed);
-    json_t *place = json_pack("{s:O*, s:O}", "file", json_object_get(missing, "file"), "line",
-                              json_object_get(json_object_get(missing, "lines"), "image"));
-    (void)service_fail(project, service, place, error,
-                       "found no image %.200s in --images. Pull or build each image, and save them with\n"
-                       "  docker save%s -o images.tar\n"
-                       "Then pass --images images.tar",
-                       service_text(missing, "image"), names);
-    json_decref(place);
-    return false;
+    return service_fail(project, service, deployment_field(&service->spec->place, "image"), error,
+                        "found no image %.200s in --images. Pull or build each image, and save them with\n"
+                        "  docker save%s -o images.tar\n"
+                        "Then pass --images images.tar",
+                        service->spec->image, names);
 }
 
 static bool refuse_missing(const struct server_project *project, const struct server_service *service,
@@ -125,11 +105,11 @@ static bool refuse_missing(const struct server_project *project, const struct se
         (void)snprintf(files + used, sizeof files - used, " -f %s%.*s%s", quote, (int)size, path, quote);
         path += size;
     } while (*path++ == ':');
-    const char *name = service_text(service->settings, "image");
+    const char *name = service->spec->image;
     if (strchr(name, '@')) {
         int size = (int)strcspn(name, "@");
         return service_fail(
-            project, service, service->settings, error,
+            project, service, &service->spec->place, error,
             "found no image %.200s in --images, or cannot tell which it is: docker save may drop the name "
             "of a pinned image. Name it, and save it with the others:\n"
             "  docker tag %.200s %.*s\n"
@@ -137,9 +117,9 @@ static bool refuse_missing(const struct server_project *project, const struct se
             name, name, size, name, size, name);
     }
     if (project->services[0].pod) {
-        return refuse_missing_in_pod(project, service, service->settings, error);
+        return refuse_missing_in_pod(project, service, error);
     }
-    return service_fail(project, service, service->settings, error,
+    return service_fail(project, service, &service->spec->place, error,
                         "found no image %.200s in --images. Build or pull the images, and save them with\n"
                         "  docker save $(docker compose%s config --images) -o images.tar\n"
                         "Then pass --images images.tar",
@@ -155,7 +135,7 @@ static struct server_service *existing_container(struct server_project *project,
 
 static const char *image_of(struct server_project *project, uint32_t slot)
 {
-    return service_text(existing_container(project, slot)->settings, "image");
+    return existing_container(project, slot)->spec->image;
 }
 
 /* An image without a name can stand for only one digest. */
@@ -179,7 +159,7 @@ static bool open_image(struct server_project *project, uint32_t slot, const json
                        char error[SERVER_ERROR_MAX])
 {
     struct server_service *service = existing_container(project, slot);
-    const char *name = service_text(service->settings, "image");
+    const char *name = service->spec->image;
     const json_t *entry = find_image(project, slot, catalog);
     char cache[SERVER_PATH_MAX];
     char cause[IMAGE_ERROR_MAX];
@@ -191,23 +171,22 @@ static bool open_image(struct server_project *project, uint32_t slot, const json
         first++;
     }
     if (image_catalog_lacks_digest(catalog, name)) {
-        (void)json_array_append_new(
-            json_object_get(json_array_get(project->settings, 0), "notes"),
-            json_sprintf("the digest of %s's image was not checked, because --images lacks it",
-                         service->name));
+        server_arguments_add(&project->notes,
+                             "the digest of %s's image was not checked, because --images lacks it",
+                             service->name);
     }
     if (first < slot) {
         service->image = existing_container(project, first)->image;
         return true;
     }
     if (project->image_count == SIM_APPS_MAX) {
-        return service_fail(project, service, service->settings, error,
+        return service_fail(project, service, &service->spec->place, error,
                             "found more than %d images, which is the limit", SIM_APPS_MAX);
     }
     struct image_details *image = &project->images[project->image_count++];
     service->image = image;
     return image_details_open(image, entry, server_cache_images(cache) ? cache : NULL, cause) ||
-           service_fail(project, service, service->settings, error, "%.100s: %s", name, cause);
+           service_fail(project, service, &service->spec->place, error, "%.100s: %s", name, cause);
 }
 
 static bool open_images(struct server_project *project, const char *const *paths,
@@ -255,7 +234,7 @@ void server_project_describe(struct server *server)
 {
     struct server_project *project = server->project;
     struct base_sha256 sha;
-    json_t *list = json_deep_copy(project->settings);
+    json_t *list = json_deep_copy(project->exported);
     base_sha256_init(&sha);
     for (uint32_t i = 0; i < project->count; i++) {
         const struct server_service *service = &project->services[i];
@@ -267,7 +246,7 @@ void server_project_describe(struct server *server)
             base_sha256_put(&sha, base_bytes_of(service->inits[slot].image->image->digest));
             hash_value(&sha, service->inits[slot].image->settings);
         }
-        if (!json_is_true(json_object_get(service->settings, "is_project_named"))) {
+        if (!json_is_true(json_object_get(service->exported, "is_project_named"))) {
             (void)json_object_del(json_array_get(list, i), "project");
         }
         base_sha256_put(&sha, base_bytes_of(service->image->image->digest));
@@ -294,7 +273,7 @@ void server_project_describe(struct server *server)
 }
 
 /* Docker merges such a file only if no file is named. */
-static void note_override(const struct server_project *project)
+static void note_override(struct server_project *project)
 {
     static const char *const stems[] = {"compose.", "docker-compose."};
     const char *name = basename(project->path);
@@ -306,15 +285,14 @@ static void note_override(const struct server_project *project)
                        i % 2 ? "yml" : "yaml");
         if (strncmp(name, stem, strlen(stem)) == 0 && !strchr(name + strlen(stem), '.') &&
             access(path, F_OK) == 0) {
-            (void)json_array_append_new(
-                json_object_get(json_array_get(project->settings, 0), "notes"),
-                json_sprintf("%s was not read, as with docker compose -f; name it after %s to merge it",
-                             basename(path), name));
+            server_arguments_add(&project->notes,
+                                 "%s was not read, as with docker compose -f; name it after %s to merge it",
+                                 basename(path), name);
         }
     }
 }
 
-static void read_files(struct server_project *project, const struct server_options *options,
+static bool read_files(struct server_project *project, const struct server_options *options,
                        char error[SERVER_ERROR_MAX])
 {
     size_t size = compose_first_path_size(options->compose);
@@ -322,30 +300,42 @@ static void read_files(struct server_project *project, const struct server_optio
     project->path = memcpy(sim_allocate(size + 1), options->compose, size);
     const struct compose_options files = {options->compose, options->variables, options->allowed_binds,
                                           options->refusals};
-    if (kubernetes_is_manifest(options->compose)) {
-        project->settings = kubernetes_read(&files, options->name, error);
-        return;
+    if (!deployment_read(&project->deployment, &files, options->name, error)) {
+        return false;
     }
-    project->settings = compose_read(&files, error);
-    if (project->settings && options->compose[size] == '\0') {
+
+    project->exported = json_deep_copy(project->deployment.json);
+    project->count = project->deployment.count;
+    for (uint32_t i = 0; i < project->count; i++) {
+        const struct deployment_container *spec = &project->deployment.containers[i];
+        project->services[i] = (struct server_service){.spec = spec,
+                                                       .name = spec->name,
+                                                       .pod = spec->pod,
+                                                       .exported = json_array_get(project->exported, i)};
+    }
+
+    for (const char *const *note = project->deployment.notes; *note; note++) {
+        server_arguments_add(&project->notes, "%s", *note);
+    }
+    if (!project->services[0].pod && options->compose[size] == '\0') {
         note_override(project);
     }
+    return true;
 }
 
 static void find_init_containers(struct server_project *project)
 {
     size_t count = 0;
     for (uint32_t i = 0; i < project->count; i++) {
-        count += json_array_size(json_object_get(project->services[i].pod, "init_containers"));
+        count += project->services[i].pod ? project->services[i].pod->init_count : 0;
     }
     project->inits = sim_allocate((count + 1) * sizeof *project->inits);
     for (struct server_service *pod = project->services; pod < project->services + project->count; pod++) {
-        const json_t *list = json_object_get(pod->pod, "init_containers");
         pod->inits = project->inits + project->init_count;
-        pod->init_count = (uint32_t)json_array_size(list);
+        pod->init_count = pod->pod ? pod->pod->init_count : 0;
         project->init_count += pod->init_count;
         for (uint32_t i = 0; i < pod->init_count; i++) {
-            pod->inits[i] = (struct server_service){.settings = json_array_get(list, i), .name = pod->name};
+            pod->inits[i] = (struct server_service){.spec = &pod->pod->inits[i], .name = pod->name};
         }
     }
 }
@@ -357,16 +347,12 @@ bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
         return true;
     }
     struct server_project *project = server->project = sim_allocate(sizeof *project);
-    read_files(project, options, error);
-    project->count = (uint32_t)json_array_size(project->settings);
-    for (uint32_t i = 0; i < project->count; i++) {
-        project->services[i].settings = json_array_get(project->settings, i);
-        project->services[i].name = service_text(project->services[i].settings, "name");
-        project->services[i].pod = json_object_get(project->services[i].settings, "pod");
+    if (!read_files(project, options, error)) {
+        return false;
     }
     find_init_containers(project);
-    if (!project->settings || !open_images(project, options->images, error) ||
-        !service_plan_volumes(project, error) || !service_plan_networks(project, error)) {
+    if (!open_images(project, options->images, error) || !service_plan_volumes(project, error) ||
+        !service_plan_networks(project, error)) {
         return false;
     }
     for (uint32_t i = 0; service_container_at(project, i); i++) {
@@ -391,10 +377,7 @@ void server_project_close(struct server *server)
         server_arguments_release(&service->arguments);
         server_arguments_release(&service->environment);
         server_arguments_release(&service->health);
-        for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
-            server_arguments_release(&service->exit_messages[kind]);
-        }
-        server_arguments_release(&service->network_names);
+        server_arguments_release(&service->names);
         server_arguments_release(&service->mount_texts);
         free(service->mounts);
     }
@@ -402,7 +385,9 @@ void server_project_close(struct server *server)
         image_details_release(&project->images[i]);
     }
     free(project->inits);
-    json_decref(project->settings);
+    json_decref(project->exported);
+    deployment_release(&project->deployment);
+    server_arguments_release(&project->notes);
     free(project->description);
     free(project->path);
     free(project);

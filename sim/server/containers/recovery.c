@@ -13,11 +13,10 @@
 static bool is_awaited_job(const struct server_project *project, const struct server_service *service)
 {
     for (uint32_t slot = 0; slot < project->count; slot++) {
-        const json_t *list = json_object_get(project->services[slot].settings, "depends_on");
-        for (size_t i = 0; i < json_array_size(list); i++) {
-            const json_t *dependency = json_array_get(list, i);
-            if (strcmp(service_text(dependency, "service"), service->name) == 0 &&
-                strcmp(service_text(dependency, "condition"), "service_completed_successfully") == 0) {
+        const struct deployment_container *other = project->services[slot].spec;
+        for (uint32_t i = 0; i < other->dependency_count; i++) {
+            if (other->dependencies[i].condition == DEPLOYMENT_COMPLETED &&
+                strcmp(other->dependencies[i].container, service->name) == 0) {
                 return true;
             }
         }
@@ -29,10 +28,8 @@ void service_resolve_exits(const struct server_project *project, struct server_s
                            bool has_own_health)
 {
     static const char *const states[SIM_FINAL_COUNT] = {SIM_FINAL_STATE_NAMES};
-    static const char *const kinds[SIM_DAMAGE_KIND_COUNT] = {SIM_DAMAGE_KIND_NAMES};
-    const json_t *declared = json_object_get(service->settings, "exits");
-    const json_t *statuses = json_object_get(declared, "stop");
-    const char *final = service_text(declared, "final");
+    const struct deployment_exits *declared = &service->spec->exits;
+    const char *final = declared->final;
     struct sim_exit_messages *exits = &service->options.exits;
     if (is_awaited_job(project, service)) {
         exits->final = SIM_FINAL_COMPLETED;
@@ -44,19 +41,13 @@ void service_resolve_exits(const struct server_project *project, struct server_s
             exits->final = (enum sim_final_state)state;
         }
     }
-    for (size_t i = 0; i < json_array_size(statuses); i++) {
-        json_int_t status = json_integer_value(json_array_get(statuses, i));
-        assert(status >= 0 && status <= SIM_EXIT_STATUS_MAX);
-        exits->is_stop_status[status] = true;
-    }
-    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
-        const json_t *messages = json_object_get(declared, kinds[kind]);
-        for (size_t i = 0; i < json_array_size(messages); i++) {
-            server_arguments_add(&service->exit_messages[kind], "%s",
-                                 json_string_value(json_array_get(messages, i)));
-        }
-        exits->after[kind] = (const char *const *)service->exit_messages[kind].items;
-    }
+
+    static_assert(sizeof exits->is_stop_status == sizeof declared->is_stop_status,
+                  "both are indexed by status");
+    memcpy(exits->is_stop_status, declared->is_stop_status, sizeof exits->is_stop_status);
+    exits->after[SIM_DAMAGE_DISK_ERROR] = declared->after_disk_error;
+    exits->after[SIM_DAMAGE_BAD_DATA] = declared->after_bad_data;
+    exits->after[SIM_DAMAGE_LOST_DATA] = declared->after_lost_data;
 }
 
 static bool is_left_to_kubelet(const struct sim_machine *machine)

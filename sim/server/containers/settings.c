@@ -13,17 +13,25 @@
 
 enum { NAME_BYTES = 256 };
 
-static const char *setting_of(const struct server_service *service, const char *key, const char *image_key,
+static const char *setting_of(const struct server_service *service, const char *own, const char *image_key,
                               const char *otherwise)
 {
-    const char *text = service_text(service->settings, key);
-    text = text ? text : service_text(service->image->settings, image_key);
+    const char *text = own ? own : service_text(service->image->settings, image_key);
     return text && text[0] != '\0' ? text : otherwise;
 }
 
-static void add_words(struct server_arguments *words, const json_t *list, size_t first)
+/* `list` may be NULL. */
+static void add_words(struct server_arguments *words, const char *const *list)
 {
-    for (size_t i = first; json_is_string(json_array_get(list, i)); i++) {
+    for (; list && *list; list++) {
+        server_arguments_add(words, "%s", *list);
+    }
+}
+
+static void add_image_words(struct server_arguments *words, const json_t *settings, const char *key)
+{
+    const json_t *list = json_object_get(settings, key);
+    for (size_t i = 0; json_is_string(json_array_get(list, i)); i++) {
         server_arguments_add(words, "%s", json_string_value(json_array_get(list, i)));
     }
 }
@@ -31,17 +39,19 @@ static void add_words(struct server_arguments *words, const json_t *list, size_t
 /* An entrypoint of the service also discards the image's command. */
 static void resolve_arguments(struct server_service *service)
 {
-    const json_t *entrypoint = json_object_get(service->settings, "entrypoint");
-    const json_t *command = json_object_get(service->settings, "command");
-    const char *first = json_string_value(json_array_get(entrypoint, 0));
-    add_words(&service->arguments,
-              entrypoint ? entrypoint : json_object_get(service->image->settings, "Entrypoint"),
-              first && first[0] == '\0');
-    add_words(&service->arguments,
-              json_array_size(command) > 0 || json_array_size(entrypoint) > 0
-                  ? command
-                  : json_object_get(service->image->settings, "Cmd"),
-              0);
+    const char *const *entrypoint = service->spec->entrypoint;
+    const char *const *command = service->spec->command;
+    if (!entrypoint) {
+        add_image_words(&service->arguments, service->image->settings, "Entrypoint");
+    } else if (entrypoint[0]) {
+        add_words(&service->arguments, entrypoint + (entrypoint[0][0] == '\0'));
+    }
+
+    if ((command && command[0]) || (entrypoint && entrypoint[0])) {
+        add_words(&service->arguments, command);
+    } else {
+        add_image_words(&service->arguments, service->image->settings, "Cmd");
+    }
 }
 
 /* --- the user --- */
@@ -121,26 +131,25 @@ static void add_memberships(struct server_service *service, const char *name)
 /* Returns the name that the image lacks, or NULL. */
 static const char *resolve_user(struct server_service *service, char home[NAME_BYTES])
 {
-    const char *text = setting_of(service, "user", "User", "0");
+    const char *text = setting_of(service, service->spec->user, "User", "0");
     const char *group = strchr(text, ':');
-    const json_t *added = json_object_get(service->settings, "groups");
     char name[NAME_BYTES];
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(text, ":"), text);
     if ((name[0] != '\0' && !find_user(service, name, home)) ||
         (group && group[1] != '\0' && !find_group(service, group + 1, &service->user.group))) {
         return text;
     }
-    if (json_object_get(service->settings, "group")) {
-        service->user.group = service_number(service->settings, "group");
+    if (service->spec->has_group) {
+        service->user.group = service->spec->group;
     }
     add_group(&service->user, service->user.group);
     if (!group) {
         add_memberships(service, name);
     }
-    for (size_t i = 0; i < json_array_size(added); i++) {
+    for (const char *const *added = service->spec->groups; *added; added++) {
         uint32_t id = 0;
-        if (!find_group(service, json_string_value(json_array_get(added, i)), &id)) {
-            return json_string_value(json_array_get(added, i));
+        if (!find_group(service, *added, &id)) {
+            return *added;
         }
         add_group(&service->user, id);
     }
@@ -164,16 +173,14 @@ static void add_default(struct server_arguments *environment, const char *name, 
 static void resolve_environment(struct server_service *service, const char *home)
 {
     struct server_arguments *environment = &service->environment;
-    json_t *own = json_object_get(service->settings, "environment");
     const char *const defaults[][2] = {{"PATH", IMAGE_DEFAULT_PATH},
-                                       {"HOSTNAME", service->host_name},
+                                       {"HOSTNAME", service->spec->host_name},
                                        {"HOME", home},
                                        {"PYTHONUNBUFFERED", "1"}};
     server_sdk_add_environment(environment);
     server_arguments_add(environment, "ANTITHESIS_STOP_FAULTS=" SERVICE_STOP_FAULTS);
-    for (void *at = json_object_iter(own); at; at = json_object_iter_next(own, at)) {
-        const char *name = json_object_iter_key(at);
-        add_default(environment, name, strlen(name), json_string_value(json_object_iter_value(at)));
+    for (const struct deployment_pair *own = service->spec->environment; own->name; own++) {
+        add_default(environment, own->name, strlen(own->name), own->value);
     }
     for (char *const *setting = service->image->image->environment; *setting; setting++) {
         size_t size = strcspn(*setting, "=");
@@ -184,44 +191,61 @@ static void resolve_environment(struct server_service *service, const char *home
     }
 }
 
-/* Each setting comes from the service, or else from the image, or else from Docker. Zero means unset. */
-static void resolve_health(struct server_service *service)
+static void resolve_health_command(struct server_service *service, const json_t *inherited)
 {
-    static const struct {
-        const char *key;
-        const char *image_key;
-        double image_unit;
-        double usual;
-    } numbers[] = {{"interval", "Interval", 1e-9, 30},
-                   {"timeout", "Timeout", 1e-9, 30},
-                   {"start_period", "StartPeriod", 1e-9, 0},
-                   {"start_interval", "StartInterval", 1e-9, 5},
-                   {"retries", "Retries", 1, 3}};
-    const json_t *own = json_object_get(service->settings, "health");
-    const json_t *inherited = json_object_get(service->image->settings, "Healthcheck");
-    const json_t *test =
-        json_object_get(own, "test") ? json_object_get(own, "test") : json_object_get(inherited, "Test");
-    const char *kind = json_string_value(json_array_get(test, 0));
-    if (!kind || strncmp(kind, "CMD", 3) != 0 || json_array_size(test) < 2) {
-        (void)json_object_del(service->settings, "health");
-        return;
+    struct server_arguments test = {0};
+    if (service->spec->health.test) {
+        add_words(&test, service->spec->health.test);
+    } else {
+        add_image_words(&test, inherited, "Test");
     }
-    if (strcmp(kind, "CMD-SHELL") == 0) {
-        add_words(&service->health, json_object_get(service->image->settings, "Shell"), 0);
+
+    bool has_command = test.count >= 2 && strncmp(test.items[0], "CMD", 3) == 0;
+    if (has_command && strcmp(test.items[0], "CMD-SHELL") == 0) {
+        add_image_words(&service->health, service->image->settings, "Shell");
         if (service->health.count == 0) { /* The image names no shell. */
             (void)server_arguments_split(&service->health, "/bin/sh -c");
         }
     }
-    add_words(&service->health, test, 1);
+    if (has_command) {
+        add_words(&service->health, (const char *const *)test.items + 1);
+    }
+    server_arguments_release(&test);
+}
+
+/* Each setting comes from the service, or else from the image, or else from Docker. Zero means unset. */
+static void resolve_health(struct server_service *service)
+{
+    const struct deployment_health *own = &service->spec->health;
+    const struct {
+        const char *key;
+        double own;
+        const char *image_key;
+        double image_unit;
+        double usual;
+    } numbers[] = {{"interval", own->interval_s, "Interval", 1e-9, 30},
+                   {"timeout", own->timeout_s, "Timeout", 1e-9, 30},
+                   {"start_period", own->start_period_s, "StartPeriod", 1e-9, 0},
+                   {"start_interval", own->start_interval_s, "StartInterval", 1e-9, 5},
+                   {"retries", own->retries, "Retries", 1, 3}};
+    const json_t *inherited = json_object_get(service->image->settings, "Healthcheck");
+    resolve_health_command(service, inherited);
+    if (service->health.count == 0) {
+        (void)json_object_del(service->exported, "health");
+        return;
+    }
+
     json_t *health = json_object();
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-        double value = json_number_value(json_object_get(own, numbers[i].key));
-        value = value > 0 ? value
-                          : json_number_value(json_object_get(inherited, numbers[i].image_key)) *
-                                numbers[i].image_unit;
+        double value = numbers[i].own;
+        if (value <= 0) {
+            value =
+                json_number_value(json_object_get(inherited, numbers[i].image_key)) * numbers[i].image_unit;
+        }
         (void)json_object_set_new(health, numbers[i].key, json_real(value > 0 ? value : numbers[i].usual));
     }
-    (void)json_object_set_new(service->settings, "health", health);
+    service->health_timeout_s = json_number_value(json_object_get(health, "timeout"));
+    (void)json_object_set_new(service->exported, "health", health);
 }
 
 static int signal_named(const char *name)
@@ -241,14 +265,13 @@ static int signal_named(const char *name)
 static bool check_hooks(const struct server_project *project, const struct server_service *service,
                         char error[SERVER_ERROR_MAX])
 {
-    const json_t *hooks = json_object_get(service->settings, "post_start");
-    for (size_t i = 0; i < json_array_size(hooks); i++) {
-        const char *user = service_text(json_array_get(hooks, i), "user");
-        if (!user || strcmp(user, setting_of(service, "user", "User", "0")) == 0) {
+    for (uint32_t i = 0; i < service->spec->action_count; i++) {
+        const char *user = service->spec->actions[i].user;
+        if (!user || strcmp(user, setting_of(service, service->spec->user, "User", "0")) == 0) {
             continue;
         }
         if (service->user.id != 0 || (strcmp(user, "root") != 0 && strcmp(user, "0") != 0)) {
-            return service_fail(project, service, json_array_get(hooks, i), error,
+            return service_fail(project, service, &service->spec->actions[i].place, error,
                                 "post_start: another user than the service's is not supported; use a job");
         }
     }
@@ -259,17 +282,16 @@ bool service_resolve(const struct server_project *project, struct server_service
                      char error[SERVER_ERROR_MAX])
 {
     static const char *const none[] = {NULL};
-    const json_t *place = service->settings;
+    const struct deployment_place *place = &service->spec->place;
     char home[NAME_BYTES] = "/";
     const char *unknown = resolve_user(service, home);
-    const char *signal = setting_of(service, "stop_signal", "StopSignal", "TERM");
-    service->directory = setting_of(service, "working_dir", "WorkingDir", "/");
-    service->host_name = service_text(place, "hostname") ? service_text(place, "hostname") : service->name;
+    const char *signal = setting_of(service, service->spec->stop_signal, "StopSignal", "TERM");
+    service->directory = setting_of(service, service->spec->directory, "WorkingDir", "/");
     service->stop_signal = signal_named(signal);
     resolve_arguments(service);
     resolve_environment(service, home);
-    bool has_own_test = json_object_get(json_object_get(place, "health"), "test") != NULL;
-    bool is_in_pod = json_object_get(place, "container") != NULL;
+    bool has_own_test = service->spec->health.test != NULL;
+    bool is_in_pod = service->spec->name_in_pod != NULL;
     if (!is_in_pod) { /* Kubernetes ignores an image's HEALTHCHECK. */
         resolve_health(service);
     }
@@ -278,7 +300,7 @@ bool service_resolve(const struct server_project *project, struct server_service
                                                 .optional_calls = none,
                                                 .service = service};
     service_resolve_exits(project, service, has_own_test && service->health.count > 0);
-    if (json_is_true(json_object_get(place, "must_not_be_root")) && service->user.id == 0) {
+    if (service->spec->must_not_be_root && service->user.id == 0) {
         return service_fail(
             project, service, place, error,
             "runAsNonRoot: its user is root, so the kubelet would not start it; set runAsUser");

@@ -98,12 +98,12 @@ static bool add_stray(const struct server_project *project, const struct server_
     }
     const char *kind = misspelt_kind(name);
     if (kind) {
-        return service_fail(project, service, service->settings, error,
+        return service_fail(project, service, &service->spec->place, error,
                             "nothing would run the test command %.400s; start its name with %s_, or with "
                             "helper_ if it is no command",
                             path, kind);
     }
-    (void)json_array_append_new(json_object_get(service->settings, "stray_commands"),
+    (void)json_array_append_new(json_object_get(service->exported, "stray_commands"),
                                 json_string(path + sizeof SERVICE_TEMPLATES));
     return true;
 }
@@ -128,9 +128,9 @@ static bool add_template(const struct server_project *project, const struct serv
         }
         json_t *command = json_pack("{s:s, s:s, s:s}", "template", template, "name",
                                     path + sizeof SERVICE_TEMPLATES, "kind", kinds[kind]);
-        is_good = json_array_append_new(json_object_get(service->settings, "commands"), command) == 0 &&
+        is_good = json_array_append_new(json_object_get(service->exported, "commands"), command) == 0 &&
                   is_executable(service, path);
-        is_good = is_good || service_fail(project, service, service->settings, error,
+        is_good = is_good || service_fail(project, service, &service->spec->place, error,
                                           "the test command %.400s is not an executable file", path);
         (void)json_object_set(templates, template,
                               json_boolean(kind < WORKING_KIND_COUNT ||
@@ -143,11 +143,11 @@ static bool add_template(const struct server_project *project, const struct serv
 static bool check_templates(const struct server_project *project, const struct server_service *service,
                             const json_t *templates, char error[SERVER_ERROR_MAX])
 {
-    const json_t *commands = json_object_get(service->settings, "commands");
+    const json_t *commands = json_object_get(service->exported, "commands");
     for (size_t i = 0; i < json_array_size(commands); i++) {
         const char *template = service_text(json_array_get(commands, i), "template");
         if (!json_is_true(json_object_get(templates, template))) {
-            return service_fail(project, service, service->settings, error,
+            return service_fail(project, service, &service->spec->place, error,
                                 "the test template \"%.200s\" has neither a driver nor an anytime_ command",
                                 template);
         }
@@ -162,8 +162,8 @@ bool service_find_commands(struct server_project *project, char error[SERVER_ERR
     for (uint32_t slot = 0; is_good && slot < project->count; slot++) {
         const struct server_service *service = &project->services[slot];
         struct server_arguments names = list_folder(service, SERVICE_TEMPLATES);
-        (void)json_object_set_new(service->settings, "commands", json_array());
-        (void)json_object_set_new(service->settings, "stray_commands", json_array());
+        (void)json_object_set_new(service->exported, "commands", json_array());
+        (void)json_object_set_new(service->exported, "stray_commands", json_array());
         for (uint32_t i = 0; is_good && i < names.count; i++) {
             is_good = !is_new(&names, i) || strncmp(names.items[i], "helper_", 7) == 0 ||
                       add_template(project, service, names.items[i], templates, error);
@@ -180,7 +180,7 @@ bool service_find_commands(struct server_project *project, char error[SERVER_ERR
 bool server_project_has_commands(const struct server_project *project)
 {
     for (uint32_t slot = 0; slot < project->count; slot++) {
-        if (json_array_size(json_object_get(project->services[slot].settings, "commands")) > 0) {
+        if (json_array_size(json_object_get(project->services[slot].exported, "commands")) > 0) {
             return true;
         }
     }

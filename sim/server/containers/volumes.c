@@ -30,38 +30,27 @@ struct usage {
     bool is_in_other_bind; /* Another service mounts a folder around it. */
 };
 
-static bool is_type(const json_t *mount, const char *type)
-{
-    return strcmp(service_text(mount, "type"), type) == 0;
-}
-
-static bool is_read_only(const json_t *mount)
-{
-    return json_is_true(json_object_get(mount, "read_only"));
-}
-
 static struct usage usage_of(const struct server_project *project, const struct server_service *owner,
-                             const json_t *mount)
+                             const struct deployment_mount *mount)
 {
     struct usage usage = {0};
-    const char *source = service_text(mount, "source");
+    const char *source = mount->source;
     for (const struct server_service *service = project->services;
          source && service < project->services + project->count; service++) {
-        const json_t *list = json_object_get(service->settings, "mounts");
-        for (size_t i = 0; i < json_array_size(list); i++) {
-            const json_t *other = json_array_get(list, i);
-            const char *its = service_text(other, "source");
+        for (size_t i = 0; i < service->mount_count; i++) {
+            const struct deployment_mount *other = &service->mounts[i].source;
+            const char *its = other->source;
             if (its && strcmp(its, source) == 0) {
                 usage.count++;
-                usage.is_written |= !is_read_only(other);
-            } else if (its && service != owner && is_type(mount, "bind") && server_path_below(source, its) &&
-                       !is_read_only(mount)) {
+                usage.is_written |= !other->is_read_only;
+            } else if (its && service != owner && mount->type == DEPLOYMENT_BIND &&
+                       server_path_below(source, its) && !mount->is_read_only) {
                 usage.is_in_other_bind = true;
             }
         }
     }
     assert((usage.count > 0) == (source != NULL)); /* A mount counts itself. */
-    assert(!source || usage.is_written || is_read_only(mount));
+    assert(!source || usage.is_written || mount->is_read_only);
     return usage;
 }
 
@@ -84,17 +73,18 @@ static bool is_small(const char *folder)
 }
 
 static bool plan_bind(const struct server_project *project, const struct server_service *service,
-                      const json_t *mount, struct usage usage, struct linux_container_mount *out,
-                      char error[SERVER_ERROR_MAX])
+                      const struct deployment_mount *mount, struct usage usage,
+                      struct linux_container_mount *out, char error[SERVER_ERROR_MAX])
 {
-    const char *source = service_text(mount, "source");
+    const char *source = mount->source;
     assert(source);
     assert(!out->host_path);
     struct stat facts;
     out->starts_empty = stat(source, &facts) != 0;
     out->host_path = out->starts_empty ? NULL : source;
     if (out->host_path && !S_ISDIR(facts.st_mode) && !S_ISREG(facts.st_mode)) {
-        return service_fail(project, service, mount, error, "%.300s is neither a file nor a folder", source);
+        return service_fail(project, service, &mount->place, error, "%.300s is neither a file nor a folder",
+                            source);
     }
     if (out->host_path && (S_ISREG(facts.st_mode) || !usage.is_written)) {
         out->kind = LINUX_MOUNT_HOST;
@@ -103,7 +93,7 @@ static bool plan_bind(const struct server_project *project, const struct server_
     }
     return out->starts_empty || is_small(source) ||
            service_fail(
-               project, service, mount, error,
+               project, service, &mount->place, error,
                "%.300s has more than %d MiB or %d files, which is the limit of a writable bind; add :ro",
                source, COPIED_MIB_MAX, COPIED_FILES_MAX);
 }
@@ -122,11 +112,10 @@ static void check_mount(const struct server_project *project, const struct servi
 
 /* --- volumes of pods --- */
 
-static bool has_source(const struct server_service *container, const char *source)
+static bool has_source(const struct server_service *service, const char *source)
 {
-    const json_t *list = json_object_get(container->settings, "mounts");
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const char *its = service_text(json_array_get(list, i), "source");
+    for (size_t i = 0; i < service->mount_count; i++) {
+        const char *its = service->mounts[i].source.source;
         if (its && strcmp(its, source) == 0) {
             return true;
         }
@@ -134,10 +123,10 @@ static bool has_source(const struct server_service *container, const char *sourc
     return false;
 }
 
-static struct usage usage_by_pods(const struct server_project *project, const json_t *mount)
+static struct usage usage_by_pods(const struct server_project *project, const struct deployment_mount *mount)
 {
     struct usage usage = {0};
-    const char *source = service_text(mount, "source");
+    const char *source = mount->source;
     for (const struct server_service *pod = project->services;
          source && pod < project->services + project->count; pod++) {
         bool is_used = has_source(pod, source);
@@ -158,8 +147,8 @@ static const char *keep_text(struct server_service *service, const char *first, 
 /* `numbers` has one for each source. Names on a disk are short, so the number stands for it. */
 static void name_volume(struct server_service *service, struct service_mount *mount, json_t *numbers)
 {
-    const char *source = service_text(mount->source, "source");
-    const char *sub_path = service_text(mount->source, "sub_path");
+    const char *source = mount->source.source;
+    const char *sub_path = mount->source.sub_path;
     char name[16];
     if (!json_object_get(numbers, source)) {
         (void)json_object_set_new(numbers, source, json_integer((json_int_t)json_object_size(numbers)));
@@ -167,7 +156,6 @@ static void name_volume(struct server_service *service, struct service_mount *mo
     (void)snprintf(name, sizeof name, ".v%u", service_number(numbers, source));
     mount->volume = keep_text(service, name, "");
     mount->settings.kept = keep_text(service, name, sub_path ? sub_path : "");
-    mount->ends_with_pod = strcmp(service_text(mount->source, "lifetime"), "pod") == 0;
 }
 
 /* Of the mounts that show the same files, the one that shows most has them. A writable one is preferred. */
@@ -196,32 +184,31 @@ static void link_overlaps(struct server_service *service)
 
 /* --- one mount --- */
 
-static bool plan_mount(struct server_project *project, struct server_service *service, const json_t *mount,
-                       json_t *shares, char error[SERVER_ERROR_MAX])
+static bool plan_mount(struct server_project *project, struct server_service *service,
+                       struct service_mount *out, json_t *shares, char error[SERVER_ERROR_MAX])
 {
-    struct service_mount *out = &service->mounts[service->mount_count++];
+    const struct deployment_mount *mount = &out->source;
     struct usage usage =
         project->services[0].pod ? usage_by_pods(project, mount) : usage_of(project, service, mount);
-    out->source = mount;
     out->settings =
-        (struct linux_container_mount){.kind = is_type(mount, "tmpfs") ? LINUX_MOUNT_MEMORY
-                                               : usage.count > 1       ? LINUX_MOUNT_SHARED
-                                                                       : LINUX_MOUNT_DISK,
-                                       .path = service_text(mount, "target"),
-                                       .is_read_only = is_read_only(mount),
-                                       .starts_empty = json_is_true(json_object_get(mount, "nocopy"))};
-    if (is_type(mount, "bind") && !plan_bind(project, service, mount, usage, &out->settings, error)) {
+        (struct linux_container_mount){.kind = mount->type == DEPLOYMENT_TMPFS ? LINUX_MOUNT_MEMORY
+                                               : usage.count > 1               ? LINUX_MOUNT_SHARED
+                                                                               : LINUX_MOUNT_DISK,
+                                       .path = mount->target,
+                                       .is_read_only = mount->is_read_only,
+                                       .starts_empty = mount->starts_empty};
+    if (mount->type == DEPLOYMENT_BIND && !plan_bind(project, service, mount, usage, &out->settings, error)) {
         return false;
     }
-    const char *source = service_text(mount, "source");
-    out->settings.has_owner = json_object_get(mount, "uid") || json_object_get(mount, "gid");
-    out->settings.user = service_number(mount, "uid");
-    out->settings.group = service_number(mount, "gid");
-    out->settings.has_mode = json_object_get(mount, "mode") != NULL;
-    out->settings.mode = service_number(mount, "mode");
+    const char *source = mount->source;
+    out->settings.has_owner = mount->root.has_owner;
+    out->settings.user = mount->root.user;
+    out->settings.group = mount->root.group;
+    out->settings.has_mode = mount->root.has_mode;
+    out->settings.mode = mount->root.mode;
     out->settings.is_anonymous = out->settings.kind == LINUX_MOUNT_DISK && !source;
-    if (out->settings.kind == LINUX_MOUNT_SHARED && service_text(mount, "sub_path")) {
-        source = keep_text(service, source, service_text(mount, "sub_path")); /* A volume of its own. */
+    if (out->settings.kind == LINUX_MOUNT_SHARED && mount->sub_path) {
+        source = keep_text(service, source, mount->sub_path); /* A volume of its own. */
     }
     if (out->settings.kind == LINUX_MOUNT_SHARED && !json_object_get(shares, source)) {
         (void)json_object_set_new(shares, source, json_integer(project->share_count++));
@@ -229,12 +216,20 @@ static bool plan_mount(struct server_project *project, struct server_service *se
     out->share_slot = source ? (uint32_t)json_integer_value(json_object_get(shares, source)) : 0;
     check_mount(project, out, usage);
     return project->share_count <= LINUX_SHARE_COUNT_MAX ||
-           service_fail(project, service, mount, error,
+           service_fail(project, service, &mount->place, error,
                         "found more than %d shared volumes, which is the limit", LINUX_SHARE_COUNT_MAX);
 }
 
+static struct service_mount *add_mount(struct server_service *service, struct deployment_mount source)
+{
+    service->mounts = sim_grow(service->mounts, &service->mount_capacity, service->mount_count + 1,
+                               sizeof *service->mounts);
+    service->mounts[service->mount_count] = (struct service_mount){.source = source};
+    return &service->mounts[service->mount_count++];
+}
+
 /* An image's VOLUME is an anonymous volume, unless the service mounts something there. */
-static void add_image_volumes(const struct server_service *service, json_t *list)
+static void add_image_volumes(struct server_service *service)
 {
     json_t *volumes = json_object_get(service->image->settings, "Volumes");
     for (void *at = json_object_iter(volumes); at; at = json_object_iter_next(volumes, at)) {
@@ -246,12 +241,12 @@ static void add_image_volumes(const struct server_service *service, json_t *list
         }
         (void)snprintf(target, sizeof target, "%s%.*s", path[0] == '/' ? "" : "/", (int)size, path);
         size_t slot = 0;
-        while (slot < json_array_size(list) &&
-               strcmp(service_text(json_array_get(list, slot), "target"), target) != 0) {
+        while (slot < service->mount_count && strcmp(service->mounts[slot].source.target, target) != 0) {
             slot++;
         }
-        if (size > 0 && slot == json_array_size(list)) {
-            (void)json_array_append_new(list, json_pack("{s:s, s:s}", "type", "volume", "target", target));
+        if (size > 0 && slot == service->mount_count) {
+            (void)add_mount(service, (struct deployment_mount){.type = DEPLOYMENT_VOLUME,
+                                                               .target = keep_text(service, target, "")});
         }
     }
 }
@@ -259,8 +254,8 @@ static void add_image_volumes(const struct server_service *service, json_t *list
 /* --- binds within binds --- */
 
 struct bind {
-    const struct server_service *service;
-    const json_t *mount;
+    struct server_service *service;
+    struct deployment_mount mount;
     const char *source;
 };
 
@@ -276,21 +271,21 @@ static bool must_share(const struct bind *binds, size_t count, const struct bind
     bool is_written = false;
     bool is_in_other_service = false;
     for (const struct bind *outer = binds; outer < binds + count; outer++) {
-        is_written |= server_path_below(inner->source, outer->source) && !is_read_only(outer->mount);
+        is_written |= server_path_below(inner->source, outer->source) && !outer->mount.is_read_only;
         is_in_other_service |= outer->service != inner->service && lies_within(inner, outer);
     }
     return is_written && is_in_other_service && (stat(inner->source, &facts) != 0 || S_ISDIR(facts.st_mode));
 }
 
 /* Does the service have the mount already, or one of its own that hides the place? */
-static bool is_covered(const json_t *list, const char *outer_target, const char *target)
+static bool is_covered(const struct server_service *service, const char *outer_target, const char *target)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *mount = json_array_get(list, i);
-        const char *its = service_text(mount, "target");
+    for (size_t i = 0; i < service->mount_count; i++) {
+        const struct deployment_mount *mount = &service->mounts[i].source;
+        const char *its = mount->target;
         bool is_between = server_path_below(target, its) && server_path_below(its, outer_target) &&
                           strcmp(its, outer_target) != 0;
-        if (json_object_get(mount, "is_derived") ? strcmp(its, target) == 0 : is_between) {
+        if (service->mounts[i].is_derived ? strcmp(its, target) == 0 : is_between) {
             return true;
         }
     }
@@ -299,33 +294,27 @@ static bool is_covered(const json_t *list, const char *outer_target, const char 
 
 static void add_inner_bind(const struct bind *outer, const struct bind *inner)
 {
-    json_t *list = json_object_get(outer->service->settings, "mounts");
-    const char *outer_target = service_text(outer->mount, "target");
     const char *rest = inner->source + strlen(outer->source);
-    json_t *target = json_sprintf("%s/%s", outer_target, rest + (rest[0] == '/'));
-    if (!is_covered(list, outer_target, json_string_value(target))) {
-        json_t *mount = json_deep_copy(outer->mount);
-        (void)json_object_set_new(mount, "source", json_string(inner->source));
-        (void)json_object_set(mount, "target", target);
-        (void)json_object_set(mount, "is_derived", json_true());
-        (void)json_array_append_new(list, mount);
+    struct deployment_mount mount = outer->mount;
+    mount.source = inner->source;
+    mount.target = keep_text(outer->service, outer->mount.target, rest + (rest[0] == '/'));
+    if (!is_covered(outer->service, outer->mount.target, mount.target)) {
+        add_mount(outer->service, mount)->is_derived = true;
     }
-    json_decref(target);
 }
 
-static void add_inner_binds(const struct server_project *project)
+static void add_inner_binds(struct server_project *project)
 {
     struct bind *binds = NULL;
     uint32_t count = 0;
     uint32_t capacity = 0;
-    for (const struct server_service *service = project->services;
-         service < project->services + project->count; service++) {
-        const json_t *list = json_object_get(service->settings, "mounts");
-        for (size_t i = 0; i < json_array_size(list); i++) {
-            const json_t *mount = json_array_get(list, i);
-            if (is_type(mount, "bind")) {
+    for (struct server_service *service = project->services; service < project->services + project->count;
+         service++) {
+        for (size_t i = 0; i < service->mount_count; i++) {
+            const struct deployment_mount *mount = &service->mounts[i].source;
+            if (mount->type == DEPLOYMENT_BIND) {
                 binds = sim_grow(binds, &capacity, count + 1, sizeof *binds);
-                binds[count++] = (struct bind){service, mount, service_text(mount, "source")};
+                binds[count++] = (struct bind){service, *mount, mount->source};
             }
         }
     }
@@ -344,8 +333,8 @@ static void add_inner_binds(const struct server_project *project)
 
 static int compare_mounts(const void *a, const void *b)
 {
-    return strcmp(((const struct service_mount *)a)->settings.path,
-                  ((const struct service_mount *)b)->settings.path);
+    return strcmp(((const struct service_mount *)a)->source.target,
+                  ((const struct service_mount *)b)->source.target);
 }
 
 bool service_plan_volumes(struct server_project *project, char error[SERVER_ERROR_MAX])
@@ -354,21 +343,25 @@ bool service_plan_volumes(struct server_project *project, char error[SERVER_ERRO
     json_t *numbers = json_object();
     bool is_good = true;
     bool has_pods = project->services[0].pod != NULL;
-    for (uint32_t i = 0; !has_pods && i < project->count; i++) {
-        add_image_volumes(&project->services[i], json_object_get(project->services[i].settings, "mounts"));
+    struct server_service *service = NULL;
+    for (uint32_t slot = 0; (service = service_container_at(project, slot)); slot++) {
+        service->mounts = sim_grow(NULL, &service->mount_capacity, 1, sizeof *service->mounts);
+        for (uint32_t i = 0; i < service->spec->mount_count; i++) {
+            (void)add_mount(service, service->spec->mounts[i]);
+        }
+        if (!has_pods) {
+            add_image_volumes(service);
+        }
     }
     add_inner_binds(project);
-    struct server_service *service = NULL;
+
     for (uint32_t slot = 0; is_good && (service = service_container_at(project, slot)); slot++) {
-        const json_t *list = json_object_get(service->settings, "mounts");
-        service->mounts = sim_allocate((json_array_size(list) + 1) * sizeof *service->mounts);
-        for (size_t i = 0; is_good && i < json_array_size(list); i++) {
-            is_good = plan_mount(project, service, json_array_get(list, i), shares, error);
+        for (size_t i = 0; is_good && i < service->mount_count; i++) {
+            is_good = plan_mount(project, service, &service->mounts[i], shares, error);
             if (has_pods && service->mounts[i].settings.kind == LINUX_MOUNT_DISK) {
                 name_volume(service, &service->mounts[i], numbers);
             }
         }
-        assert(!is_good || service->mount_count == json_array_size(list));
         qsort(service->mounts, service->mount_count, sizeof *service->mounts, compare_mounts);
         link_overlaps(service);
     }

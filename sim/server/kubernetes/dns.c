@@ -29,7 +29,7 @@ enum { SERVICES_MAX = 64, CACHED_MAX = 1000 };
 
 struct endpoint {
     const struct sim_machine *machine;
-    const json_t *service;
+    const struct deployment_endpoint *service;
     uint32_t address;
     uint16_t port; /* For SRV. */
 };
@@ -53,11 +53,6 @@ struct service_srv_list {
     uint16_t ports[COMPOSE_SERVICES_MAX];
 };
 
-static bool has(const json_t *object, const char *key)
-{
-    return json_is_true(json_object_get(object, key));
-}
-
 static void write_dashed(uint32_t ip, char out[16])
 {
     (void)snprintf(out, 16, "%u-%u-%u-%u", ip >> 24, ip >> 16 & 255, ip >> 8 & 255, ip & 255);
@@ -67,8 +62,8 @@ static void write_dashed(uint32_t ip, char out[16])
 static void write_name(const struct endpoint *endpoint, const char *label, char out[NAME_BYTES])
 {
     (void)snprintf(out, NAME_BYTES, "%.90s%s%.63s.%.63s.svc." KUBERNETES_DOMAIN, label ? label : "",
-                   label ? "." : "", service_text(endpoint->service, "name"),
-                   service_text(server_service_of(endpoint->machine)->pod, "namespace"));
+                   label ? "." : "", endpoint->service->name,
+                   server_service_of(endpoint->machine)->pod->space);
 }
 
 static void write_host(const struct endpoint *endpoint, char out[NAME_BYTES])
@@ -76,28 +71,26 @@ static void write_host(const struct endpoint *endpoint, char out[NAME_BYTES])
     char dashed[16];
     write_dashed(endpoint->address, dashed);
     write_name(endpoint,
-               has(endpoint->service, "is_governing") ? server_service_of(endpoint->machine)->name : dashed,
-               out);
+               endpoint->service->is_governing ? server_service_of(endpoint->machine)->name : dashed, out);
 }
 
 /* Whether the question is about this endpoint, be it published or not. Sets its port. */
 static bool is_asked_for(struct service_answer *answer, struct endpoint *endpoint)
 {
-    const json_t *ports = json_object_get(endpoint->service, "ports");
-    bool is_headless = has(endpoint->service, "is_headless");
+    bool is_headless = endpoint->service->is_headless;
     char name[NAME_BYTES];
     if (answer->address != 0) {
         return is_headless && answer->address == endpoint->address;
     }
-    for (size_t i = 0; i < json_array_size(ports); i++) {
-        const json_t *port = json_array_get(ports, i);
-        const char *its = service_text(port, "name");
+    for (size_t i = 0; i < endpoint->service->port_count; i++) {
+        const struct deployment_port *port = &endpoint->service->ports[i];
+        const char *its = port->name;
         char label[90];
-        (void)snprintf(label, sizeof label, "_%.63s._%.8s", its ? its : "", service_text(port, "protocol"));
+        (void)snprintf(label, sizeof label, "_%.63s._%.8s", its ? its : "", port->protocol);
         write_name(endpoint, label, name);
         bool is_named = its && strcasecmp(name, answer->name) == 0;
         if (i == 0 || is_named) {
-            endpoint->port = (uint16_t)service_number(port, "target");
+            endpoint->port = port->target;
         }
         if (is_named) {
             answer->is_srv = true;
@@ -115,8 +108,7 @@ static bool is_asked_for(struct service_answer *answer, struct endpoint *endpoin
 
 static void add_endpoints(struct service_answer *answer, const struct sim_machine *machine)
 {
-    const json_t *pod_settings = server_service_of(machine)->pod;
-    const json_t *services = json_object_get(pod_settings, "services");
+    const struct deployment_pod *pod_settings = server_service_of(machine)->pod;
     struct service_pod *pod = server_pod_of(machine);
     bool is_supervised = server_services_of(machine->world)->is_supervised && !machine->world->is_healed;
     struct endpoint endpoint = {.machine = machine,
@@ -125,14 +117,13 @@ static void add_endpoints(struct service_answer *answer, const struct sim_machin
     char dashed[16];
     char name[NAME_BYTES];
     write_dashed(endpoint.address, dashed);
-    (void)snprintf(name, sizeof name, "%s.%.63s.pod." KUBERNETES_DOMAIN, dashed,
-                   service_text(pod_settings, "namespace"));
+    (void)snprintf(name, sizeof name, "%s.%.63s.pod." KUBERNETES_DOMAIN, dashed, pod_settings->space);
     if (!answer->wants_srv && strcmp(name, answer->name) == 0) {
         answer->endpoints[answer->count++] = endpoint;
         return;
     }
-    for (size_t i = 0; i < json_array_size(services) && i < SERVICES_MAX; i++) {
-        endpoint.service = json_array_get(services, i);
+    for (size_t i = 0; i < pod_settings->endpoint_count && i < SERVICES_MAX; i++) {
+        endpoint.service = &pod_settings->endpoints[i];
         if (!is_asked_for(answer, &endpoint)) {
             continue;
         }

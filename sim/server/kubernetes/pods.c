@@ -51,8 +51,8 @@ static void discard_volumes(const struct server_node *node, const struct server_
     const struct service_pod *pod = pod_of(node->machine);
     for (uint32_t i = 0; i < container->mount_count; i++) {
         const struct service_mount *mount = &container->mounts[i];
-        bool is_memory = json_is_true(json_object_get(mount->source, "is_memory"));
-        if (mount->settings.kept && mount->ends_with_pod &&
+        bool is_memory = mount->source.is_memory;
+        if (mount->settings.kept && mount->source.ends_with_pod &&
             (pod->is_new || (pod->has_lost_memory && is_memory))) {
             linux_kernel_discard_volume(node->kernel, mount->volume);
         }
@@ -158,32 +158,30 @@ void service_pod_write_names(const struct server_node *node, struct base_buffer 
                              struct base_buffer *resolver)
 {
     const struct server_service *service = server_service_of(node->machine);
-    const json_t *aliases = json_object_get(service->settings, "hosts");
-    const json_t *searches = json_object_get(service->pod, "searches");
-    const char *subdomain = service_text(service->pod, "subdomain");
+    const char *subdomain = service->pod->subdomain;
     char text[300];
     add_text(hosts, "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n");
     add_address(hosts, node->address);
     if (subdomain[0] != '\0') {
         (void)snprintf(text, sizeof text, "\t%s.%s.%s.svc." KUBERNETES_DOMAIN, service->name, subdomain,
-                       service_text(service->pod, "namespace"));
+                       service->pod->space);
         add_text(hosts, text);
     }
     (void)snprintf(text, sizeof text, "\t%s\n", service->name);
     add_text(hosts, text);
-    for (size_t i = 0; i < json_array_size(aliases); i++) {
-        add_text(hosts, json_string_value(json_array_get(aliases, i)));
+    for (const char *const *line = service->spec->hosts; *line; line++) {
+        add_text(hosts, *line);
         add_text(hosts, "\n");
     }
 
     add_text(resolver, "search");
-    for (size_t i = 0; i < json_array_size(searches); i++) {
+    for (const char *const *domain = service->pod->searches; *domain; domain++) {
         add_text(resolver, " ");
-        add_text(resolver, json_string_value(json_array_get(searches, i)));
+        add_text(resolver, *domain);
     }
     add_text(resolver, "\nnameserver ");
     add_address(resolver, LINUX_NAME_SERVER);
-    (void)snprintf(text, sizeof text, "\noptions ndots:%" PRIu32 "\n", service_number(service->pod, "ndots"));
+    (void)snprintf(text, sizeof text, "\noptions ndots:%" PRIu32 "\n", service->pod->ndots);
     add_text(resolver, text);
 }
 

@@ -39,13 +39,11 @@ struct service_action {
     struct sim_pod_action request;
     uint64_t timer;
     bool is_late;
-    bool is_tcp;
-    bool is_hook;
     int pid;                    /* Of a command, */
     struct server_other *other; /* which is NULL without members. */
     struct tls_stream *stream;  /* NULL for a command, and once it is closed. */
     struct server_http_parser parser;
-    const json_t *settings;
+    const struct deployment_action *settings;
     struct target target;
     uint32_t request_count;
     size_t body_bytes;
@@ -103,19 +101,12 @@ static void on_end(void *context, int status, struct base_bytes output, struct b
     }
 }
 
-static bool start_command(struct service_action *action, const json_t *words)
+static bool start_command(struct service_action *action)
 {
     struct server_node *node = action->node;
-    struct server_arguments arguments = {0};
     struct server_binary binary;
     struct server_command command;
-    for (size_t i = 0; i < json_array_size(words); i++) {
-        server_arguments_add(&arguments, "%s", json_string_value(json_array_get(words, i)));
-    }
-    bool is_found = arguments.count > 0 &&
-                    !server_service_prepare(node, (const char *const *)arguments.items, &binary, &command);
-    server_arguments_release(&arguments);
-    if (!is_found) {
+    if (server_service_prepare(node, action->settings->command, &binary, &command)) {
         return false;
     }
     action->pid = server_tool_start(node, &command, &(struct sim_command){.done = on_end, .context = action});
@@ -131,7 +122,7 @@ static bool start_command(struct service_action *action, const json_t *words)
 static void on_connected(void *context)
 {
     struct service_action *action = context;
-    if (action->is_tcp) {
+    if (action->settings->kind == DEPLOYMENT_TCP) {
         finish(action, true, "a connection");
     }
 }
@@ -200,7 +191,7 @@ static void finish_response(struct service_action *action)
         char outcome[OUTCOME_BYTES];
         int status = action->parser.status;
         (void)snprintf(outcome, sizeof outcome, "HTTP %d", status);
-        finish(action, action->is_hook || (status >= 200 && status < 400), outcome);
+        finish(action, action->settings->is_hook || (status >= 200 && status < 400), outcome);
     } else if (action->request_count == REQUESTS_MAX) {
         finish(action, false, "too many redirects");
     } else {
@@ -248,7 +239,6 @@ static void add_header(struct base_buffer *text, const char *name, const char *v
 /* The manifest's headers replace the usual ones, and an empty one removes Accept or User-Agent. */
 static void add_headers(struct base_buffer *text, const struct service_action *action)
 {
-    json_t *given = json_object_get(action->settings, "headers");
     char address[INET_ADDRSTRLEN];
     char host[INET_ADDRSTRLEN + sizeof ":65535"];
     write_address(action->target.address, address);
@@ -257,18 +247,18 @@ static void add_headers(struct base_buffer *text, const struct service_action *a
         const char *name;
         const char *value;
     } usual[] = {{"Host", host},
-                 {"User-Agent", action->is_hook ? "kube-lifecycle/1.34" : "kube-probe/1.34"},
+                 {"User-Agent", action->settings->is_hook ? "kube-lifecycle/1.34" : "kube-probe/1.34"},
                  {"Accept", "*/*"},
                  {"Connection", "close"}};
     enum { HOST_SLOT = 0, USUAL_COUNT = sizeof usual / sizeof usual[0] };
-    for (void *at = json_object_iter(given); at; at = json_object_iter_next(given, at)) {
-        const char *value = json_string_value(json_object_iter_value(at));
+    for (const struct deployment_pair *given = action->settings->headers; given->name; given++) {
+        const char *value = given->value;
         size_t slot = 0;
-        while (slot < USUAL_COUNT && strcasecmp(usual[slot].name, json_object_iter_key(at)) != 0) {
+        while (slot < USUAL_COUNT && strcasecmp(usual[slot].name, given->name) != 0) {
             slot++;
         }
         if (slot == USUAL_COUNT) {
-            add_header(text, json_object_iter_key(at), value);
+            add_header(text, given->name, value);
         } else if (slot != HOST_SLOT || value[0] != '\0') {
             usual[slot].value = value;
         }
@@ -303,13 +293,12 @@ static uint32_t address_of(const struct server_node *node, const char *host)
     return is_remote ? ntohl(literal.s_addr) : LINUX_NAME_SERVER; /* Which refuses every connection. */
 }
 
-static struct target first_target(const struct server_node *node, const json_t *settings)
+static struct target first_target(const struct server_node *node, const struct deployment_action *settings)
 {
-    const char *scheme = service_text(settings, "scheme");
-    const char *path = service_text(settings, "path");
-    struct target target = {.is_secure = scheme && strcmp(scheme, "HTTPS") == 0,
-                            .address = address_of(node, service_text(settings, "host")),
-                            .port = (uint16_t)service_number(settings, "port")};
+    const char *path = settings->path;
+    struct target target = {.is_secure = settings->is_secure,
+                            .address = address_of(node, settings->host),
+                            .port = settings->port};
     (void)snprintf(target.path, sizeof target.path, "%s", path ? path : "/");
     assert(target.path[0] == '/');
     return target;
@@ -329,7 +318,7 @@ static void start_connection(struct service_action *action)
     action->request_count++;
     action->stream =
         tls_connect(action->node, action->target.address, action->target.port, &security, &events);
-    if (!action->is_tcp) {
+    if (action->settings->kind == DEPLOYMENT_HTTP) {
         send_request(action);
     }
 }
@@ -340,28 +329,25 @@ bool service_pod_act(struct sim_world *world, const struct sim_pod_action *reque
 {
     struct sim_machine *machine = sim_machine_at(world, request->machine);
     struct server_services *services = server_services_of(world);
-    const json_t *settings =
-        json_object_get(json_object_get(server_service_of(machine)->settings, request->group), request->name);
-    const char *kind = service_text(settings, "kind");
-    assert(kind);
+    const struct deployment_action *settings =
+        deployment_action(server_service_of(machine)->spec, request->name);
+    assert(settings);
     assert(machine->is_alive);
     struct service_action *action = sim_allocate(sizeof *action);
     *action = (struct service_action){.next = services->actions,
                                       .node = server_node_of(machine),
                                       .request = *request,
-                                      .settings = settings,
-                                      .is_hook = strcmp(request->group, "hooks") == 0,
-                                      .is_tcp = strcmp(kind, "tcp") == 0};
+                                      .settings = settings};
     server_http_init(&action->parser, SERVER_HTTP_RESPONSES);
     services->actions = action;
-    if (action->is_hook) {
+    if (action->settings->is_hook) {
         ((struct server_run *)world->target_state)->has_run_tool = true; /* It may change the membership. */
         server_pod_of(machine)->has_run_pre_stop |= strcmp(request->name, "pre_stop") == 0;
     }
-    if (strcmp(kind, "exec") != 0) {
+    if (settings->kind != DEPLOYMENT_EXEC) {
         action->target = first_target(action->node, settings);
         start_connection(action);
-    } else if (!start_command(action, json_object_get(settings, "command"))) {
+    } else if (!start_command(action)) {
         discard(action);
         return false;
     }

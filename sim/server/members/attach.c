@@ -76,9 +76,9 @@ uint32_t server_member_number(const struct server *server, const struct server_s
 const char *server_credential(const struct server *server, const char *field)
 {
     for (uint32_t i = 0; server->members && i < server->members->count; i++) {
-        const json_t *client = json_object_get(server->members->found[i].service->settings, "client");
-        if (service_text(client, field)) {
-            return service_text(client, field);
+        const char *value = deployment_value(server->members->found[i].service->spec->client, field);
+        if (value) {
+            return value;
         }
     }
     return NULL;
@@ -97,7 +97,7 @@ static bool check_inputs(const struct server *server, char error[SERVER_ERROR_MA
         cause = "x-faultline.client: found a user without a password";
     }
     if (cause) {
-        return service_fail(server->project, first, first->settings, error, "%s", cause);
+        return service_fail(server->project, first, &first->spec->place, error, "%s", cause);
     }
     return true;
 }
@@ -116,7 +116,7 @@ bool server_members_find(struct server *server, server_recogniser recognise, voi
     }
     server->members = members;
     for (uint32_t i = 0; i < members->count; i++) {
-        (void)json_object_set_new(members->found[i].service->settings, "is_member", json_true());
+        (void)json_object_set_new(members->found[i].service->exported, "is_member", json_true());
     }
     const char *password = server_credential(server, "password");
     if (password) {

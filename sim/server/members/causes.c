@@ -91,7 +91,7 @@ static const struct service_mount *mount_of(const struct server_node *node, cons
 
 static bool has_key(const struct server_service *service, const char *key)
 {
-    return key && json_object_get(json_object_get(service->settings, "lines"), key);
+    return deployment_field(&service->spec->place, key) != NULL;
 }
 
 static struct server_hazard describe_removal(const struct server_node *node)
@@ -99,18 +99,17 @@ static struct server_hazard describe_removal(const struct server_node *node)
     if (!was_removed_by_hook(node)) {
         return (struct server_hazard){0};
     }
-    const json_t *hooks = json_object_get(server_service_of(node->machine)->settings, "hooks");
     return (struct server_hazard){
         .text =
             "preStop removed it from the cluster, and a hook can be interrupted or run on several pods at "
             "once; delete the hook, since a pod that keeps its claim need not leave",
-        .object = json_object_get(hooks, "pre_stop")};
+        .object = &deployment_action(server_service_of(node->machine)->spec, "pre_stop")->place};
 }
 
 static bool is_volatile(const struct service_mount *mount)
 {
     return !mount || mount->settings.kind == LINUX_MOUNT_MEMORY || mount->settings.is_anonymous ||
-           mount->ends_with_pod;
+           mount->source.ends_with_pod;
 }
 
 static struct server_hazard describe_volatile_pod(const struct server_node *node,
@@ -118,10 +117,10 @@ static struct server_hazard describe_volatile_pod(const struct server_node *node
 {
     const struct service_mount *mount = mount_of(node, store);
     struct server_hazard cause = {.key = "volumeMounts",
-                                  .object = server_service_of(node->machine)->settings};
+                                  .object = &server_service_of(node->machine)->spec->place};
     const char *fate = "is in none of its volumeMounts, so every restart empties it; mount a claim there";
     if (mount) {
-        cause.object = json_object_get(mount->source, "volume");
+        cause.object = &mount->source.volume;
         cause.key = "emptyDir";
         fate =
             "is on an emptyDir, which ends with its pod; replace that with a claim in volumeClaimTemplates";
@@ -195,13 +194,13 @@ static struct server_hazard describe_read_only(const struct server_node *node)
     for (int i = 0; i < SERVER_STORES_MAX && stores[i].folder[0] != '\0' && !cause.key; i++) {
         const struct service_mount *mount = mount_of(node, &stores[i]);
         if (mount && mount->settings.is_read_only) {
-            cause.object = mount->source;
+            cause.object = &mount->source.place;
             cause.key = "readOnly";
             (void)snprintf(cause.text, sizeof cause.text, "its data folder %.100s is mounted read-only; %s",
                            stores[i].folder,
                            service->pod ? "mount a claim there, without readOnly"
                                         : "remove :ro or read_only");
-        } else if (!mount && json_is_true(json_object_get(service->settings, "read_only"))) {
+        } else if (!mount && service->spec->is_read_only) {
             cause.key = "read_only";
             (void)snprintf(cause.text, sizeof cause.text,
                            "its data folder %.100s is on no volume, and %s forbids writing there; mount one",
@@ -269,8 +268,7 @@ static const char *place_of(const struct server_node *node, const struct server_
                             char buffer[SERVICE_PLACE_MAX])
 {
     const struct server_service *service = server_service_of(node->machine);
-    const json_t *setting =
-        json_object_get(json_object_get(service->settings, "setting_places"), cause->setting);
+    const struct deployment_place *setting = deployment_field(&service->spec->settings, cause->setting);
     if (setting || cause->object) {
         return service_short_place_of(node, setting ? setting : cause->object, cause->key, buffer);
     }
@@ -317,8 +315,8 @@ static void note_volatile_stores(const struct server_node *node)
         if (server_pod_of(node->machine)) {
             struct server_hazard cause = describe_volatile_pod(node, &shown);
             check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s: %s: %s",
-                        place_of(node, &cause, place),
-                        service_text(server_service_of(node->machine)->settings, "service"), cause.text);
+                        place_of(node, &cause, place), server_service_of(node->machine)->spec->set,
+                        cause.text);
             continue;
         }
         check_limit(
@@ -334,16 +332,15 @@ enum { NETWORKS_TEXT_MAX = 140 };
 static const char *describe_networks(const struct sim_machine *machine, char out[NETWORKS_TEXT_MAX])
 {
     const struct server_service *service = server_service_of(machine);
-    const json_t *networks = json_object_get(service->settings, "networks");
     char place[SERVICE_PLACE_MAX];
     (void)snprintf(out, NETWORKS_TEXT_MAX, "%.50s: %.40s",
                    service_short_place(machine->target_state, "networks", place),
                    server_service_name(service, 0));
-    for (uint32_t i = 0; i < service->network_count; i++) {
-        const char *key = service_text(json_array_get(networks, i), "key");
+    for (uint32_t i = 0; i < service->spec->network_count; i++) {
+        const char *key = service->spec->networks[i].key;
         size_t used = strlen(out);
         (void)snprintf(out + used, NETWORKS_TEXT_MAX - used, "%s%s", i == 0 ? " on " : ", ",
-                       key ? key : service->networks[i].name);
+                       key ? key : service->spec->networks[i].name);
     }
     return out;
 }

@@ -14,7 +14,7 @@
 #include <signal.h>
 #include <string.h>
 
-enum { USUAL_GRACE_S = 10, LONGEST_GRACE_S = 86400 };
+enum { LONGEST_GRACE_S = 86400 };
 
 const struct server_settings *server_settings_of(const struct server_node *node)
 {
@@ -60,8 +60,7 @@ static void on_grace_end(void *context)
 void server_member_stop(struct server_node *node)
 {
     const struct server_service *service = server_service_of(node->machine);
-    const json_t *period = json_object_get(service->settings, "stop_grace_period");
-    double seconds = period ? json_number_value(period) : USUAL_GRACE_S;
+    double seconds = service->spec->grace_period_s;
     (void)linux_kernel_signal(node->kernel, node->pid, server_service_stop_signal(service));
     if (node->container->grace_timer == 0 && seconds <= LONGEST_GRACE_S) {
         node->container->grace_timer =
@@ -192,7 +191,7 @@ static void see_in_other(struct server_node *node, const struct server_service *
 {
     const struct server_driver *driver = node->server->driver;
     const char *name = driver_for(node, execution);
-    if (!name || json_is_false(json_object_get(service->settings, "member")) ||
+    if (!name || service->spec->role == DEPLOYMENT_APPLICATION ||
         service->options.exits.final == SIM_FINAL_COMPLETED) {
         return;
     }

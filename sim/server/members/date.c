@@ -66,10 +66,9 @@ static time_t latest_start(const char *host_path, time_t latest)
 /* In its binds, and in the files that the Compose file or manifest itself contains, such as a Secret's. */
 static time_t latest_start_of(const struct server_service *container, time_t latest)
 {
-    const json_t *contents = json_object_get(container->settings, "contents");
-    for (size_t i = 0; i < json_array_size(contents); i++) {
-        const char *text = service_text(json_array_get(contents, i), "text");
-        if (text && strstr(text, PEM_STRING_X509)) {
+    for (uint32_t i = 0; i < container->spec->file_count; i++) {
+        const char *text = container->spec->files[i].bytes;
+        if (container->spec->files[i].is_text && strstr(text, PEM_STRING_X509)) {
             tls_init();
             time_t start = start_of_validity(BIO_new_mem_buf(text, -1));
             latest = start > latest ? start : latest;

@@ -12,6 +12,7 @@
 
 #include "sim/server/state.h"
 
+struct deployment_place;
 struct server_service;
 
 enum { SERVER_STORES_MAX = 2, SERVER_FOLDER_MAX = 512 };
@@ -28,7 +29,7 @@ enum server_trigger {
 struct server_hazard {
     char text[216];  /* Empty if there is none. */
     const char *key; /* Of the service, for the line. Static; NULL stands for the service itself. */
-    const struct json_t *object; /* NULL, or the object of a manifest that has the key instead. */
+    const struct deployment_place *object; /* NULL, or the object of a manifest that has the key instead. */
     char
         setting[64]; /* A flag without its dashes, or a variable. Its own line counts, if the file has one. */
 };

@@ -43,14 +43,14 @@ struct server_survey {
     bool is_round_over;
 };
 
-static const json_t *declaration_of(const struct candidate *candidate)
+static enum deployment_role role_of(const struct candidate *candidate)
 {
-    return json_object_get(candidate->found.service->settings, "member");
+    return candidate->found.service->spec->role;
 }
 
 static bool is_excluded(const struct candidate *candidate)
 {
-    return json_is_false(declaration_of(candidate)) ||
+    return role_of(candidate) == DEPLOYMENT_APPLICATION ||
            candidate->found.service->options.exits.final == SIM_FINAL_COMPLETED;
 }
 
@@ -85,17 +85,16 @@ static bool has_completed(const struct candidate *candidate)
     return machine->has_started && !machine->is_alive && machine->as_app.status == 0;
 }
 
-static bool is_met(struct server_survey *survey, const json_t *dependency)
+static bool is_met(struct server_survey *survey, const struct deployment_dependency *dependency)
 {
-    const char *condition = service_text(dependency, "condition");
     struct candidate *other = survey->candidates;
-    while (strcmp(other->found.service->name, service_text(dependency, "service")) != 0) {
+    while (strcmp(other->found.service->name, dependency->container) != 0) {
         other++;
     }
-    if (strcmp(condition, "service_completed_successfully") == 0) {
+    if (dependency->condition == DEPLOYMENT_COMPLETED) {
         return has_completed(other);
     }
-    if (strcmp(condition, "service_healthy") != 0) {
+    if (dependency->condition == DEPLOYMENT_STARTED) {
         return other->machine->has_started;
     }
     if (other->machine->is_alive && !other->is_healthy && !other->is_being_checked) {
@@ -110,13 +109,12 @@ static bool is_met(struct server_survey *survey, const json_t *dependency)
 static void start_if_due(struct server_survey *survey, struct candidate *candidate)
 {
     const struct server_service *service = candidate->found.service;
-    const json_t *dependencies = json_object_get(service->settings, "depends_on");
     if (candidate->machine->is_alive) {
         return;
     }
     if (!candidate->machine->has_started) {
-        for (size_t i = 0; i < json_array_size(dependencies); i++) {
-            if (!is_met(survey, json_array_get(dependencies, i))) {
+        for (size_t i = 0; i < service->spec->dependency_count; i++) {
+            if (!is_met(survey, &service->spec->dependencies[i])) {
                 return;
             }
         }
@@ -133,7 +131,7 @@ static bool runs_server(const struct candidate *candidate)
     if (candidate->server_pid == 0) {
         return false;
     }
-    if (!settings->must_listen || json_is_true(declaration_of(candidate))) {
+    if (!settings->must_listen || role_of(candidate) == DEPLOYMENT_MEMBER) {
         return true;
     }
     return linux_kernel_is_listening(server_node_of(candidate->machine)->kernel, settings->client_port);
@@ -149,12 +147,12 @@ static bool has_member(const struct server_survey *survey)
     return false;
 }
 
-static bool has_member_in_set(const struct server_survey *survey, const json_t *pod)
+static bool has_member_in_set(const struct server_survey *survey,
+                              const struct deployment_container *container)
 {
-    for (uint32_t slot = 0; pod && slot < survey->server.project->count; slot++) {
+    for (uint32_t slot = 0; container->pod && slot < survey->server.project->count; slot++) {
         const struct candidate *other = &survey->candidates[slot];
-        if (runs_server(other) &&
-            json_equal(json_object_get(other->found.service->pod, "set"), json_object_get(pod, "set"))) {
+        if (runs_server(other) && strcmp(other->found.service->spec->set, container->set) == 0) {
             return true;
         }
     }
@@ -178,11 +176,11 @@ static bool is_decided(const struct server_survey *survey, const struct candidat
         return true;
     }
     bool is_awaited =
-        is_awaited_pod(survey, candidate) || has_member_in_set(survey, candidate->found.service->pod);
+        is_awaited_pod(survey, candidate) || has_member_in_set(survey, candidate->found.service->spec);
     if (is_awaited && machine->life < START_COUNT_MAX) {
         return false;
     }
-    return machine->has_started && !json_is_true(declaration_of(candidate)) &&
+    return machine->has_started && role_of(candidate) != DEPLOYMENT_MEMBER &&
            now_ns - candidate->started_ns >= SCRIPT_NS;
 }
 
@@ -233,15 +231,15 @@ static bool collect(const struct server_survey *survey, const char *product, str
     for (uint32_t slot = 0; slot < project->count; slot++) {
         const struct candidate *candidate = &survey->candidates[slot];
         const struct server_service *service = candidate->found.service;
-        if (!runs_server(candidate) && json_is_true(declaration_of(candidate))) {
-            return service_fail(project, service, service->settings, error,
+        if (!runs_server(candidate) && role_of(candidate) == DEPLOYMENT_MEMBER) {
+            return service_fail(project, service, &service->spec->place, error,
                                 "it has member: true, but did not start %s in a trial boot; run the file "
                                 "without --server to see its output",
                                 product);
         }
         if (is_awaited_pod(survey, candidate)) {
             return service_fail(
-                project, service, service->settings, error,
+                project, service, &service->spec->place, error,
                 "no pod started %s in a trial boot; run the file without --server to see why, or "
                 "declare an application with the annotation x-faultline: \"member: false\"",
                 product);
@@ -250,7 +248,7 @@ static bool collect(const struct server_survey *survey, const char *product, str
             continue;
         }
         if (out->count == SERVER_PROCESSES_MAX) {
-            return service_fail(project, service, service->settings, error,
+            return service_fail(project, service, &service->spec->place, error,
                                 "found more than %d services that run %s, which is the limit",
                                 SERVER_PROCESSES_MAX, product);
         }
