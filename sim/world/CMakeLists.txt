@@ -62,6 +62,7 @@ faultline_sources(sim
         process_exit.c
         processes.c
         queue.c
+        recovery/final_probes.c
         recovery/recovery.c
         registry.c
         retransmission.c

@@ -431,7 +431,7 @@ static void cut_one(struct sim_world *world, uint32_t a, uint32_t b)
             sim_retransmission_note_cut(world, a, b);
         } else {
             link->cuts++;
-            link->last_arrival_ns = 0; /* What was under way is lost: nothing waits for it. */
+            link->last_arrival_ns = 0; /* What was in flight is lost: nothing waits for it. */
             link->control_arrival_ns = 0;
         }
         link->is_cut = true;

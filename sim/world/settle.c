@@ -8,7 +8,6 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/world/application.h"
 #include "sim/world/bootstrap.h"
-#include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/state.h"
 #include "sim/world/fault_counts.h"
@@ -16,6 +15,7 @@
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/processes.h"
+#include "sim/world/recovery/recovery.h"
 #include "sim/world/steps/steps.h"
 
 #include <inttypes.h>
@@ -383,7 +383,7 @@ static uint64_t converged_members(struct sim_world *world, const struct cluster_
 
 static void settled(struct sim_world *world, const struct cluster_view *views, uint32_t count)
 {
-    if (!sim_final_reads_done(world, converged_members(world, views, count))) {
+    if (!sim_final_probes_done(world, converged_members(world, views, count))) {
         world->settle_deadline_ns = world->now_ns + bound_ns(world); /* Leases may expire meanwhile. */
         return;
     }

@@ -143,6 +143,10 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
     if (call.access == SIM_ACCESS_NONE || sim_client_is_probe(world, call.client)) {
         return;
     }
+    if (call.client != 0) {
+        sim_recovery_note_reply(world, call, response);
+    }
+
     struct served_outcomes *outcomes = call.access == SIM_ACCESS_WRITE ? &served->writes : &served->reads;
     if (response->status != BASE_OK) {
         outcomes->has_failed = true;
@@ -153,7 +157,6 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
     }
     outcomes->has_succeeded = true;
     if (call.client != 0) {
-        sim_recovery_note_success(world, call, response);
         served_check_client(world, call, response);
     }
 }

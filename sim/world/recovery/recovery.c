@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/recovery/recovery.h"
+#include "sim/world/recovery/state.h"
 
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
-#include "sim/world/evidence/state.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/member_options.h"
 #include "sim/world/retransmission.h"
@@ -17,42 +16,15 @@
 
 enum {
     PERIOD_ELECTIONS = 5,
-    PATIENCE_ELECTIONS = 30,
     LAPSE_WINDOW = 4,
     LAPSE_FAILURES = 2,
 };
 
-enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1 };
-
-struct recovery_probe {
-    uint64_t sent_ns;
-    uint64_t ended_ns; /* UINT64_MAX while it is in flight. */
-    enum base_status status;
-};
-
-/* The probes of one kind to one member, in the order in which they were sent. */
-struct recovery_stream {
-    struct recovery_probe *probes;
-    uint32_t count, capacity;
-};
-
-struct sim_recovery {
-    struct recovery_stream streams[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
-    uint64_t
-        served_before[RECOVERY_ACCESS_COUNT]; /* Members that served any client before the first fault. */
-    bool has_probes;
-};
-
-static uint64_t recovery_bit(uint32_t member)
-{
-    return UINT64_C(1) << (member - 1);
-}
-
 /* What the members did with one kind of request before the fault. */
 struct baseline {
     uint64_t served;
-    uint64_t refused;   /* Members whose probes all failed. */
-    bool is_unreliable; /* A member failed a probe after it had served one. */
+    uint64_t refused;    /* Members whose probes all failed. */
+    uint64_t unreliable; /* Members that failed a probe after they had served one. */
 };
 
 struct demand {
@@ -95,13 +67,12 @@ uint64_t sim_recovery_allowance_ns(const struct sim_world *world)
     if (!world->served->recovery->has_probes) {
         return 0;
     }
-    return 2 * (PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world));
+    return 2 * (RECOVERY_PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world));
 }
 
 bool sim_recovery_is_lossy(const struct sim_world *world)
 {
-    uint64_t mtu_bytes = world->options.network.mtu_bytes;
-    bool is_black_hole = mtu_bytes != 0 && mtu_bytes < SIM_ETHERNET_MTU_BYTES;
+    bool is_black_hole = sim_link_mtu(&world->options.network) < SIM_ETHERNET_MTU_BYTES;
     return is_black_hole || world->options.network.loss_ppm > 0 || world->options.network.corrupt_ppm > 0;
 }
 
@@ -146,8 +117,8 @@ void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_ac
     stream->probes[slot].status = status;
 }
 
-void sim_recovery_note_success(struct sim_world *world, struct sim_served_call call,
-                               const struct wire_response *response)
+void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call call,
+                             const struct wire_response *response)
 {
     if (sim_world_can(world, SIM_CAN_REVISIONS) || sim_fault_total(world) > 0) {
         return;
@@ -156,8 +127,12 @@ void sim_recovery_note_success(struct sim_world *world, struct sim_served_call c
     const struct sim_machine *client = world->machines[call.client];
     bool is_pinned = client->role == SIM_ROLE_CLIENT && client->as_client.endpoint_count == 1;
     uint32_t member = is_pinned ? client->as_client.endpoints[0] : sim_member_of(world, response->member_id);
-    if (member != 0) {
-        world->served->recovery->served_before[call.access] |= recovery_bit(member);
+    struct sim_recovery *recovery = world->served->recovery;
+    uint64_t *served = &recovery->served_before[call.access];
+    if (response->status == BASE_OK) {
+        *served |= member != 0 ? recovery_bit(member) : 0;
+    } else {
+        recovery->was_unreliable |= member != 0 ? (*served & recovery_bit(member)) != 0 : *served != 0;
     }
 }
 
@@ -176,12 +151,20 @@ static struct baseline baseline_of(const struct sim_world *world, enum sim_acces
                 baseline.served |= recovery_bit(member);
             } else {
                 baseline.refused |= recovery_bit(member);
-                baseline.is_unreliable |= (baseline.served & recovery_bit(member)) != 0;
+                baseline.unreliable |= baseline.served & recovery_bit(member);
             }
         }
     }
     baseline.refused &= ~baseline.served;
     return baseline;
+}
+
+/* Whether each member that has served this kind of probe has failed one afterwards. */
+static bool is_every_member_unreliable(const struct sim_world *world, uint64_t members,
+                                       enum sim_access access)
+{
+    struct baseline all = baseline_of(world, access, UINT64_MAX);
+    return (all.served & members) != 0 && (all.served & members & ~all.unreliable) == 0;
 }
 
 static struct demand demand_of(const struct sim_world *world, struct sim_recovery_question question,
@@ -190,7 +173,11 @@ static struct demand demand_of(const struct sim_world *world, struct sim_recover
     struct baseline reads = baseline_of(world, SIM_ACCESS_READ, question.failed_ns);
     struct baseline writes = baseline_of(world, SIM_ACCESS_WRITE, question.failed_ns);
     struct baseline own = access == SIM_ACCESS_READ ? reads : writes;
-    bool is_unreliable = reads.is_unreliable || writes.is_unreliable;
+    bool is_unreliable = (reads.unreliable | writes.unreliable) != 0;
+    if (question.failed_ns == 0) { /* No probe preceded the fault. */
+        is_unreliable = world->served->recovery->was_unreliable ||
+                        is_every_member_unreliable(world, question.members, access);
+    }
     struct demand demand = {.failures_of_lapse = is_unreliable ? LAPSE_WINDOW : LAPSE_FAILURES};
 
     /* Each voter of etcd serves everything, and the final reads need reads from each member of any store. A member that
@@ -325,9 +312,17 @@ static void report(struct sim_world *world, uint32_t member, enum sim_access acc
 
 void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question question, uint64_t liable)
 {
-    if (demand_of(world, question, SIM_ACCESS_READ).failures_of_lapse != LAPSE_FAILURES) {
+    struct sim_recovery *recovery = world->served->recovery;
+    recovery->failed_ns = question.failed_ns;
+    recovery->confirmed = question.members & ~sim_recovery_ask(world, question).unrecovered;
+    recovery->confirmed_faults = sim_fault_total(world);
+
+    if (demand_of(world, question, SIM_ACCESS_READ).failures_of_lapse != LAPSE_FAILURES ||
+        demand_of(world, question, SIM_ACCESS_WRITE).failures_of_lapse != LAPSE_FAILURES) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
-                    "requests failed before the fault too, so only %d failures in a row counted as a lapse",
+                    "requests failed %s, so only %d failures in a row counted as a lapse",
+                    question.failed_ns != 0 || recovery->was_unreliable ? "before the fault too"
+                                                                        : "at every member",
                     LAPSE_WINDOW);
     }
 

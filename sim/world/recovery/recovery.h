@@ -1,4 +1,4 @@
-/* The definition of recovery, for c:measure_failure.
+/* The definition of recovery, for c:measure_failure and for the end of a run.
  *
  * Probes send reads and writes to single members. A member has recovered once it has served the kinds of request that
  * it served before the fault, for a whole period and without a lapse since:
@@ -43,9 +43,9 @@ bool sim_recovery_is_congested(const struct sim_world *world);
 uint32_t sim_recovery_sent(struct sim_world *world, uint32_t member, enum sim_access access);
 void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_access access, uint32_t slot,
                            enum base_status status);
-/* Any client's request has succeeded. Without probes, these show what the members served before the first fault. */
-void sim_recovery_note_success(struct sim_world *world, struct sim_served_call call,
-                               const struct wire_response *response);
+/* Any client's request has ended. Without probes, these show what the members served before the first fault. */
+void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call call,
+                             const struct wire_response *response);
 
 struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,
                                             struct sim_recovery_question question);
@@ -57,5 +57,11 @@ void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question q
 
 void sim_client_disable_retries(struct sim_world *world, uint32_t client);
 void sim_client_poll_leases(struct sim_world *world, uint32_t client);
+
+/* --- final_probes.c --- */
+
+/* Poll this after healing, while `members` have converged, until it returns true. It makes the final reads, and probes
+ * the members of a real server that have not shown their recovery since the last fault. */
+bool sim_final_probes_done(struct sim_world *world, uint64_t members);
 
 #endif

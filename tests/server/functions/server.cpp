@@ -29,7 +29,7 @@ int main()
     const sockaddr_in address = {AF_INET, htons(80), {}, {}};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
     if (bind(listener, reinterpret_cast<const sockaddr *>(&address), sizeof address) != 0 ||
-        listen(listener, 8) != 0) {
+        listen(listener, SOMAXCONN) != 0) {
         store::never();
     }
     while (store::step("tick\n", 5)) {

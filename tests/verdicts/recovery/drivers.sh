@@ -19,6 +19,7 @@ measured() { relay "$1" "$2" "$3" "$root/scenarios/servers/claims/modes.lua" --f
 
 test_case "a sound server"
 measured 0 '^The leader fails  *8\.[0-9] s .* 0\.[0-9]* s$' sound 'loses power'
+relay 0 '1 held' sound restart-follower.lua
 
 test_case "the primary fails for good after its restart"
 measured 1 "$unrecovered" relapse 'loses power'
@@ -34,15 +35,30 @@ for kind in dead no-reads flaps late-relapse unreliable-then-dead; do
     measured 1 "$unrecovered" $kind follower
 done
 
+for kind in dead relapse flaps; do
+    test_case "a follower at the end of a run: $kind"
+    relay 1 "$unrecovered: m3" $kind restart-follower.lua
+done
+
 test_case "the figure is the start of the sustained period"
 measured 0 ' 2[01]\.[0-9] s$' warms-up follower
 measured 0 ' [67]\.[0-9] s$' stumbles follower
 measured 0 ' [01]\.[0-9]* s$' one-failure follower
+relay 0 '1 held' warms-up restart-follower.lua
 
 test_case "a member need not serve better than before"
 measured 0 ' [01]\.[0-9]* s$' read-only follower
 measured 0 '1 held' unreliable follower
 has 'requests failed before the fault too' page.html
+
+test_case "a fault that stays excuses no prompt refusal"
+relay 1 "$unrecovered: m3" dead slow-disk-stays.lua
+
+test_case "loss and latency excuse a member only while they explain its failures"
+for hindrance in loss latency; do
+    relay 1 "$unrecovered: m3 .* writes" no-writes hindered.lua --param hindrance=$hindrance
+    relay 0 '1 held' sound hindered.lua --param hindrance=$hindrance
+done
 
 test_case "a run that loses writes has its figures and its picture"
 measured 1 '^The leader fails  *8\.[0-9] s  *[0-9]* %  *[1-9][0-9]* ' no-sync 'loses power'

@@ -1,9 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# etcd.sh PROGRAM: the progress checker follows etcd's slowest member.
+# etcd.sh PROGRAM: the progress checker follows etcd's slowest member, and demands service of each.
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../../server/common.sh"
+
+test_case "a follower that refuses writes has not recovered"
+on_etcd 1 '^progress: a member did not return to service: .* writes' run "$here/follower-refuses-writes.lua" --seeds 1
 
 test_case "healthy members do not extend the deadline of a stuck one"
 on_etcd 1 '^progress: .* is behind' run "$here/stuck-follower.lua" --seeds 1

@@ -1,0 +1,48 @@
+/* What the files of this folder share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_RECOVERY_STATE_H
+#define SIM_WORLD_RECOVERY_STATE_H
+
+#include "sim/world/evidence/state.h"
+#include "sim/world/recovery/recovery.h"
+
+enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1, RECOVERY_PATIENCE_ELECTIONS = 30 };
+
+struct recovery_probe {
+    uint64_t sent_ns;
+    uint64_t ended_ns; /* UINT64_MAX while it is in flight. */
+    enum base_status status;
+};
+
+/* The probes of one kind to one member, in the order in which they were sent. */
+struct recovery_stream {
+    struct recovery_probe *probes;
+    uint32_t count, capacity;
+};
+
+struct sim_recovery {
+    struct recovery_stream streams[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
+    /* The members that served any client before the first fault, and whether one of them then failed a request. */
+    uint64_t served_before[RECOVERY_ACCESS_COUNT];
+    bool was_unreliable;
+
+    uint64_t failed_ns;        /* Of the scenario's measurement; 0 without one. */
+    uint64_t confirmed;        /* Members whose recovery it has shown, */
+    uint64_t confirmed_faults; /* after so many faults. */
+    bool has_probes;
+    struct {
+        struct sim_recovery_question question;
+        uint64_t next_ns, deadline_ns;
+        uint32_t in_flight;
+        uint32_t slots[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
+        bool has_begun, has_failed, is_decided;
+        bool is_reading, has_read; /* The final reads. */
+    } final;
+};
+
+static inline uint64_t recovery_bit(uint32_t member)
+{
+    return UINT64_C(1) << (member - 1);
+}
+
+#endif
