@@ -5,7 +5,7 @@
 
 #include "sim/script/script.h"
 
-/* Deprecated, and always true: only runs show which metrics are recorded. */
+/* Returns false if a figure draws a metric that the source certainly never records. Campaigns decide from their runs. */
 bool script_figures_check(const struct script_file *file, char error[SCRIPT_TEXT_MAX]);
 
 #endif
