@@ -27,7 +27,8 @@ has '1 run: other maintenance overlapped'
 status=0
 python3 "$here/schema.py" "$etcd" >swarm/descriptors.lua || status=$?
 if [ $status = 77 ]; then
-    echo "this etcd has no compressed descriptors to compare the schema with"
+    echo "skipped: this etcd has no compressed descriptors to compare the schema with"
+    exit 77
 else
     test_case "the schema is complete"
     gives 0 '1 held' run swarm/schema.lua

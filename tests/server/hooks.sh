@@ -149,6 +149,7 @@ plays 0 '1 held' 'local m = c:followers()[1]
 given 'all hooks give all claims but those on leases' 'd.claims = { "leader.elected", "majority.disaster", "bootstrap.anew" }'
 claims 0 '^A majority fails .* [45] of 5$' run --json report.json --db results.db
 is 'claims with a result' 24 "$(results)"
+is 'the rebuilding of a cluster' held "$(claim_verdict report.json majority.disaster)"
 has '"difference": *"not observed: the write waits"' report.json
 ends 0 report results.db -o page.html
 has '>differs</span>' page.html
