@@ -83,6 +83,7 @@ faultline_sources(sim
         state.c
         strict/calls.c
         strict/conditions.c
+        strict/discarded.c
         strict/evaluated.c
         strict/lint.c
         strict/mistakes.c

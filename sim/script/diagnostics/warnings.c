@@ -272,7 +272,7 @@ static void doubt_all(const struct script_file *file, struct script_lint *lint)
         doubt_durations(&file->sources->items[i], lint);
         script_lint_assertions(lint, &file->sources->items[i]);
         if (file->count > 0 && script_deadlines_bind(&file->scenarios[0])) {
-            script_lint_deadlines(lint, &file->sources->items[i]);
+            script_lint_discarded(lint, &file->sources->items[i]);
         }
     }
     doubt_scenarios(file, lint);

@@ -3,6 +3,8 @@
 
 #include "sim/script/diagnostics/operand.h"
 
+#include <string.h>
+
 bool script_token_is_among(const struct script_token *token, const char *const *names)
 {
     for (; *names; names++) {
@@ -13,8 +15,7 @@ bool script_token_is_among(const struct script_token *token, const char *const *
     return false;
 }
 
-/* Returns nothing if the function has another way to fail or to wait. */
-static struct base_bytes only_result(struct base_bytes function)
+struct base_bytes script_only_result(struct base_bytes function)
 {
     static const char *const other_ways[] = {"if", "for", "while", "repeat", "function", NULL};
     struct base_bytes result = {.data = function.data};
@@ -62,7 +63,7 @@ bool script_assertion_call_read(const struct script_token *before, const struct 
                                           .condition = first,
                                           .end = after.at};
     if (is_poll) {
-        out->condition = only_result(first);
+        out->condition = script_only_result(first);
     } else if (after.text.data[after.at - 1] == ',') {
         out->message = script_scan_argument(&after);
     }
@@ -99,4 +100,39 @@ struct script_suffix script_suffix_of(struct base_bytes expression)
         }
     }
     return suffix;
+}
+
+struct base_bytes script_only_value(struct base_bytes source, struct base_bytes name)
+{
+    const struct base_bytes none = {.data = source.data};
+    struct base_bytes value = none;
+    struct script_token before = {.kind = SCRIPT_TOKEN_END};
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, source);
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         before = token, token = script_scan(&scanner)) {
+        if (token.kind != SCRIPT_TOKEN_NAME || !base_bytes_equal(token.text, name) ||
+            script_token_is(&before, ".")) {
+            continue;
+        }
+
+        struct script_scanner ahead = scanner;
+        struct script_token next = script_scan(&ahead);
+        bool is_alone = !script_token_is(&next, ",");
+        while (script_token_is(&next, ",") || script_token_is(&next, ".")) {
+            (void)script_scan(&ahead);
+            next = script_scan(&ahead);
+        }
+        if (!script_token_is(&next, "=") && !script_token_is(&next, "[")) {
+            continue;
+        }
+        if (value.size > 0 || !is_alone || !script_token_is(&before, "local")) {
+            return none;
+        }
+
+        const uint8_t *start = source.data + next.end;
+        const uint8_t *end = memchr(start, '\n', source.size - next.end);
+        value = (struct base_bytes){start, end ? (size_t)(end - start) + 1 : source.size - next.end};
+    }
+    return value;
 }

@@ -17,6 +17,10 @@ struct script_assertion_call {
 /* Does `token` begin one? `before` precedes it, and `after` stands behind it. */
 bool script_assertion_call_read(const struct script_token *before, const struct script_token *token,
                                 struct script_scanner after, struct script_assertion_call *out);
+/* What a function returns. Empty if it has another way to fail or to wait. */
+struct base_bytes script_only_result(struct base_bytes function);
+/* The rest of the line after `local name =`. Empty unless that is the only assignment to the name. */
+struct base_bytes script_only_value(struct base_bytes source, struct base_bytes name);
 /* `names` ends with NULL. */
 bool script_token_is_among(const struct script_token *token, const char *const *names);
 

@@ -8,17 +8,29 @@
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
 
-/* Is the whole condition a method call? The scenario then cannot look at its result afterwards. */
-static bool is_method_call(lua_State *lua, const char *call)
+static struct base_bytes condition_of(lua_State *lua, const char *call)
 {
     struct script_place place;
     struct base_bytes condition;
     if (!script_where(lua, &place, NULL) ||
         !script_argument(base_buffer_view(&place.source->text), place.line, call, &condition)) {
-        return false;
+        return base_bytes_of("");
     }
     (void)script_operands_returned(condition, &condition);
-    return script_suffix_of(condition).method.kind == SCRIPT_TOKEN_NAME;
+    return condition;
+}
+
+/* Is the whole condition a method call? The scenario then cannot look at its result afterwards. */
+static bool is_method_call(lua_State *lua, const char *call)
+{
+    return script_suffix_of(condition_of(lua, call)).method.kind == SCRIPT_TOKEN_NAME;
+}
+
+/* `expect(index[name])` fails for a missing entry, whatever the entries are. */
+static bool is_lookup(lua_State *lua, const char *call)
+{
+    struct base_bytes condition = condition_of(lua, call);
+    return condition.size > 0 && condition.data[condition.size - 1] == ']';
 }
 
 /* An offset, a message, a TTL and the status of a test command are 0 after a success. */
@@ -65,7 +77,7 @@ void script_doubt_condition(lua_State *lua, int index, const char *call)
     if (lua_type(lua, index) == LUA_TNUMBER && lua_tonumber(lua, index) == 0) {
         /* A driver's store has no revisions, so there a successful write returns 0. */
         bool has_revisions = sim_target_can(script_target(lua), SIM_CAN_REVISIONS);
-        if (has_revisions && !may_be_zero(lua)) {
+        if (has_revisions && !may_be_zero(lua) && !is_lookup(lua, call)) {
             script_mistake(lua, SCRIPT_ALWAYS_TRUE, "number");
         }
     } else if (lua_istable(lua, index)) {

@@ -150,6 +150,51 @@ static bool cannot_fail(struct base_bytes condition)
     return is_true_term((struct base_bytes){condition.data + start, condition.size - start});
 }
 
+/* Whether the condition reads only literals, and locals that nothing assigns again. */
+static bool is_constant(struct base_bytes source, struct base_bytes condition)
+{
+    struct script_operand operands[SCRIPT_OPERANDS_MAX];
+    size_t count = script_operands(condition, 0, condition.size, operands);
+    bool has_local = false;
+    for (size_t i = 0; i < count; i++) {
+        bool is_fixed_local = operands[i].kind == SCRIPT_OPERAND_NAME &&
+                              script_only_value(source, text_of(condition, &operands[i])).size > 0;
+        if (!is_fixed_local && operands[i].kind != SCRIPT_OPERAND_LITERAL) {
+            return false;
+        }
+        has_local |= is_fixed_local;
+    }
+    return has_local && count < SCRIPT_OPERANDS_MAX;
+}
+
+/* `local role = m.role` before `always(function() return role == "leader" end)` */
+static bool polls_constant(struct base_bytes source, const struct script_assertion_call *call)
+{
+    static const char *const opening[] = {"(", "function", "(", ")", "return"};
+    struct script_token token = call->name;
+    for (size_t i = 0; i < sizeof opening / sizeof opening[0]; i++) {
+        token = token_at(source, token.end);
+        if (!script_token_is(&token, opening[i])) {
+            return false;
+        }
+    }
+    return call->is_poll && is_constant(source, call->condition);
+}
+
+/* A scenario that divides by a unit has durations that are not in seconds. */
+static bool converts_durations(struct base_bytes source)
+{
+    static const char *const units[] = {"ms", "us", NULL};
+    for (struct script_token token = token_at(source, 0); token.kind != SCRIPT_TOKEN_END;
+         token = token_at(source, token.end)) {
+        struct script_token next = script_token_is(&token, "/") ? token_at(source, token.end) : token;
+        if (next.start != token.start && script_token_is_among(&next, units)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool names_duration(const struct script_token *token)
 {
     static const char *const endings[] = {"_gap", "_time", "latency"};
@@ -223,11 +268,12 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
     struct script_scanner scanner;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     script_scanner_init(&scanner, base_buffer_view(&source->text));
+    bool is_in_seconds = !converts_durations(scanner.text);
     for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
          before = token, token = script_scan(&scanner)) {
         struct script_assertion_call call;
         bool is_assertion = script_assertion_call_read(&before, &token, scanner, &call);
-        if (is_assertion) {
+        if (is_assertion && is_in_seconds) {
             lint_limit(lint, source->path, token.line, call.condition);
         } else if (script_token_is(&before, "of") && script_token_is(&token, "=")) {
             lint_limit(lint, source->path, token.line,
@@ -237,6 +283,9 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
         if (is_assertion && (cannot_fail(call.condition) || differs_from_either(call.condition))) {
             script_lint_report(lint, source->path, token.line,
                                "the assertion cannot fail: its condition is true for any values");
+        } else if (is_assertion && polls_constant(scanner.text, &call)) {
+            script_lint_report(lint, source->path, token.line,
+                               "the condition cannot change: it reads only values that were copied earlier");
         } else if (script_token_is(&before, "expect") &&
                    (script_token_is(&token, "{") || token.kind == SCRIPT_TOKEN_STRING)) {
             script_lint_report(lint, source->path, token.line,
@@ -246,56 +295,6 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
                    repeats_bounds(scanner)) {
             script_lint_report(lint, source->path, token.line,
                                "a later expect replaces these bounds; put all of them in one list");
-        }
-    }
-}
-
-/* A name after one of these tokens cannot continue an expression. */
-static bool ends_statement(const struct script_token *token)
-{
-    static const char *const endings[] = {")",    "}",      "]",    ";",     "end", "do", "then",
-                                          "else", "repeat", "true", "false", "nil", NULL};
-    return script_token_is_among(token, endings) ||
-           (token->kind != SCRIPT_TOKEN_MARK && !script_token_is_keyword(token));
-}
-
-/* The scanner stands before the arguments. */
-static bool discards_deadline(struct script_scanner scanner)
-{
-    bool has_within = false;
-    int depth = 0;
-    struct script_token token;
-    do {
-        token = script_scan(&scanner);
-        has_within |= script_token_is(&token, "within");
-        depth += script_token_nests(&token);
-    } while (depth > 0 && token.kind != SCRIPT_TOKEN_END);
-
-    token = script_scan(&scanner);
-    return has_within && !script_token_is(&token, ":") && !script_token_is(&token, ".");
-}
-
-void script_lint_deadlines(struct script_lint *lint, const struct script_source *source)
-{
-    static const char *const methods[] = {"add_member", "remove_member", "change_members", "restore", "exec",
-                                          "lock",       "elect",         "next",           NULL};
-    struct script_scanner scanner;
-    struct script_token before = {.kind = SCRIPT_TOKEN_END};
-    script_scanner_init(&scanner, base_buffer_view(&source->text));
-    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
-         before = token, token = script_scan(&scanner)) {
-        if (token.kind != SCRIPT_TOKEN_NAME || !ends_statement(&before)) {
-            continue;
-        }
-        struct script_scanner ahead = scanner;
-        struct script_token colon = script_scan(&ahead);
-        struct script_token method = script_scan(&ahead);
-        if (script_token_is(&colon, ":") && script_token_is_among(&method, methods) &&
-            discards_deadline(ahead)) {
-            script_lint_report(lint, source->path, token.line,
-                               "%.*s reports a missed deadline in its result, which is discarded; pass it to "
-                               "expect, or assign it to _",
-                               (int)method.text.size, (const char *)method.text.data);
         }
     }
 }

@@ -17,8 +17,8 @@ void script_lint_report(struct script_lint *lint, const char *path, uint32_t lin
     __attribute__((format(printf, 4, 5)));
 /* Finds assertions that are true whatever the values are. */
 void script_lint_assertions(struct script_lint *lint, const struct script_source *source);
-/* Finds calls with a deadline whose result is discarded. */
-void script_lint_deadlines(struct script_lint *lint, const struct script_source *source);
+/* discarded.c: finds deadlines and comparisons whose result is discarded. */
+void script_lint_discarded(struct script_lint *lint, const struct script_source *source);
 /* diagnostics/warnings.c: returns false if the file is strict, and has any such mistake. */
 bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_MAX]);
 

@@ -82,6 +82,37 @@ static bool is_meant_as_message(struct base_bytes source, const struct script_as
     return false;
 }
 
+static bool is_read(struct base_bytes source, struct base_bytes condition,
+                    const struct script_operand *operand)
+{
+    struct base_bytes value = {condition.data + operand->start, operand->end - operand->start};
+    if (operand->kind == SCRIPT_OPERAND_NAME) {
+        value = script_only_value(source, value);
+    }
+    struct script_suffix suffix = script_suffix_of(value);
+    return script_token_is(&suffix.method, "get");
+}
+
+/* For a condition that is one comparison. */
+static void probe_operands(const struct placer *placer, struct base_bytes condition,
+                           const struct script_operand operands[2])
+{
+    static const char *const orders[] = {"<", "<=", ">", ">=", NULL};
+    struct script_scanner scanner = {.text = placer->source,
+                                     .at = offset_of(placer, condition) + operands[0].end,
+                                     .line = 1};
+    struct script_token mark = script_scan(&scanner);
+    bool is_right_text =
+        operands[1].kind == SCRIPT_OPERAND_LITERAL && script_scan(&scanner).kind == SCRIPT_TOKEN_STRING;
+
+    if (script_token_is_among(&mark, orders) && is_right_text) {
+        probe_comparison(placer, &mark, SCRIPT_PROBE_ORDER);
+    } else if (script_token_is(&mark, "==") && is_read(placer->source, condition, &operands[0]) &&
+               is_read(placer->source, condition, &operands[1])) {
+        probe_comparison(placer, &mark, SCRIPT_PROBE_READS);
+    }
+}
+
 static void probe_assertion(const struct placer *placer, const struct script_assertion_call *call)
 {
     static const char *const reads[] = {"get", "elected", "ttl", NULL};
@@ -103,6 +134,10 @@ static void probe_assertion(const struct placer *placer, const struct script_ass
             probe_value(placer, value, SCRIPT_PROBE_FIELD);
             return;
         }
+    }
+
+    if (count == 2 && operands[0].is_left && operands[0].start == 0) {
+        probe_operands(placer, call->condition, operands);
     }
 
     bool is_one_value = count == 1 && operands[0].start == 0;

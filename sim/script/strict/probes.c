@@ -5,6 +5,7 @@
 #include "sim/script/run.h"
 #include "sim/script/strict/conditions.h"
 #include "sim/script/strict/mistakes.h"
+#include "sim/script/strict/replies.h"
 
 #include <assert.h>
 
@@ -97,6 +98,11 @@ static const char *type_name(lua_State *lua, int index)
                                                                   : luaL_typename(lua, index);
 }
 
+static bool is_reply(lua_State *lua, int index)
+{
+    return lua_istable(lua, index) && script_reply_kind(lua, index) != SCRIPT_REPLY_COUNT;
+}
+
 static void check_unequal(lua_State *lua)
 {
     if (lua_isboolean(lua, LEFT) && !lua_toboolean(lua, LEFT) && lua_isnil(lua, RIGHT) &&
@@ -108,6 +114,21 @@ static void check_unequal(lua_State *lua)
                lua_type(lua, LEFT) != lua_type(lua, RIGHT)) {
         script_mistake(lua, "the compared types, %s and %s, are never equal", type_name(lua, LEFT),
                        type_name(lua, RIGHT));
+    } else if (is_reply(lua, LEFT) && is_reply(lua, RIGHT) && !lua_rawequal(lua, LEFT, RIGHT)) {
+        script_mistake(lua, "two lists or replies are never equal, whatever they hold; compare their fields");
+    }
+}
+
+static void check_order(lua_State *lua)
+{
+    if (lua_type(lua, LEFT) != LUA_TSTRING || !lua_isnumber(lua, LEFT) || !lua_isnumber(lua, RIGHT)) {
+        return;
+    }
+
+    bool is_less = lua_tonumber(lua, LEFT) < lua_tonumber(lua, RIGHT);
+    if (is_less != (lua_compare(lua, LEFT, RIGHT, LUA_OPLT) != 0)) {
+        script_mistake(lua, "\"%.30s\" and \"%.30s\" are ordered as text, unlike their numbers; use tonumber",
+                       lua_tostring(lua, LEFT), lua_tostring(lua, RIGHT));
     }
 }
 
@@ -135,6 +156,11 @@ static void check_pair(lua_State *lua, enum script_probe kind)
         check_name(lua, kind);
     } else if (kind == SCRIPT_PROBE_UNEQUAL) {
         check_unequal(lua);
+    } else if (kind == SCRIPT_PROBE_ORDER) {
+        check_order(lua);
+    } else if (kind == SCRIPT_PROBE_READS && lua_isboolean(lua, LEFT) && lua_isboolean(lua, RIGHT) &&
+               last_failed_call(lua)) {
+        script_mistake(lua, "the reads are equal because both failed; test that one of them succeeded");
     } else if (kind == SCRIPT_PROBE_MESSAGE && lua_toboolean(lua, LEFT) && is_expected_value(lua)) {
         script_mistake(lua, "the second argument is a message, and is not compared; write expect(a == b), or "
                             "a message of several words");

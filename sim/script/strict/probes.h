@@ -16,6 +16,8 @@
 
 enum script_probe {
     SCRIPT_PROBE_UNEQUAL, /* A comparison that would pass, or hide an assertion, if the types differ. */
+    SCRIPT_PROBE_READS,   /* Two reads that must be equal. */
+    SCRIPT_PROBE_ORDER,   /* A value that is ordered against a string. */
     SCRIPT_PROBE_MESSAGE, /* The two arguments of an assertion. */
     SCRIPT_PROBE_FIELD,   /* A count or a name as a condition; it has no left operand, */
     SCRIPT_PROBE_READ,    /* and neither has the read in `not cli:get(key)`. */
