@@ -6,6 +6,8 @@ local FLAWS = {}
 
 function FLAWS.none() end
 
+function FLAWS.writes(swarm) swarm.c:load { rate = 40, mix = { put = 1 } } end
+
 function FLAWS.alarm(swarm, m)
   api.post(swarm, m, "maintenance/alarm", { action = "ACTIVATE", alarm = "NOSPACE", memberID = api.id(m) })
 end

@@ -9,6 +9,7 @@ cp "$here/schema.lua" "$here/audit.lua" swarm
 
 test_case "the audit"
 on_etcd 0 '1 held' run swarm/audit.lua
+on_etcd 0 '1 held' run swarm/audit.lua --param flaw=writes
 on_etcd 1 'healthy members raise no alarm' run swarm/audit.lua --param flaw=alarm --known shipped
 on_etcd 1 'a healthy member answers a request for its alarms' run swarm/audit.lua --param flaw=silence
 on_etcd 1 'members agree on their accounts' run swarm/audit.lua --param flaw=lost_role

@@ -8,7 +8,7 @@ local api = require "etcd.api"
 
 local state_audit = {}
 
-local PATIENCE, KEY, SAMPLED_KEYS = 60*s, "audit", 50
+local PATIENCE, KEY, SAMPLED_KEYS, RETRIES = 60*s, "audit", 50, 10
 local NOT_FOUND = 404 -- This version of etcd lacks the endpoint.
 
 ---@class swarm.auditee
@@ -108,6 +108,7 @@ end
 -- A corruption alarm makes the other requests fail, and the linearizable read lets a voter catch up for the rest.
 local VIEW_ORDER = { "alarms", "keys", "leases", "members", "accounts", "hashes", "health" }
 
+-- Some workloads go on writing. If the first voter's state has changed meanwhile, the other voter is asked again.
 ---@param audit swarm.audit
 ---@param name string
 ---@return string? complaint
@@ -115,8 +116,15 @@ local function compare(audit, name)
   local first
   for _, voter in ipairs(audit.voters) do
     local view = views[name](audit, voter)
-    if not view then return ("a healthy member answers a request for its %s (%s)"):format(name, voter.m.name) end
     first = first or view
+    for _ = 1, RETRIES do
+      local later = view and view ~= first and views[name](audit, audit.voters[1])
+      if not later or later == first then break end
+      first = later
+      if view ~= first then view = views[name](audit, voter) end
+    end
+
+    if not view then return ("a healthy member answers a request for its %s (%s)"):format(name, voter.m.name) end
     if view ~= first then
       note(("%s has %s, but %s has %s"):format(audit.voters[1].m.name, first, voter.m.name, view))
       return "members agree on their " .. name
