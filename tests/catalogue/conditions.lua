@@ -207,9 +207,28 @@ case("a renewal leaves a checkpoint that is in flight, dropped or forgotten", fu
   expect(causes.checkpoint_after_renewal(renewed_at(304, transfer(303, 305))))
   expect(not causes.checkpoint_after_renewal(renewed_at(304, transfer(303, 303.9))))
   expect(not causes.checkpoint_after_renewal(renewed_at(304, transfer(304.1, 305))))
+  local function steps_down(time, member) return event(time, member, "role", { role_name = "follower" }) end
+  local function delayed(...)
+    local run = renewed_at(304, ...)
+    run.finding.renewal_returned_at = 305
+    return run
+  end
+  expect(causes.checkpoint_after_renewal(delayed(steps_down(304.99, "m1"))))
+  expect(not causes.checkpoint_after_renewal(delayed(steps_down(304.5, "m1"))))
+  expect(not causes.checkpoint_after_renewal(delayed(steps_down(304.99, "m3"))))
   expect(causes.checkpoint_forgotten(renewed_at(305, event(303, "m1", "restart"))))
   expect(not causes.checkpoint_forgotten(renewed_at(305, event(301, "m1", "restart"))))
   expect(not causes.checkpoint_forgotten(renewed_at(305, event(303, "m3", "restart"))))
+end)
+
+case("a process has cached the hash of revision 0", function()
+  local function cached(revision, ...)
+    return causes.cached_hash_of_revision_zero(run_of({ message = "members agree on their hashes" },
+      { log(2, "m1", ('"storing new hash","revision":%d,'):format(revision)), ... }))
+  end
+  expect(cached(0))
+  expect(not cached(5))
+  expect(not cached(0, event(3, "m1", "restart")))
 end)
 
 case("the leader drops a change between two lookups", function()

@@ -238,12 +238,15 @@ local function obsolete_checkpoint(run)
 end
 
 -- A renewal must clear the checkpoint with a proposal. It does not if the checkpoint is still in flight, and a leader
--- drops proposals while it transfers its role.
+-- drops proposals while it transfers its role, or once it has lost it.
 function causes.checkpoint_after_renewal(run)
   local checkpoint, sent = obsolete_checkpoint(run), run.finding.renewal_sent_at
   if not checkpoint or sent < checkpoint - 0.1 then return false end
   local transfer = last(run:select("invoke", { request_name = "MoveLeader" }), sent)
-  return sent < checkpoint + 1.5 or transfer and (not transfer.reply or transfer.reply.time > sent)
+  local returned = run.finding.renewal_returned_at
+  local role = last(run:select("role", nil, last(leaders.elections(run), returned).machine), returned)
+  local was_deposed = role.role_name ~= "leader" and role.time > math.max(sent, returned - 0.1)
+  return sent < checkpoint + 1.5 or was_deposed or transfer and (not transfer.reply or transfer.reply.time > sent)
 end
 
 -- The leader that renewed the lease had restarted since the checkpoint, which it had kept only in memory.
