@@ -209,6 +209,13 @@ bool report_bundle_fill(const char *folder, const char *to, bool (*is_ours)(cons
         report_commands_free(commands, count);
         return false;
     }
+    if (report_db_has_row(db, "SELECT 1 FROM setting WHERE option = '--native'")) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: found native runs, which verify could not repeat",
+                       folder);
+        (void)sqlite3_close(db);
+        report_commands_free(commands, count);
+        return false;
+    }
     FILE *sums = join(to, sums_name, sums_path) ? fopen(sums_path, "wb") : NULL;
     char *made = report_db_made(db);
     json_t *pretty = json_loads(made, 0, NULL);

@@ -5,6 +5,7 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 
@@ -19,7 +20,7 @@ static void put_what(const struct report_run *run, FILE *out)
     char time[32];
     if (!run->failure) {
         campaign_text_time(run->outcome->time_ns, time);
-        fprintf(out, "The run held: %s of simulated time.\n\n", time);
+        fprintf(out, "The run held: %s of %s time.\n\n", time, campaign_time_kind(run->plan));
         for (uint32_t i = 0; i < run->outcome->limit_count; i++) {
             char text[SCRIPT_TEXT_MAX];
             const struct campaign_limit limit = {run->outcome->limits[i], 1, run->seed};
@@ -37,8 +38,8 @@ static void put_what(const struct report_run *run, FILE *out)
     free(sentence);
     if (report_run_has_judge(run)) {
         campaign_text_time(run->failure->time_ns, time);
-        fprintf(out, "Property: %s. Violated at %s of simulated time.\n\n",
-                check_info(run->failure->judge)->promise, time);
+        fprintf(out, "Property: %s. Violated at %s of %s time.\n\n", check_info(run->failure->judge)->promise,
+                time, campaign_time_kind(run->plan));
     }
     if (run->failure->drawn && run->failure->drawn[0] != '\0') {
         fputs("Randomised parameters: ", out);
@@ -63,7 +64,7 @@ static void put_scenario(const struct report_run *run, const char *replay, FILE 
         fprintf(out, "The scenario:\n\n%slua\n%s%s%s\n\n", fence, clean, text[size - 1] == '\n' ? "" : "\n",
                 fence);
         free(clean);
-    } else if (run->failure && !run->plan->branch && !run->plan->without) {
+    } else if (run->failure && !run->plan->branch && !run->plan->without && !run->plan->native) {
         fprintf(out, "To reduce it to a minimal failing scenario:\n\n```sh\nfaultline shrink%s\n```\n\n",
                 replay + strlen("faultline replay"));
     }

@@ -6,6 +6,7 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/recordings.h"
 
 #include <stdlib.h>
 
@@ -57,6 +58,6 @@ void report_run_play(const struct report_run *run, const struct script_file *fil
                                          .sink = sink};
     exhaust_select(run->scenario, &options);
     *outcome = (struct script_outcome){0};
-    script_run(file, run->scenario->number, &options, &worlds, outcome);
+    campaign_run_again(file, run->scenario->number, &options, 0, &worlds, outcome);
     script_worlds_free(worlds);
 }

@@ -9,6 +9,7 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/statistics/regression.h"
 
 #include <inttypes.h>
@@ -208,9 +209,11 @@ static int compare_rows(const void *a, const void *b)
 static void add_campaign(struct report_trend *trend, const struct campaign *campaign, const char *name)
 {
     size_t slot = trend->added++;
-    trend->campaigns[slot] = (struct report_trend_campaign){.name = name,
-                                                            .scenarios = campaign->tally_count,
-                                                            .runs = campaign->tallied};
+    trend->campaigns[slot] =
+        (struct report_trend_campaign){.name = name,
+                                       .scenarios = campaign->tally_count,
+                                       .runs = campaign->tallied,
+                                       .is_native = campaign_plan_is_native(&campaign->options->plan)};
     for (size_t i = 0; i < trend->row_count; i++) {
         trend->rows[i].number = 0;
     }
@@ -259,6 +262,23 @@ bool report_trend_init(struct report_trend *trend, const struct report_trend_pat
             trend->baseline = paths->has_limit ? loaded : NULL;
         } else {
             report_loaded_free(loaded);
+        }
+    }
+    return true;
+}
+
+bool report_trend_is_comparable(const struct report_trend *trend, const struct campaign_plan_options *plan,
+                                char error[REPORT_TEXT_MAX])
+{
+    for (size_t i = 0; i < trend->added; i++) {
+        const struct report_trend_campaign *earlier = &trend->campaigns[i];
+        if (earlier->is_native != campaign_plan_is_native(plan)) {
+            (void)snprintf(
+                error, REPORT_TEXT_MAX,
+                "%.300s: found %s runs, expected %s ones; faultline report shows two such files side by side",
+                earlier->name, earlier->is_native ? "native" : "simulated",
+                earlier->is_native ? "simulated" : "native");
+            return false;
         }
     }
     return true;

@@ -73,6 +73,7 @@ struct report_trend_campaign {
     const char *name; /* Borrowed. */
     size_t scenarios;
     uint64_t runs;
+    bool is_native;
 };
 
 struct report_trend {
@@ -95,6 +96,9 @@ bool report_trend_limit(struct report_trend_paths *paths, const char *text);
 /* Reads the earlier results files. Sets `error` on failure. */
 bool report_trend_init(struct report_trend *trend, const struct report_trend_paths *paths,
                        char error[REPORT_TEXT_MAX]);
+/* Native and simulated results cannot regress against each other. Sets `error` if an earlier file is of the other kind. */
+bool report_trend_is_comparable(const struct report_trend *trend, const struct campaign_plan_options *plan,
+                                char error[REPORT_TEXT_MAX]);
 /* Adds the current campaign and classifies the changes. */
 void report_trend_end(struct report_trend *trend, const struct campaign *campaign, const char *name);
 void report_trend_release(struct report_trend *trend);

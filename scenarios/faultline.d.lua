@@ -1320,7 +1320,7 @@ function reached(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"

@@ -125,6 +125,7 @@ static bool read_all(struct report_activity *activity)
         leases_omitted < 0) {
         return false;
     }
+    activity->is_native = json_is_true(json_object_get(document, "native"));
     activity->end_s = seconds_of(end);
     activity->bucket_s = seconds_of(bucket);
     activity->member_count = (uint32_t)members;

@@ -40,6 +40,7 @@ struct report_lease {
 
 struct report_activity {
     json_t *document;
+    bool is_native;
     double end_s;
     double bucket_s;
     uint32_t member_count;

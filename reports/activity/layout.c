@@ -242,6 +242,7 @@ void report_layout_init(struct report_layout *layout, const struct report_activi
     *layout = (struct report_layout){.from_s = origin_s + axes->from_s,
                                      .to_s = origin_s + axes->to_s,
                                      .origin_s = origin_s,
+                                     .is_native = activity->is_native,
                                      .is_relative = axes->is_relative && first_fault(activity)};
     add_shades(layout, activity);
     size_t shade_count = layout->count;

@@ -48,6 +48,7 @@ struct report_layout {
     double to_s;
     double origin_s; /* The time that the axis calls 0. */
     bool is_relative;
+    bool is_native;
 };
 
 /* A style that the legend explains. */

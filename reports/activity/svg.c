@@ -127,9 +127,9 @@ static void write_time_axis(const struct canvas *canvas)
                 "<text class=\"a-soft a-tick\" x=\"%.1f\" y=\"%.1f\" text-anchor=\"middle\">%g s</text>\n",
                 x, y, x, y + 15, (first + i) * step + 0.0);
     }
-    fprintf(canvas->out, "<text class=\"a-soft\" x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n",
-            canvas->width - RIGHT, y + 28,
-            layout->is_relative ? "simulated time since the fault began" : "simulated time");
+    fprintf(canvas->out, "<text class=\"a-soft\" x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s time%s</text>\n",
+            canvas->width - RIGHT, y + 28, layout->is_native ? "native" : "simulated",
+            layout->is_relative ? " since the fault began" : "");
 }
 
 /* Returns its height. It only measures if `out` is NULL. */

@@ -20,6 +20,11 @@ static const struct {
     const char *table; /* Older files may lack it. */
     const char *query;
 } checks[] = {
+    {"scenario",
+     "SELECT 'native and simulated runs never merge; faultline report shows their files side by side'"
+     " WHERE EXISTS (SELECT 1 FROM main.scenario) AND EXISTS (SELECT 1 FROM other.scenario)"
+     " AND '--native' IN (SELECT option FROM main.setting) <> ('--native' IN (SELECT option FROM "
+     "their_setting))"},
     /* A variable is compared by its hash, which is all that a file may have, and its value is never shown. */
     {"scenario",
      "WITH both AS (SELECT new AS id, option, value FROM same JOIN main.setting ON scenario = new"

@@ -18,6 +18,7 @@
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/modes/figures.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/units.h"
 #include "sim/trace/call_text.h"
@@ -120,8 +121,9 @@ static void write_totals(const struct campaign *campaign, size_t held, FILE *out
 {
     char time[32];
     campaign_text_time(campaign->time_ns, time);
-    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " run%s · %.*s s simulated · version %s, %s</p>\n",
-            held, campaign->tallied, campaign->tallied == 1 ? "" : "s", (int)strcspn(time, "."), time, report_version(), report_build());
+    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " run%s · %.*s s %s · version %s, %s</p>\n",
+            held, campaign->tallied, campaign->tallied == 1 ? "" : "s", (int)strcspn(time, "."), time,
+            campaign_time_kind(&campaign->options->plan), report_version(), report_build());
 }
 
 static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)

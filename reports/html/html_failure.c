@@ -7,6 +7,7 @@
 #include "reports/html/svg.h"
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 
@@ -63,7 +64,8 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
     if (has_checker(failure)) {
         char when[32];
         campaign_text_time(failure->time_ns, when);
-        fprintf(out, " · at %s of simulated time · property: %s", when, check_info(failure->judge)->promise);
+        fprintf(out, " · at %s of %s time · property: %s", when, campaign_time_kind(&campaign->options->plan),
+                check_info(failure->judge)->promise);
     }
     fputs("</p>\n", out);
     if (failure->event_count > 0) {

@@ -6,6 +6,7 @@
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
 
 #include <inttypes.h>
@@ -84,8 +85,8 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
     campaign_text_time(tally->time_ns, time);
     fprintf(out,
             "<details class=\"more\"><summary>run statistics</summary>\n"
-            "<p class=\"soft\">%s simulated · %" PRIu64 " steps",
-            time, tally->events);
+            "<p class=\"soft\">%s %s · %" PRIu64 " steps",
+            time, campaign_time_kind(&campaign->options->plan), tally->events);
     if (tally->lease_margin_ns != INT64_MAX) {
         fprintf(out, " · smallest lease margin %.6g s", (double)tally->lease_margin_ns / 1e9);
     }

@@ -26,8 +26,8 @@ void report_systems_append(char **text, const char *format, ...)
 /* The others only locate the system, which its name and build identify, or say how it was examined. */
 static bool is_setting(const struct campaign_run_option *option)
 {
-    static const char *const others[] = {"--server", "--server-binary", "--server-build",
-                                         "--images", "--exhaust",       "--known"};
+    static const char *const others[] = {"--server",  "--server-binary", "--server-build", "--images",
+                                         "--exhaust", "--known",         "--native"};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (strcmp(option->name, others[i]) == 0) {
             return false;

@@ -14,7 +14,7 @@
 
 static const char introduction[] =
     "<p class=\"soft\">The claims are those of etcd's page on failure modes. Figures are medians, in "
-    "simulated time. "
+    "simulated time unless a column is native. "
     "Failover depends mostly on each system's timeouts, so this is no benchmark.</p>\n"
     "<ul class=\"key\">\n"
     "<li><b class=\"good\">held</b>, <b class=\"bad\">violated</b>: the system makes this claim</li>\n"

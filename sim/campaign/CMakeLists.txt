@@ -40,6 +40,7 @@ faultline_sources(sim
         print.c
         progress.c
         reached.c
+        recordings.c
         result.c
         run_options.c
         sharding.c

@@ -12,6 +12,7 @@
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/stuck.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/sharing.h"
@@ -158,7 +159,7 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
         const struct exhaust_tasks trials = trials_of(campaign);
         exhaust_run_task(&trials, number, &options, &worker_worlds, &outcome);
     } else {
-        script_run(at->file, at->scenario->number, &options, &worker_worlds, &outcome);
+        campaign_run_once(at->file, at->scenario->number, &options, 0, &worker_worlds, &outcome);
         options.seed = boot.seed;
     }
     options.at_boot_end = NULL; /* A second run starts from the beginning, as a replay does. */
@@ -166,7 +167,7 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
         campaign_watch_begin();
         sim_target_repeat(plan->target, true);
         script_run(at->file, at->scenario->number, &options, &worker_worlds, &again);
-    } else if (outcome.verdict == SCRIPT_VIOLATED &&
+    } else if (outcome.verdict == SCRIPT_VIOLATED && !campaign_is_native(at->file) &&
                !sim_target_can(script_file_target(at->file), SIM_CAN_EXACT_REPLAY)) {
         campaign_confirm_failure(at, &options, &worker_worlds, &outcome);
     }

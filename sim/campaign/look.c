@@ -4,6 +4,7 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/part.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/pool.h"
@@ -75,7 +76,7 @@ static uint64_t time_of_asking(const struct campaign_tally *tally, const struct 
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome = {0};
     uint64_t time_ns = 0;
-    script_run(tally->file, tally->scenario->number, options, &worlds, &outcome);
+    campaign_run_again(tally->file, tally->scenario->number, options, 0, &worlds, &outcome);
     for (uint32_t i = 0; i < outcome.sometimes_count; i++) {
         time_ns = strcmp(outcome.sometimes[i].name, name) == 0 ? outcome.sometimes[i].time_ns : time_ns;
     }
@@ -153,7 +154,7 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
     options.observer = &observer;
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome = {0};
-    script_run(tally->file, tally->scenario->number, &options, &worlds, &outcome);
+    campaign_run_again(tally->file, tally->scenario->number, &options, 0, &worlds, &outcome);
     size_t count = 0;
     story.impairments = outcome.impairments;
     struct campaign_event *events = campaign_story_take(&story, &count);

@@ -69,6 +69,7 @@ struct campaign_plan_options {
     const char *server_config; /* The argument of --server-config, or NULL. */
     const char *strict;        /* "" with --strict, else NULL. It takes effect through `target`. */
     const char *more_tags[15]; /* Alternatives to `tag`; the list ends with NULL, unless it is full. */
+    const char *native;        /* "" with --native, and otherwise NULL. */
 };
 
 /* One scenario and its seeds, both ends included. */

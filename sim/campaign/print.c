@@ -16,6 +16,8 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/recordings.h"
+#include "sim/campaign/run_options.h"
 #include "sim/campaign/states.h"
 #include "sim/campaign/statistics/point_values.h"
 #include "sim/campaign/statistics/worst.h"
@@ -103,6 +105,20 @@ static void print_debug_command(FILE *out, const struct campaign_plan_options *p
     fputc('\n', out);
 }
 
+static void print_native_command(FILE *out, const struct campaign_plan_options *plan,
+                                 const struct campaign_tally *tally, const struct campaign_failure *failure)
+{
+    const struct campaign_plan_options *own = campaign_run_options_of(plan, tally->scenario);
+    bool has_images = own->compose || own->image || own->app_image;
+    bool is_varied = plan->branch || plan->without || own->plant || own->exhaust;
+    bool needs_simulation = failure->needs_simulation || failure->judge == CHECK_PERSISTED;
+    if (tally->is_server && !has_images && !is_varied && !needs_simulation) {
+        fputs("confirm it on real Linux with: ", out);
+        campaign_print_command(out, "replay", plan, tally->scenario, failure->seed);
+        fputs(" --native\n", out);
+    }
+}
+
 void campaign_print_failure(const struct campaign_printer *printer, const struct campaign_plan_options *plan,
                             const struct campaign_tally *tally, const struct campaign_failure *failure)
 {
@@ -117,7 +133,7 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     if (failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN || text.doubt[0] != '\0') {
         char when[32];
         campaign_text_time(failure->time_ns, when);
-        fprintf(out, "at %s of simulated time\n", when);
+        fprintf(out, "at %s of %s time\n", when, campaign_time_kind(plan));
     }
     if (failure->drawn && failure->drawn[0] != '\0') {
         fprintf(out, "with %s\n", failure->drawn);
@@ -131,6 +147,12 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     if (text.doubt[0] != '\0') {
         fprintf(out, "not judged: %s\n", text.doubt);
     }
+    if (campaign_plan_is_native(plan)) {
+        fputs("a native run does not repeat; compare the simulation and further native runs with\n  ", out);
+        campaign_print_replay(out, plan, tally->scenario, failure->seed);
+        fputc('\n', out);
+        return;
+    }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
     if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant &&
         !plan->exhaust) {
@@ -140,6 +162,9 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     }
     if (tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || campaign_is_hang(failure))) {
         print_debug_command(out, plan, tally, failure);
+    }
+    if (is_violation) {
+        print_native_command(out, plan, tally, failure);
     }
     fprintf(out, "replay it with\n  ");
     campaign_print_replay(out, plan, tally->scenario, failure->seed);
@@ -300,8 +325,8 @@ static void print_figures(const struct campaign_printer *printer, const struct c
     char time[32];
     campaign_text_time(tally->time_ns, time);
     fprintf(out,
-            "              simulated %s, %" PRIu64 " steps, %" PRIu64 " messages, digest %016" PRIx64 "\n",
-            time, tally->events, tally->cost.messages, tally->digest);
+            "              %s %s, %" PRIu64 " steps, %" PRIu64 " messages, digest %016" PRIx64 "\n",
+            tally->file && campaign_is_native(tally->file) ? "native" : "simulated", time, tally->events, tally->cost.messages, tally->digest);
     if (tally->lease_margin_ns != INT64_MAX) {
         fprintf(out, "              smallest lease margin %.6g s\n", (double)tally->lease_margin_ns / 1e9);
     }
@@ -526,6 +551,9 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (!printer->is_brief) {
         campaign_limits_print(out, campaign->tallies, campaign->tally_count);
         campaign_findings_print(out, campaign);
+    }
+    if (campaign->options && campaign_plan_is_native(&campaign->options->plan)) {
+        fputs("native runs: real processes in real time, so a seed does not repeat\n", out);
     }
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
             campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign - known);

@@ -28,6 +28,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--exhaust", CAMPAIGN_OPTION_TEXT, FIELD(exhaust), 1},
     {"--known", CAMPAIGN_OPTION_TEXT, FIELD(known), 1},
     {"--strict", CAMPAIGN_OPTION_SWITCH, FIELD(strict), 1},
+    {"--native", CAMPAIGN_OPTION_SWITCH, FIELD(native), 1},
     {.name = NULL},
 };
 

@@ -27,6 +27,7 @@ target_sources(faultline PRIVATE
     list.c
     main.c
     manual.c
+    native.c
     pack.c
     plan.c
     recorded.c

@@ -8,6 +8,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/inspect.h"
+#include "sim/cmd/native.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
 #include "sim/server/machine/arguments.h"
@@ -165,7 +166,7 @@ int cmd_debug(int argc, char **argv)
         fputs("faultline debug: found no PATH, expected a scenario file\n", stderr);
     } else if (!debug.plan.options.has_seeds) {
         fputs("faultline debug: found no --seed, expected the seed to debug\n", stderr);
-    } else {
+    } else if (cmd_native_check(&debug.plan.options, "debug")) {
         status = start_gdb(&debug, argv + 1, own_count, argc - 1);
     }
     free(arguments.words);

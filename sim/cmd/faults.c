@@ -40,7 +40,8 @@ static void print_for_manual(const char *text, FILE *out)
 
 static void print_calls(FILE *out)
 {
-    (void)fputs("| Call | Effect | Ends with | Targets |\n|---|---|---|---|\n", out);
+    (void)fputs("| Call | Effect | Ends with | Targets | [Native](native.md) |\n|---|---|---|---|---|\n",
+                out);
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
         const char *undo = sim_fault_undo_method(row->undo);
@@ -57,7 +58,8 @@ static void print_calls(FILE *out)
         } else if (row->undo != SIM_UNDO_NONE) {
             (void)fputs(row->undo == SIM_UNDO_TIME ? "Time " : "The usual value ", out);
         }
-        (void)fprintf(out, "| %s |\n", row->targets ? row->targets : "All");
+        (void)fprintf(out, "| %s | %s |\n", row->targets ? row->targets : "All",
+                      row->is_native ? "Yes" : "No");
     }
 }
 

@@ -134,6 +134,9 @@ static const char *find_conflict(const struct cmd_plan *plan, bool prints_events
         return "--gdb cannot be combined with -v, --stacks, --core-file, --run or --copy; see `monitor help` "
                "in gdb";
     }
+    if (plan->options.native) {
+        return "a run with --native cannot be inspected, since that needs the simulation's exact replay";
+    }
     return plan->options.plant ? "a run with --plant cannot be inspected" : NULL;
 }
 

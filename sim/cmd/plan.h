@@ -80,6 +80,8 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
          cmd_plan_set_checks, "one comma-separated list"},                                                   \
         {"--strict", NULL, "make likely mistakes errors, and infer no waiver", cmd_plan_set_strict, NULL},   \
+        {"--native", NULL, "run the server on real Linux, in real time (not with explain, shrink or debug)", \
+         cmd_plan_set_native, NULL},                                                                         \
         {"--known", "FILE", CMD_KNOWN_HELP, cmd_plan_set_known, "one file name"},                            \
         {"--core", "FILE|exec:COMMAND", "test an external core (scenarios/manual/adapters.md)",              \
          cmd_plan_set_core, "a shared object or exec:COMMAND"},                                              \
@@ -120,6 +122,7 @@ bool cmd_plan_set_seed(void *target, const char *value);
 bool cmd_plan_set_seeds(void *target, const char *value);
 bool cmd_plan_set_checks(void *target, const char *value);
 bool cmd_plan_set_strict(void *target, const char *value);
+bool cmd_plan_set_native(void *target, const char *value);
 bool cmd_plan_set_known(void *target, const char *value);
 bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);

@@ -16,6 +16,7 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -28,11 +29,13 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/inspect.h"
+#include "sim/cmd/native.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/last_check.h"
 #include "sim/script/progress.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -64,6 +67,7 @@ struct replay {
     struct check_violation violation;
     struct campaign_failure *looked_at; /* The next run takes its stacks, unless it is inspected. */
     bool is_inspected;                  /* The next run may be. */
+    uint32_t attempt;                   /* With --native: the run that is shown. */
 };
 
 /* Every event on a line of its own, as it happens. */
@@ -264,7 +268,8 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
     options.observer = options.observer || !replay->looked_at ? options.observer : &stacks;
     replay->looked_at = NULL;
     replay->is_inspected = false;
-    script_run(unit->file, unit->scenario->number, &options, &replay->worlds, outcome);
+    campaign_run_again(unit->file, unit->scenario->number, &options, replay->attempt, &replay->worlds,
+                       outcome);
     campaign_watch_end();
 }
 
@@ -572,6 +577,10 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
         campaign_operations_print(out, "", tally);
     }
     campaign_limits_print(out, tally, 1);
+    if (replay->attempt != 0) {
+        fprintf(out, "held: %s of native time, %" PRIu64 " events\n", time, overview->total);
+        return;
+    }
     fprintf(out, "%s: %s of simulated time, %" PRIu64 " events, digest %s\n",
             script_stopped_early(outcome) ? "stopped early" : "held", time, overview->total, outcome->digest);
 }
@@ -604,7 +613,8 @@ static void print_markdown(struct replay *replay, const struct campaign_unit *un
 static bool is_as_recorded(const struct replay *replay, const struct script_outcome *outcome)
 {
     bool is_varied = replay->until_ns > 0 || replay->plan.options.branch || replay->plan.options.without;
-    return is_varied || cmd_recorded_compare(&replay->plan, outcome, replay->is_markdown ? stderr : stdout);
+    return is_varied || replay->attempt != 0 ||
+           cmd_recorded_compare(&replay->plan, outcome, replay->is_markdown ? stderr : stdout);
 }
 
 /* Showing events slows the built-in core, whose verdict therefore comes from a plain run, as in a campaign.
@@ -741,6 +751,69 @@ static int replay_all(struct replay *replay)
     return status;
 }
 
+/* Returns false after printing an error. */
+static bool open_one(const struct replay *replay, struct campaign_plan *plan)
+{
+    char error[SCRIPT_TEXT_MAX];
+    if (!campaign_plan_init(plan, &replay->plan.options, error)) {
+        fprintf(stderr, "faultline replay: %s\n", error);
+        return false;
+    }
+    if (plan->unit_count != 1) {
+        fprintf(stderr, "faultline replay: --native needs one scenario; select it with --scenario\n");
+        campaign_plan_release(plan);
+        return false;
+    }
+    return true;
+}
+
+static bool simulate(struct replay *replay, struct cmd_confirmation *confirmation)
+{
+    struct campaign_plan plan;
+    struct script_outcome outcome;
+    if (!open_one(replay, &plan)) {
+        return false;
+    }
+
+    cmd_plan_doubt(&plan);
+    run(replay, plan.units, NULL, &outcome);
+    (void)is_as_recorded(replay, &outcome);
+    confirmation->simulated = outcome.verdict;
+    if (has_violation(&outcome)) {
+        script_outcome_signature(&outcome, confirmation->signature);
+    } else if (outcome.verdict == SCRIPT_WRONG) {
+        fprintf(stderr, "faultline replay: script error: %s\n", outcome.error);
+    }
+
+    script_outcome_release(&outcome);
+    script_worlds_free(replay->worlds);
+    replay->worlds = NULL;
+    campaign_plan_release(&plan);
+    return confirmation->simulated != SCRIPT_WRONG;
+}
+
+/* The timeline and all files show one native run: the first with the simulated failure, if there is one. */
+static int replay_natively(struct replay *replay)
+{
+    const struct campaign_plan_options *options = &replay->plan.options;
+    struct cmd_confirmation confirmation = {0};
+    struct campaign_plan plan;
+    bool is_allowed = cmd_native_allows(options, "replay", replay->until_ns > 0 ? "--until" : NULL) &&
+                      cmd_native_allows(options, "replay", replay->disks ? "--disks" : NULL) &&
+                      cmd_native_allows(options, "replay", replay->against ? "--compare" : NULL);
+    if (!is_allowed || !simulate(replay, &confirmation) || !cmd_native_begin(&replay->plan, "replay") ||
+        !open_one(replay, &plan)) {
+        return CMD_WRONG;
+    }
+
+    replay->attempt = cmd_native_confirm(&confirmation, options, plan.units);
+    int status = write_files(replay, &plan);
+    (void)replay_unit(replay, plan.units);
+    status = graver(status, cmd_native_report(&confirmation, replay->printer.out));
+    campaign_plan_release(&plan);
+    return status;
+}
+
 int cmd_replay(int argc, char **argv)
 {
     struct replay *replay = campaign_alloc(sizeof *replay);
@@ -772,7 +845,9 @@ int cmd_replay(int argc, char **argv)
         replay->printer =
             (struct campaign_printer){.out = stdout, .has_colour = campaign_wants_colour(stdout)};
         replay->plan.is_single_run = true;
-        status = cmd_plan_use_core(&replay->plan, "replay") ? replay_all(replay) : CMD_WRONG;
+        if (cmd_plan_use_core(&replay->plan, "replay")) {
+            status = replay->plan.options.native ? replay_natively(replay) : replay_all(replay);
+        }
         status = cmd_inspect_close(status);
     }
     free(arguments.words);

@@ -196,6 +196,11 @@ static int write_reports(const char *command, const char *db, struct target *tar
         fprintf(stderr, "faultline %s: %s\n", command, error);
         return is_merged ? CMD_UNJUDGED : CMD_WRONG;
     }
+    if (!report_trend_is_comparable(&target->trend, &report_loaded_campaign(loaded)->options->plan, error)) {
+        fprintf(stderr, "faultline %s: --against: %s\n", command, error);
+        report_loaded_free(loaded);
+        return CMD_WRONG;
+    }
     if (target->files.html) {
         report_loaded_find_scripts(loaded);
     }

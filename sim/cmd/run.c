@@ -17,6 +17,7 @@
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
+#include "sim/cmd/native.h"
 #include "sim/cmd/request.h"
 #include "sim/cmd/usage.h"
 
@@ -264,6 +265,15 @@ static bool has_stored_target(const struct run *run, char error[REPORT_TEXT_MAX]
     return is_same;
 }
 
+static bool open_target(struct run *run)
+{
+    const struct campaign_plan_options *options = &run->plan.options;
+    const char *name = run->command->name;
+    return cmd_native_allows(options, name, run->campaign.verify ? "--verify" : NULL) &&
+           cmd_native_allows(options, name, run->coverage_path ? "--coverage" : NULL) &&
+           cmd_plan_use_core(&run->plan, name) && (!options->native || cmd_native_begin(&run->plan, name));
+}
+
 static int run_campaign(struct run *run)
 {
     struct campaign campaign;
@@ -281,6 +291,11 @@ static int run_campaign(struct run *run)
     char why[REPORT_TEXT_MAX];
     if ((run->against.count > 0 || run->against.has_limit) && !report_trend_init(&run->trend, &run->against, why)) {
         fprintf(stderr, "faultline %s: --against: %s\n", run->command->name, why);
+        return CMD_WRONG;
+    }
+    if (!report_trend_is_comparable(&run->trend, &run->plan.options, why)) {
+        fprintf(stderr, "faultline %s: --against: %s\n", run->command->name, why);
+        report_trend_release(&run->trend);
         return CMD_WRONG;
     }
     if (!open_stores(run, error)) {
@@ -392,7 +407,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
         }
         run->plan.options.paths = arguments.words;
         run->plan.options.path_count = arguments.word_count;
-        if (cmd_plan_use_core(&run->plan, command->name)) {
+        if (open_target(run)) {
             prepare(run);
             status = run_campaign(run);
         }

@@ -11,6 +11,7 @@
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/native.h"
 #include "sim/cmd/trial.h"
 #include "sim/guest/load.h"
 #include "sim/script/catalogue/catalogue.h"
@@ -260,7 +261,7 @@ static bool open_target(struct cmd_plan *plan, const char *command)
 {
     static const struct sim_target *volatile opened; /* Reachable until the process exits. */
     struct campaign_plan_options *options = &plan->options;
-    if (!cmd_compose_find(options, command)) {
+    if (!cmd_compose_find(options, command) || !cmd_native_check(options, command)) {
         return false;
     }
     if (options->core_options && options->core_options[0] && !options->core) {

@@ -21,6 +21,8 @@ add_custom_target(faultline_stub DEPENDS ${stub}.c)
 add_dependencies(faultline_sim faultline_stub)
 
 set(sources
+    allocator.c
+    backend.c
     contacts.c
     control.c
     dispatch.c
@@ -71,6 +73,19 @@ set(sources
     ipc/segment.c
     ipc/semaphore.c
     kernel.c
+    native/connections.c
+    native/device.c
+    native/files.c
+    native/flows.c
+    native/launch.c
+    native/machine.c
+    native/mounts.c
+    native/namespaces.c
+    native/network.c
+    native/process_table.c
+    native/processes.c
+    native/run.c
+    native/syncs.c
     net/address.c
     net/binding.c
     net/connection.c

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-void linux_kernel_watch_contacts(struct linux_kernel *kernel, const struct linux_contact_watcher *watcher)
+void linux_emulated_kernel_watch_contacts(struct linux_kernel *kernel,
+                                          const struct linux_contact_watcher *watcher)
 {
     kernel->contacts = *watcher;
 }
@@ -16,7 +17,7 @@ static int spawned_pid_of(const struct linux_kernel *kernel, int pid)
     return 0;
 }
 
-int linux_kernel_listener(struct linux_kernel *kernel, uint16_t port, bool is_udp)
+int linux_emulated_kernel_listener(struct linux_kernel *kernel, uint16_t port, bool is_udp)
 {
     for (const struct linux_socket *socket = LIST_FIRST(&kernel->network.bound); socket;
          socket = LIST_NEXT(socket, in_bound)) {

@@ -24,7 +24,7 @@ static void read_command(struct linux_process *process, struct linux_listed_proc
     linux_queue_release(&text);
 }
 
-bool linux_kernel_next_process(struct linux_kernel *kernel, struct linux_listed_process *out)
+bool linux_emulated_kernel_next_process(struct linux_kernel *kernel, struct linux_listed_process *out)
 {
     struct linux_process *next = NULL;
     for (struct linux_process *process = kernel->processes; process; process = process->next) {
@@ -53,7 +53,7 @@ static void control(struct linux_process *process, int signal)
     process->is_stopped = true;
 }
 
-void linux_kernel_control(struct linux_kernel *kernel, int pid, int signal)
+void linux_emulated_kernel_control(struct linux_kernel *kernel, int pid, int signal)
 {
     struct linux_process *process = linux_process_find(kernel, pid);
     if (process) {
@@ -62,7 +62,7 @@ void linux_kernel_control(struct linux_kernel *kernel, int pid, int signal)
     }
 }
 
-void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, int signal)
+void linux_emulated_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, int signal)
 {
     for (struct linux_process *process = kernel->processes; process; process = process->next) {
         if (process->spawned_pid == spawned_pid && !process->has_ended) {
@@ -72,7 +72,7 @@ void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, i
     linux_settle(kernel);
 }
 
-uint64_t linux_kernel_retransmission_ns(struct linux_kernel *kernel)
+uint64_t linux_emulated_kernel_retransmission_ns(struct linux_kernel *kernel)
 {
     const struct linux_host *host = &kernel->host;
     uint64_t latest_ns = 0;

@@ -56,13 +56,13 @@ bool linux_is_call_name(const char *name)
     return number_of(name) < ENTRY_COUNT;
 }
 
-void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
+void linux_emulated_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
 {
     memset(&kernel->hooked, is_on ? 0xff : 0, sizeof kernel->hooked);
     kernel->hooked_except_on_sockets = (struct linux_call_set){0};
 }
 
-void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets)
+void linux_emulated_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets)
 {
     static_assert(ENTRY_COUNT < 8 * sizeof kernel->hooked, "an unknown name sets a bit without an entry");
     uint32_t number = number_of(name);
@@ -91,7 +91,7 @@ static void find_path(struct linux_thread *thread, char path[PATH_MAX])
     }
 }
 
-bool linux_kernel_is_in_call(const struct linux_kernel *kernel)
+bool linux_emulated_kernel_is_in_call(const struct linux_kernel *kernel)
 {
     return kernel->caller_pid != 0 && kernel->scheduler.current;
 }

@@ -139,7 +139,7 @@ struct linux_kernel *linux_kernel_new(const struct linux_host *host, const struc
     return kernel;
 }
 
-void linux_kernel_free(struct linux_kernel *kernel)
+void linux_emulated_kernel_free(struct linux_kernel *kernel)
 {
     if (!kernel) {
         return;
@@ -161,7 +161,7 @@ void linux_kernel_free(struct linux_kernel *kernel)
     free(kernel);
 }
 
-bool linux_kernel_run(struct linux_kernel *kernel)
+bool linux_emulated_kernel_run(struct linux_kernel *kernel)
 {
     assert(!kernel->is_running);
     if (linux_now(kernel) < kernel->armed_ns) {
@@ -180,13 +180,13 @@ bool linux_kernel_run(struct linux_kernel *kernel)
     return is_stopped;
 }
 
-void linux_kernel_clock_changed(struct linux_kernel *kernel)
+void linux_emulated_kernel_clock_changed(struct linux_kernel *kernel)
 {
     linux_clock_update(kernel);
     linux_settle(kernel);
 }
 
-void linux_kernel_kill_all(struct linux_kernel *kernel)
+void linux_emulated_kernel_kill_all(struct linux_kernel *kernel)
 {
     linux_process_kill_all(kernel);
     linux_rights_discard(kernel, NULL);
@@ -195,7 +195,7 @@ void linux_kernel_kill_all(struct linux_kernel *kernel)
     linux_settle(kernel);
 }
 
-void linux_kernel_power_off(struct linux_kernel *kernel)
+void linux_emulated_kernel_power_off(struct linux_kernel *kernel)
 {
     kernel->is_off = true;
     linux_network_abort(kernel);
@@ -205,7 +205,7 @@ void linux_kernel_power_off(struct linux_kernel *kernel)
     linux_files_power_off(kernel);
 }
 
-void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
+void linux_emulated_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
 {
     const struct linux_options *options = &kernel->options;
     sim_random_init(&kernel->entropy, options->seed, options->machine, incarnation, SIM_FOR_RAFT);
@@ -226,7 +226,7 @@ void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
     linux_settle(kernel);
 }
 
-void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour)
+void linux_emulated_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour)
 {
     assert(behaviour->buffer_bytes <= LINUX_STREAM_BYTES);
     kernel->behaviour = *behaviour;
@@ -236,7 +236,7 @@ void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behavio
     }
 }
 
-void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused)
+void linux_emulated_kernel_pause(struct linux_kernel *kernel, bool is_paused)
 {
     for (struct linux_thread *thread = kernel->scheduler.threads; is_paused && thread;
          thread = thread->next) {
@@ -246,17 +246,17 @@ void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused)
     linux_settle(kernel);
 }
 
-uint64_t linux_kernel_digest(const struct linux_kernel *kernel)
+uint64_t linux_emulated_kernel_digest(const struct linux_kernel *kernel)
 {
     return kernel->digest;
 }
 
-const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot)
+const char *linux_emulated_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot)
 {
     return slot < LINUX_UNSUPPORTED_MAX ? kernel->unsupported[slot] : NULL;
 }
 
-struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel)
+struct linux_usage linux_emulated_kernel_usage(const struct linux_kernel *kernel)
 {
     struct linux_usage usage = kernel->usage;
     usage.stop_count = kernel->arena.stop_count;

@@ -4,7 +4,7 @@
 #define SIM_LINUX_KERNEL_H
 
 #include "sim/base/memory.h"
-#include "sim/linux/contacts.h"
+#include "sim/linux/backend.h"
 #include "sim/linux/files/files.h"
 #include "sim/linux/ipc/ipc.h"
 #include "sim/linux/net/net.h"
@@ -26,6 +26,7 @@
 enum { LINUX_USER_ID = 1000, LINUX_UNSUPPORTED_MAX = 64 };
 
 struct linux_kernel {
+    enum linux_backend backend;
     struct linux_host host;
     struct linux_options options;
     struct linux_behaviour behaviour;

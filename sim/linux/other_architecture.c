@@ -7,6 +7,7 @@
 #include "sim/linux/file_events.h"
 #include "sim/linux/linux.h"
 #include "sim/linux/lock_sites.h"
+#include "sim/linux/native/native.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,6 +47,17 @@ void linux_kernel_free(struct linux_kernel *kernel)
 
 UNREACHABLE(struct linux_kernel *linux_kernel_new(const struct linux_host *host,
                                                   const struct linux_options *options))
+UNREACHABLE(bool linux_native_enter(struct linux_error *error))
+UNREACHABLE(struct linux_native_run *linux_native_run_new(uint64_t window_ns))
+UNREACHABLE(void linux_native_run_free(struct linux_native_run *run))
+UNREACHABLE(int64_t linux_native_epoch_ns(const struct linux_native_run *run))
+UNREACHABLE(struct linux_native_delays linux_native_delays(const struct linux_native_run *run))
+UNREACHABLE(bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns))
+UNREACHABLE(struct linux_kernel *linux_native_kernel_new(struct linux_native_run *run,
+                                                         const struct linux_host *host,
+                                                         const struct linux_options *options))
+UNREACHABLE(void linux_native_wipe(struct linux_kernel *kernel))
+UNREACHABLE(uint32_t linux_native_packet_flow(struct base_bytes packet))
 UNREACHABLE(uint64_t linux_processor_hash(void))
 UNREACHABLE(int linux_checkpoint_fork(void))
 UNREACHABLE(void linux_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage))

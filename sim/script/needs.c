@@ -3,7 +3,9 @@
 
 #include "sim/script/deployment/compose.h"
 #include "sim/script/kubernetes/pods.h"
+#include "sim/script/run.h"
 #include "sim/world/deployment.h"
+#include "sim/world/native.h"
 
 #include <string.h>
 
@@ -106,11 +108,27 @@ static bool needs_members(const char *class, const char *method)
     return strcmp(class, "cluster") == 0;
 }
 
+/* These look into the emulated kernel or the simulated disk. */
+static void check_emulated(lua_State *lua, const char *method)
+{
+    static const char *const emulated[] = {"descriptors", "disk_used", "goroutines", "hold_at",
+                                           "image",       "move",      "reset",      "threads"};
+    const struct script_run *run = script_state_of(lua)->run;
+    for (size_t i = 0; run && i < sizeof emulated / sizeof emulated[0]; i++) {
+        if (strcmp(emulated[i], method) == 0 && !sim_use_simulation(run->world, "", method)) {
+            script_doom(lua, SCRIPT_INAPPLICABLE, "needs the simulation");
+        }
+    }
+}
+
 void script_need_method(lua_State *lua, const char *class, const char *method)
 {
     const struct sim_target *target = script_target(lua);
     if (target->deployment) {
         script_deployment_check_method(lua, class, method);
+    }
+    if (sim_target_can(target, SIM_CAN_PROCESSES)) {
+        check_emulated(lua, method);
     }
     if (!target->start && needs_members(class, method)) {
         script_error(lua, "c:%s needs members, but only applications run; add --server etcd or a driver",

@@ -46,6 +46,7 @@
 #include "sim/world/client/load.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/impairments.h"
+#include "sim/world/native.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/recovery/recovery.h"
 #include "sim/world/services.h"
@@ -649,6 +650,7 @@ static int set_up(lua_State *lua)
     }
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
+    sim_check_native_options(run->world);
     script_trial_begin(run, script_target(lua));
     if (setup->options->plant) {
         plant_begin(setup->options->plant, run->world);
@@ -909,7 +911,8 @@ static void finish_measuring(struct script_run *run)
 static void complete_measurement(struct script_run *run, struct script_outcome *out)
 {
     const struct script_run_options *options = run->options;
-    bool is_examined = options->sink || options->variation || options->tape || options->observer || options->plant;
+    bool is_replayed = options->sink && !sim_target_can(script_target(run->state->lua), SIM_CAN_NATIVE);
+    bool is_examined = is_replayed || options->variation || options->tape || options->observer || options->plant;
     bool can_resume = run->is_measuring && !run->state->is_doomed && !run->has_failed;
     if (out->verdict != SCRIPT_VIOLATED || !can_resume || is_examined || run->is_trial) {
         return;

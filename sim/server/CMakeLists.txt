@@ -122,6 +122,7 @@ add_library(faultline_server STATIC
     machine/lost_names.c
     machine/lifecycle.c
     machine/names.c
+    machine/native.c
     machine/node.c
     machine/points.c
     machine/processes.c

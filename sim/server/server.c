@@ -15,6 +15,7 @@
 #include "sim/server/host/images.h"
 #include "sim/server/host/lock_sites.h"
 #include "sim/server/machine/lost_names.h"
+#include "sim/server/machine/native.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
@@ -39,6 +40,7 @@ static void begin_run(struct sim_world *world)
 {
     sim_place_review();
     world->target_state = sim_allocate(sizeof(struct server_run));
+    server_native_begin_run(world);
     server_functions_begin_run(world->target->context);
     server_inputs_reset(&((struct server *)world->target->context)->inputs);
 }
@@ -64,6 +66,7 @@ static void conclude(struct sim_world *world)
         driver_of(world)->conclude(world);
     }
     server_check_evidence(world);
+    server_native_conclude(world);
 }
 
 static void end_run(struct sim_world *world)
@@ -84,6 +87,7 @@ static void end_run(struct sim_world *world)
     if (driver_of(world)->end_run) {
         driver_of(world)->end_run(world);
     }
+    server_native_end_run(world);
     server_others_free(world);
     server_syncs_end_run(world);
     server_services_end_run(world);

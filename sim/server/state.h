@@ -23,6 +23,7 @@ enum {
 
 /* Outlives runs. */
 struct server {
+    char native_name[256];
     struct sim_target target;
     char name[96];
     const struct server_driver *driver;
@@ -57,7 +58,8 @@ struct server_run {
     struct server_exit_ledger exits;
     struct server_services *services; /* NULL until needed. */
     struct server_backup *backups;
-    struct server_syncs *syncs; /* NULL until needed. */
+    struct linux_native_run *native; /* NULL for a simulated run. */
+    struct server_syncs *syncs;      /* NULL until needed. */
     void *driver_state;
 };
 

@@ -152,6 +152,8 @@ struct sim_target {
     bool is_strict;                /* The user's --strict. */
     bool is_single_run; /* No campaign follows, so the run itself checks the bounds on its metrics. */
     uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
+    /* With SIM_CAN_NATIVE: waits for the real time of the next event, and may add earlier ones meanwhile. */
+    void (*await_step)(struct sim_world *world);
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

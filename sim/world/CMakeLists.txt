@@ -42,6 +42,7 @@ faultline_sources(sim
         link_owners.c
         machine.c
         member_options.c
+        native.c
         network.c
         observer.c
         options.c

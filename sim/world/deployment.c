@@ -6,6 +6,7 @@
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
+#include "sim/world/native.h"
 #include "sim/world/services.h"
 
 #include <inttypes.h>
@@ -117,6 +118,8 @@ void sim_machine_certify(struct sim_world *world, sim_machine_number number,
 /* A fault that hits nothing would let a scenario hold without testing anything. */
 static const char *refuse_unless_found(struct sim_machine *machine, const char *part)
 {
+    (void)sim_use_simulation(machine->world, "damage to files", "");
+
     char names[160] = "";
     size_t used = 0;
     const char *name = NULL;

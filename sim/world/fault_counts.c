@@ -5,6 +5,7 @@
 #include "sim/world/evidence/intent.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/inside.h"
+#include "sim/world/native.h"
 
 #include <stdio.h>
 
@@ -107,6 +108,10 @@ static void note_idle_fault(struct sim_world *world, const char *what)
 
 void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, bool has_effect)
 {
+    if (!sim_use_simulation(machine->world, "the fault ", sim_fault_kind_name(kind))) {
+        return;
+    }
+
     if (has_effect) {
         sim_fault_begin(machine, kind);
         sim_cover(machine, SIM_FAULT_ROT);

@@ -5,6 +5,7 @@
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_patterns.h"
 #include "sim/world/inside.h"
+#include "sim/world/native.h"
 #include "sim/world/retransmission.h"
 
 #include <assert.h>
@@ -144,6 +145,9 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
     struct sim_fault_record *record = world->faults;
     if (world->is_healed) { /* What the final checks do to the cluster is no fault. */
         return;
+    }
+    if (!sim_fault_row(entry.kind)->is_native) {
+        (void)sim_use_simulation(world, "the fault ", sim_fault_kind_name(entry.kind));
     }
     entry.from_ns = world->now_ns;
     entry.owner = owner_for(world, sim_fault_row(entry.kind)->undo);

@@ -7,6 +7,7 @@
 
 #define CALL(on, method_name, written) .objects = (on), .method = (method_name), .arguments = (written)
 #define TARGETS(text) .targets = (text)
+#define NATIVE .is_native = true
 #define UNDO(how) .undo = SIM_UNDO_##how
 #define PATTERN_OF(kind) .is_pattern = true, .part = SIM_KIND_##kind
 #define EVIDENCE(what) .evidence = SIM_EVIDENCE_##what

@@ -93,6 +93,7 @@ struct sim_fault_row {
     enum sim_fault_undo undo;
 
     bool is_reaction; /* The deployment does it to itself. It has spans, but counts as no fault. */
+    bool is_native;   /* It works with --native. */
     bool is_pattern;
     enum sim_fault_kind part; /* Of a pattern: the kind that it consists of. */
     enum sim_fault_evidence evidence;

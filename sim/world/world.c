@@ -753,6 +753,9 @@ uint64_t sim_world_next_ns(struct sim_world *world)
 __attribute__((noinline, used)) bool sim_world_step(struct sim_world *world)
 {
     struct sim_item item;
+    if (world->target->await_step) {
+        world->target->await_step(world);
+    }
     if (world->halt != SIM_HALT_NONE) {
         return false;
     }

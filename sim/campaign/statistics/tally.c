@@ -11,6 +11,7 @@
 #include "sim/campaign/statistics/worst.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
+#include "sim/world/native.h"
 
 #include <assert.h>
 #include <math.h>
@@ -292,6 +293,9 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .activity = outcome->activity ? campaign_text_copy(outcome->activity) : NULL,
         .finding = kind == CAMPAIGN_PARTED ? NULL : script_outcome_finding(outcome),
     };
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        failure->needs_simulation |= strcmp(outcome->limits[i].text, SIM_NEEDS_SIMULATION) == 0;
+    }
     if (failure->finding) {
         failure->judge = failure->finding->checker;
         failure->time_ns = failure->finding->time_ns;

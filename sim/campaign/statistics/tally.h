@@ -103,6 +103,7 @@ struct campaign_failure {
     char *diagram; /* For the campaign's page, if it has been drawn ahead or loaded; else NULL. */
     struct check_finding *finding; /* The record of the violation, confirmed or not; else NULL. */
     char *activity; /* As in struct script_outcome; may be NULL. */
+    bool needs_simulation; /* The run used something that --native lacks. */
 };
 
 /* How much happened in a run. */

@@ -4,17 +4,17 @@
 #include "sim/linux/control.h"
 #include "sim/linux/kernel.h"
 
-void linux_kernel_observe_files(struct linux_kernel *kernel, struct linux_file_observer observer)
+void linux_emulated_kernel_observe_files(struct linux_kernel *kernel, struct linux_file_observer observer)
 {
     kernel->file_observer = observer;
 }
 
-void linux_kernel_stop_at_calls(struct linux_kernel *kernel, bool is_on)
+void linux_emulated_kernel_stop_at_calls(struct linux_kernel *kernel, bool is_on)
 {
     kernel->stops_at_calls = is_on;
 }
 
-int linux_kernel_stopped_caller(const struct linux_kernel *kernel)
+int linux_emulated_kernel_stopped_caller(const struct linux_kernel *kernel)
 {
     if (!linux_kernel_is_in_call(kernel) ||
         linux_tracee_is_ahead(linux_tracee_of(kernel->scheduler.current))) {

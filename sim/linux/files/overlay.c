@@ -8,6 +8,7 @@
  * A handler calls linux_overlay_prepare before it changes content or names, and then deals only with a simulated
  * file. A folder with entries is never copied, so renaming one gives EXDEV. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/allocator.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -19,21 +20,9 @@ struct change {
     char path[];
 };
 
-static void *resize(void *context, void *block, size_t old_size, size_t size)
-{
-    (void)context;
-    (void)old_size;
-    if (size == 0) {
-        free(block);
-        return NULL;
-    }
-    return sim_resize(block, size);
-}
-
 void linux_overlay_init(struct linux_container_files *container)
 {
-    static const struct base_allocator memory = {.resize = resize};
-    base_map_init(&container->changes, &memory);
+    base_map_init(&container->changes, &linux_allocator);
 }
 
 void linux_overlay_free(struct linux_container_files *container)

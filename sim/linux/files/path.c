@@ -123,7 +123,7 @@ int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, siz
     return count;
 }
 
-void linux_kernel_watch_files(struct linux_kernel *kernel, linux_file_watcher watch, void *context)
+void linux_emulated_kernel_watch_files(struct linux_kernel *kernel, linux_file_watcher watch, void *context)
 {
     struct linux_files *files = linux_files_of(kernel);
     files->watch = watch;

@@ -176,7 +176,7 @@ void linux_volume_note_write(struct linux_handle *handle)
     }
 }
 
-const char *linux_kernel_spared_folder(const struct linux_kernel *kernel)
+const char *linux_emulated_kernel_spared_folder(const struct linux_kernel *kernel)
 {
     return kernel->files && kernel->files->spared_folder[0] != '\0' ? kernel->files->spared_folder : NULL;
 }
@@ -231,7 +231,7 @@ void linux_files_run(struct linux_kernel *kernel)
     sim_disk_settle(files->data.disk);
 }
 
-void linux_kernel_disk_changed(struct linux_kernel *kernel)
+void linux_emulated_kernel_disk_changed(struct linux_kernel *kernel)
 {
     for (struct linux_inode *inode = kernel->files ? kernel->files->data.inodes : NULL; inode;
          inode = inode->next) {
@@ -241,7 +241,7 @@ void linux_kernel_disk_changed(struct linux_kernel *kernel)
     }
 }
 
-void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status)
+void linux_emulated_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status)
 {
     if (token == 0) {
         return;
@@ -349,20 +349,21 @@ int linux_files_install(struct linux_kernel *kernel, const char *path, uint32_t 
     return error < 0 ? error : install_one(kernel, path, mode, bytes);
 }
 
-int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
+int linux_emulated_kernel_write_file(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
 {
     bool is_script = bytes.size >= 2 && memcmp(bytes.data, "#!", 2) == 0;
     return -linux_files_install(kernel, path, readable_mode(kernel, S_IFREG | (is_script ? 0700 : 0600)),
                                 bytes);
 }
 
-void linux_kernel_replace_library(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
+void linux_emulated_kernel_replace_library(struct linux_kernel *kernel, const char *path,
+                                           struct base_bytes bytes)
 {
     (void)linux_files_install(kernel, path, S_IFREG | 0755, bytes);
     linux_files_of(kernel)->replaced_library = path;
 }
 
-int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path)
+int linux_emulated_kernel_make_directory(struct linux_kernel *kernel, const char *path)
 {
     return -linux_files_install(kernel, path, readable_mode(kernel, S_IFDIR | 0700), (struct base_bytes){0});
 }
@@ -377,7 +378,8 @@ int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path)
     return -error;
 }
 
-int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes, size_t *size)
+int linux_emulated_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes,
+                                    size_t *size)
 {
     struct linux_node node;
     int error = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, &node);
@@ -406,8 +408,8 @@ int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_
     return 0;
 }
 
-void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
-                        bool is_executable)
+void linux_emulated_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
+                                 bool is_executable)
 {
     struct linux_files *files = linux_files_of(kernel);
     struct linux_node node;

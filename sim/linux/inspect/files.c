@@ -19,7 +19,7 @@ static int find(struct linux_kernel *kernel, const char *path, struct linux_node
     return error;
 }
 
-int linux_inspect_file(struct linux_kernel *kernel, const char *path, struct linux_file_view *file)
+int linux_emulated_inspect_file(struct linux_kernel *kernel, const char *path, struct linux_file_view *file)
 {
     struct linux_node node;
     int error = find(kernel, path, &node);
@@ -41,8 +41,8 @@ static const struct linux_inode *find_mirror(const struct linux_node *node)
     return inode;
 }
 
-int linux_inspect_read(struct linux_kernel *kernel, const char *path, uint64_t offset, void *bytes,
-                       size_t *size)
+int linux_emulated_inspect_read(struct linux_kernel *kernel, const char *path, uint64_t offset, void *bytes,
+                                size_t *size)
 {
     struct linux_node node;
     int error = find(kernel, path, &node);
@@ -69,8 +69,8 @@ const char *linux_inspect_root(const struct linux_kernel *kernel)
     return kernel->files ? kernel->files->image.root : NULL;
 }
 
-int linux_inspect_list(struct linux_kernel *kernel, const char *path,
-                       void (*visit)(void *context, const char *name), void *context)
+int linux_emulated_inspect_list(struct linux_kernel *kernel, const char *path,
+                                void (*visit)(void *context, const char *name), void *context)
 {
     struct linux_node node;
     int error = find(kernel, path, &node);

@@ -77,12 +77,12 @@ struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int s
     return &output->file;
 }
 
-void linux_kernel_add_report_file(struct linux_kernel *kernel)
+void linux_emulated_kernel_add_report_file(struct linux_kernel *kernel)
 {
     (void)linux_files_install(kernel, LINUX_REPORT_PATH, S_IFCHR | 0666, base_bytes_of(""));
 }
 
-void linux_kernel_link_report_file(struct linux_kernel *kernel, const char *path)
+void linux_emulated_kernel_link_report_file(struct linux_kernel *kernel, const char *path)
 {
     (void)linux_files_install(kernel, path, S_IFLNK | 0777, base_bytes_of(LINUX_REPORT_PATH));
 }

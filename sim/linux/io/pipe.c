@@ -179,7 +179,7 @@ struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes 
 }
 
 /* The simulator is a writer without an end. It finds the pipe by a key that no file has. */
-void linux_kernel_feed(struct linux_kernel *kernel, int pid, struct base_bytes bytes)
+void linux_emulated_kernel_feed(struct linux_kernel *kernel, int pid, struct base_bytes bytes)
 {
     uint64_t key = UINT64_MAX - (uint64_t)pid;
     struct linux_pipe *pipe = kernel->named_pipes;

@@ -84,7 +84,7 @@ struct linux_socket *linux_network_choose(const struct linux_kernel *kernel, int
     return chosen;
 }
 
-bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port)
+bool linux_emulated_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port)
 {
     const struct linux_socket *socket = LIST_FIRST(&kernel->network.bound);
     while (socket && !(socket->is_listening && socket->local.port == port &&

@@ -4,6 +4,7 @@
 #include "sim/linux/net/tcp.h"
 
 struct linux_connection {
+    enum linux_backend backend;
     TAILQ_ENTRY(linux_connection) in_all;
     struct linux_kernel *kernel;
     struct linux_stream *stream; /* NULL once closed; the next report frees the rest. */
@@ -12,8 +13,8 @@ struct linux_connection {
     bool is_announced;
 };
 
-struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t address, uint16_t port,
-                                       const struct linux_connection_events *events)
+struct linux_connection *linux_emulated_connect(struct linux_kernel *kernel, uint32_t address, uint16_t port,
+                                                const struct linux_connection_events *events)
 {
     struct linux_socket *socket = linux_socket_new(kernel, AF_INET, SOCK_STREAM, 0);
     struct linux_connection *connection = sim_allocate(sizeof *connection);
@@ -31,8 +32,8 @@ struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t add
     return connection;
 }
 
-struct linux_connection *linux_connect_unix(struct linux_kernel *kernel, const char *path,
-                                            const struct linux_connection_events *events)
+struct linux_connection *linux_emulated_connect_unix(struct linux_kernel *kernel, const char *path,
+                                                     const struct linux_connection_events *events)
 {
     struct linux_socket *socket = linux_socket_new(kernel, AF_UNIX, SOCK_STREAM, 0);
     struct linux_connection *connection = sim_allocate(sizeof *connection);
@@ -48,7 +49,7 @@ struct linux_connection *linux_connect_unix(struct linux_kernel *kernel, const c
     return connection;
 }
 
-void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes)
+void linux_emulated_connection_send(struct linux_connection *connection, struct base_bytes bytes)
 {
     if (connection->local) {
         linux_unix_give(connection->local, bytes);
@@ -60,7 +61,7 @@ void linux_connection_send(struct linux_connection *connection, struct base_byte
     }
 }
 
-void linux_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns)
+void linux_emulated_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns)
 {
     if (connection->stream) {
         connection->stream->socket.options[LINUX_TCP_USER_TIMEOUT] =
@@ -68,7 +69,7 @@ void linux_connection_set_timeout(struct linux_connection *connection, uint64_t 
     }
 }
 
-void linux_connection_close(struct linux_connection *connection)
+void linux_emulated_connection_close(struct linux_connection *connection)
 {
     if (connection->stream || connection->local) {
         linux_file_drop(connection->local ? &connection->local->file : &connection->stream->socket.file);

@@ -6,6 +6,7 @@
  * A packet to the machine itself meets no fault, but is queued, and delivered after the current call. Sending thus
  * never enters a protocol again while it is changing a socket. A machine without power neither sends nor receives. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/allocator.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -16,22 +17,10 @@
 /* On the wire, the flags also say that the upper bits of IPv6 addresses follow the data. */
 enum { FLAG_MASK = 0xff, HAS_IPV6 = 0x100, HOPS_SHIFT = 16, CLASS_SHIFT = 24, QUOTE_BYTES = 520 };
 
-static void *resize(void *context, void *block, size_t size_old, size_t size_new)
-{
-    (void)context;
-    (void)size_old;
-    if (size_new == 0) {
-        free(block);
-        return NULL;
-    }
-    return sim_resize(block, size_new);
-}
-
 void linux_network_init(struct linux_network *network)
 {
-    static const struct base_allocator allocator = {.resize = resize};
-    base_map_init(&network->streams, &allocator);
-    base_buffer_init(&network->packet, &allocator);
+    base_map_init(&network->streams, &linux_allocator);
+    base_buffer_init(&network->packet, &linux_allocator);
     TAILQ_INIT(&network->connections);
     network->timer_ns = LINUX_NEVER;
 }
@@ -273,7 +262,7 @@ static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
     }
 }
 
-void linux_kernel_receive(struct linux_kernel *kernel, struct base_bytes packet)
+void linux_emulated_kernel_receive(struct linux_kernel *kernel, struct base_bytes packet)
 {
     deliver(kernel, packet);
     linux_settle(kernel);

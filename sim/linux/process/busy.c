@@ -183,7 +183,7 @@ bool linux_busy_exceeds_budget(struct linux_thread *thread)
     return true;
 }
 
-const char *linux_kernel_busy_thread(const struct linux_kernel *kernel)
+const char *linux_emulated_kernel_busy_thread(const struct linux_kernel *kernel)
 {
     const struct linux_thread *thread = kernel->scheduler.threads;
     while (thread && !thread->busy.report) {

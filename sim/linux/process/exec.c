@@ -305,8 +305,8 @@ bool linux_kernel_check_program(struct linux_kernel *kernel, const char *path, s
     return memcmp(magic, "#!", sizeof magic) == 0 || linux_executable_read(kernel, &executable, error) == 0;
 }
 
-int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
-                       struct linux_error *error)
+int linux_emulated_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
+                                struct linux_error *error)
 {
     if (kernel->is_off) {
         return linux_fail(error, "cannot execute %s: the machine is powered off", command->program);

@@ -55,12 +55,12 @@ static void maybe_break(const struct linux_functions *functions, struct linux_tr
     }
 }
 
-void linux_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage)
+void linux_emulated_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage)
 {
     functions_of(kernel)->coverage = coverage;
 }
 
-void linux_kernel_watch_function(struct linux_kernel *kernel, const struct linux_function *function)
+void linux_emulated_kernel_watch_function(struct linux_kernel *kernel, const struct linux_function *function)
 {
     struct linux_functions *functions = functions_of(kernel);
     for (const struct linux_function *old = functions->watched; old < functions->watched + functions->count;

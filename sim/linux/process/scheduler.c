@@ -31,12 +31,12 @@ enum {
 
 static_assert(SLICE_CALLS_MAX - 1 <= LINUX_PREDICTION_COUNT_MAX, "the page holds a slice's records");
 
-void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns)
+void linux_emulated_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns)
 {
     kernel->scheduler.call_cost_ns = cost_ns == 0 ? LINUX_US : cost_ns;
 }
 
-void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns)
+void linux_emulated_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns)
 {
     kernel->scheduler.delay_ppm = ppm;
     kernel->scheduler.delay_max_ns = max_ns;

@@ -57,7 +57,7 @@ void linux_signal_send(struct linux_process *process, struct linux_thread *threa
     }
 }
 
-bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal)
+bool linux_emulated_kernel_signal(struct linux_kernel *kernel, int pid, int signal)
 {
     struct linux_process *process = linux_process_find(kernel, pid);
     if (!process || signal < 0 || signal > LINUX_SIGNAL_COUNT) {

@@ -6,6 +6,7 @@
 #include "sim/script/needs.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/deployment.h"
+#include "sim/world/native.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -35,6 +36,7 @@ static const char *keep_name(lua_State *lua, struct script_run *run, const char 
 
 static struct sim_srv_set *new_set(lua_State *lua, struct script_run *run, const char *name, const char *call)
 {
+    (void)sim_use_simulation(run->world, "SRV records", "");
     struct sim_srv_set *set = base_arena_alloc(run->arena, sizeof *set);
     *set = (struct sim_srv_set){.name = keep_name(lua, run, name, strlen(name), call)};
     return set;

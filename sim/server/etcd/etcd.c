@@ -14,6 +14,9 @@ static void started(struct server_node *node)
     member->token =
         (struct etcd_token){.is_current = true}; /* A login needs a quorum, so it waits for a refusal. */
     etcd_monitor_start(node);
+    if (sim_world_can(node->world, SIM_CAN_NATIVE)) {
+        check_rules_blind(etcd_rules(node), "a native run sees Raft's messages, but not the write-ahead log");
+    }
 }
 
 static void ended(struct server_node *node)

@@ -99,6 +99,10 @@ static void see_heartbeat(const struct server_node *node, const struct raft_mess
 
 void etcd_rules_sent(const struct server_node *node, const struct raft_message *message)
 {
+    if (sim_world_can(node->world, SIM_CAN_NATIVE)) { /* These rules compare a message with the log. */
+        return;
+    }
+
     const struct raft_status_report *raft = &node->status.raft;
     check_rules_sent(etcd_rules(node), node->machine->number, message);
     if (message->type == RAFT_MSG_HEARTBEAT && raft->role == RAFT_LEADER &&

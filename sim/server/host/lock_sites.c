@@ -72,6 +72,10 @@ static bool will_hold(void *context, uint32_t slot, uint64_t hold_ns)
 /* Returns the sites of the Go binary that the member runs, or NULL if there is none. */
 static const struct symbols_lock_sites *attach(struct server_node *node)
 {
+    if (sim_world_can(node->world, SIM_CAN_NATIVE)) {
+        return NULL;
+    }
+
     const struct server_binaries *binaries = &node->server->binaries;
     for (const struct server_binary *binary = binaries->items; binary < binaries->items + binaries->count;
          binary++) {

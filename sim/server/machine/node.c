@@ -18,12 +18,14 @@
 #include "sim/base/budget.h"
 #include "sim/base/memory.h"
 #include "sim/linux/control.h"
+#include "sim/linux/native/native.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/names.h"
+#include "sim/server/machine/native.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
@@ -59,6 +61,10 @@ static uint64_t monotonic(void *context)
 
 int64_t server_epoch_ns(const struct sim_world *world)
 {
+    if (server_native_run(world)) {
+        return linux_native_epoch_ns(server_native_run(world));
+    }
+
     int64_t epoch_ns = 0;
     (void)sim_date_parse(world->options.cluster.date, &epoch_ns); /* The scenario's reader has checked it. */
     return epoch_ns;
@@ -97,9 +103,12 @@ static void send_to(const struct server_node *node, uint32_t to, struct base_byt
         if (node->world->steps && linux_kernel_is_in_call(node->kernel)) {
             sim_steps_note_output(node->machine, to, NULL);
         }
+        bool is_native = server_native_run(node->world) != NULL;
+        uint64_t ip_bytes = is_native ? packet.size : linux_packet_ip_bytes(packet);
+        uint32_t flow = is_native ? linux_native_packet_flow(packet) : linux_packet_flow(packet);
         const struct sim_link *link = sim_link_of(node->world, node->machine->number, to);
-        if (!sim_link_drops_size(node->world, link, linux_packet_ip_bytes(packet))) {
-            sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
+        if (!sim_link_drops_size(node->world, link, ip_bytes)) {
+            sim_packet_send(node->world, node->machine->number, to, flow, packet);
         }
     }
 }
@@ -210,7 +219,9 @@ static void create_kernel(struct server_node *node)
                                           .host_name = machine->name,
                                           .preemption = &node->server->preemption,
                                           .disk = machine->disk};
-    node->kernel = linux_kernel_new(&host, &options);
+    struct linux_native_run *native = server_native_run(node->world);
+    node->kernel =
+        native ? linux_native_kernel_new(native, &host, &options) : linux_kernel_new(&host, &options);
     server_node_behave(node);
     if (sim_is_member(machine)) {
         linux_kernel_observe_files(node->kernel, (struct linux_file_observer){node, server_syncs_see_file});
@@ -339,6 +350,9 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         break;
     case SIM_CHANGE_WIPE:
         linux_kernel_kill_all(node->kernel); /* A tool may have files open. */
+        if (server_native_run(node->world)) {
+            linux_native_wipe(node->kernel);
+        }
         server_tools_end(node, true);
         forget_colocated_files(machine);
         node->term_count = 0;

@@ -6,6 +6,7 @@
 #include "sim/server/host/functions.h"
 #include "sim/server/host/mounts.h"
 #include "sim/server/members/members.h"
+#include "sim/world/native.h"
 
 static const struct {
     const char *call;
@@ -87,9 +88,23 @@ void server_hook_calls(const struct server_node *node)
     }
 }
 
+/* A native machine holds only its syncs. The others are seen in traffic and output. */
+static bool is_native(const struct sim_point_match *match)
+{
+    if (match->verb == SIM_VERB_SYSCALL) {
+        return strcmp(match->call, "fsync") == 0 || strcmp(match->call, "fdatasync") == 0;
+    }
+    return match->verb == SIM_VERB_SYNC || match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_RECEIVE ||
+           match->verb == SIM_VERB_COMMIT || match->verb == SIM_VERB_ROLE;
+}
+
 bool server_enable_point(struct sim_world *world, const struct sim_point_match *match)
 {
     struct server_run *run = world->target_state;
+    const char *place = match->verb == SIM_VERB_FUNCTION ? "a function" : "a system call other than a sync";
+    if (!is_native(match) && !sim_use_simulation(world, "an injection point at ", place)) {
+        return true;
+    }
     if (match->verb == SIM_VERB_FUNCTION) {
         server_functions_watch(world, match);
         return true;

@@ -60,7 +60,8 @@ void server_syncs_see_request(const struct server_node *client, uint64_t connect
                               const struct wire_request *request)
 {
     struct server_syncs *syncs = server_syncs_of(client->world);
-    if (!stores_data(request)) {
+    bool sees_writes = !sim_world_can(client->world, SIM_CAN_NATIVE);
+    if (!stores_data(request) || !sees_writes) {
         return;
     }
     if (syncs->pending_count == PENDING_MAX) {

@@ -179,6 +179,9 @@ char *sim_activity_encode(const struct sim_world *world)
         sim_out_of_memory();
     }
     fprintf(out, "{\"end_ns\":%" PRIu64 ",", world->now_ns);
+    if (sim_world_can(world, SIM_CAN_NATIVE)) {
+        fputs("\"native\":true,", out);
+    }
     write_requests(world, out);
     write_members(world, out);
     write_faults(world, out);

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/machine/native.h"
+
+#include "sim/check/finding/finding.h"
+#include "sim/linux/native/native.h"
+#include "sim/server/state.h"
+#include "sim/world/fault_counts.h"
+
+#include <stdio.h>
+
+/* A run that waits takes no CPU time, so the usual budget would never end it. */
+enum { MINUTES_MAX = 15 };
+
+struct linux_native_run *server_native_run(const struct sim_world *world)
+{
+    return ((const struct server_run *)world->target_state)->native;
+}
+
+static void await_step(struct sim_world *world)
+{
+    if (world->now_ns > MINUTES_MAX * (60 * SERVER_SECOND)) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED, "the native run had not ended after %d minutes",
+                       MINUTES_MAX);
+    }
+    while (world->halt == SIM_HALT_NONE &&
+           !linux_native_wait(server_native_run(world), sim_world_next_ns(world))) {
+    }
+}
+
+bool server_make_native(struct sim_target *copy, char error[SERVER_ERROR_MAX])
+{
+    struct server *server = copy->context;
+    struct linux_error cause;
+    if (!linux_native_enter(&cause)) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "%s", cause.text);
+        return false;
+    }
+
+    (void)snprintf(server->native_name, sizeof server->native_name, "%s (native)", copy->name);
+    copy->name = server->native_name;
+    copy->capabilities |= SIM_CAN(NATIVE);
+    copy->observations &= ~(uint32_t)CHECK_SEES_SYNCS;
+    copy->await_step = await_step;
+    copy->fork = NULL;
+    copy->stacks = NULL;
+    copy->inputs = NULL;
+    return true;
+}
+
+/* Delays are measured against the election timeout, but no host keeps threads to a few milliseconds. */
+static uint64_t window_ns(const struct sim_world *world)
+{
+    const uint64_t shortest_ns = 200 * SERVER_MS;
+    return world->options.cluster.election_ns > shortest_ns ? world->options.cluster.election_ns
+                                                            : shortest_ns;
+}
+
+void server_native_begin_run(struct sim_world *world)
+{
+    if (sim_world_can(world, SIM_CAN_NATIVE)) {
+        ((struct server_run *)world->target_state)->native = linux_native_run_new(window_ns(world));
+    }
+}
+
+static void note_omissions(struct sim_world *world)
+{
+    if (sim_has_fault_kind(world, SIM_KIND_POWER_OFF)) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(DURABILITY),
+                    "a native power loss keeps unsynced data");
+    }
+    if (world->options.cluster.thread_delay_ns > 0) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "thread_delay has no effect on a native run");
+    }
+}
+
+/* These rules of safety checkers are deadlines, which a starved server can miss. */
+static bool is_deadline(const struct check_finding *finding)
+{
+    static const char *const rules[] = {"lease did not expire", "watch stalled"};
+    for (size_t i = 0; finding->rule && i < sizeof rules / sizeof rules[0]; i++) {
+        if (strcmp(finding->rule, rules[i]) == 0) {
+            return true;
+        }
+    }
+    return finding->is_hang;
+}
+
+/* A scenario's own expectation may be about time. */
+static bool has_broken_safety(const struct check *check)
+{
+    const struct check_violation *violation = check_first(check);
+    if (!violation || violation->judge == CHECK_EXPECT ||
+        check_info(violation->judge)->kind != CHECK_CLASS_SAFETY) {
+        return false;
+    }
+    const struct check_finding *finding = check_finding_of(check, violation);
+    return !finding || !is_deadline(finding);
+}
+
+/* A safety violation stands however late anything was, since requests count from before they were really sent, and replies
+ * from after they really came. */
+static void check_host(struct sim_world *world)
+{
+    const struct linux_native_delays delays = linux_native_delays(server_native_run(world));
+    bool is_busy = delays.lateness_ns > window_ns(world) / 2 || delays.cpu_wait_ns > window_ns(world) / 4 * 3;
+    if (!is_busy || has_broken_safety(world->check)) {
+        return;
+    }
+
+    sim_world_halt(
+        world, SIM_HALT_UNJUDGED,
+        "the host was too busy for timing and liveness to be judged, and no safety rule was broken. Events "
+        "were up to %.2f s late, and a thread waited %.2f s of %.2f s for a CPU; use fewer --jobs or an idle "
+        "host",
+        (double)delays.lateness_ns / 1e9, (double)delays.cpu_wait_ns / 1e9, (double)window_ns(world) / 1e9);
+}
+
+void server_native_conclude(struct sim_world *world)
+{
+    if (server_native_run(world)) {
+        note_omissions(world);
+        check_host(world);
+    }
+}
+
+void server_native_end_run(struct sim_world *world)
+{
+    if (server_native_run(world)) {
+        linux_native_run_free(server_native_run(world));
+    }
+}

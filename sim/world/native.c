@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/native.h"
+
+#include "sim/world/inside.h"
+
+#define USUAL_MEMORY_BYTES (UINT64_C(4) << 30)
+
+bool sim_use_simulation(struct sim_world *world, const char *what, const char *name)
+{
+    if (sim_world_can(world, SIM_CAN_NATIVE)) {
+        sim_world_halt(world, SIM_HALT_INAPPLICABLE, "needs %s%s, which a native run lacks", what, name);
+        return false;
+    }
+    if (sim_world_can(world, SIM_CAN_PROCESSES)) {
+        check_tally(world->check, SIM_NEEDS_SIMULATION, 1);
+    }
+    return true;
+}
+
+void sim_check_native_options(struct sim_world *world)
+{
+    const struct sim_cluster_options *options = &world->options.cluster;
+    if (options->has_strict_names) {
+        (void)sim_use_simulation(world, "the option ", "strict_names");
+    }
+    if (options->memory_bytes != USUAL_MEMORY_BYTES) {
+        (void)sim_use_simulation(world, "the option ", "memory");
+    }
+    if (world->options.drift_ppm != 0) {
+        (void)sim_use_simulation(world, "the option ", "drift");
+    }
+    if (options->date[0] != '\0') {
+        (void)sim_use_simulation(world, "the option ", "date");
+    }
+}
