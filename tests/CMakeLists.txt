@@ -175,6 +175,7 @@ endforeach()
 add_test(NAME input_fields COMMAND ${limited} 3600 python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/input/fields.py $<TARGET_FILE:faultline>
     ${PROJECT_SOURCE_DIR}/scenarios/manual/histories.md)
 set_tests_properties(input_fields PROPERTIES LABELS "check;unsanitized" TIMEOUT ${hang_timeout})
+include(native/tests.cmake)
 include(server/tests.cmake)
 include(verdicts/tests.cmake)
 include(faults/tests.cmake)

@@ -37,6 +37,7 @@ faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wro
 faultline_label(sim/image "server_(containers|image_archives|images)")
 faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machine|marks|memory|storage|supervisor|tcp)"
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
+faultline_label(sim/linux/native "native_(host|refusals|replay|runs)")
 faultline_label(sim/script faults_calls "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
 faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|hooks|http|processes|replay|scenarios|tls)"
     "verdicts_(crash|exit_table|members|restore)" clients_decoders etcd_wal_file)

@@ -105,6 +105,7 @@ static void print_debug_command(FILE *out, const struct campaign_plan_options *p
     fputc('\n', out);
 }
 
+/* Scripts extract the replay line as the first one, the indented one, or the one with the build. This is none of those. */
 static void print_native_command(FILE *out, const struct campaign_plan_options *plan,
                                  const struct campaign_tally *tally, const struct campaign_failure *failure)
 {
@@ -113,8 +114,10 @@ static void print_native_command(FILE *out, const struct campaign_plan_options *
     bool is_varied = plan->branch || plan->without || own->plant || own->exhaust;
     bool needs_simulation = failure->needs_simulation || failure->judge == CHECK_PERSISTED;
     if (tally->is_server && !has_images && !is_varied && !needs_simulation) {
+        struct campaign_plan_options shown = *own;
+        shown.server_build = NULL;
         fputs("confirm it on real Linux with: ", out);
-        campaign_print_command(out, "replay", plan, tally->scenario, failure->seed);
+        campaign_print_command(out, "replay", &shown, tally->scenario, failure->seed);
         fputs(" --native\n", out);
     }
 }
@@ -163,13 +166,13 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     if (tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || campaign_is_hang(failure))) {
         print_debug_command(out, plan, tally, failure);
     }
-    if (is_violation) {
-        print_native_command(out, plan, tally, failure);
-    }
     fprintf(out, "replay it with\n  ");
     campaign_print_replay(out, plan, tally->scenario, failure->seed);
     campaign_print_recorded(out, failure);
     fprintf(out, "\n");
+    if (is_violation) {
+        print_native_command(out, plan, tally, failure);
+    }
 }
 
 /* Is it the first one of its kind? The others are as the first, most of the time;
