@@ -218,8 +218,9 @@ static struct service service_of(const struct sim_world *world, const struct rec
         if (has_failed) {
             service.failure_count++;
             service.last_error = probe->status;
-            service.is_sustained = false; /* The next probes will show whether a lapse has begun. */
             service.is_serving &= __builtin_popcount(recent_failures) < demand.failures_of_lapse;
+            /* Where failures are unusual, the next probes must show whether a lapse has begun. */
+            service.is_sustained &= service.is_serving && demand.failures_of_lapse == LAPSE_WINDOW;
             continue;
         }
 
