@@ -13,7 +13,7 @@ enum {
 /* What a file without gaps would take. */
 static uint64_t needed_bytes(const struct member *member)
 {
-    return (kv_size_bytes(member->kv) + STEP_BYTES) / STEP_BYTES * STEP_BYTES;
+    return (kv_size_bytes(member->kv) + member->config.ballast_bytes + STEP_BYTES) / STEP_BYTES * STEP_BYTES;
 }
 
 void member_database_grow(struct member *member)

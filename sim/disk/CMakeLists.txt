@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_sources(sim
     SOURCES
+        bandwidth.c
         bytes.c
         chosen_files.c
         damage.c

@@ -45,6 +45,9 @@ void sim_disk_bytes_hold(struct sim_disk *disk, struct disk_inode *inode, uint64
 
 void sim_disk_bytes_drop(struct sim_disk *disk, struct disk_inode *inode)
 {
+    free(inode->is_cached);
+    inode->is_cached = NULL;
+    inode->cold_end = 0;
     while (inode->piece_count > 0) {
         struct disk_piece *piece = (struct disk_piece *)(void *)inode->pieces[--inode->piece_count];
         if (inode->is_sparse) {

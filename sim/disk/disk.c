@@ -22,6 +22,7 @@
 #include "sim/disk/disk.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/bandwidth.h"
 #include "sim/disk/posix.h"
 #include "sim/disk/stall.h"
 #include "sim/disk/state.h"
@@ -418,6 +419,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
     bool is_full = behaviour->full_bytes > 0 && more > 0 && disk->used_bytes + more > behaviour->full_bytes;
     if (!fails && !is_full) {
         disk->written_bytes += bytes.size;
+        (void)sim_disk_transfer(disk, file, bytes.size);
         sim_disk_file_write(disk, inode, offset, bytes, goes_astray ? draw : 0);
         sim_disk_file_tag(inode, tags, tag_count);
         for (uint32_t i = 0; disk->host->written && i < tag_count; i++) {

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/bandwidth.h"
 #include "sim/disk/strict_state.h"
 #include "sim/disk/watcher.h"
 
@@ -74,6 +75,7 @@ void sim_disk_reset(struct sim_disk *disk)
     disk->armed_ns = UINT64_MAX;
     disk->syncs = 0;
     disk->written_bytes = 0;
+    sim_disk_set_bandwidth(disk, 0);
     disk->has_journal = false;
     disk->is_ordered = false;
     sim_disk_set_strict(disk, false);
@@ -143,6 +145,7 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
         }
     }
     disk->journal_committed = disk->name_change_next;
+    sim_disk_drop_cache(disk);
 }
 
 void sim_disk_wipe(struct sim_disk *disk)

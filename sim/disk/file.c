@@ -187,6 +187,7 @@ void sim_disk_file_cut(struct sim_disk *disk, struct disk_inode *inode, uint64_t
         sim_disk_bytes_zero(inode, inode->size, size);
     }
     inode->data_end = disk_least(inode->data_end, size);
+    inode->cold_end = disk_least(inode->cold_end, size);
     set_size(disk, inode, size);
 }
 

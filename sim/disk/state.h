@@ -69,6 +69,9 @@ struct disk_inode {
     uint32_t tag_count;
     uint32_t tag_capacity;
     uint64_t corrupt_first, corrupt_end; /* Corrupted bytes lie in this range. */
+    uint64_t cold_end; /* The bytes before it were there at the last power loss; see bandwidth.c. */
+    bool *is_cached;   /* For each read-ahead window of those; NULL if none has been read. */
+    uint8_t *storage;  /* Borrowed memory in which the pieces lie, or NULL; see sim_disk_set_storage. */
 };
 
 struct disk_name {
@@ -162,6 +165,8 @@ struct sim_disk {
     uint64_t armed_ns; /* The next event; UINT64_MAX for none. */
     uint64_t syncs;
     uint64_t written_bytes;
+    uint64_t bandwidth_bytes; /* A second; 0 is no limit. */
+    uint64_t transfers_end_ns;
 
     bool has_journal;           /* See posix.h. */
     bool is_ordered;            /* A sync commits all earlier name changes. */

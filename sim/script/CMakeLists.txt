@@ -34,6 +34,7 @@ faultline_sources(sim
         bounds.c
         claim_counts.c
         claims.c
+        data.c
         define.c
         diagnostics/expect_values.c
         diagnostics/hint.c

@@ -50,6 +50,41 @@ static bool read_range(lua_State *lua, int index, struct sim_dist *out)
     return is_good;
 }
 
+/* By bisection, since the host's logarithm must not decide a run. */
+static struct sim_dist fit_lognormal(uint64_t p50_ns, uint64_t p99_ns)
+{
+    struct sim_dist dist = {.kind = SIM_DIST_LOGNORMAL, .a_ns = p50_ns};
+    for (uint64_t step = UINT64_C(1) << 21; step > 0; step /= 2) {
+        dist.b += step;
+        if (sim_dist_at(&dist, UINT64_MAX / 100 * 99) > p99_ns) {
+            dist.b -= step;
+        }
+    }
+    return dist.b > 0 && p99_ns > p50_ns ? dist : (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a_ns = p50_ns};
+}
+
+/* `{ p50 = 4*ms, p99 = 25*ms }` */
+static bool read_percentiles(lua_State *lua, int index, struct sim_dist *out)
+{
+    enum { RATIO_MAX = 10000 };
+    int key_count = 0;
+    for (lua_pushnil(lua); lua_next(lua, index) != 0; lua_pop(lua, 1)) {
+        key_count++;
+    }
+
+    uint64_t p50_ns = 0;
+    uint64_t p99_ns = 0;
+    (void)lua_getfield(lua, index, "p50");
+    (void)lua_getfield(lua, index, "p99");
+    bool has_both = key_count == 2 && read_duration(lua, -2, &p50_ns) && read_duration(lua, -1, &p99_ns);
+    lua_pop(lua, 2);
+    if (!has_both || p50_ns == 0 || p99_ns < p50_ns || p99_ns / RATIO_MAX > p50_ns) {
+        return false;
+    }
+    *out = fit_lognormal(p50_ns, p99_ns);
+    return true;
+}
+
 bool script_dist_read(lua_State *lua, int index, struct sim_dist *out)
 {
     index = lua_absindex(lua, index);
@@ -63,7 +98,7 @@ bool script_dist_read(lua_State *lua, int index, struct sim_dist *out)
         *out = (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a_ns = constant};
         return true;
     }
-    return lua_istable(lua, index) && read_range(lua, index, out);
+    return lua_istable(lua, index) && (read_range(lua, index, out) || read_percentiles(lua, index, out));
 }
 
 /* The list at 1 as ascending points, kept in the state for as long as it lives. */

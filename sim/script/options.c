@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/file.h"
 
+#include "sim/script/data.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/taping.h"
@@ -71,6 +72,7 @@ static const struct script_key disk_keys[] = {
     FIELD("log_apart", SCRIPT_BOOL, sim_disk_options, is_log_apart, 0, 0),
     FIELD("write", SCRIPT_DIST, sim_disk_options, write, 0, 0),
     FIELD("sync", SCRIPT_DIST, sim_disk_options, sync, 0, 0),
+    FIELD("bandwidth", SCRIPT_BYTES, sim_disk_options, bandwidth_bytes, 1024, UINT64_C(1) << 40),
 };
 
 static const struct script_key clock_keys[] = {
@@ -194,6 +196,28 @@ static void read_tolerance(lua_State *lua, int index, const struct script_path *
     out->tolerance_lossy = choice == 1;
 }
 
+/* `cpu = 0.5`, or the core's table of costs, on top of the stack. */
+static void read_cpu(lua_State *lua, const struct script_path *path, struct sim_cpu_options *out)
+{
+    if (lua_isnil(lua, -1) || lua_istable(lua, -1)) {
+        script_read_table(lua, -1, path, cpu_keys, COUNT(cpu_keys), out);
+        return;
+    }
+
+    double speed = lua_type(lua, -1) == LUA_TNUMBER ? lua_tonumber(lua, -1) : 0;
+    if (!(speed >= 0.001 && speed <= 1000)) {
+        char found[96];
+        script_describe(lua, -1, found);
+        script_path_error(lua, path, "found %s, expected a speed from 0.001 to 1000, or a table", found);
+    }
+    out->speed_thousandths = (uint32_t)(speed * 1000 + 0.5);
+    if (!sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
+        out->message_ns = out->message_ns * 1000 / out->speed_thousandths;
+        out->entry_ns = out->entry_ns * 1000 / out->speed_thousandths;
+        out->request_ns = out->request_ns * 1000 / out->speed_thousandths;
+    }
+}
+
 /* Push the value of a key and answer its path. */
 static struct script_path push_key(lua_State *lua, int index, const struct script_path *path, const char *key)
 {
@@ -254,7 +278,9 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     inner = push_table(lua, index, point, path, "clock");
     script_read_table(lua, -1, &inner, clock_keys, COUNT(clock_keys), out);
     inner = push_table(lua, index, point, path, "cpu");
-    script_read_table(lua, -1, &inner, cpu_keys, COUNT(cpu_keys), &out->cpu);
+    read_cpu(lua, &inner, &out->cpu);
+    inner = push_table(lua, index, point, path, "data");
+    script_data_read(lua, &inner, out);
     inner = push_key(lua, index, path, "checks");
     script_tape_option(lua, "checks");
     read_checks(lua, -1, &inner, out);

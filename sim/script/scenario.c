@@ -40,6 +40,7 @@ static const struct script_key scenario_keys[] = {
     LATER("disk", SCRIPT_ANY),
     LATER("clock", SCRIPT_ANY),
     LATER("cpu", SCRIPT_ANY),
+    LATER("data", SCRIPT_ANY),
     LATER("tolerance", SCRIPT_ANY),
     {"strict", SCRIPT_BOOL, offsetof(struct reading, is_strict), 0, 0, NULL},
     LATER("intends", SCRIPT_TABLE),

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 
 static const char *const option_names[SCRIPT_TAPE_OPTIONS] = {
-    "cluster", "network", "disk", "clock", "cpu", "tolerance", "checks", "limit", "seeds_per_boot"};
+    "cluster", "network", "disk", "clock", "cpu", "tolerance", "checks", "limit", "data", "seeds_per_boot"};
 
 /* Where a state keeps the function that takes down what world is asked for. */
 static const char option_key;

@@ -8,7 +8,7 @@
 
 #include "sim/script/script.h"
 
-enum { SCRIPT_TAPE_OPTIONS = 9, SCRIPT_TAPE_WHY = 128 };
+enum { SCRIPT_TAPE_OPTIONS = 10, SCRIPT_TAPE_WHY = 128 };
 
 struct script_act {
     uint64_t time_ns;

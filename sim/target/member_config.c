@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/target/member_config.h"
 
+#include "sim/world/data/durations.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -56,6 +58,7 @@ static struct member_config config_of(const struct sim_machine *machine)
         .inflight_count_max = options->max_inflight,
         .message_bytes_max = options->max_message_bytes,
         .request_bytes_max = options->max_request_bytes,
+        .ballast_bytes = sim_data_modelled_bytes(machine->world),
 #define CORE_OPTION(name, type, field, value, least, most, text) .field = options->field,
 #include "sim/world/options.def"
     };

@@ -17,6 +17,7 @@ faultline_sources(sim
         client/session.c
         clock.c
         coverage.c
+        data/durations.c
         date.c
         delivery.c
         deployment.c

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/world/data/durations.h"
 #include "sim/world/steps/steps.h"
 
 #include <assert.h>
@@ -186,6 +187,10 @@ static void host_send(void *context, raft_id to, const struct wire_message *mess
     /* etcd passes a change of the membership on as a proposal, one of Raft's messages. */
     bool is_stream = message->kind == WIRE_RAFT || message->kind == WIRE_CHANGE_FORWARD;
     uint32_t number = number_of_peer(machine, to, is_stream);
+    if (number != 0 && message->kind == WIRE_RAFT &&
+        !sim_data_admit(machine, machine->world->machines[number], &message->raft)) {
+        return;
+    }
     if (number != 0) {
         outbox_put(machine, sim_frame_new(machine->world, machine->number, number, 0, message));
     }
@@ -195,7 +200,8 @@ static bool host_is_way_full(void *context, raft_id to)
 {
     struct sim_machine *machine = context;
     uint32_t number = number_of_peer(machine, to, false);
-    return number != 0 && sim_stream_is_full(machine->world, machine->number, number);
+    return number != 0 && (sim_data_is_arriving(machine->world->machines[number]) ||
+                           sim_stream_is_full(machine->world, machine->number, number));
 }
 
 static void host_ask(void *context, struct base_bytes url, uint64_t number,

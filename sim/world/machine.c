@@ -14,6 +14,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/data/durations.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -209,7 +210,13 @@ static void step(struct sim_machine *machine, const struct sim_work *work)
     }
     machine->is_in_step = false;
     uint64_t cost_ns = member_cost(machine, &before, member_get_work(machine->as_member.member));
-    machine->busy_until_ns = machine->world->now_ns + cost_ns;
+    if (work->kind == SIM_WORK_STAGE && work->value == HOST_APPLY && sim_data_apply_ns(machine) > cost_ns) {
+        cost_ns = sim_data_apply_ns(machine);
+    }
+    if (machine->busy_until_ns < machine->world->now_ns) { /* It is later after a cold read. */
+        machine->busy_until_ns = machine->world->now_ns;
+    }
+    machine->busy_until_ns += cost_ns;
     sim_stage_charge(machine, stage, cost_ns);
     flush(machine);
 }

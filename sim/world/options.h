@@ -73,12 +73,22 @@ struct sim_disk_options {
     bool is_log_apart; /* Each member's log has a disk of its own. */
     struct sim_dist write;
     struct sim_dist sync;
+    uint64_t bandwidth_bytes; /* A second; 0 is no limit. */
 };
 
 struct sim_cpu_options {
     uint64_t message_ns;
     uint64_t entry_ns;
     uint64_t request_ns;
+    uint32_t speed_thousandths; /* Of the reference processor. 0: the computation of real programs takes no time. */
+};
+
+struct sim_snapshot_file;
+
+/* What a new cluster holds. */
+struct sim_data_options {
+    uint64_t size_bytes;
+    const struct sim_snapshot_file *file; /* Borrowed. NULL: generated keys. */
 };
 
 struct sim_target;
@@ -98,6 +108,7 @@ struct sim_options {
     uint64_t checks_shown;  /* The same: a hazard, whose findings are what is wanted. */
     uint64_t checks_untold; /* check_options.untold */
     const struct sim_target *target; /* Borrowed. NULL: the built-in core. */
+    struct sim_data_options data;
 };
 
 void sim_options_init(struct sim_options *options);

@@ -4,6 +4,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/world/data/durations.h"
+
 #include <string.h>
 
 /* The kinds of what was appended since the file's last sync wait for it here. */
@@ -83,6 +85,7 @@ static enum disk_status platter_read(void *context, disk_file file, uint64_t off
     uint64_t kinds = sim_point_record(DISK_OTHER, sim_disk_name(machine->disk, file));
     (void)pass(machine, SIM_POINT_BEFORE, SIM_VERB_READ, kinds, NULL);
     enum disk_status status = sim_disk_read(machine->disk, file, offset, bytes, size, got);
+    sim_data_note_read(machine, file, offset, size);
     (void)pass(machine, SIM_POINT_AFTER, SIM_VERB_READ, kinds, NULL);
     return status;
 }
@@ -115,6 +118,7 @@ static void platter_append(void *context, uint64_t token, disk_file file, struct
         *pending_of(machine, file) |= kinds;
         expect_done(machine, token, SIM_VERB_APPEND, kinds);
         sim_disk_append(machine->disk, token, file, bytes, tags, tag_count);
+        sim_data_note_write(machine);
     }
 }
 
@@ -128,6 +132,7 @@ static void platter_write(void *context, uint64_t token, disk_file file, uint64_
         *pending_of(machine, file) |= kinds;
         expect_done(machine, token, SIM_VERB_WRITE, kinds);
         sim_disk_write(machine->disk, token, file, offset, bytes, tags, tag_count);
+        sim_data_note_write(machine);
     }
 }
 

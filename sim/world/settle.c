@@ -9,6 +9,7 @@
 #include "sim/world/application.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/data/durations.h"
 #include "sim/world/evidence/state.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
@@ -525,8 +526,21 @@ static bool is_progressing(struct sim_world *world, const struct cluster_view *v
     return has_advanced || is_receiving(world, slowest(world, view));
 }
 
+/* Moving or loading data advances no index, and takes as long as its size demands. */
+static void allow_for_data(struct sim_world *world)
+{
+    uint64_t deadline_ns = world->now_ns + bound_ns(world);
+    bool may_extend = deadline_ns > world->settle_deadline_ns && deadline_ns < world->served->settle_limit_ns;
+    for (uint32_t number = 1; may_extend && number <= world->member_count; number++) {
+        if (world->machines[number]->is_alive && sim_data_is_busy(world->machines[number])) {
+            world->settle_deadline_ns = deadline_ns;
+        }
+    }
+}
+
 static void look(struct sim_world *world)
 {
+    allow_for_data(world);
     struct cluster_view views[4];
     uint32_t count = views_of(world, views, 4);
     if (is_anyone_booting(world) && world->now_ns < world->settle_deadline_ns) {

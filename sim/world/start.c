@@ -3,6 +3,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/world/application.h"
 #include "sim/world/bootstrap.h"
+#include "sim/world/data/durations.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/fault_record.h"
@@ -159,6 +160,7 @@ static void begin(struct sim_machine *machine)
         return;
     }
     sim_served_starting(machine);
+    uint64_t loading_ns = sim_data_prepare_start(machine);
     begin_incarnation(machine);
     machine->as_member.heals = true;
     machine->as_member.is_booting = true;
@@ -166,6 +168,7 @@ static void begin(struct sim_machine *machine)
     sim_random_init(&machine->as_member.random_raft, world->seed, machine->number, machine->life,
                     SIM_FOR_RAFT);
     ticks_begin(machine, sim_machine_now(machine));
+    sim_data_wait(machine, loading_ns);
     check_start(world->check, world->now_ns, machine->number, machine->life);
     check_retention(world->check, machine->options.compact_period_ns, machine->options.compact_revisions);
     const struct check_options options = sim_check_options(world, &machine->options);

@@ -3,6 +3,7 @@
 #include "sim/base/environment.h"
 #include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
+#include "sim/disk/bandwidth.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/activity/activity.h"
@@ -214,6 +215,7 @@ static void disk_make(struct sim_machine *machine)
         machine->disk = sim_disk_new(&machine->disk_host, &machine->random_disk);
     }
     sim_disk_behave(machine->disk, &behaviour);
+    sim_disk_set_bandwidth(machine->disk, world->options.disk.bandwidth_bytes);
     sim_disk_set_log_apart(machine->disk, world->options.disk.is_log_apart);
     if (world->steps) {
         sim_steps_add_disk(machine);

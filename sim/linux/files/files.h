@@ -208,6 +208,8 @@ struct linux_handle *linux_handle_open(struct linux_kernel *kernel, const struct
 struct linux_handle *linux_handle_of(struct linux_file *file);
 /* A new file of zeros on the private volume, without a name. */
 struct linux_handle *linux_handle_anonymous(struct linux_kernel *kernel, uint64_t size);
+/* Makes the current thread wait, after its call, for the part of the range that is not in the page cache. */
+void linux_inode_fetch(const struct linux_inode *inode, uint64_t offset, uint64_t size);
 uint64_t linux_handle_size(const struct linux_handle *handle);
 /* Where a read or write starts. */
 uint64_t linux_handle_offset(const struct linux_handle *handle, bool writes, const struct linux_io *io);

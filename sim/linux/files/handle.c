@@ -8,7 +8,9 @@
  * A mapped file has a second copy, its mirror. To keep the two coherent, a read first collects the mirror's changes,
  * and a change refreshes the mirror. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/bandwidth.h"
 #include "sim/disk/strict.h"
+#include "sim/linux/control.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -67,6 +69,28 @@ uint64_t linux_handle_offset(const struct linux_handle *handle, bool writes, con
     return appends ? linux_handle_size(handle) : io->has_offset ? io->offset : handle->position;
 }
 
+/* A shared volume has no device of its own, so it uses the machine's. */
+static uint64_t occupy_device(const struct linux_inode *inode, uint64_t size)
+{
+    struct sim_disk *disk = inode->volume->kernel->options.disk;
+    if (inode->volume->disk == disk) {
+        return sim_disk_transfer(disk, inode->file, size);
+    }
+    return disk && inode->volume->share ? sim_disk_transfer(disk, 0, size) : 0;
+}
+
+void linux_inode_fetch(const struct linux_inode *inode, uint64_t offset, uint64_t size)
+{
+    struct linux_kernel *kernel = inode->volume->kernel;
+    if (!linux_kernel_is_in_call(kernel)) {
+        return;
+    }
+    uint64_t wait_ns = occupy_device(inode, sim_disk_cache_range(inode->volume->disk, inode->file, offset, size));
+    if (wait_ns > 0) {
+        linux_deschedule(kernel->scheduler.current, wait_ns);
+    }
+}
+
 /* A read from the start generates the text again. */
 static int64_t read_generated(struct linux_handle *handle, uint64_t offset, struct linux_io *io)
 {
@@ -98,6 +122,7 @@ static int64_t handle_read(struct linux_file *file, struct linux_io *io)
         enum disk_status status =
             sim_disk_read(handle->volume->disk, handle->inode->file, offset, io->bytes, io->size, &got);
         count = status == DISK_OK ? (int64_t)got : -EIO;
+        linux_inode_fetch(handle->inode, offset, got);
     } else if (handle->host_path[0] == '\0') {
         count = read_generated(handle, offset, io);
     } else {
@@ -161,6 +186,9 @@ static int64_t handle_write(struct linux_file *file, struct linux_io *io)
     sim_disk_write(disk, 0, handle->inode->file, offset, (struct base_bytes){io->bytes, io->size}, NULL, 0);
     int error = modified(handle);
     uint64_t count = error < 0 ? sim_disk_last_written_bytes(disk) : io->size;
+    if (handle->volume->share) {
+        (void)occupy_device(handle->inode, count);
+    }
     linux_mirror_refresh(handle->inode, offset, offset + count);
     handle->position = io->has_offset ? handle->position : offset + count;
     handle->owes_error = count > 0 && error == -EIO;

@@ -2,6 +2,7 @@
  * window of the arena. Writes go to both. Stores through a mapping are found by comparing the two
  * before anything reads or syncs the disk's bytes, and become ordinary unsynced writes. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/bandwidth.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -82,6 +83,7 @@ static void collect_chunk(struct linux_inode *inode, uint64_t from, size_t size)
         if (memcmp(page.data, cached + at, page.size) != 0) {
             linux_digest(inode->volume->kernel, page.data, page.size);
             sim_disk_poke(inode->volume->disk, inode->file, from + at, page);
+            (void)sim_disk_transfer(inode->volume->disk, inode->file, page.size);
             refresh_twins(inode, from + at, from + at + page.size);
             linux_times_update(inode->volume->kernel, sim_disk_attributes(inode->volume->disk, inode->file),
                                IN_MODIFY);

@@ -231,6 +231,7 @@ static int64_t map_file(struct linux_thread *thread, struct linux_handle *handle
     if (arg[1].u64 > LINUX_WINDOW_BYTES || arg[5].u64 > LINUX_WINDOW_BYTES - arg[1].u64) {
         return linux_unsupported(thread->kernel, ENOMEM, "mmap beyond the first TiB of a file");
     }
+    linux_inode_fetch(handle->inode, arg[5].u64, arg[1].u64); /* Page faults are invisible. */
     arg[4].u64 = LINUX_ARENA_FD;
     arg[5].u64 += linux_mirror_open(handle->inode);
     return map(thread);

@@ -4,6 +4,7 @@
  * once (sim_disturb). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
+#include "sim/world/data/durations.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
@@ -139,6 +140,7 @@ void sim_calm_look(struct sim_world *world)
                             .inflight_least = UINT32_MAX,
                             .is_prompt = true,
                             .sync_ns = sim_reach_longest(&disk->write) + sim_reach_longest(&disk->sync)};
+    delays.sync_ns += disk->bandwidth_bytes != 0 ? SIM_USUAL_BACKLOG_NS : 0;
     if (!is_fault_free(world, &delays)) {
         check_disturbed(world->check);
         return;

@@ -1,0 +1,12 @@
+/* A scenario's `data`: what its cluster holds at the start. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_DATA_H
+#define SIM_SCRIPT_DATA_H
+
+#include "sim/script/value.h"
+#include "sim/world/options.h"
+
+/* Reads the value on top of the stack. The options of the cluster must have been read. */
+void script_data_read(lua_State *lua, const struct script_path *path, struct sim_options *out);
+
+#endif
