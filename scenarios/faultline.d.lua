@@ -38,7 +38,8 @@
 ---@field network? faultline.network_options|fun(p: table): faultline.network_options `network = {}`: network model
 ---@field disk? faultline.disk_options|fun(p: table): faultline.disk_options `disk = {}`: disk model
 ---@field clock? faultline.clock_options|fun(p: table): faultline.clock_options `clock = {}`: clock model
----@field cpu? faultline.cpu_options|fun(p: table): faultline.cpu_options `cpu = {}`: CPU model
+---@field cpu? faultline.cpu_options|number|fun(p: table): faultline.cpu_options|number `cpu = {}`: a core's costs; or a speed, where 1 is one reference processor, which also makes the computation of real programs take time
+---@field data? faultline.size|string|fun(p: table): faultline.size|string `data = nil`: what the cluster holds at the start: a size, or a file of `etcdctl snapshot save`
 ---@field tolerance? "exceeded"|"lossy" `tolerance = nil`: "exceeded": faults exceed the cluster's tolerance, so liveness is not checked; "lossy": synced data may be lost
 ---@field strict? boolean `strict = false`: like --strict: likely mistakes are errors, and only `intends` and `tolerance` waive a check
 ---@field intends? string[] `intends = {}`: outcomes that are no mistake: "no_quorum", "refused_start", "several_clusters", "failed_requests", "idle_fault", "idle_trigger", "skipped_assertion", "ignored_option"
@@ -169,7 +170,8 @@
 
 ---@class faultline.disk_options
 ---@field write? faultline.delay `write = 0`: write latency
----@field sync? faultline.delay `sync = {0.5*ms, 3*ms}`: sync latency
+---@field sync? faultline.delay `sync = {0.5*ms, 3*ms}`: sync latency; like any delay, it may be given as {p50=, p99=}
+---@field bandwidth? faultline.size `bandwidth = nil`: bytes per second, for writes and for the first reads after a power loss; nil: unlimited
 ---@field log_apart? boolean `log_apart = false`: put the log on a separate disk that can stall independently; see commit_interval
 
 ---@class faultline.clock_options

@@ -4,7 +4,7 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(path bootstrap faults/injector prelude tape fuzz workloads measure/probes measure/leases measure/figures
+foreach(path bootstrap data faults/injector prelude tape fuzz workloads measure/probes measure/leases measure/figures
              measure/measure)
     cmake_path(GET path FILENAME name)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${path}.lua)
@@ -21,6 +21,8 @@ const unsigned char script_injector_text[] = {@injector_bytes@};
 const size_t script_injector_text_size = sizeof script_injector_text;
 const unsigned char script_bootstrap_text[] = {@bootstrap_bytes@};
 const size_t script_bootstrap_text_size = sizeof script_bootstrap_text;
+const unsigned char script_data_text[] = {@data_bytes@};
+const size_t script_data_text_size = sizeof script_data_text;
 const unsigned char script_prelude[] = {@prelude_bytes@};
 const size_t script_prelude_size = sizeof script_prelude;
 const unsigned char script_tape_text[] = {@tape_bytes@};

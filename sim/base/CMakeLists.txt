@@ -15,6 +15,7 @@ faultline_sources(sim
         nearest.c
         pcg.cpp
         preemption.c
+        private_values.c
         random.c
         tcp_congestion.c
     HEADERS

@@ -7,6 +7,7 @@ faultline_sources(sim
         client/gaps.c
         client/headers.c
         client/inheritance.c
+        client/initial_store.c
         client/keys.c
         client/lease_fields.c
         client/lease_lookups.c

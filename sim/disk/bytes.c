@@ -4,6 +4,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/posix.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -45,6 +46,7 @@ void sim_disk_bytes_hold(struct sim_disk *disk, struct disk_inode *inode, uint64
 
 void sim_disk_bytes_drop(struct sim_disk *disk, struct disk_inode *inode)
 {
+    assert(!inode->storage);
     free(inode->is_cached);
     inode->is_cached = NULL;
     inode->cold_end = 0;
@@ -89,9 +91,30 @@ uint8_t *sim_disk_byte(const struct disk_inode *inode, uint64_t offset)
     assert(offset / PIECE_BYTES < inode->piece_count);
     uint8_t **piece = &inode->pieces[offset / PIECE_BYTES];
     if (!*piece) {
-        *piece = sim_allocate(PIECE_BYTES);
+        *piece =
+            inode->storage ? inode->storage + (offset - offset % PIECE_BYTES) : sim_allocate(PIECE_BYTES);
     }
     return *piece + offset % PIECE_BYTES;
+}
+
+void sim_disk_set_storage(struct sim_disk *disk, disk_file file, uint8_t *storage)
+{
+    struct disk_inode *inode = sim_disk_inode_of(disk, file);
+    assert(inode->is_sparse);
+    assert(!storage != !inode->storage);
+    for (uint64_t slot = 0; slot < inode->piece_count; slot++) {
+        uint8_t *old = inode->pieces[slot];
+        uint64_t offset = slot * PIECE_BYTES;
+        inode->pieces[slot] = NULL;
+        if (old && offset < inode->size) {
+            uint8_t *piece = storage ? storage + offset : sim_allocate(PIECE_BYTES);
+            inode->pieces[slot] = memcpy(piece, old, disk_least(PIECE_BYTES, inode->size - offset));
+        }
+        if (storage) {
+            free(old);
+        }
+    }
+    inode->storage = storage;
 }
 
 static bool is_hole(const struct disk_inode *inode, uint64_t offset)

@@ -123,7 +123,9 @@ void sim_disk_peek(struct sim_disk *disk, disk_file file, uint64_t offset, void 
 {
     assert(offset + size <= inode_at(disk, file)->size);
     sim_disk_note_read(disk, inode_at(disk, file), offset, size);
-    sim_disk_bytes_read(inode_at(disk, file), offset, bytes, size);
+    if (bytes) {
+        sim_disk_bytes_read(inode_at(disk, file), offset, bytes, size);
+    }
 }
 
 void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struct base_bytes bytes)
@@ -151,6 +153,14 @@ void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes byte
     sim_disk_unwritten_evict(inode);
     sim_disk_space_set(disk, inode, 0, UINT64_MAX, false);
     sim_disk_file_put(disk, inode, 0, bytes.data, bytes.size);
+}
+
+void sim_disk_extend(struct sim_disk *disk, disk_file file, uint64_t size)
+{
+    struct disk_inode *inode = inode_at(disk, file);
+    assert(size >= inode->size);
+    sim_disk_file_cut(disk, inode, size);
+    sim_disk_space_set(disk, inode, 0, size, true);
 }
 
 void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name)

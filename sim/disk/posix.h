@@ -51,7 +51,7 @@ bool sim_disk_write_back(struct sim_disk *disk);
 
 /* --- without faults, latency or random draws --- */
 
-/* The range lies within the file. */
+/* The range lies within the file. If `bytes` is NULL, it only counts as read. */
 void sim_disk_peek(struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size);
 /* An unsynced write to an open file, as a store through a mapping is. */
 void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struct base_bytes bytes);
@@ -59,6 +59,11 @@ void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struc
 void sim_disk_clear(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end, bool frees);
 /* Replaces the content of an open file, durably. */
 void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes bytes);
+/* Adds zeros up to this size and reserves their space, durably. */
+void sim_disk_extend(struct sim_disk *disk, disk_file file, uint64_t size);
+/* Moves a file's bytes into `storage`, at their own offsets, and keeps them there; or with NULL, out again. It must
+ * hold zeros or those bytes, and have room for any size that the file reaches. */
+void sim_disk_set_storage(struct sim_disk *disk, disk_file file, uint8_t *storage);
 /* Gives an open file a name, durably, replacing any other file of that name. */
 void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name);
 /* Renames a name and all below it, durably. Returns false, and changes nothing, if a name would become too long. */

@@ -1,10 +1,133 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _XOPEN_SOURCE 700
 #include "sim/script/data.h"
+
+#include "sim/script/bindings/cluster.h"
+#include "sim/script/needs.h"
+#include "sim/script/taping.h"
+#include "sim/world/data/fill.h"
+#include "sim/world/data/snapshot_file.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define MIB (UINT64_C(1) << 20)
+#define ETCD_BYTES_MAX (3584 * MIB) /* The simulated kernel has no files of 4 GiB. */
+
+extern const unsigned char script_data_text[];
+extern const size_t script_data_text_size;
+
+/* sim/world/data/README.md describes these. */
+enum method { MODELLED, INSTALLED, WRITTEN };
+
+static enum method method_of(const struct sim_target *target)
+{
+    if (sim_target_can(target, SIM_CAN_MODEL)) {
+        return MODELLED;
+    }
+    bool is_etcd = sim_target_can(target, SIM_CAN_PROCESSES) && sim_target_can(target, SIM_CAN_ETCD);
+    return is_etcd && !target->deployment ? INSTALLED : WRITTEN;
+}
+
+/* A relative name is looked for beside the scenario, and then in the current folder. */
+static const struct sim_snapshot_file *open_file(lua_State *lua, const struct script_path *path,
+                                                 const char *name)
+{
+    const char *scenario = script_state_of(lua)->sources->items[0].path;
+    const char *slash = name[0] == '/' ? NULL : strrchr(scenario, '/');
+    char beside[PATH_MAX];
+    char found[PATH_MAX];
+    (void)snprintf(beside, sizeof beside, "%.*s%s", slash ? (int)(slash - scenario) + 1 : 0, scenario, name);
+    if (!realpath(beside, found) && !realpath(name, found)) {
+        script_path_error(lua, path, "%.300s: %s; expected a snapshot file, or a size such as 100*MiB", name,
+                          strerror(errno));
+    }
+
+    const char *error = NULL;
+    const struct sim_snapshot_file *file = sim_snapshot_open(found, &error);
+    if (!file) {
+        script_path_error(lua, path, "%.300s: %s", name, error);
+    }
+
+    (void)lua_pushstring(lua, found); /* A shrunk scenario may lie in another folder. */
+    script_tape_option(lua, "data");
+    lua_pop(lua, 1);
+    return file;
+}
 
 void script_data_read(lua_State *lua, const struct script_path *path, struct sim_options *out)
 {
     static const struct script_key size = {.name = "data", .type = SCRIPT_BYTES, .max = UINT64_C(1) << 40};
-    if (!lua_isnil(lua, -1)) {
-        script_read_value(lua, -1, path, &size, &out->data.size_bytes);
+    struct sim_data_options *data = &out->data;
+    if (lua_type(lua, -1) == LUA_TSTRING) {
+        data->file = open_file(lua, path, lua_tostring(lua, -1));
+        data->size_bytes = data->file->database.bytes.size;
+    } else if (!lua_isnil(lua, -1)) {
+        script_read_value(lua, -1, path, &size, &data->size_bytes);
+    }
+
+    enum method method = method_of(script_target(lua));
+    uint64_t quota_bytes = out->cluster.quota_bytes;
+    if (method == MODELLED && quota_bytes != 0 && data->size_bytes >= quota_bytes) {
+        script_path_error(lua, path,
+                          "found %" PRIu64 " MiB, expected less than cluster.quota, which is %" PRIu64 " MiB",
+                          data->size_bytes / MIB, quota_bytes / MIB);
+    }
+    if (method == INSTALLED && data->size_bytes > ETCD_BYTES_MAX) {
+        script_path_error(lua, path,
+                          "found %" PRIu64 " MiB, expected at most %" PRIu64
+                          " MiB on etcd, whose files are held in memory; the built-in core has no such limit",
+                          data->size_bytes / MIB, ETCD_BYTES_MAX / MIB);
+    }
+}
+
+static int is_filled(lua_State *lua)
+{
+    lua_pushboolean(lua, sim_fill_is_done(lua_touserdata(lua, lua_upvalueindex(1))));
+    return 1;
+}
+
+static void fill_first(lua_State *lua, struct script_run *run)
+{
+    script_need(lua, SIM_CAN_REGISTERS);
+    struct sim_fill *fill = memset(base_arena_alloc(run->arena, sizeof *fill), 0, sizeof *fill);
+    fill->world = run->world;
+
+    if (luaL_loadbufferx(lua, (const char *)script_data_text, script_data_text_size, "=data", "t") !=
+        LUA_OK) {
+        (void)lua_error(lua);
+    }
+    lua_insert(lua, -2);
+    lua_pushcfunction(lua, script_cluster_await_healthy);
+    lua_pushlightuserdata(lua, fill);
+    lua_pushcclosure(lua, is_filled, 1);
+    lua_call(lua, 3, 1);
+}
+
+void script_data_begin(lua_State *lua, struct script_run *run)
+{
+    const struct sim_options *options = sim_world_options(run->world);
+    const struct sim_snapshot_file *file = options->data.file;
+    struct check *check = sim_world_check(run->world);
+    enum method method = method_of(script_target(lua));
+    sim_private_values_use(file && method == INSTALLED ? &file->values : NULL);
+    if (file && method != INSTALLED) {
+        check_limit(
+            check, CHECK_LIMIT_NOTE, CHECK_ALL,
+            "data: only the snapshot's size is used; its keys need --server etcd, without a deployment");
+    }
+    if (options->data.size_bytes == 0 || method != WRITTEN) {
+        return;
+    }
+
+    const char *mode = run->scenario->failure_mode;
+    if (options->cluster.start_none || (mode && strcmp(mode, "bootstrap") == 0)) {
+        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "data: on this target, a cluster that the scenario bootstraps starts empty");
+    } else {
+        fill_first(lua, run);
     }
 }

@@ -3,10 +3,13 @@
 #ifndef SIM_SCRIPT_DATA_H
 #define SIM_SCRIPT_DATA_H
 
+#include "sim/script/run.h"
 #include "sim/script/value.h"
 #include "sim/world/options.h"
 
 /* Reads the value on top of the stack. The options of the cluster must have been read. */
 void script_data_read(lua_State *lua, const struct script_path *path, struct sim_options *out);
+/* Call with the scenario's function on top of the stack, which it may replace by one that first writes the data. */
+void script_data_begin(lua_State *lua, struct script_run *run);
 
 #endif

@@ -60,7 +60,8 @@ static struct sim_dist fit_lognormal(uint64_t p50_ns, uint64_t p99_ns)
             dist.b -= step;
         }
     }
-    return dist.b > 0 && p99_ns > p50_ns ? dist : (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a_ns = p50_ns};
+    return dist.b > 0 && p99_ns > p50_ns ? dist
+                                         : (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a_ns = p50_ns};
 }
 
 /* `{ p50 = 4*ms, p99 = 25*ms }` */

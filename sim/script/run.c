@@ -14,6 +14,7 @@
 #include "sim/script/catalogue/evidence.h"
 #include "sim/script/catalogue/unmask.h"
 #include "sim/script/claims.h"
+#include "sim/script/data.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/inputs.h"
@@ -695,6 +696,7 @@ static int set_up(lua_State *lua)
     if (must_declare && !run->is_trial && !sim_intends(run->world, SIM_INTENT_SKIPPED_ASSERTION)) {
         script_evaluated_begin(lua);
     }
+    script_data_begin(lua, run);
     if (is_deployment) {
         script_deployment_wrap(lua);
     }

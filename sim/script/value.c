@@ -2,6 +2,7 @@
 #include "sim/script/value.h"
 
 #include "sim/base/nearest.h"
+#include "sim/base/private_values.h"
 #include "sim/script/dist.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/text.h"
@@ -59,6 +60,10 @@ void script_describe(lua_State *lua, int index, char out[96])
         (void)snprintf(out, 96, "%s", number);
         break;
     case LUA_TSTRING:
+        if (sim_value_is_private((struct base_bytes){(const uint8_t *)lua_tostring(lua, index), lua_rawlen(lua, index)})) {
+            (void)snprintf(out, 96, SIM_PRIVATE_TEXT);
+            break;
+        }
         (void)snprintf(out, 96, "\"%.80s\"", lua_tostring(lua, index));
         break;
     default:

@@ -62,6 +62,8 @@ add_library(faultline_server STATIC
     etcd/etcd.c
     etcd/exit_messages.c
     etcd/flags.c
+    etcd/initial_data.c
+    etcd/initial_log.c
     etcd/log.c
     etcd/log_line.c
     etcd/login.c

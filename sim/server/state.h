@@ -55,6 +55,8 @@ struct server_run {
     struct server_others *others; /* NULL until there is one. */
     uint64_t observed_count;      /* Their requests that were decoded. */
     bool was_ready;               /* Any member, ever. */
+    bool has_installed_data;      /* See etcd/initial_data.h. */
+    bool has_log_without_data;
     struct server_exit_ledger exits;
     struct server_services *services; /* NULL until needed. */
     struct server_backup *backups;

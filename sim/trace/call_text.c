@@ -2,6 +2,7 @@
 #include "sim/trace/call_text.h"
 
 #include "core/wire/auth.h"
+#include "sim/base/private_values.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -65,7 +66,7 @@ static void put_operation(struct line *line, const struct kv_op *op)
     }
     if (op->kind == KV_PUT) {
         put(line, " = ");
-        put_quoted(line, op->value, VALUE_MAX);
+        put_quoted(line, sim_value_shown(op->value), VALUE_MAX);
     }
     if (op->lease != 0) {
         put(line, " lease %" PRIx64, (uint64_t)op->lease);
@@ -96,7 +97,7 @@ static void put_comparison(struct line *line, const struct kv_compare *compare)
     put_quoted(line, compare->key, KEY_MAX);
     if (compare->target == KV_COMPARE_VALUE) {
         put(line, " %s ", relations[compare->relation]);
-        put_quoted(line, compare->value, VALUE_MAX);
+        put_quoted(line, sim_value_shown(compare->value), VALUE_MAX);
     } else if (compare->target == KV_COMPARE_LEASE) {
         put(line, " has lease %s %" PRIx64, relations[compare->relation], (uint64_t)compare->number);
     } else if (compare->relation == KV_EQUAL && compare->number == 0) {
@@ -281,7 +282,7 @@ static void put_found(struct line *line, const struct wire_request *request,
         put(line, ", %" PRId64 " deleted", result->count);
     } else if (is_plain && request->op.kind == KV_RANGE && result->record_count > 0) {
         put(line, ", ");
-        put_quoted(line, result->records[0].value, VALUE_MAX);
+        put_quoted(line, sim_value_shown(result->records[0].value), VALUE_MAX);
         if (result->record_count > 1) {
             put(line, " and %" PRIu32 " more", result->record_count - 1);
         }

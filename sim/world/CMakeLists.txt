@@ -17,7 +17,10 @@ faultline_sources(sim
         client/session.c
         clock.c
         coverage.c
+        data/bolt.c
         data/durations.c
+        data/fill.c
+        data/snapshot_file.c
         date.c
         delivery.c
         deployment.c

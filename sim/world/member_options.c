@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/member_options.h"
 
+#include "sim/world/data/durations.h"
 #include "sim/world/inside.h"
 #include "sim/world/retransmission.h"
 
@@ -64,6 +65,7 @@ uint64_t sim_default_wait_ns(const struct sim_world *world)
     }
     uint64_t wait_ns =
         bootstrap_ns > WAIT_ELECTIONS * election_ns ? bootstrap_ns : WAIT_ELECTIONS * election_ns;
+    wait_ns += sim_data_allowance_ns(world);
 
     uint64_t resumed_ns = sim_retransmission_latest_ns(world);
     return resumed_ns > world->now_ns ? wait_ns + (resumed_ns - world->now_ns) : wait_ns;

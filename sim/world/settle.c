@@ -28,7 +28,7 @@ enum { SETTLE_ELECTIONS = 30, PROBE_NONE = 0, PROBE_UNDER_WAY = 1, PROBE_ANSWERE
 
 static uint64_t bound_ns(const struct sim_world *world)
 {
-    return SETTLE_ELECTIONS * sim_longest_election_ns(world);
+    return SETTLE_ELECTIONS * sim_longest_election_ns(world) + sim_data_allowance_ns(world);
 }
 
 /* Came to an end by a fault, not by a verdict of its own, and has not lost its disk. */

@@ -6,6 +6,51 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+/* One reply with a large store would be held several times over, by the server and by its client. */
+enum { PAGE_BYTES = 2 << 20, RECORD_OVERHEAD_BYTES = 32 };
+
+/* Pages are ranges between known keys. With a limit instead, server and checker would count all later keys for each. */
+static void read_page(struct check_clients *clients, const struct check_final_reader *reader, uint32_t member)
+{
+    const struct base_bytes unbounded = {.data = (const uint8_t *)"", .size = 1};
+    struct seen_page *page = &clients->final_pages[member];
+    struct wire_request read = {.kind = WIRE_KV,
+                                .op = {.kind = KV_RANGE, .key = page->first ? page->first->name : unbounded}};
+
+    struct seen_range rest = check_seen_range(clients, read.op.key, unbounded);
+    page->end = check_seen_next(&rest);
+    for (size_t size = 0; page->end && size < PAGE_BYTES; page->end = check_seen_next(&rest)) {
+        size += RECORD_OVERHEAD_BYTES + page->end->name.size + page->end->value_bytes;
+    }
+    read.op.range_end = page->end ? page->end->name : unbounded;
+
+    bool is_learner = clients->final_learners >> (member - 1) & 1; /* It serves only serializable reads. */
+    read.op.flags = (page->is_keys_only ? KV_KEYS_ONLY : 0) | (is_learner ? KV_SERIALIZABLE : 0);
+    clients->final_paging |= (uint64_t)(page->end != NULL) << (member - 1);
+    reader->send(reader->context, 0, member, &read);
+}
+
+/* After a failure, the next round asks for the same page again. */
+void check_final_next_pages(struct check_clients *clients, const struct check_final_reader *reader)
+{
+    uint64_t answered = clients->final_asked & clients->final_paging & ~reader->failed;
+    clients->final_asked = answered;
+    for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
+        uint64_t bit = UINT64_C(1) << (member - 1);
+        struct seen_page *page = &clients->final_pages[member];
+        if (!(answered & bit)) {
+            continue;
+        }
+
+        page->first = page->end;
+        if (page->first) {
+            read_page(clients, reader, member);
+        } else {
+            clients->final_paging &= ~bit;
+        }
+    }
+}
+
 static void read_member(struct check_clients *clients, const struct check_final_reader *reader,
                         uint32_t member)
 {
@@ -20,11 +65,10 @@ static void read_member(struct check_clients *clients, const struct check_final_
         }
         return;
     }
-    bool is_learner = clients->final_learners >> (member - 1) & 1; /* It serves only serializable reads. */
-    read.op.key = read.op.range_end = (struct base_bytes){.data = (const uint8_t *)"", .size = 1};
-    read.op.flags =
-        (clients->final_members >> (member - 1) & 1 ? KV_KEYS_ONLY : 0) | (is_learner ? KV_SERIALIZABLE : 0);
-    reader->send(reader->context, 0, member, &read);
+    bool is_learner = clients->final_learners >> (member - 1) & 1;
+    clients->final_pages[member].is_keys_only = clients->final_members >> (member - 1) & 1;
+    clients->final_asked |= UINT64_C(1) << (member - 1);
+    read_page(clients, reader, member);
     if (clients->grant_count > 0 && !is_learner) {
         reader->send(reader->context, 0, member, &(struct wire_request){.kind = WIRE_LEASE_LEASES});
     }
@@ -72,7 +116,7 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
         lack_final_reads(clients);
         return false;
     }
-    clients->final_members &= ~reader->failed;
+    clients->final_members &= ~(reader->failed | clients->final_paging);
     uint64_t unread = reader->members & ~clients->final_members;
     if (unread & clients->final_refusers) {
         check_clients_limit(

@@ -1,5 +1,5 @@
 /* The reads that the client-side checkers need once all faults have healed: the whole store from each member,
- * repeated while a lease is about to expire, a watch lags or members differ. */
+ * page by page, repeated while a lease is about to expire, a watch lags or members differ. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_CLIENT_FINAL_READS_H
 #define SIM_CHECK_CLIENT_FINAL_READS_H

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/operands.h"
+#include "sim/base/private_values.h"
 
 #include <inttypes.h>
 
@@ -108,7 +109,7 @@ void check_add_version(struct check_clients *clients, struct check_finding *find
     if (!version->is_absent && value->is_known) {
         size_t size = value->size < sizeof value->head ? value->size : sizeof value->head;
         check_finding_bytes(finding, check_finding_text(finding, "%svalue", prefix), CHECK_OPERAND_VALUE,
-                            (struct base_bytes){.data = value->head, .size = size});
+                            sim_value_shown((struct base_bytes){.data = value->head, .size = size}));
     }
     check_add_origin(clients, finding, cluster, key, version);
 }

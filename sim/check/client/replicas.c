@@ -85,6 +85,9 @@ static struct seen_key *next_key(const struct check_clients *clients, const stru
 void check_final_continue(struct check *check, uint64_t now, const struct check_final_reader *reader)
 {
     struct check_clients *clients = check_clients_enter(check, now);
+    if (clients) {
+        check_final_next_pages(clients, reader);
+    }
     if (!clients || !applies(clients, reader)) {
         return;
     }

@@ -343,7 +343,8 @@ static struct bounds check_count(struct reply *reply, const struct kv_op *op, in
         bounds.most += may_exist(&state);
     }
     reply->is_undecided |= bounds.least != bounds.most;
-    if (check_unobserved_in(reply->clients, op->key, op->range_end)) {
+    bool precedes_run = reads_past(reply, op) && op->revision < reply->clients->initial_revision;
+    if (precedes_run || check_unobserved_in(reply->clients, op->key, op->range_end)) {
         bounds.most = op->range_end.size > 0 ? INT64_MAX : 1;
     }
     if (count < bounds.least || count > bounds.most) {

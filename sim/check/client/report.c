@@ -1,5 +1,6 @@
 /* Violation messages of the client-side checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/private_values.h"
 #include "sim/check/client/state.h"
 #include "sim/check/utf8.h"
 
@@ -77,6 +78,9 @@ const char *check_text_key(struct check_clients *clients, struct base_bytes key)
 
 const char *check_text_value(struct check_clients *clients, const struct seen_value *value)
 {
+    if (sim_value_is_private((struct base_bytes){value->head, value->size})) {
+        return SIM_PRIVATE_TEXT;
+    }
     return quoted(clients, value->head, value->size, sizeof value->head);
 }
 
@@ -105,7 +109,7 @@ const char *check_text_witness(struct check_clients *clients, struct seen_witnes
     static const char *const sources[] = {
         [SEEN_IN_READ] = "read", [SEEN_IN_ACK] = "acknowledged write", [SEEN_IN_WATCH] = "watch"};
     if (witness.member == 0) {
-        return "the empty store";
+        return clients->initial_revision != 0 ? "the initial data" : "the empty store";
     }
     return check_text(clients, "%s's %s %s", check_text_client(clients, witness.client),
                       sources[witness.source], check_text_place(clients, witness.client, witness.member));

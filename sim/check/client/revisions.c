@@ -26,6 +26,7 @@ struct seen_cluster *check_seen_cluster(struct check_clients *clients, uint64_t 
                               .newest = 1,
                               .first = generation == generations->newest ? generations->backup_revision : 0};
     *CHECK_PUSH(clients->clusters) = cluster;
+    check_initial_apply(clients, cluster);
     return cluster;
 }
 

@@ -157,6 +157,7 @@ struct seen_key {
     uint64_t stamp;
     uint64_t forwarded_stamp; /* The last read of an observed client that started at this key. */
     bool is_written;
+    size_t value_bytes;       /* Of the largest value that it may have. */
     uint64_t unobserved_from; /* The stamp from which an unobserved client may write it; 0 if none may. */
     struct seen_intents intents;
     CHECK_LIST(struct seen_history) histories; /* By cluster slot. */
@@ -282,6 +283,18 @@ struct seen_replicas {
     bool is_answered;
 };
 
+struct seen_initial {
+    struct seen_key *key;
+    struct seen_version version;
+};
+
+/* The page of the store that the final reads last asked a member for. */
+struct seen_page {
+    const struct seen_key *first; /* NULL: from the start of the store. */
+    const struct seen_key *end;   /* NULL: to its end. */
+    bool is_keys_only;
+};
+
 enum { SEEN_TEXTS = 24, SEEN_TEXT_BYTES = 200 };
 
 struct check_clients {
@@ -293,6 +306,8 @@ struct check_clients {
     raft_term leader_term;    /* Of the latest election; 0 if no member has reported one. */
     bool has_revisions;
     struct base_map keys;
+    int64_t initial_revision; /* 0 if clusters start empty. */
+    CHECK_LIST(struct seen_initial) initial;
     CHECK_LIST(struct seen_cluster *) clusters;
     struct seen_member members[RAFT_MEMBERS_MAX + 1];
 
@@ -364,6 +379,9 @@ struct check_clients {
     uint64_t final_ns;
     uint64_t final_members; /* Those that have answered them. */
     uint64_t final_learners;
+    uint64_t final_paging; /* Those that have yet to return their last page. */
+    uint64_t final_asked;  /* Those with a page in flight. */
+    struct seen_page final_pages[RAFT_MEMBERS_MAX + 1];
     uint64_t final_refusers; /* Learners that accept no token and cannot issue one. */
     bool needs_final_round;
     struct seen_replicas replicas;
@@ -422,6 +440,13 @@ void check_inheritance_unchecked(struct check_clients *clients, struct seen_clus
 /* Before the other checkers see the reply. */
 void check_inheritance_replied(struct check_clients *clients, struct seen_cluster *cluster,
                                const struct seen_request *request, const struct wire_response *response);
+
+/* initial_store.c */
+void check_initial_apply(struct check_clients *clients, struct seen_cluster *cluster);
+
+/* final_reads.c */
+struct check_final_reader;
+void check_final_next_pages(struct check_clients *clients, const struct check_final_reader *reader);
 
 /* retention.c */
 void check_compaction_requested(struct check_clients *clients, int64_t revision);

@@ -39,6 +39,7 @@ void check_clients_free(struct check_clients *clients)
     check_permissions_free(clients->permissions);
     check_values_free(clients);
     free(clients->scopes.at);
+    free(clients->initial.at);
     free(clients->observed.at);
     free(clients->proxies.at);
     free(clients->service_calls.at);

@@ -1,5 +1,6 @@
 /* Copies of long values, so that a message can show where two of them differ. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/private_values.h"
 #include "sim/check/client/state.h"
 #include "sim/check/utf8.h"
 
@@ -51,6 +52,9 @@ const char *check_text_difference(struct check_clients *clients, const struct se
     if (!a->is_known || !b->is_known || a->digest == b->digest ||
         memcmp(a->head, b->head, sizeof a->head) != 0) {
         return "";
+    }
+    if (sim_value_is_private((struct base_bytes){a->head, a->size})) {
+        return "; the values differ";
     }
     struct base_bytes left = bytes_of(clients, a);
     struct base_bytes right = bytes_of(clients, b);

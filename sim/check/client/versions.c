@@ -83,6 +83,10 @@ static struct seen_state extrapolate(const struct check_clients *clients, const 
     struct seen_state state = {.version = check_version_absent(1, false, (struct seen_witness){0})};
     if (count > 0) {
         state.version = history_of(cluster, key)->versions.at[count - 1];
+    } else if (revision < clients->initial_revision && revision > 1) {
+        state.may_be_put = state.may_be_deleted =
+            true; /* Only the latest versions of the initial data are known. */
+        return state;
     } else if (key->stamp > cluster->base_stamp &&
                check_unobserved_from(clients, key) > cluster->base_stamp) {
         state.version.until = cluster->base; /* No request had named the key by then. */

@@ -66,6 +66,7 @@ struct linux_inode {
     uint32_t reference_count;
     uint32_t sync_error_count;
     uint64_t window;     /* Its mirror's offset in the arena; 0 if it has not been mapped. */
+    uint8_t *storage;    /* That window, while the disk keeps the bytes there; otherwise NULL. */
     bool has_stores;     /* A shared mapping is or was writable. */
     bool is_only_mapped; /* No descriptor can read it, so its stores need not be collected. */
 };
@@ -227,6 +228,8 @@ void linux_locks_release(struct linux_handle *handle, const void *owner);
 /* --- mirror.c; all but the first do nothing for a file without a mirror --- */
 
 uint64_t linux_mirror_open(struct linux_inode *inode);
+/* Gives the disk a copy of its own again, which finding stores needs. */
+void linux_mirror_separate(struct linux_inode *inode);
 /* Copies a range from the disk to the mirror. */
 void linux_mirror_refresh(struct linux_inode *inode, uint64_t from, uint64_t end);
 /* Copies what programs have stored in a range from the mirror to the disk's page cache. */

@@ -85,7 +85,8 @@ void linux_inode_fetch(const struct linux_inode *inode, uint64_t offset, uint64_
     if (!linux_kernel_is_in_call(kernel)) {
         return;
     }
-    uint64_t wait_ns = occupy_device(inode, sim_disk_cache_range(inode->volume->disk, inode->file, offset, size));
+    uint64_t wait_ns =
+        occupy_device(inode, sim_disk_cache_range(inode->volume->disk, inode->file, offset, size));
     if (wait_ns > 0) {
         linux_deschedule(kernel->scheduler.current, wait_ns);
     }

@@ -1,14 +1,19 @@
 /* Mapped files. sim_disk's memory cannot be mapped into a tracee, so a mapped file has a copy in a
  * window of the arena. Writes go to both. Stores through a mapping are found by comparing the two
- * before anything reads or syncs the disk's bytes, and become ordinary unsynced writes. */
+ * before anything reads or syncs the disk's bytes, and become ordinary unsynced writes.
+ *
+ * A large file that is only read through its mappings, as bbolt's is, needs no comparison. The disk then keeps its
+ * bytes in the window itself. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/disk/bandwidth.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
+#include <malloc.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
-enum { CHUNK_BYTES = 1 << 15 };
+enum { CHUNK_BYTES = 1 << 15, LARGE_FILE_BYTES = 4 << 20 };
 
 static void require(struct linux_inode *inode, bool is_done)
 {
@@ -28,6 +33,31 @@ static void clear(struct linux_inode *inode, uint64_t from, uint64_t end)
                              (off_t)(inode->window + from), (off_t)(end - from)) == 0);
 }
 
+static void maybe_unite(struct linux_inode *inode)
+{
+    struct sim_disk *disk = inode->volume->disk;
+    bool needs_copy = inode->has_stores || inode->is_only_mapped || inode->volume->share;
+    if (inode->storage || needs_copy || sim_disk_data_end(disk, inode->file) < LARGE_FILE_BYTES) {
+        return;
+    }
+    void *storage = mmap(NULL, LINUX_FILE_BYTES_MAX, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE,
+                         arena_fd(inode), (off_t)inode->window);
+    if (storage != MAP_FAILED) {
+        inode->storage = storage;
+        sim_disk_set_storage(disk, inode->file, storage);
+        (void)malloc_trim(0); /* The disk's pieces are too small for free to return them to the host. */
+    }
+}
+
+void linux_mirror_separate(struct linux_inode *inode)
+{
+    if (inode->storage) {
+        sim_disk_set_storage(inode->volume->disk, inode->file, NULL);
+        (void)munmap(inode->storage, LINUX_FILE_BYTES_MAX);
+        inode->storage = NULL;
+    }
+}
+
 static void refresh_own(struct linux_inode *inode, uint64_t from, uint64_t end)
 {
     if (inode->window == 0) {
@@ -35,6 +65,11 @@ static void refresh_own(struct linux_inode *inode, uint64_t from, uint64_t end)
     }
     uint8_t bytes[CHUNK_BYTES];
     uint64_t data_end = linux_min(end, sim_disk_data_end(inode->volume->disk, inode->file));
+    maybe_unite(inode);
+    if (inode->storage && from < data_end) {
+        sim_disk_peek(inode->volume->disk, inode->file, from, NULL, data_end - from);
+        from = data_end;
+    }
     for (size_t size; from < data_end; from += size) {
         size = linux_min(sizeof bytes, data_end - from);
         sim_disk_peek(inode->volume->disk, inode->file, from, bytes, size);
@@ -113,6 +148,7 @@ void linux_mirror_close(struct linux_inode *inode)
 {
     if (inode->window != 0) {
         linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
+        linux_mirror_separate(inode);
         clear(inode, 0, LINUX_WINDOW_BYTES);
     }
 }

@@ -212,6 +212,7 @@ static int allow_stores(struct linux_handle *handle)
     }
     linux_contact_file(&handle->file);
     handle->inode->has_stores = !handle->inode->is_only_mapped;
+    linux_mirror_separate(handle->inode);
     return 0;
 }
 

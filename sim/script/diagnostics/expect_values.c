@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/diagnostics/expect_values.h"
 
+#include "sim/base/private_values.h"
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/run.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -135,6 +136,11 @@ static void print_value(lua_State *lua, int index, char out[80])
         }
         break;
     case LUA_TSTRING:
+        if (sim_value_is_private(
+                (struct base_bytes){(const uint8_t *)lua_tostring(lua, index), lua_rawlen(lua, index)})) {
+            (void)snprintf(out, 80, SIM_PRIVATE_TEXT);
+            break;
+        }
         (void)snprintf(out, 80, "\"%.60s\"%s", lua_tostring(lua, index),
                        lua_rawlen(lua, index) > 60 ? "…" : "");
         break;

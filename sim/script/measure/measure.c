@@ -4,6 +4,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/inputs.h"
+#include "sim/world/data/durations.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/recovery/recovery.h"
 
@@ -50,6 +51,13 @@ static int set_measuring(lua_State *lua)
 {
     script_state_of(lua)->run->is_measuring = lua_toboolean(lua, 1);
     return 0;
+}
+
+/* native.data_allowance() */
+static int data_allowance(lua_State *lua)
+{
+    script_push_ns(lua, sim_data_allowance_ns(script_state_of(lua)->run->world));
+    return 1;
 }
 
 /* native.conditions(): the period of recovery, the members that take clients' requests, whether the network is
@@ -174,6 +182,7 @@ int script_measure_load(lua_State *lua)
 {
     static const luaL_Reg natives[] = {{"conditions", conditions},
                                        {"count_injector", script_call_count_injector},
+                                       {"data_allowance", data_allowance},
                                        {"decide", decide},
                                        {"disable_retries", disable_retries},
                                        {"fault_spans", fault_spans},

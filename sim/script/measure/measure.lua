@@ -83,7 +83,7 @@ end
 ---@type fun(probe: faultline.probe, members: faultline.member[], failed: number, repaired: number): faultline.recovery
 local function await_recovery(probe, members, failed, repaired)
   local period = native.conditions()
-  local deadline = repaired + PATIENCE * probe.unit + math.min(repaired - failed, BACKOFF_MAX)
+  local deadline = repaired + PATIENCE * probe.unit + math.min(repaired - failed, BACKOFF_MAX) + native.data_allowance()
   while true do
     local recovery = native.recovery(bits_of(members), failed, repaired)
     local awaited = recovery.unrecovered & live_bits(members)

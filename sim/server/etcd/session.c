@@ -218,8 +218,15 @@ static void on_call_finished(struct etcd_receiver *receiver, int code, const cha
     } else if (call->disarm != DISARM_NONE) {
         continue_disarm(call, &response);
     } else {
-        etcd_plain_urls(receiver->session->member->world, &response, &receiver->session->arena);
+        struct base_arena *arena = &receiver->session->arena;
+        etcd_plain_urls(receiver->session->member->world, &response, arena);
+        if (call->kind != WIRE_BACKUP) { /* Decoding has copied it. */
+            base_buffer_release(&call->reply);
+        }
         finish(call, &response);
+        if (bytes.size > 1 << 20) { /* The final reads would leave two copies of the store for each member. */
+            base_arena_release(arena);
+        }
     }
 }
 

@@ -10,6 +10,8 @@ enum {
     INDEX_BYTES_PER_SECOND = 500 << 20, /* etcd rebuilds its index of keys from the whole database. */
     TCP_WINDOW_BYTES = 1 << 20,         /* As for real servers, whose socket buffers have this size. */
     DEFRAGMENT_STEP_BYTES = 64 * 1024,  /* See core/member/database.c. */
+    ALLOWED_TRANSFERS =
+        4, /* A cold start, a snapshot, and a second one if the log has moved on; and a margin. */
     LONG_BACKLOG_NS = 100000000,
 };
 
@@ -26,7 +28,7 @@ uint64_t sim_data_modelled_bytes(const struct sim_world *world)
 static uint64_t indexing_ns(const struct sim_machine *machine)
 {
     uint32_t speed = machine->world->options.cpu.speed_thousandths;
-    uint64_t usual_ns = sim_transfer_ns(sim_data_modelled_bytes(machine->world), INDEX_BYTES_PER_SECOND);
+    uint64_t usual_ns = sim_transfer_ns(machine->world->options.data.size_bytes, INDEX_BYTES_PER_SECOND);
     return usual_ns / (speed != 0 ? speed : SIM_USUAL_PACE) * machine->slow_thousandths;
 }
 
@@ -66,7 +68,8 @@ void sim_data_wait(struct sim_machine *machine, uint64_t duration_ns)
     if (machine->as_member.stalled_until_ns == 0) {
         machine->as_member.stalled_local_ns = sim_machine_now(machine);
     }
-    machine->as_member.stalled_until_ns = greater(machine->as_member.stalled_until_ns, machine->busy_until_ns);
+    machine->as_member.stalled_until_ns =
+        greater(machine->as_member.stalled_until_ns, machine->busy_until_ns);
 }
 
 void sim_data_note_read(struct sim_machine *machine, disk_file file, uint64_t offset, uint64_t size_bytes)
@@ -95,26 +98,43 @@ uint64_t sim_data_apply_ns(const struct sim_machine *machine)
 
 /* --- from the leader to a follower --- */
 
-static void begin_transfer(const struct sim_machine *from, struct sim_machine *to, raft_term term)
+/* The follower writes while it receives, so the slowest of window, link and disk decides. */
+static uint64_t transfer_ns(const struct sim_machine *from, const struct sim_machine *to)
 {
     const struct sim_world *world = from->world;
     const struct sim_link_options *there = sim_options_of(world, &from->out[to->number]);
     const struct sim_link_options *back = sim_options_of(world, &to->out[from->number]);
-    uint64_t size_bytes = sim_data_modelled_bytes(world);
+    uint64_t size_bytes = world->options.data.size_bytes;
     assert(size_bytes > 0);
 
-    /* The follower writes while it receives, so the slowest of window, link and disk decides. */
-    uint64_t round_ns = sim_dist_at(&there->latency, UINT64_MAX / 2) + sim_dist_at(&back->latency, UINT64_MAX / 2);
+    uint64_t round_ns =
+        sim_dist_at(&there->latency, UINT64_MAX / 2) + sim_dist_at(&back->latency, UINT64_MAX / 2);
     uint64_t duration_ns = size_bytes / TCP_WINDOW_BYTES * round_ns;
     duration_ns = greater(duration_ns, sim_transfer_ns(size_bytes, there->bandwidth_bytes));
     duration_ns = greater(duration_ns, sim_transfer_ns(size_bytes, world->options.disk.bandwidth_bytes));
+    return duration_ns + indexing_ns(to);
+}
 
+uint64_t sim_data_allowance_ns(const struct sim_world *world)
+{
+    uint64_t longest_ns = 0;
+    for (uint32_t from = 1; world->options.data.size_bytes > 0 && from <= world->member_count; from++) {
+        for (uint32_t to = 1; to <= world->member_count; to++) {
+            longest_ns = greater(longest_ns, transfer_ns(world->machines[from], world->machines[to]));
+        }
+    }
+    return ALLOWED_TRANSFERS * longest_ns;
+}
+
+static void begin_transfer(const struct sim_machine *from, struct sim_machine *to, raft_term term)
+{
     to->as_member.data_term = term;
-    to->as_member.data_arrival_ns = world->now_ns + duration_ns + indexing_ns(to);
+    to->as_member.data_arrival_ns = to->world->now_ns + transfer_ns(from, to);
     sim_disturb(to, to->as_member.data_arrival_ns);
 }
 
-bool sim_data_admit(const struct sim_machine *from, struct sim_machine *to, const struct raft_message *message)
+bool sim_data_admit(const struct sim_machine *from, struct sim_machine *to,
+                    const struct raft_message *message)
 {
     struct sim_member_state *member = &to->as_member;
     if (sim_data_modelled_bytes(from->world) == 0 || !to->is_alive) {
@@ -142,5 +162,6 @@ bool sim_data_is_busy(const struct sim_machine *machine)
 {
     bool is_loading = sim_data_modelled_bytes(machine->world) > 0 &&
                       machine->busy_until_ns > machine->world->now_ns + LONG_BACKLOG_NS;
-    return is_loading || sim_data_is_arriving(machine) || sim_disk_backlog_ns(machine->disk) > LONG_BACKLOG_NS;
+    return is_loading || sim_data_is_arriving(machine) ||
+           sim_disk_backlog_ns(machine->disk) > LONG_BACKLOG_NS;
 }

@@ -15,6 +15,9 @@ enum { SIM_USUAL_BACKLOG_NS = 500000 };
 /* 0 on a target that really stores the data. */
 uint64_t sim_data_modelled_bytes(const struct sim_world *world);
 
+/* What default deadlines add for moving the data, on any target. */
+uint64_t sim_data_allowance_ns(const struct sim_world *world);
+
 /* Call before a member starts. Returns how long it then needs to load the data. */
 uint64_t sim_data_prepare_start(struct sim_machine *machine);
 /* The member takes no step for so long. */
@@ -25,7 +28,8 @@ void sim_data_note_write(struct sim_machine *machine);
 uint64_t sim_data_apply_ns(const struct sim_machine *machine);
 
 /* May begin a transfer. Returns false for entries that must wait for its end; the leader sends them again. */
-bool sim_data_admit(const struct sim_machine *from, struct sim_machine *to, const struct raft_message *message);
+bool sim_data_admit(const struct sim_machine *from, struct sim_machine *to,
+                    const struct raft_message *message);
 bool sim_data_is_arriving(const struct sim_machine *machine);
 /* Whether a member of any target is loading, receiving or writing much data. */
 bool sim_data_is_busy(const struct sim_machine *machine);

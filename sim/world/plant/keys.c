@@ -6,6 +6,7 @@
 #include "sim/world/plant/state.h"
 
 #include "core/base/hash.h"
+#include "sim/base/private_values.h"
 #include "sim/check/utf8.h"
 #include "sim/world/evidence/served.h"
 
@@ -162,7 +163,8 @@ static void describe(struct plant *plant, const struct plant_request *request, c
     char key[4 * SHOWN_BYTES];
     char value[4 * SHOWN_BYTES];
     (void)check_utf8_print(key, SHOWN_BYTES, record->key.data, record->key.size);
-    (void)check_utf8_print(value, SHOWN_BYTES, record->value.data, record->value.size);
+    struct base_bytes shown = sim_value_shown(record->value);
+    (void)check_utf8_print(value, SHOWN_BYTES, shown.data, shown.size);
     plant_describe(plant, request->member, "%s the acknowledged put of \"%s\" = \"%s\"", what, key, value);
 }
 

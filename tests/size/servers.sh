@@ -1,0 +1,41 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# servers.sh PROGRAM COMPILER: disk bandwidth and `data` on etcd and on a driver.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+cp "$here/snapshot.lua" "$root/tests/server/drivers/memory_driver.lua" .
+
+test_case "work takes the matching time"
+on_etcd 0 held run "$here/durations.lua" --seeds 1 --jobs 1
+
+test_case "the final reads reach the last page"
+on_etcd 1 'faultline-data-00001270' run "$here/pages.lua" --seeds 1 --program dd
+
+test_case "a driver's data is written first"
+"$2" -o echo "$root/tests/server/drivers/echo.c"
+ends 0 run "$here/written.lua" --seeds 1 --server memory_driver.lua
+
+test_case "a cluster continues from a snapshot"
+on_etcd 0 held replay "$here/save.lua" --seed 1 --disks disks
+cp "$(find disks -name snapshot.db)" original.db
+cp original.db snapshot.db
+on_etcd 0 held run snapshot.lua --scenario contents --seeds 1
+gives 0 "only the snapshot's size" run snapshot.lua --scenario size --seeds 1
+
+test_case "its keys are checked, and its values are never shown"
+mkdir reports
+on_etcd 1 'found value = <private>' run snapshot.lua --scenario comparison --seeds 1 --db reports/1.db --html reports/1.html
+mv out reports/1.txt
+on_etcd 1 'key50.*<private>' run snapshot.lua --scenario corruption --seeds 1 --program dd --db reports/2.db
+mv out reports/2.txt
+on_etcd 1 '<private>' replay snapshot.lua --scenario comparison --seed 1 -v --trace reports/trace
+if grep -rl SECRET out reports; then fail "a value was shown"; fi
+cmp original.db snapshot.db || fail "the snapshot has changed"
+
+test_case "damaged snapshots"
+head -c -32 original.db >snapshot.db
+on_etcd 2 'snapshot.db: found a database without a checksum' run snapshot.lua
+head -c -1 original.db >snapshot.db
+on_etcd 2 'snapshot.db: the snapshot is damaged' run snapshot.lua
+finish
