@@ -35,6 +35,7 @@
 ---@field seeds? integer `seeds = 100`: default number of seeds
 ---@field seeds_per_boot? integer `seeds_per_boot = 1`: so many consecutive seeds are one run until c:end_boot(); a server then boots once for them
 ---@field cluster? faultline.cluster_options|fun(p: table): faultline.cluster_options `cluster = {}`: cluster options, or a function that returns them
+---@field sites? table<string, integer> `sites = nil`: the number of members in each site: { east = 2, west = 1 }
 ---@field network? faultline.network_options|fun(p: table): faultline.network_options `network = {}`: network model
 ---@field disk? faultline.disk_options|fun(p: table): faultline.disk_options `disk = {}`: disk model
 ---@field clock? faultline.clock_options|fun(p: table): faultline.clock_options `clock = {}`: clock model
@@ -48,7 +49,7 @@
 ---@field shows? string[] `shows = {}`: checkers expected to report a violation; the campaign fails if no run does
 ---@field needs? string[] `needs = {}`: required capabilities, as in offers(); otherwise the scenario does not apply
 ---@field measures? table<string, string[]> `measures = {}`: metrics to report for each claim
----@field failure_mode? "follower"|"leader"|"majority"|"partition"|"bootstrap" `failure_mode = nil`: the section of the report that shows the figures and pictures of its c:measure_failure
+---@field failure_mode? "follower"|"leader"|"majority"|"partition"|"bootstrap"|"site"|"replacement"|"none" `failure_mode = nil`: the section of the report that shows the figures and pictures of its c:measure_failure
 ---@field note? string|table<string, string> `note = nil`: caveat to report with the claims
 ---@field expect? faultline.expect_options[] `expect = {}`: bounds on metrics across all seeds: {{stat=, of=, …}}
 ---@field limit? faultline.duration `limit = 24*hour`: maximum simulated time
@@ -63,7 +64,7 @@
 ---@class faultline.figure_options
 ---@field name? string `name = nil`: file name suffix
 ---@field kind? "cdf"|"line" `kind = "line"`: line: a statistic along a grid axis; cdf: a metric's distribution
----@field x? string `x = "name"`: grid axis (line) or metric (cdf)
+---@field x? string `x = "name"`: grid axis (line) or metric (cdf); with a statistic, as in y, each point of the grid is one mark
 ---@field y? string `y = "p99 of name"`: statistic to plot; a bare metric means its median
 ---@field by? string `by = nil`: grid axis that labels the curves
 ---@field by_label? string `by_label = nil`: legend title; nil: the axis name
@@ -157,6 +158,7 @@
 
 ---@class faultline.network_options
 ---@field latency? faultline.delay `latency = {0.5*ms, 2*ms}`: one-way delay
+---@field rtt? faultline.duration|table<string, faultline.duration> `rtt = nil`: round trips, fixed for the whole run: { within=, between=, ["east-west"]= }
 ---@field loss? faultline.fraction `loss = 0`: fraction of datagrams lost; a loss delays a stream by 200 ms
 ---@field duplicate? faultline.fraction `duplicate = 0`: fraction of datagrams duplicated
 ---@field reorder? faultline.fraction `reorder = 0`: fraction of datagrams that may be reordered
@@ -212,6 +214,7 @@
 ---@field value? faultline.size `value = 64`: value size
 ---@field serializable? boolean `serializable = false`: read locally, without a quorum
 ---@field pinned? boolean `pinned = false`: client i uses only endpoint i
+---@field site? string `site = nil`: where its clients are
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
@@ -309,6 +312,7 @@
 
 ---@class faultline.client_options
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use, round-robin; nil: all. With --server etcd, "m1:23790" or "a1:23790" is a proxy on that machine
+---@field site? string `site = nil`: where it is; nil: beside its only endpoint, or else beside each member in turn
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field keepalive? faultline.keepalive_options `keepalive = nil`: {every=, timeout=, idle=, least=}: pings that detect dead connections; nil: off
 ---@field reconnect? faultline.duration `reconnect = 120*s`: maximum reconnect backoff; it starts at 1 s and grows by 1.6
@@ -720,6 +724,7 @@ function cluster:cost() end
 ---@class faultline.member
 ---@field id integer numeric identifier
 ---@field name string? name, such as "m1"
+---@field site string? the name of its site; nil without sites
 ---@field member_id string? member id in hex; nil until assigned
 ---@field cluster_id string? cluster id in hex; nil until assigned
 ---@field role string? "leader" "follower" "candidate" "pre-candidate" "learner" "down"
@@ -1352,6 +1357,10 @@ function choose_evenly(name, list) end
 ---`shuffle(list)`: shuffle the list in place and return it
 ---@return any[]
 function shuffle(list) end
+
+---`cluster_description()`: return the table of --cluster, or nil
+---@return table?
+function cluster_description() end
 
 ---`deployment()`: if services of a Compose file or pods are the members, return {members=, election=, heartbeat=, pre_vote=, has_pods=} as they run; otherwise nil
 function deployment() end

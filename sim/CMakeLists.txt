@@ -5,7 +5,7 @@
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
 foreach(path bootstrap data faults/injector prelude tape fuzz workloads measure/probes measure/leases measure/figures
-             measure/measure)
+             measure/applications measure/measure description/metrics)
     cmake_path(GET path FILENAME name)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${path}.lua)
     file(READ script/${path}.lua hex HEX)
@@ -14,6 +14,7 @@ endforeach()
 file(CONFIGURE OUTPUT ${script_prelude} @ONLY CONTENT [=[
 #include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/server_boot.h"
+#include "sim/script/description/description.h"
 #include "sim/script/faults/injector.h"
 #include "sim/script/measure/measure.h"
 #include "sim/script/prelude.h"
@@ -36,8 +37,11 @@ const size_t script_measure_text_size = sizeof script_measure_text;
 static const unsigned char probes[] = {@probes_bytes@};
 static const unsigned char leases[] = {@leases_bytes@};
 static const unsigned char figures[] = {@figures_bytes@};
+static const unsigned char applications[] = {@applications_bytes@};
+static const unsigned char metrics[] = {@metrics_bytes@};
+const struct base_bytes script_metrics_module = {metrics, sizeof metrics};
 const struct base_bytes script_measure_modules[] = {{probes, sizeof probes}, {leases, sizeof leases},
-    {figures, sizeof figures}, {script_measure_text, sizeof script_measure_text}};
+    {figures, sizeof figures}, {applications, sizeof applications}, {script_measure_text, sizeof script_measure_text}};
 ]=])
 
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)

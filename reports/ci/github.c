@@ -110,11 +110,14 @@ static void put_timeline(const struct campaign *campaign, const struct campaign_
     free(timeline);
 }
 
-static void put_table_row(const struct campaign_row *row, size_t column_count, FILE *out)
+static void put_table_row(const struct campaign_row *row, const bool *has_column, FILE *out)
 {
     fputs(row->is_indented ? "| &emsp;" : "| ", out);
     report_text_markdown(out, row->title);
-    for (size_t column = 0; column < column_count; column++) {
+    for (size_t column = 0; column < CAMPAIGN_COLUMN_COUNT; column++) {
+        if (!has_column[column]) {
+            continue;
+        }
         const char *emphasis = row->cells[column].is_bad ? "**" : "";
         fprintf(out, " | %s%s%s", emphasis, row->cells[column].text, emphasis);
     }
@@ -128,16 +131,18 @@ static void put_table(const struct campaign *campaign, FILE *out)
     report_text_markdown(out, table.caption);
 
     fputs("\n\n| failure |", out);
-    for (size_t column = 0; column < table.column_count; column++) {
-        fprintf(out, " %s %s |", campaign_column_heads[column][0], campaign_column_heads[column][1]);
+    for (size_t column = 0; column < CAMPAIGN_COLUMN_COUNT; column++) {
+        if (table.has_column[column]) {
+            fprintf(out, " %s %s |", campaign_column_heads[column][0], campaign_column_heads[column][1]);
+        }
     }
-    fputs("\n|", out);
-    for (size_t column = 0; column <= table.column_count; column++) {
-        fputs("---|", out);
+    fputs("\n|---|", out);
+    for (size_t column = 0; column < CAMPAIGN_COLUMN_COUNT; column++) {
+        fputs(table.has_column[column] ? "---|" : "", out);
     }
     fputc('\n', out);
     for (size_t i = 0; i < table.row_count; i++) {
-        put_table_row(&table.rows[i], table.column_count, out);
+        put_table_row(&table.rows[i], table.has_column, out);
     }
 
     fputc('\n', out);

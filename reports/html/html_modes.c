@@ -8,7 +8,7 @@
 #include "sim/campaign/modes/table.h"
 
 /* A narrow screen has no room for the head, so each cell carries its own label. */
-static void write_row(const struct campaign *campaign, const struct campaign_row *row, size_t column_count,
+static void write_row(const struct campaign *campaign, const struct campaign_row *row, const bool *has_column,
                       FILE *out)
 {
     if (row->is_indented) {
@@ -20,7 +20,10 @@ static void write_row(const struct campaign *campaign, const struct campaign_row
     report_text_escape(out, row->title);
     fputs("</a></th>", out);
 
-    for (size_t column = 0; column < column_count; column++) {
+    for (size_t column = 0; column < CAMPAIGN_COLUMN_COUNT; column++) {
+        if (!has_column[column]) {
+            continue;
+        }
         fprintf(out, "<td%s data-label=\"%s %s\">%s</td>", row->cells[column].is_bad ? " class=\"bad\"" : "",
                 campaign_column_heads[column][0], campaign_column_heads[column][1], row->cells[column].text);
     }
@@ -35,13 +38,16 @@ void report_html_table(const struct campaign *campaign, FILE *out)
     report_text_escape(out, table.caption);
 
     fputs("</caption>\n<thead><tr><th scope=\"col\">failure</th>", out);
-    for (size_t column = 0; column < table.column_count; column++) {
+    for (size_t column = 0; column < CAMPAIGN_COLUMN_COUNT; column++) {
+        if (!table.has_column[column]) {
+            continue;
+        }
         fprintf(out, "<th scope=\"col\">%s %s</th>", campaign_column_heads[column][0],
                 campaign_column_heads[column][1]);
     }
     fputs("</tr></thead><tbody>\n", out);
     for (size_t i = 0; i < table.row_count; i++) {
-        write_row(campaign, &table.rows[i], table.column_count, out);
+        write_row(campaign, &table.rows[i], table.has_column, out);
     }
     fputs("</tbody></table>\n", out);
 

@@ -188,6 +188,13 @@ static const char *split(const char *y, char stat[NAME_MAX_BYTES])
     return of ? of + 4 : y;
 }
 
+static double statistic_of(const struct campaign_tally *tally, const char *text)
+{
+    char stat[NAME_MAX_BYTES];
+    const char *of = split(text, stat);
+    return campaign_expect_found(tally, &(struct script_expect){.stat = stat, .of = of});
+}
+
 /* The same values in all lists but one. */
 static bool is_beside(const struct script_scenario *a, const struct script_scenario *b, uint32_t along)
 {
@@ -233,12 +240,13 @@ static size_t put_points(struct report_drawing *plot, size_t from, uint32_t alon
     size_t count = 0;
     for (size_t i = from; i < experiment->count; i++) {
         const struct campaign_tally *tally = &experiment->tallies[i];
-        double x = place_of(tally->scenario, along);
+        bool is_on_axis = along < tally->scenario->axis_count;
+        double x = is_on_axis ? place_of(tally->scenario, along) : statistic_of(tally, plot->figure->x);
         if (!is_beside(tally->scenario, experiment->tallies[from].scenario, along) ||
             !is_drawn(plot, tally->scenario)) {
             continue;
         }
-        double y = campaign_expect_found(tally, &(struct script_expect){.stat = stat, .of = of});
+        double y = statistic_of(tally, plot->figure->y);
         if (!wants_published && put_row(plot, x, y)) {
             put_ends(plot, tally, stat, of);
             count++;
@@ -333,7 +341,8 @@ bool report_plot(const struct report_experiment *experiment, const struct script
     plot.x = report_axis_new('x', figure->x, figure->x_label, figure->x_unit, figure->is_log_x);
     plot.y =
         report_axis_new('y', is_cdf ? "share" : figure->y, figure->y_label, figure->y_unit, figure->is_log_y);
-    plot.x.list = is_cdf ? NULL : &whole->axes[campaign_grid_axis(whole, figure->x)];
+    uint32_t along = campaign_grid_axis(whole, figure->x);
+    plot.x.list = is_cdf || along == whole->axis_count ? NULL : &whole->axes[along];
     fputs("set encoding utf8\n", out);
     for (size_t i = 0; i < experiment->count; i++) {
         if (!is_drawn(&plot, experiment->tallies[i].scenario)) {

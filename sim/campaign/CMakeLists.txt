@@ -27,6 +27,7 @@ faultline_sources(sim
         limits.c
         look.c
         memory.c
+        modes/described.c
         modes/figures.c
         modes/measured.c
         modes/modes.c

@@ -5,6 +5,7 @@
 #include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/modes/print.h"
 
@@ -254,7 +255,8 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
         if (verdict == CAMPAIGN_VERDICT_NOT_FIT) {
             continue; /* The summary counts them. */
         }
-        if (tally->scenario->failure_mode && !tally->scenario->exhaust && campaign_demand_count(tally) == 0) {
+        bool has_more = campaign_demand_count(tally) > 0 && !campaign_is_described(tally);
+        if (tally->scenario->failure_mode && !tally->scenario->exhaust && !has_more) {
             continue; /* The table has them. */
         }
         if (!has_head) {

@@ -9,6 +9,7 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/stuck.h"
@@ -508,7 +509,7 @@ int campaign_exit_status(const struct campaign *campaign)
         is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally) ||
                       exhaust_is_all_cut_short(tally);
     }
-    is_violated = is_violated || campaign_changes_status(campaign->changes) == 1;
+    is_violated = is_violated || campaign_changes_status(campaign->changes) == 1 || campaign_lacks_timeouts(campaign);
     is_unjudged = is_unjudged || campaign_changes_status(campaign->changes) == 3;
     /* Nothing is no proof of anything. */
     bool is_empty_shard = campaign->options->plan.shard_count > 1 && campaign->plan.unit_count > 0 &&

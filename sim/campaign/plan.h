@@ -70,6 +70,7 @@ struct campaign_plan_options {
     const char *strict;        /* "" with --strict, else NULL. It takes effect through `target`. */
     const char *more_tags[15]; /* Alternatives to `tag`; the list ends with NULL, unless it is full. */
     const char *native;        /* "" with --native, and otherwise NULL. */
+    const char *cluster;       /* The argument of --cluster, or NULL. It takes effect through `target`. */
 };
 
 /* One scenario and its seeds, both ends included. */

@@ -4,6 +4,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/measured.h"
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/command_line.h"
@@ -558,6 +559,7 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (campaign->options && campaign_plan_is_native(&campaign->options->plan)) {
         fputs("native runs: real processes in real time, so a seed does not repeat\n", out);
     }
+    campaign_print_timeouts(out, campaign);
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
             campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign - known);
     if (known > 0) {

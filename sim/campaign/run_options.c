@@ -7,6 +7,7 @@
 #define FIELD(name) offsetof(struct campaign_plan_options, name)
 
 const struct campaign_run_option campaign_run_options[] = {
+    {"--cluster", CAMPAIGN_OPTION_TRUSTED, FIELD(cluster), 1},
     {"--core", CAMPAIGN_OPTION_PROGRAM, FIELD(core), 1},
     {"--core-options", CAMPAIGN_OPTION_TEXT, FIELD(core_options), 1},
     {"--checks", CAMPAIGN_OPTION_TEXT, FIELD(checks), 1},

@@ -12,6 +12,7 @@ set(embedded_files
     sim/cmd/init/github-pull-request.yml
     sim/cmd/init/gitlab-pull-request.yml
     sim/cmd/init/luarc.json
+    sim/cmd/init/cluster.lua
     sim/cmd/init/server.lua
     sim/cmd/new/README
     sim/cmd/new/first.lua

@@ -52,6 +52,7 @@ static const struct {
     {"--core-file", ROLE_DUMP, SIM_FORMAT_CORE, NULL},
     {"--disks", ROLE_DUMP, 0, NULL},
     {"--against", ROLE_BASELINE, 0, NULL},
+    {"--cluster", ROLE_INPUT, 0, NULL},
     {"--compare", ROLE_INPUT, 0, NULL},
     {"--costs", ROLE_INPUT, 0, NULL},
     {"--known", ROLE_INPUT, 0, NULL},

@@ -164,6 +164,22 @@ static void warn_of_missing_driver(const char *folder, const char *server)
     }
 }
 
+/* A project may have a file of this name already, which then stays. */
+static bool offer_description(const struct init *init, const char *folder)
+{
+    static const struct file file = {.from = "init/cluster.lua", .to = "cluster.lua"};
+    char path[PATH_BYTES_MAX];
+    (void)snprintf(path, sizeof path, "%s/%s", folder, file.to);
+    if (access(path, F_OK) == 0) {
+        return true;
+    }
+    if (!write_file(init, folder, &file)) {
+        return false;
+    }
+    printf("%s  describes your cluster, for run --cluster\n", path);
+    return true;
+}
+
 static int begin(const struct init *init, const char *folder)
 {
     const struct file files[FILES] = {
@@ -188,6 +204,9 @@ static int begin(const struct init *init, const char *folder)
     fputs(" run ", stdout);
     campaign_print_path(stdout, folder);
     printf("/scenarios%s%s\n", init->server ? " --server " : "", init->server ? init->server : "");
+    if (!offer_description(init, folder)) {
+        return CMD_WRONG;
+    }
     printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
     printf("%s/%s  runs the scenarios in CI%s\n", folder, files[3].to, url_reminder());
     if (init->server) {

@@ -77,6 +77,8 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \
     CMD_PLAN_SERVER,                                                                                         \
+        {"--cluster", "FILE", "a description of your cluster: its sites, disks, data, load and objectives",  \
+         cmd_plan_set_cluster, "one file"},                                                                  \
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
          cmd_plan_set_checks, "one comma-separated list"},                                                   \
         {"--strict", NULL, "make likely mistakes errors, and infer no waiver", cmd_plan_set_strict, NULL},   \
@@ -121,6 +123,7 @@ bool cmd_plan_set_param(void *target, const char *value);
 bool cmd_plan_set_seed(void *target, const char *value);
 bool cmd_plan_set_seeds(void *target, const char *value);
 bool cmd_plan_set_checks(void *target, const char *value);
+bool cmd_plan_set_cluster(void *target, const char *value);
 bool cmd_plan_set_strict(void *target, const char *value);
 bool cmd_plan_set_native(void *target, const char *value);
 bool cmd_plan_set_known(void *target, const char *value);

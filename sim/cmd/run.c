@@ -157,10 +157,19 @@ static void on_progress(void *context, const struct campaign *campaign)
     campaign_progress_show(&run->progress, campaign);
 }
 
+static bool has_default_scenarios(const struct run *run)
+{
+    return run->command->folder || run->plan.options.cluster;
+}
+
 /* Defaults, and what follows from what was said. */
 static const char *default_scenarios(const struct run *run)
 {
     const char *server = run->plan.options.server;
+    if (!run->command->folder) {
+        bool is_sweep = run->command->kind == CAMPAIGN_EXPERIMENTS;
+        return cmd_find_scenarios(is_sweep ? "servers/claims/timeouts.lua" : "servers/claims/modes.lua");
+    }
     if (!server) {
         return cmd_find_scenarios(run->command->folder);
     }
@@ -334,7 +343,7 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
         run->resumes = false;
         return true;
     }
-    if (run->may_start && arguments->word_count == 0 && command->folder) {
+    if (run->may_start && arguments->word_count == 0 && has_default_scenarios(run)) {
         arguments->words[arguments->word_count++] = default_scenarios(run);
     }
     run->campaign.plan = run->plan.options;
@@ -391,6 +400,9 @@ static int campaign_command(int argc, char **argv, const struct command *command
     int status = CMD_WRONG;
     bool is_read = cmd_usage_read(&arguments, argc, argv, NULL);
     cmd_find_words(&arguments);
+    if (arguments.word_count == 0 && run->plan.options.cluster && !command->folder) {
+        run->printer.is_brief |= command->kind == CAMPAIGN_SCENARIOS;
+    }
     if (is_read && command->adds_faults) {
         cmd_plan_default_faults(&run->plan, arguments.words, arguments.word_count);
     }
@@ -399,7 +411,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
         (!run->resumes || (take_asked(run, &arguments) && cmd_plan_find_shard(&run->plan, command->name)));
     if (!is_planned) {
         status = cmd_usage_status(&arguments);
-    } else if (arguments.word_count == 0 && !command->folder) {
+    } else if (arguments.word_count == 0 && !has_default_scenarios(run)) {
         fprintf(stderr, "faultline %s: found no PATH, expected scenario files or folders\n", command->name);
     } else {
         if (arguments.word_count == 0) {

@@ -272,8 +272,7 @@ static bool open_target(struct cmd_plan *plan, const char *command)
         fprintf(stderr, "faultline %s: found --core and --server, expected one system under test\n", command);
         return false;
     }
-    if (!options->server && (options->server_binaries[0] || options->server_args || options->server_build ||
-                             options->server_config)) {
+    if (!options->server && (options->server_binaries[0] || options->server_args || options->server_build)) {
         fprintf(stderr, "faultline %s: found a --server-… option without --server; add --server etcd\n",
                 command);
         return false;
@@ -429,18 +428,55 @@ bool cmd_plan_set_strict(void *target, const char *value)
     return true;
 }
 
+bool cmd_plan_set_cluster(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--cluster"), &plan->options, value);
+}
+
+static bool configure_core(struct cmd_plan *plan, const char *command)
+{
+    static struct server_core_config config; /* Lives as long as the target. */
+    char error[SERVER_ERROR_MAX];
+    if (!server_configure_core(plan->options.server_config, &config, error)) {
+        fprintf(stderr, "faultline %s: %s\n", command, error);
+        return false;
+    }
+    if (config.unapplied[0] != '\0') {
+        fprintf(stderr,
+                "faultline %s: warning: %s: a core does not apply %s; only --server etcd applies and "
+                "validates them\n",
+                command, plan->options.server_config, config.unapplied);
+    }
+    if (config.invalid[0] != '\0') {
+        fprintf(stderr, "faultline %s: warning: %s: etcd would refuse the value of %s\n", command,
+                plan->options.server_config, config.invalid);
+    }
+
+    plan->checked_target = *sim_target_or_default(plan->options.target);
+    plan->checked_target.cluster_defaults = config.options;
+    plan->checked_target.configured_members = config.members;
+    plan->options.target = &plan->checked_target;
+    return true;
+}
+
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
     if (!open_target(plan, command)) {
+        return false;
+    }
+    if (plan->options.server_config && !plan->options.server && !configure_core(plan, command)) {
         return false;
     }
     struct sim_preemption *preemption = sim_target_or_default(plan->options.target)->preemption;
     if (preemption) {
         preemption->given = plan->marks;
     }
-    if (plan->options.strict || plan->is_single_run) {
+    if (plan->options.strict || plan->is_single_run || plan->options.cluster) {
         plan->checked_target = *sim_target_or_default(plan->options.target);
         plan->checked_target.is_strict = plan->options.strict != NULL;
+        plan->checked_target.description = plan->options.cluster;
         plan->checked_target.is_single_run = plan->is_single_run;
         plan->options.target = &plan->checked_target;
     }

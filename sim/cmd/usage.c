@@ -21,7 +21,7 @@ static const struct task tasks[] = {
     {"List something else", "--bugs --bug-table --fault-table --checks --claims --points ",
      .command = "list"},
     {"Choose what runs",
-     .options = "--seeds --seed --trials --until-sure --filter --tag --claim --scenario --param "},
+     .options = "--seeds --seed --trials --until-sure --filter --tag --claim --scenario --param --cluster "},
     {"Change the run", .options = "--branch --without --until "},
     {"Target a server", "--server --image --server-binary --server-args --server-config --native ",
      .is_target = true},

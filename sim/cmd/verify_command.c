@@ -68,7 +68,7 @@ static void add_user_value(struct report_command *command, const struct campaign
     }
     is_program |= strcmp(option->name, "--program") == 0 && strchr(value, '/');
     is_program |= strcmp(option->name, "--image") == 0 || strcmp(option->name, "--app-image") == 0;
-    is_program |= strcmp(option->name, "--server-config") == 0;
+    is_program |= strcmp(option->name, "--server-config") == 0 || strcmp(option->name, "--cluster") == 0;
     if (strcmp(option->name, "--images") == 0 || strcmp(option->name, "--allow-bind") == 0) {
         name_size = 0;
         is_program = true;

@@ -36,6 +36,9 @@ faultline_sources(sim
         claims.c
         data.c
         define.c
+        description/description.c
+        description/objectives.c
+        description/sites.c
         diagnostics/expect_values.c
         diagnostics/hint.c
         diagnostics/operand.c

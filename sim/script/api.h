@@ -30,6 +30,7 @@ void script_prelude_open(lua_State *lua);
 /* Functions defined elsewhere than in the file that lists them. */
 int script_call_scenario(lua_State *lua);
 int script_call_experiment(lua_State *lua);
+int script_call_description(lua_State *lua);
 int script_call_expect(lua_State *lua);
 int script_call_eventually(lua_State *lua);
 int script_call_always(lua_State *lua);

@@ -32,11 +32,11 @@ static enum method method_of(const struct sim_target *target)
     return is_etcd && !target->deployment ? INSTALLED : WRITTEN;
 }
 
-/* A relative name is looked for beside the scenario, and then in the current folder. */
+/* A relative name is looked for beside the scenario or description, and then in the current folder. */
 static const struct sim_snapshot_file *open_file(lua_State *lua, const struct script_path *path,
                                                  const char *name)
 {
-    const char *scenario = script_state_of(lua)->sources->items[0].path;
+    const char *scenario = (path->source ? path->source : &script_state_of(lua)->sources->items[0])->path;
     const char *slash = name[0] == '/' ? NULL : strrchr(scenario, '/');
     char beside[PATH_MAX];
     char found[PATH_MAX];
@@ -66,6 +66,7 @@ void script_data_read(lua_State *lua, const struct script_path *path, struct sim
         data->file = open_file(lua, path, lua_tostring(lua, -1));
         data->size_bytes = data->file->database.bytes.size;
     } else if (!lua_isnil(lua, -1)) {
+        data->file = NULL;
         script_read_value(lua, -1, path, &size, &data->size_bytes);
     }
 

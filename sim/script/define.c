@@ -62,7 +62,7 @@ static void print_type(const char *type, bool gives, FILE *out)
 static const char *field_type(const char *name)
 {
     static const char *const texts[] = {"name", "member_id",  "cluster_id", "role",
-                                        "exit", "store_hash", "hash", "address", NULL};
+                                        "exit", "store_hash", "hash", "address", "site", NULL};
     static const char *const flags[] = {"alive", "paused", "done", NULL};
     static const char *const times[] = {"now", "wall", "p50", "p99", NULL};
     static const char *const members[] = {"leader", "vote", NULL};
@@ -89,6 +89,7 @@ static const struct {
     {"", "param", "any"},
     {"", "choose_evenly", "any"},
     {"", "declare_param", "string?"},
+    {"", "cluster_description", "table?"},
     {"", "fault_kinds", "table<string, table>"},
     {"", "requested_faults", "string?"},
     {"", "uniform", "distribution"},

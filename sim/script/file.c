@@ -4,6 +4,7 @@
 
 #include "core/base/hash.h"
 #include "sim/script/api.h"
+#include "sim/script/description/description.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
 #include "sim/script/strict/lint.h"
@@ -29,6 +30,12 @@ uint64_t script_digest(const struct script_file *file)
     }
     for (uint32_t i = 0; i < file->sources->table_count; i++) {
         hash = base_hash_bytes(hash, base_buffer_view(&file->sources->tables[i].text));
+    }
+
+    /* A server's settings are part of its identity instead. */
+    const struct sim_target *target = script_file_target(file);
+    if (target->cluster_defaults && !sim_target_can(target, SIM_CAN_PROCESSES)) {
+        hash = base_hash_bytes(hash, base_bytes_of(target->cluster_defaults));
     }
     return hash;
 }
@@ -85,7 +92,7 @@ static struct script_file *read_scenarios(struct script_file *file, struct scrip
                                           char error[SCRIPT_TEXT_MAX])
 {
     bool is_good = false;
-    if (source) {
+    if (source && script_description_add(file->sources, error)) {
         struct script_reading reading = {.adding = file, .file = file};
         struct script_state *state = script_state_new(file->sources, params, param_count, 0);
         state->reading = &reading;
@@ -253,6 +260,7 @@ static int define(lua_State *lua, bool is_experiment)
     if (reading->adding) {
         struct script_scenario scenario;
         script_scenario_read(lua, is_experiment, &reading->adding->arena, &scenario);
+        script_objectives_bind(lua, &reading->adding->arena, &scenario);
         add_scenario(lua, reading->adding, &scenario);
     } else if (reading->seen < reading->file->count && reading->seen == reading->wanted) {
         pick_scenario(lua, reading, script_get(reading->file, reading->seen));

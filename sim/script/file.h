@@ -42,6 +42,10 @@ void script_locale_leave(void *before);
  * be a function of the point, which is at `point`. */
 void script_options_read(lua_State *lua, int index, int point, const struct script_path *path,
                          struct sim_options *out);
+/* The options of the description alone, which there must be. */
+void script_options_describe(lua_State *lua, struct sim_options *out);
+/* bindings/load.c: validates the description's load. */
+void script_load_check_described(lua_State *lua, const struct sim_site_options *sites);
 /* The keys that say how a network behaves; also those of c:network and c:link. */
 void script_link_read(lua_State *lua, int index, const struct script_path *path,
                       struct sim_link_options *out);

@@ -155,6 +155,11 @@ static int call_offers(lua_State *lua)
     return 1;
 }
 
+static int call_cluster_description(lua_State *lua)
+{
+    return script_call_description(lua);
+}
+
 static int call_deployment(lua_State *lua)
 {
     return script_deployment_push(lua);

@@ -3,6 +3,8 @@
 #include "sim/script/file.h"
 
 #include "sim/script/data.h"
+#include "sim/script/description/description.h"
+#include "sim/script/description/sites.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/taping.h"
@@ -66,6 +68,7 @@ static const struct script_key link_keys[] = {
     FIELD("mtu", SCRIPT_BYTES, sim_link_options, mtu_bytes, 68, 65536), /* IPv4's least; loopback's */
     FIELD("tcp", SCRIPT_BOOL, sim_link_options, is_tcp, 0, 0),
     FIELD("read_timeout", SCRIPT_NS, sim_link_options, read_timeout_ns, 0, UINT64_C(86400000000000)),
+    {.name = "rtt", .type = SCRIPT_ANY},
 };
 
 static const struct script_key disk_keys[] = {
@@ -147,12 +150,25 @@ void script_restart_read(lua_State *lua, int index, const struct script_path *pa
     read_keys(lua, index, path, restart_keys, COUNT(restart_keys), out);
 }
 
-void script_link_read(lua_State *lua, int index, const struct script_path *path, struct sim_link_options *out)
+static void read_link(lua_State *lua, int index, const struct script_path *path, struct sim_link_options *out)
 {
     script_read_table(lua, index, path, link_keys, COUNT(link_keys), out);
     if (out->read_timeout_ns != 0 && !out->is_tcp) {
-        script_error(lua, "read_timeout: found a network without `tcp`, expected network = { tcp = true }");
+        struct script_path inner = script_path_in(path, "read_timeout");
+        script_path_error(lua, &inner, "found a network without `tcp`, expected network = { tcp = true }");
     }
+}
+
+void script_link_read(lua_State *lua, int index, const struct script_path *path, struct sim_link_options *out)
+{
+    read_link(lua, index, path, out);
+    if (!lua_istable(lua, index)) {
+        return;
+    }
+    if (lua_getfield(lua, index, "rtt") != LUA_TNIL) {
+        script_path_error(lua, path, "found rtt, which is fixed for the whole run; a fault changes latency");
+    }
+    lua_pop(lua, 1);
 }
 
 /* `checks = {lease = false}` */
@@ -210,11 +226,12 @@ static void read_cpu(lua_State *lua, const struct script_path *path, struct sim_
         script_describe(lua, -1, found);
         script_path_error(lua, path, "found %s, expected a speed from 0.001 to 1000, or a table", found);
     }
+    uint32_t described = out->speed_thousandths != 0 ? out->speed_thousandths : 1000;
     out->speed_thousandths = (uint32_t)(speed * 1000 + 0.5);
     if (!sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
-        out->message_ns = out->message_ns * 1000 / out->speed_thousandths;
-        out->entry_ns = out->entry_ns * 1000 / out->speed_thousandths;
-        out->request_ns = out->request_ns * 1000 / out->speed_thousandths;
+        out->message_ns = out->message_ns * described / out->speed_thousandths;
+        out->entry_ns = out->entry_ns * described / out->speed_thousandths;
+        out->request_ns = out->request_ns * described / out->speed_thousandths;
     }
 }
 
@@ -230,6 +247,9 @@ static struct script_path push_table(lua_State *lua, int index, int point, const
                                      const char *key)
 {
     struct script_path inner = push_key(lua, index, path, key);
+    if (path->source) { /* A description has no grid, and a shrunk scenario gets it from --cluster again. */
+        return inner;
+    }
     if (lua_isfunction(lua, -1)) {
         lua_pushvalue(lua, point);
         lua_call(lua, 1, 1);
@@ -237,6 +257,7 @@ static struct script_path push_table(lua_State *lua, int index, int point, const
     if (strcmp(key, "cluster") == 0 && script_target(lua)->apps) { /* Only real programs have such a disk. */
         script_param_override_flag(lua, "strict_names");
     }
+    script_description_prevail(lua, index, key);
     script_tape_option(lua, key);
     return inner;
 }
@@ -251,12 +272,48 @@ static void check_whole(lua_State *lua, const struct script_path *path, const st
     }
 }
 
-void script_options_read(lua_State *lua, int index, int point, const struct script_path *path,
-                         struct sim_options *out)
+/* The sites give the default number of members, and must agree with one that the same table states. */
+static void read_members_and_sites(lua_State *lua, int index, int point, const struct script_path *path,
+                                   struct sim_options *out)
 {
-    static const struct script_key limit = {.name = "limit", .type = SCRIPT_NS, .min = 1};
+    struct script_path sites = push_table(lua, index, point, path, "sites");
+    uint32_t placed = script_sites_read(lua, &sites, &out->sites);
+    if (placed > 0) {
+        out->cluster.members = placed;
+    }
+
+    struct script_path inner = push_table(lua, index, point, path, "cluster");
+    read_cluster(lua, lua_gettop(lua), &inner, out);
+    if (placed > 0 && placed != out->cluster.members && placed != out->cluster.members + out->cluster.learners) {
+        script_path_error(lua, &sites, "found %u members in all sites, but cluster.members is %u", (unsigned)placed,
+                          (unsigned)out->cluster.members);
+    }
+}
+
+/* The keys that a scenario and a description share. */
+static void read_world(lua_State *lua, int index, int point, const struct script_path *path, struct sim_options *out)
+{
     int top = lua_gettop(lua);
-    index = lua_absindex(lua, index);
+    read_members_and_sites(lua, index, point, path, out);
+    struct script_path inner = push_table(lua, index, point, path, "network");
+    read_link(lua, -1, &inner, &out->network);
+    script_rtt_read(lua, &inner, out);
+    inner = push_table(lua, index, point, path, "disk");
+    script_read_table(lua, -1, &inner, disk_keys, COUNT(disk_keys), &out->disk);
+    inner = push_table(lua, index, point, path, "clock");
+    script_read_table(lua, -1, &inner, clock_keys, COUNT(clock_keys), out);
+    inner = push_table(lua, index, point, path, "cpu");
+    read_cpu(lua, &inner, &out->cpu);
+    inner = push_table(lua, index, point, path, "data");
+    script_data_read(lua, &inner, out);
+    lua_settop(lua, top);
+}
+
+/* Those of the target, of --server-config and of --cluster, of which the later ones prevail. */
+static void read_defaults(lua_State *lua, struct sim_options *out)
+{
+    int top = lua_gettop(lua);
+    luaL_checkstack(lua, 2 * LUA_MINSTACK, "options");
     sim_options_init(out);
     if (script_target(lua)->deployment) {
         out->cluster = *script_target(lua)->deployment;
@@ -269,19 +326,29 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     if (script_push_cluster_defaults(lua)) {
         read_cluster(lua, lua_gettop(lua), &(struct script_path){.call = "--server-config"}, out);
     }
-    struct script_path inner = push_table(lua, index, point, path, "cluster");
-    read_cluster(lua, lua_gettop(lua), &inner, out);
-    inner = push_table(lua, index, point, path, "network");
-    script_link_read(lua, -1, &inner, &out->network);
-    inner = push_table(lua, index, point, path, "disk");
-    script_read_table(lua, -1, &inner, disk_keys, COUNT(disk_keys), &out->disk);
-    inner = push_table(lua, index, point, path, "clock");
-    script_read_table(lua, -1, &inner, clock_keys, COUNT(clock_keys), out);
-    inner = push_table(lua, index, point, path, "cpu");
-    read_cpu(lua, &inner, &out->cpu);
-    inner = push_table(lua, index, point, path, "data");
-    script_data_read(lua, &inner, out);
-    inner = push_key(lua, index, path, "checks");
+    if (script_description_push(lua, NULL)) {
+        struct script_path path = script_description_path(lua);
+        read_world(lua, lua_gettop(lua), 0, &path, out);
+    }
+    lua_settop(lua, top);
+}
+
+void script_options_describe(lua_State *lua, struct sim_options *out)
+{
+    struct script_path path = script_description_path(lua);
+    read_defaults(lua, out);
+    check_whole(lua, &path, out);
+}
+
+void script_options_read(lua_State *lua, int index, int point, const struct script_path *path,
+                         struct sim_options *out)
+{
+    static const struct script_key limit = {.name = "limit", .type = SCRIPT_NS, .min = 1};
+    int top = lua_gettop(lua);
+    index = lua_absindex(lua, index);
+    read_defaults(lua, out);
+    read_world(lua, index, point, path, out);
+    struct script_path inner = push_key(lua, index, path, "checks");
     script_tape_option(lua, "checks");
     read_checks(lua, -1, &inner, out);
     script_state_of(lua)->has_firm_expectations =

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/params.h"
 
+#include "sim/script/description/description.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
 #include "sim/script/run.h"
@@ -174,6 +175,9 @@ int script_call_param(lua_State *lua)
     lua_settop(lua, 2);
     /* A fuzzer draws such options as parameters, and derives its timing from them. */
     if (script_push_cluster_defaults(lua) && lua_getfield(lua, -1, name) == lua_type(lua, 2)) {
+        lua_replace(lua, 2);
+    }
+    if (script_description_push(lua, "cluster") && lua_getfield(lua, -1, name) == lua_type(lua, 2)) {
         lua_replace(lua, 2);
     }
     lua_settop(lua, 2);

@@ -314,7 +314,7 @@ function cluster.measure_failure(c, fault)
   has_measured = true
   local may_be_absent = {
     "writes_lost", "pinned_failed_share", "balanced_failed_share", "holders_gave_up_share", "leases_ended_early",
-    "renewed_leases_lost", "lease_ttl_time", "leases_not_expired", "lease_overrun_time",
+    "renewed_leases_lost", "lease_ttl_time", "leases_not_expired", "lease_overrun_time", "surviving_ttl_time",
   }
   return (native.reply(native.load_measure()(c, fault), may_be_absent))
 end

@@ -28,14 +28,13 @@ struct reading {
     bool is_strict;
 };
 
-#define FAILURE_MODES (&sim_failure_mode_names[SIM_MODE_FOLLOWER])
-
 static const struct script_key scenario_keys[] = {
     LATER("claims", SCRIPT_TABLE),
     LATER("tags", SCRIPT_TABLE),
     {"seeds", SCRIPT_U64, offsetof(struct reading, seeds), 1, UINT64_C(1000000000), NULL},
     {"seeds_per_boot", SCRIPT_U64, offsetof(struct reading, seeds_per_boot), 1, 1000, NULL},
     LATER("cluster", SCRIPT_ANY),
+    LATER("sites", SCRIPT_ANY),
     LATER("network", SCRIPT_ANY),
     LATER("disk", SCRIPT_ANY),
     LATER("clock", SCRIPT_ANY),
@@ -50,7 +49,7 @@ static const struct script_key scenario_keys[] = {
     LATER("needs", SCRIPT_TABLE),
     LATER("measures", SCRIPT_TABLE),
     {"note", SCRIPT_TEXT, offsetof(struct reading, note), 0, 0, NULL},
-    {"failure_mode", SCRIPT_CHOICE, offsetof(struct reading, failure_mode), 0, 0, FAILURE_MODES},
+    {"failure_mode", SCRIPT_CHOICE, offsetof(struct reading, failure_mode), 0, 0, sim_failure_mode_names},
     LATER("expect", SCRIPT_TABLE),
     LATER("limit", SCRIPT_ANY),
     LATER("run", SCRIPT_FUNCTION),
@@ -475,7 +474,7 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
     static const char *const none[] = {NULL};
     struct script_path path = {.call = is_experiment ? "experiment" : "scenario"};
     struct script_place place = place_in_main_file(lua);
-    struct reading reading = {.seeds = 100, .trials = 100, .failure_mode = SIM_MODE_COUNT - SIM_MODE_FOLLOWER};
+    struct reading reading = {.seeds = 100, .trials = 100, .failure_mode = SIM_MODE_COUNT};
     script_read_table(lua, 2, &path, scenario_keys, is_experiment ? EXPERIMENT_KEYS : SCENARIO_KEYS, &reading);
     *out = (struct script_scenario){.name = script_keep(arena, lua_tostring(lua, 1)),
                                     .file = script_keep(arena, place.source->path),
@@ -485,7 +484,7 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
                                     .trials = reading.trials,
                                     .source = script_keep(arena, reading.source),
                                     .note = script_keep(arena, reading.note),
-                                    .failure_mode = FAILURE_MODES[reading.failure_mode],
+                                    .failure_mode = sim_failure_mode_names[reading.failure_mode],
                                     .is_experiment = is_experiment};
     if (lua_getfield(lua, 2, "run") == LUA_TNIL) {
         script_path_error(lua, &path, "found no run, expected run = function(c) … end");

@@ -5,6 +5,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/file_guard.h"
 #include "sim/script/api.h"
+#include "sim/script/description/description.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
 #include "sim/script/diagnostics/operand.h"
@@ -448,6 +449,7 @@ void script_source_load(lua_State *lua, struct script_source *source)
 static int run_source(lua_State *lua)
 {
     struct script_source *source = lua_touserdata(lua, 1);
+    script_description_open(lua);
     script_source_load(lua, source);
     lua_call(lua, 0, 0);
     return 0;

@@ -31,8 +31,8 @@ _Noreturn void script_path_error(lua_State *lua, const struct script_path *path,
 {
     char text[SCRIPT_TEXT_MAX];
     char name[256];
-    struct script_place place = {.source = NULL};
-    if (script_where(lua, &place, NULL) && path->count > 0) {
+    struct script_place place = {.source = path->source, .line = 1};
+    if ((path->source || script_where(lua, &place, NULL)) && path->count > 0) {
         struct base_bytes source = base_buffer_view(&place.source->text);
         place.line = script_key_line(source, place.line, path->keys, path->count);
     }
@@ -330,8 +330,8 @@ static _Noreturn void refuse_key(lua_State *lua, int index, const struct script_
     const char *word = lua_tostring(lua, index);
     const char *nearest = sim_nearest(word, names, key_count);
     struct script_path inner = script_path_in(path, word);
-    struct script_place place = {.source = NULL};
-    if (script_where(lua, &place, NULL)) {
+    struct script_place place = {.source = path->source, .line = 1};
+    if (path->source || script_where(lua, &place, NULL)) {
         struct base_bytes source = base_buffer_view(&place.source->text);
         place.line = script_key_line(source, place.line, inner.keys, inner.count);
     }

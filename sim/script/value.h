@@ -48,6 +48,7 @@ struct script_path {
     const char *call; /* "scenario", "c:load" … */
     const char *keys[SCRIPT_PATH_MAX];
     size_t count;
+    const struct script_source *source; /* The file that has the value; NULL: the one that is running. */
 };
 
 struct script_path script_path_in(const struct script_path *path, const char *key);

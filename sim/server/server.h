@@ -48,6 +48,16 @@ bool server_has_test_commands(const struct sim_target *target);
 /* The host CPU time that server processes have used in all finished runs. */
 uint64_t server_cpu_ns(const struct sim_target *target);
 
+/* What a core takes from the file of --server-config. */
+struct server_core_config {
+    char options[2048]; /* For sim_target.cluster_defaults. */
+    uint32_t members;
+    char unapplied[1024]; /* Lists of settings with their lines; either may be empty. */
+    char invalid[1024];
+};
+
+bool server_configure_core(const char *path, struct server_core_config *out, char error[SERVER_ERROR_MAX]);
+
 /* Diagnostics for `faultline server`. They do not change a run. */
 struct server_observer {
     void *context;

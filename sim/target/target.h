@@ -154,6 +154,7 @@ struct sim_target {
     uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
     /* With SIM_CAN_NATIVE: waits for the real time of the next event, and may add earlier ones meanwhile. */
     void (*await_step)(struct sim_world *world);
+    const char *description; /* The user's --cluster, or NULL. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

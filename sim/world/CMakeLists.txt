@@ -72,6 +72,7 @@ faultline_sources(sim
         registry.c
         retransmission.c
         settle.c
+        sites.c
         stage.c
         start.c
         steps/inject.c

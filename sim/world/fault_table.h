@@ -22,6 +22,8 @@ enum sim_failure_mode {
     SIM_MODE_MAJORITY,
     SIM_MODE_PARTITION,
     SIM_MODE_BOOTSTRAP,
+    SIM_MODE_SITE, /* Scenarios may measure these two, but no single fault has them. */
+    SIM_MODE_REPLACEMENT,
     SIM_MODE_COUNT
 };
 

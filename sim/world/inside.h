@@ -204,6 +204,7 @@ struct sim_machine {
     uint32_t number;
     enum sim_role role;
     char name[40];
+    uint32_t site; /* A slot of the options' sites. */
     struct sim_cluster_options options;
     void *target_state; /* Owned by the target. */
     struct sim_clock clock;

@@ -32,6 +32,7 @@
 #include "sim/world/flow_control.h"
 #include "sim/world/port_cut.h"
 #include "sim/world/retransmission.h"
+#include "sim/world/sites.h"
 
 #include <assert.h>
 
@@ -342,7 +343,8 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame)
     struct sim_machine *sender = world->machines[frame->from];
     struct sim_link *link = sim_link_of(world, frame->from, frame->to);
     const struct sim_link_options *options = sim_options_of(world, link);
-    uint64_t latency_ns = sim_dist_draw(&options->latency, &sender->random_network);
+    uint64_t latency_ns = sim_dist_draw(&options->latency, &sender->random_network) +
+                          sim_distance_ns(sender, world->machines[frame->to]);
     uint64_t draw = sim_random_u64(&sender->random_network);
     world->cost.messages++;
     if (frame->message) {

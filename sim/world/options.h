@@ -91,6 +91,16 @@ struct sim_data_options {
     const struct sim_snapshot_file *file; /* Borrowed. NULL: generated keys. */
 };
 
+enum { SIM_SITES_MAX = 8, SIM_SITE_NAME_BYTES = 32 };
+
+/* In the order of their names. Without sites, all of it is zero. */
+struct sim_site_options {
+    uint32_t count;
+    char names[SIM_SITES_MAX][SIM_SITE_NAME_BYTES];
+    uint32_t members[SIM_SITES_MAX];
+    uint64_t distance_ns[SIM_SITES_MAX][SIM_SITES_MAX]; /* One way, beyond the network's latency. */
+};
+
 struct sim_target;
 
 struct sim_options {
@@ -109,6 +119,7 @@ struct sim_options {
     uint64_t checks_untold; /* check_options.untold */
     const struct sim_target *target; /* Borrowed. NULL: the built-in core. */
     struct sim_data_options data;
+    struct sim_site_options sites;
 };
 
 void sim_options_init(struct sim_options *options);

@@ -26,6 +26,7 @@
 #include "sim/world/fault_counts.h"
 #include "sim/world/flow_control.h"
 #include "sim/world/processes.h"
+#include "sim/world/sites.h"
 
 #include <assert.h>
 
@@ -305,7 +306,8 @@ static uint64_t round_trip_ns(const struct sim_world *world, const struct sim_st
     static const uint64_t median = UINT64_MAX / 2;
     const struct sim_link *back = link_between(stall->receiver, stall->sender);
     return sim_dist_at(&sim_options_of(world, stall->link)->latency, median) +
-           sim_dist_at(&sim_options_of(world, back)->latency, median);
+           sim_dist_at(&sim_options_of(world, back)->latency, median) +
+           2 * sim_distance_ns(stall->sender, stall->receiver);
 }
 
 static void set_timer(struct sim_world *world, struct sim_stall *stall, uint64_t delay_ns,

@@ -17,6 +17,7 @@
 #include "sim/world/application.h"
 #include "sim/world/fault_text.h"
 #include "sim/world/retransmission.h"
+#include "sim/world/sites.h"
 #include "sim/world/steps/steps.h"
 
 #include <assert.h>
@@ -354,6 +355,7 @@ struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role)
     machine->cpu_event_ns = UINT64_MAX;
     machine->as_member.tick_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
     machine->due_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
+    sim_site_assign(machine);
     links_make(machine);
     clock_make(machine);
     sim_random_init(&machine->as_member.random_raft, world->seed, machine->number, 1, SIM_FOR_RAFT);

@@ -317,6 +317,7 @@ struct sim_client_options {
     sim_machine_number proxies[SIM_MEMBERS_MAX]; /* The application that stands in for that member, or 0. */
     char user[SIM_CREDENTIAL_MAX + 1]; /* Empty: root. */
     char password[SIM_CREDENTIAL_MAX + 1];
+    uint32_t site; /* On any target: its number from 1, or 0 for the default. */
 };
 
 /* Whom a client may ask: all there are now, but for those of a cluster that another has

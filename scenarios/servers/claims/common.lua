@@ -26,7 +26,7 @@ local OUTAGE = 20
 
 local USUAL = { election = 1*s, heartbeat = 100*ms, pre_vote = true }
 
--- --server-config sets these parameters.
+-- --server-config and --cluster set these parameters.
 local asked = { election = param("election", USUAL.election), heartbeat = param("heartbeat", USUAL.heartbeat),
                 pre_vote = param("pre_vote", USUAL.pre_vote) }
 
@@ -87,7 +87,7 @@ function common.cluster(options, fewest)
   if deployed and deployed.members < fewest then options.members = options.members or fewest end
   options.tls, options.auth = param("tls", false), param("auth", false)
   for name, value in pairs(asked) do
-    if value ~= USUAL[name] then options[name] = value end
+    if value ~= USUAL[name] or declare_param(name, {}) then options[name] = value end
   end
   return options
 end

@@ -1,8 +1,19 @@
 -- What clients see in each of the five failures. These scenarios measure; the checkers decide their verdicts.
-local common, guarantees = require "common", require "guarantees"
+-- `run --cluster` runs this file, with further rows for the described cluster.
+local common, guarantees, topology = require "common", require "guarantees", require "topology"
+
+local described = cluster_description()
+local is_alone = described and topology.size == 1
+
+local seeds = common.is_etcd and 5 or common.SEEDS
+if described and not offers("processes") then
+  seeds = 11
+elseif described and (described.load or described.data) then
+  seeds = 1 -- Each costs a real server up to minutes.
+end
 
 ---Faults last 8 s, or eight election timeouts if those are longer.
-local function outlast_election() sleep(8 * math.max(E, common.longest_election)) end
+local function outlast_election() sleep(math.max(8 * E, 8 * common.longest_election, topology.shortest_fault)) end
 
 ---A liveness probe that needs a quorum kills after its threshold, and back-off follows its second kill.
 ---@param c faultline.cluster
@@ -15,23 +26,27 @@ end
 
 ---@param mode string
 ---@param name string
----@param options { fault: fun(c: faultline.cluster), note: string? }
+---@param options { fault: fun(c: faultline.cluster), prepare: function?, note: string?, needs_peers: boolean? }
 local function measure(mode, name, options)
+  if is_alone and options.needs_peers then return end
   scenario(name) {
     failure_mode = mode,
+    strict = mode == "none", -- That makes a mistake in the description's source an error.
     note = options.note,
     needs = common.needs(),
-    seeds = common.is_etcd and 5 or common.SEEDS,
+    seeds = seeds,
     cluster = common.cluster(),
     network = { tcp = true },
     run = function(c)
       common.settle(c)
+      if options.prepare then options.prepare(c) end
       c:measure_failure(function() options.fault(c) end)
     end,
   }
 end
 
 measure("follower", "a follower crashes, and restarts later", {
+  needs_peers = true,
   fault = function(c)
     local follower = choose(c:followers())
     follower:crash()
@@ -53,7 +68,7 @@ measure("leader", offers("power_loss") and "the leader loses power for a while" 
 measure("majority", "most members fail, and restart later", {
   note = guarantees.causes.majority,
   fault = function(c)
-    local failed = { table.unpack(c:followers(), 1, #c - #c // 2) }
+    local failed = topology.majority(c)
     for _, m in ipairs(failed) do common.interrupt(m) end
     outlast_probes(c)
     common.restart(failed)
@@ -61,7 +76,7 @@ measure("majority", "most members fail, and restart later", {
 })
 
 measure("partition", "the leader is cut off for a while", {
-  note = guarantees.causes.partition,
+  note = guarantees.causes.partition, needs_peers = true,
   fault = function(c)
     c:isolate(c:await_leader())
     outlast_probes(c)
@@ -69,12 +84,45 @@ measure("partition", "the leader is cut off for a while", {
   end,
 })
 
+if described then measure("none", "no fault", { fault = function() sleep(20*s) end }) end
+
+for _, site in ipairs(topology.sites) do
+  measure("site", ("site %s is lost"):format(site), {
+    fault = function(c)
+      local lost = topology.members_in(c, site)
+      record("quorum_lost", topology.takes_quorum(c, lost) and 1 or 0)
+      topology.lose_power(lost)
+    end,
+    -- The site of the leader is the worst one to lose, and a few seeds might never choose it.
+    prepare = function(c)
+      local member = topology.members_in(c, site)[1]
+      if common.is_etcd and c:await_leader().site ~= site and member.role == "follower" then c:move_leader(member) end
+    end,
+  })
+end
+
+if described and topology.size >= common.FAULT_TOLERANT then
+  measure("replacement", "a follower loses its disk, and is replaced", {
+    prepare = function() sleep(5*s) end, -- Until then, etcd refuses to change its membership.
+    fault = function(c)
+      local follower = choose(c:followers())
+      common.wipe { follower }
+      local fresh, err = c:replace_member(follower)
+      expect(fresh, err)
+      local client = c:client { endpoints = fresh, reconnect = 1*s }
+      eventually(function() return client:get("k") ~= false end, { within = 1*hour, every = 100*ms })
+    end,
+  })
+end
+
+if is_alone then return end
+
 local can_bootstrap = not deployment() and (common.is_etcd or offers("bootstrap"))
 
 scenario "one member starts long before the others" {
   failure_mode = "bootstrap",
   needs = common.needs(),
-  seeds = common.is_etcd and 5 or common.SEEDS,
+  seeds = seeds,
   tolerance = deployment() and not common.has_pods and "lossy" or nil,
   cluster = common.cluster { start = (can_bootstrap or common.has_pods) and "none" or nil },
   network = { tcp = true },

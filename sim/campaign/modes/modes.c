@@ -4,11 +4,14 @@
 #include <string.h>
 
 const struct campaign_mode campaign_modes[CAMPAIGN_MODE_COUNT] = {
+    {SIM_MODE_NONE, "No fault", {NULL}},
     {SIM_MODE_FOLLOWER, "A follower fails", {"minority.", "disk.slow-follower"}},
     {SIM_MODE_LEADER, "The leader fails", {"leader.", "disk.slow-leader"}},
     {SIM_MODE_MAJORITY, "A majority fails", {"majority.", "backup.", "several."}},
     {SIM_MODE_PARTITION, "The network splits", {"partition."}},
     {SIM_MODE_BOOTSTRAP, "The bootstrap is interrupted", {"bootstrap."}},
+    {SIM_MODE_SITE, "A site is lost", {NULL}},
+    {SIM_MODE_REPLACEMENT, "A member is replaced", {NULL}},
 };
 
 const struct campaign_mode *campaign_mode_of_claim(const char *claim)

@@ -1,4 +1,5 @@
-/* The five failure modes of etcd's documentation, under which reports group measurements and claims. */
+/* The five failure modes of etcd's documentation, and three more for a described cluster. Reports group measurements
+ * and claims under them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_MODES_MODES_H
 #define SIM_CAMPAIGN_MODES_MODES_H
@@ -6,7 +7,7 @@
 #include "sim/campaign/campaign.h"
 #include "sim/world/fault_table.h"
 
-enum { CAMPAIGN_MODE_COUNT = 5, CAMPAIGN_MODE_CLAIMS_MAX = 3 };
+enum { CAMPAIGN_MODE_COUNT = 8, CAMPAIGN_MODE_CLAIMS_MAX = 3 };
 
 struct campaign_mode {
     enum sim_failure_mode id;

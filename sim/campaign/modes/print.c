@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { LINE_COLUMNS = 100, GUTTER = 2, INDENT = 2 };
+enum { LINE_COLUMNS = 100, GUTTER = 2, INDENT = 2, HEAD_LINES = 2 };
 
 int campaign_columns_of(const char *text)
 {
@@ -16,18 +16,36 @@ int campaign_columns_of(const char *text)
     return count;
 }
 
-/* Sets where each column starts. The titles get the room that the figures leave. */
-static void lay_out(const struct campaign_table *table, int starts[CAMPAIGN_COLUMN_COUNT])
+/* The columns that stand side by side, and where each starts. */
+struct block {
+    enum campaign_column columns[CAMPAIGN_COLUMN_COUNT];
+    int starts[CAMPAIGN_COLUMN_COUNT];
+    size_t count;
+};
+
+static int width_of(const struct campaign_table *table, enum campaign_column column)
 {
+    int width = 0;
+    for (size_t line = 0; line < HEAD_LINES + table->row_count; line++) {
+        int own = campaign_columns_of(line < HEAD_LINES ? campaign_column_heads[column][line]
+                                                        : table->rows[line - HEAD_LINES].cells[column].text);
+        width = own > width ? own : width;
+    }
+    return width;
+}
+
+/* The titles get the room that the figures leave. */
+static struct block lay_out(const struct campaign_table *table, enum campaign_column first,
+                            enum campaign_column last)
+{
+    struct block block = {.count = 0};
     int used = 0;
-    for (size_t column = 0; column < table->column_count; column++) {
-        int width = campaign_columns_of(campaign_column_heads[column][0]);
-        for (size_t i = 0; i < table->row_count; i++) {
-            int own = campaign_columns_of(table->rows[i].cells[column].text);
-            width = own > width ? own : width;
+    for (enum campaign_column column = first; column <= last; column++) {
+        if (table->has_column[column]) {
+            block.columns[block.count] = column;
+            block.starts[block.count++] = used + GUTTER;
+            used += GUTTER + width_of(table, column);
         }
-        starts[column] = used + GUTTER;
-        used += GUTTER + width;
     }
 
     int title_width = 0;
@@ -35,27 +53,49 @@ static void lay_out(const struct campaign_table *table, int starts[CAMPAIGN_COLU
         int own = INDENT * table->rows[i].is_indented + campaign_columns_of(table->rows[i].title);
         title_width = own > title_width && own + used <= LINE_COLUMNS ? own : title_width;
     }
-    for (size_t column = 0; column < table->column_count; column++) {
-        starts[column] += title_width;
+    for (size_t slot = 0; slot < block.count; slot++) {
+        block.starts[slot] += title_width;
     }
+    return block;
 }
 
 /* A title that is too long gets a line of its own. */
-static void print_row(FILE *out, const struct campaign_row *row, const int *starts, size_t column_count)
+static void print_row(FILE *out, const struct campaign_row *row, const struct block *block)
 {
     int indent = INDENT * row->is_indented;
     int used = indent + campaign_columns_of(row->title);
-    if (used + GUTTER > starts[0]) {
+    if (used + GUTTER > block->starts[0]) {
         campaign_print_wrapped(out, row->title, indent);
         used = 0;
     } else {
         fprintf(out, "%*s%s", indent, "", row->title);
     }
 
-    for (size_t column = 0; column < column_count; column++) {
-        if (row->cells[column].text[0] != '\0') {
-            used += fprintf(out, "%*s%s", starts[column] - used, "", row->cells[column].text);
+    for (size_t slot = 0; slot < block->count; slot++) {
+        const char *text = row->cells[block->columns[slot]].text;
+        if (text[0] != '\0') {
+            used += fprintf(out, "%*s%s", block->starts[slot] - used, "", text);
         }
+    }
+    fputc('\n', out);
+}
+
+static void print_block(FILE *out, const struct campaign_table *table, struct block block)
+{
+    if (block.count == 0) {
+        return;
+    }
+
+    for (size_t line = 0; line < HEAD_LINES; line++) {
+        int used = 0;
+        for (size_t slot = 0; slot < block.count; slot++) {
+            used += fprintf(out, "%*s%s", block.starts[slot] - used, "",
+                            campaign_column_heads[block.columns[slot]][line]);
+        }
+        fputc('\n', out);
+    }
+    for (size_t i = 0; i < table->row_count; i++) {
+        print_row(out, &table->rows[i], &block);
     }
     fputc('\n', out);
 }
@@ -63,24 +103,12 @@ static void print_row(FILE *out, const struct campaign_row *row, const int *star
 void campaign_table_print(FILE *out, const struct campaign *campaign)
 {
     struct campaign_table table;
-    int starts[CAMPAIGN_COLUMN_COUNT] = {0};
     campaign_table_init(&table, campaign);
-    lay_out(&table, starts);
 
     campaign_print_wrapped(out, table.caption, 0);
     fputc('\n', out);
-    for (size_t line = 0; line < 2; line++) {
-        int used = 0;
-        for (size_t column = 0; column < table.column_count; column++) {
-            used += fprintf(out, "%*s%s", starts[column] - used, "", campaign_column_heads[column][line]);
-        }
-        fputc('\n', out);
-    }
-    for (size_t i = 0; i < table.row_count; i++) {
-        print_row(out, &table.rows[i], starts, table.column_count);
-    }
-
-    fputc('\n', out);
+    print_block(out, &table, lay_out(&table, CAMPAIGN_COLUMN_GAP, CAMPAIGN_COLUMN_CLAIMS));
+    print_block(out, &table, lay_out(&table, CAMPAIGN_COLUMN_CONTROLLERS, CAMPAIGN_COLUMN_OBJECTIVES));
     for (size_t i = 0; i < table.note_count; i++) {
         campaign_print_wrapped(out, table.notes[i], 0);
     }

@@ -2,7 +2,9 @@
 #include "sim/campaign/modes/table.h"
 
 #include "sim/campaign/claims.h"
+#include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/measured.h"
 #include "sim/campaign/text_stream.h"
 
@@ -21,6 +23,9 @@ const char *const campaign_column_heads[CAMPAIGN_COLUMN_COUNT][2] = {
     [CAMPAIGN_COLUMN_HOLDERS] = {"lease holders", "that gave up"},
     [CAMPAIGN_COLUMN_RECOVERY] = {"all members", "back after"},
     [CAMPAIGN_COLUMN_CLAIMS] = {"claims", "held"},
+    [CAMPAIGN_COLUMN_CONTROLLERS] = {"controllers that", "lost leadership"},
+    [CAMPAIGN_COLUMN_TTL] = {"shortest lease TTL", "that always survived"},
+    [CAMPAIGN_COLUMN_OBJECTIVES] = {"objectives", "met"},
 };
 
 /* --- cells --- */
@@ -123,12 +128,47 @@ static struct campaign_cell claims_cell(const struct campaign_claims *claims,
                            : cell_of(held < applicable, "%zu of %zu", held, applicable);
 }
 
+static struct campaign_cell ttl_cell(const struct campaign_tally *tally)
+{
+    struct campaign_measured ttl = campaign_measured_of(tally, "surviving_ttl_time");
+    if (campaign_measured_of(tally, "ttls_all_lost").worst > 0) {
+        return cell_of(false, "none");
+    }
+    return ttl.count == 0 ? cell_of(false, NOT_MEASURED) : cell_of(false, "%.0f s", ttl.worst);
+}
+
+static struct campaign_cell objectives_cell(const struct campaign_tally *tally)
+{
+    size_t count = campaign_demand_count(tally);
+    if (count == 0 || !campaign_has_measurement(tally)) {
+        return cell_of(false, NOT_MEASURED);
+    }
+    if (campaign_demand_fails(tally)) {
+        return cell_of(true, "no");
+    }
+    bool is_complete =
+        campaign_measured_of(tally, "faults_missing").count == tally->runs && !tally->unused_input;
+    return cell_of(!is_complete, "%s", is_complete ? "yes" : "unknown");
+}
+
 /* --- rows --- */
 
 static void add_row(struct campaign_table *table, struct campaign_row row)
 {
     if (row.tally) {
         campaign_table_figures(row.tally, row.cells);
+        row.cells[CAMPAIGN_COLUMN_CONTROLLERS] =
+            median_and_worst(campaign_measured_of(row.tally, "controllers_lost_share"), campaign_percent);
+        row.cells[CAMPAIGN_COLUMN_TTL] = ttl_cell(row.tally);
+        row.cells[CAMPAIGN_COLUMN_OBJECTIVES] = objectives_cell(row.tally);
+    }
+    if (row.tally && campaign_is_described(row.tally)) {
+        table->has_column[CAMPAIGN_COLUMN_CONTROLLERS] = true;
+        table->has_column[CAMPAIGN_COLUMN_TTL] = true;
+        table->has_column[CAMPAIGN_COLUMN_OBJECTIVES] |= campaign_demand_count(row.tally) > 0;
+    }
+    if (row.mode->id == SIM_MODE_NONE && !row.cells[CAMPAIGN_COLUMN_RECOVERY].is_bad) {
+        row.cells[CAMPAIGN_COLUMN_RECOVERY] = cell_of(false, NOT_MEASURED);
     }
     table->rows = campaign_grow(table->rows, table->row_count, sizeof row);
     table->rows[table->row_count++] = row;
@@ -139,7 +179,7 @@ static void add_mode(struct campaign_table *table, const struct campaign *campai
 {
     size_t slot = 0;
     const struct campaign_tally *first = campaign_mode_next(campaign, mode, &slot);
-    bool has_several = first && campaign_mode_next(campaign, mode, &slot);
+    bool has_several = first && (campaign_mode_next(campaign, mode, &slot) || mode->id == SIM_MODE_SITE);
 
     struct campaign_row head = {.mode = mode, .tally = has_several ? NULL : first, .title = mode->title};
     head.cells[CAMPAIGN_COLUMN_CLAIMS] = claims_cell(claims, mode);
@@ -248,6 +288,7 @@ static void add_doubts(struct campaign_table *table, const struct campaign_row *
 
     const struct campaign_tally *tally = row->tally;
     campaign_print_doubtful_runs(out, tally);
+    campaign_print_described(out, tally);
     if (campaign_measured_of(tally, "writes_lost").worst > 0) {
         fputs("Acknowledged writes were lost. ", out);
     }
@@ -275,8 +316,10 @@ void campaign_table_init(struct campaign_table *table, const struct campaign *ca
 {
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
-    *table = (struct campaign_table){.column_count =
-                                         claims.count > 0 ? CAMPAIGN_COLUMN_COUNT : CAMPAIGN_COLUMN_CLAIMS};
+    *table = (struct campaign_table){.has_column[CAMPAIGN_COLUMN_CLAIMS] = claims.count > 0};
+    for (size_t column = 0; column < CAMPAIGN_COLUMN_CLAIMS; column++) {
+        table->has_column[column] = true;
+    }
     for (size_t i = 0; i < CAMPAIGN_MODE_COUNT; i++) {
         if (campaign_mode_is_covered(campaign, &campaign_modes[i])) {
             add_mode(table, campaign, &claims, &campaign_modes[i]);

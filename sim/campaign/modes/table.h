@@ -12,6 +12,9 @@ enum campaign_column {
     CAMPAIGN_COLUMN_HOLDERS,
     CAMPAIGN_COLUMN_RECOVERY,
     CAMPAIGN_COLUMN_CLAIMS,
+    CAMPAIGN_COLUMN_CONTROLLERS, /* From here on, only for a described cluster. */
+    CAMPAIGN_COLUMN_TTL,
+    CAMPAIGN_COLUMN_OBJECTIVES,
     CAMPAIGN_COLUMN_COUNT
 };
 
@@ -36,8 +39,8 @@ struct campaign_table {
     char *caption;
     struct campaign_row *rows;
     size_t row_count;
-    size_t column_count; /* Without the last column if no scenario has a claim. */
-    char **notes;        /* What the cells cannot say, in sentences. */
+    bool has_column[CAMPAIGN_COLUMN_COUNT];
+    char **notes; /* What the cells cannot say, in sentences. */
     size_t note_count;
 };
 

@@ -5,6 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/description/sites.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
@@ -155,6 +156,7 @@ int script_cluster_client(lua_State *lua)
 {
     static const struct script_key keys[] = {
         {"endpoints", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"site", SCRIPT_ANY, 0, 0, 0, NULL},
         {"timeout", SCRIPT_NS, offsetof(struct sim_client_options, timeout_ns), 1, 0, NULL},
         {"keepalive", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"reconnect", SCRIPT_NS, offsetof(struct sim_client_options, reconnect_ns), 1, 0, NULL},
@@ -188,6 +190,8 @@ int script_cluster_client(lua_State *lua)
         if (lua_getfield(lua, 2, "endpoints") != LUA_TNIL) {
             script_client_endpoints(lua, -1, "c:client{endpoints=}", &options);
         }
+        (void)lua_getfield(lua, 2, "site");
+        options.site = script_site_read(lua, &path, &sim_world_options(run->world)->sites);
         if (lua_getfield(lua, 2, "keepalive") != LUA_TNIL) {
             options.keepalive_every_ns = GRPC_KEEPALIVE_MIN_NS;
             options.keepalive_timeout_ns = UINT64_C(20000000000);

@@ -5,6 +5,9 @@
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/description/description.h"
+#include "sim/script/description/sites.h"
+#include "sim/script/file.h"
 #include "sim/world/evidence/used.h"
 
 #include <math.h>
@@ -56,7 +59,8 @@ struct load_reading {
 #define OPTION(key, kind, member, low, high) \
     {key, kind, offsetof(struct load_reading, options.member), low, high, NULL}
 
-static void read_load(lua_State *lua, struct load_reading *out)
+static void read_load(lua_State *lua, int table, struct script_path path, const struct sim_site_options *sites,
+                      struct load_reading *out)
 {
     static const char *const picks[] = {
         [SIM_PICK_UNIFORM] = "uniform", [SIM_PICK_ZIPF] = "zipf", [SIM_PICK_HOT] = "hot", [SIM_PICK_HOT + 1] = NULL};
@@ -71,9 +75,9 @@ static void read_load(lua_State *lua, struct load_reading *out)
         {"pick", SCRIPT_CHOICE, offsetof(struct load_reading, pick), 0, 0, picks},
         {"mix", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"endpoints", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"site", SCRIPT_ANY, 0, 0, 0, NULL},
     };
-    const struct script_path path = {.call = "c:load"};
-    script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], out);
+    script_read_table(lua, table, &path, keys, sizeof keys / sizeof keys[0], out);
     if (!isnan(out->rate)) {
         if (!(out->rate >= 0.001 && out->rate <= 1e9)) {
             struct script_path inner = script_path_in(&path, "rate");
@@ -83,15 +87,34 @@ static void read_load(lua_State *lua, struct load_reading *out)
         out->options.rate_millihertz = (uint64_t)(out->rate * 1000 + 0.5);
     }
     out->options.pick = (enum sim_load_pick)out->pick;
-    if (lua_istable(lua, 2)) {
-        if (lua_getfield(lua, 2, "mix") != LUA_TNIL) {
+    if (lua_istable(lua, table)) {
+        if (lua_getfield(lua, table, "site") != LUA_TNIL) {
+            out->options.client.site = script_site_read(lua, &path, sites);
+        }
+        if (lua_getfield(lua, table, "mix") != LUA_TNIL) {
             struct script_path inner = script_path_in(&path, "mix");
             read_mix(lua, &inner, &out->options);
         }
-        if (lua_getfield(lua, 2, "endpoints") != LUA_TNIL) {
+        if (lua_getfield(lua, table, "endpoints") != LUA_TNIL) {
+            if (path.source) {
+                script_path_error(lua, &path, "found endpoints, which only a scenario can name");
+            }
             script_client_endpoints(lua, -1, "c:load{endpoints=}", &out->options.client);
         }
     }
+}
+
+static void read_described(lua_State *lua, const struct sim_site_options *sites, struct load_reading *out)
+{
+    if (script_description_push(lua, "load")) {
+        struct script_path path = script_description_path(lua);
+        read_load(lua, lua_gettop(lua), script_path_in(&path, "load"), sites, out);
+    }
+}
+
+void script_load_check_described(lua_State *lua, const struct sim_site_options *sites)
+{
+    read_described(lua, sites, &(struct load_reading){.rate = NAN});
 }
 
 int script_cluster_load(lua_State *lua)
@@ -101,7 +124,9 @@ int script_cluster_load(lua_State *lua)
     reading.options.mix[SIM_LOAD_PUT] = 1000;
     reading.options.mix[SIM_LOAD_GET] = 1000;
     lua_settop(lua, 2);
-    read_load(lua, &reading);
+    const struct sim_site_options *sites = &sim_world_options(run->world)->sites;
+    read_described(lua, sites, &reading);
+    read_load(lua, 2, (struct script_path){.call = "c:load"}, sites, &reading);
     script_client_reserve(lua, run->world, reading.options.clients);
     struct load_object *object = script_object_new(lua, &script_load_class, sizeof *object);
     sim_used_generating(run->world);

@@ -19,6 +19,7 @@
 #include "sim/world/deployment.h"
 #include "sim/world/processes.h"
 #include "sim/world/services.h"
+#include "sim/world/sites.h"
 #include "sim/world/stage.h"
 
 #include <assert.h>
@@ -223,6 +224,9 @@ static void get_member(lua_State *lua, const void *object, size_t field)
         break;
     case FIELD_name:
         (void)lua_pushstring(lua, view.name);
+        break;
+    case FIELD_site:
+        (void)lua_pushstring(lua, sim_site_name(run->world, view.number));
         break;
     case FIELD_member_id:
         push_hex(lua, view.member_id, false);

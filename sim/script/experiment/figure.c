@@ -17,7 +17,7 @@
 
 enum { RECORDED_MAX = 256, NAME_MAX_BYTES = 80 };
 
-/* Every name must be a grid axis, except x of a cdf and y of a line. */
+/* Every name must be a grid axis, except x of a cdf and the statistics of a line. */
 static void check_figure(lua_State *lua, const struct script_path *path, const struct script_figure *figure,
                          const struct script_scenario *scenario)
 {
@@ -30,12 +30,14 @@ static void check_figure(lua_State *lua, const struct script_path *path, const s
     }
     lua_pop(lua, 1);
     bool is_line = kind == 1;
+    bool is_scatter =
+        is_line && figure->x && strstr(figure->x, " of ") && !script_is_axis(scenario, figure->x);
     const struct {
         const char *key;
         const char *name;
         bool is_needed;
         bool is_axis;
-    } parts[] = {{"x", figure->x, true, is_line},
+    } parts[] = {{"x", figure->x, true, is_line && !is_scatter},
                  {"y", figure->y, is_line, false},
                  {"by", figure->by, false, true},
                  {"panels", figure->panels, false, true}};
@@ -48,7 +50,7 @@ static void check_figure(lua_State *lua, const struct script_path *path, const s
         if (parts[i].name && parts[i].is_axis && !script_is_axis(scenario, parts[i].name)) {
             script_path_error(lua, &inner, "found \"%s\", expected the name of a grid axis", parts[i].name);
         }
-        if (parts[i].name && strcmp(parts[i].key, "y") == 0 && is_line) {
+        if (parts[i].name && !parts[i].is_axis && is_line) {
             script_check_statistic(lua, &inner, parts[i].name);
         }
     }

@@ -61,9 +61,41 @@ function figures.record_gaps(probe, members, from, to, is_recovered)
 
   local longest = client_gap(probe, nil, from, to, is_recovered)
   for _, m in ipairs(members) do
-    longest = math.max(longest, client_gap(probe, m, from, to, is_recovered))
+    longest = math.max(longest, client_gap(probe, m, math.max(from, probe.started[m]), to, is_recovered))
   end
   probes.record(probe, "client_gap", longest)
+end
+
+---For a fault without a quorum, only the time after its repair is the cluster's own.
+---@type fun(probe: faultline.probe, repaired: number, to: number)
+function figures.record_repaired_gaps(probe, repaired, to)
+  for name, is_write in pairs { write = true, read = false } do
+    local times = successes(probe, to, function(request)
+      return request.is_write == is_write and request.ended > repaired
+    end)
+    probes.record(probe, "repaired_" .. name .. "_gap", (longest_gap(times, repaired, to, 0)))
+  end
+end
+
+---The figures of a time without faults. A write that failed counts with its whole timeout.
+---@type fun(probe: faultline.probe, from: number, to: number)
+function figures.record_quiet(probe, from, to)
+  local latencies, elections = {}, 0
+  for _, request in ipairs(probe.requests) do
+    local is_counted = request.is_write and not (probe.site and request.member)
+    if is_counted and request.sent >= from and request.ended <= to then
+      table.insert(latencies, request.ok and request.ended - request.sent or probes.TIMEOUT * probe.unit)
+    end
+  end
+  for _, time in ipairs(probe.elections) do
+    if time >= from and time <= to then elections = elections + 1 end
+  end
+  if #latencies == 0 then latencies[1] = to - from end
+
+  table.sort(latencies)
+  probes.record(probe, "median_write_latency", latencies[math.ceil(0.5 * #latencies)])
+  probes.record(probe, "write_latency", latencies[math.ceil(0.99 * #latencies)])
+  probes.record(probe, "needless_elections", elections)
 end
 
 ---@type fun(probe: faultline.probe, name: string, is_pinned: boolean, from: number, to: number)

@@ -9,16 +9,18 @@ local leases = {}
 
 local TTL, RENEWAL = 5, 2 -- In units.
 local HOLDERS_MIN = 9
+local FURTHER_TTLS = { 2, 3, 10, 15, 20, 30, 60 } -- In units, on a described cluster.
 
 ---@class faultline.lease_holder
 ---@field client faultline.client
 ---@field lease faultline.lease
+---@field ttl integer
 ---@field due? number until when its last acknowledged renewal guarantees the lease
 ---@field fate? "gave up"|"ended early"
 
 ---@type fun(probe: faultline.probe, number: integer, ttl: integer, member_count: integer)
 local function start_holder(probe, number, ttl, member_count)
-  local client = probe.c:client { timeout = probes.TIMEOUT * probe.unit }
+  local client = probe.c:client { timeout = probes.TIMEOUT * probe.unit, site = probe.site }
   native.poll_leases(client)
   sleep((0.1 + random() * RENEWAL) * probe.unit)
 
@@ -29,7 +31,7 @@ local function start_holder(probe, number, ttl, member_count)
   local lease = client:grant(ttl)
   if lease and client:put(key, key, { lease = lease }) then
     lease:auto(true)
-    probe.holders[#probe.holders + 1] = { client = client, lease = lease }
+    probe.holders[#probe.holders + 1] = { client = client, lease = lease, ttl = ttl }
   end
 end
 
@@ -48,8 +50,13 @@ end
 ---@type fun(probe: faultline.probe, member_count: integer)
 function leases.start(probe, member_count)
   local ttl = math.ceil(TTL * probe.unit)
-  for number = 1, math.ceil(HOLDERS_MIN / member_count) * member_count do
-    probes.launch(probe, start_holder, probe, number, ttl, member_count)
+  local count = math.ceil(HOLDERS_MIN / member_count) * member_count
+  for number = 1, count do probes.launch(probe, start_holder, probe, number, ttl, member_count) end
+  for _, further in ipairs(cluster_description() and FURTHER_TTLS or {}) do
+    for _ = 1, member_count do
+      count = count + 1
+      probes.launch(probe, start_holder, probe, count, math.ceil(further * probe.unit), member_count)
+    end
   end
   probes.drain(probe)
   sleep(random() * probe.interval) -- Otherwise the fault would be in step with the leader's heartbeats.
@@ -71,14 +78,31 @@ function leases.start(probe, member_count)
   end
 end
 
+---The shortest TTL above all that were lost.
+---@param probe faultline.probe
+local function record_surviving_ttl(probe)
+  local lost, surviving = 0, math.huge
+  for _, holder in ipairs(probe.holders) do
+    if holder.fate then lost = math.max(lost, holder.ttl) end
+  end
+  for _, holder in ipairs(probe.holders) do
+    if holder.ttl > lost then surviving = math.min(surviving, holder.ttl) end
+  end
+  probes.record(probe, "ttls_all_lost", surviving == math.huge)
+  if surviving < math.huge then probes.record(probe, "surviving_ttl_time", surviving) end
+end
+
 ---@param probe faultline.probe
 function leases.record(probe)
-  local counts = { ["gave up"] = 0, ["ended early"] = 0 }
+  local counts, usual = { ["gave up"] = 0, ["ended early"] = 0 }, 0
   for _, holder in ipairs(probe.holders) do
-    if holder.fate then counts[holder.fate] = counts[holder.fate] + 1 end
+    local is_usual = holder.ttl == math.ceil(TTL * probe.unit)
+    if is_usual then usual = usual + 1 end
+    if holder.fate == "ended early" or (holder.fate and is_usual) then counts[holder.fate] = counts[holder.fate] + 1 end
   end
-  if #probe.holders > 0 then
-    probes.record(probe, "holders_gave_up_share", counts["gave up"] / #probe.holders)
+  if usual > 0 then
+    if cluster_description() then record_surviving_ttl(probe) end
+    probes.record(probe, "holders_gave_up_share", counts["gave up"] / usual)
     probes.record(probe, "leases_ended_early", counts["ended early"])
     probes.record(probe, "renewed_leases_lost", counts["gave up"] + counts["ended early"])
   end

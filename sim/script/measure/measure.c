@@ -15,7 +15,8 @@ static struct sim_world *world_of(lua_State *lua)
     return script_state_of(lua)->run->world;
 }
 
-/* native.fault_spans(): the injected faults so far, as measure.lua describes them, and the scenario's failure_mode. */
+/* native.fault_spans(): the injected faults so far, as measure.lua describes them, the scenario's failure_mode, and
+ * whether it is an experiment. */
 static int fault_spans(lua_State *lua)
 {
     const struct script_run *run = script_run_check(lua, "c:measure_failure");
@@ -40,10 +41,13 @@ static int fault_spans(lua_State *lua)
         lua_setfield(lua, -2, "mode");
         (void)lua_pushstring(lua, sim_fault_kind_name(spans[i].kind));
         lua_setfield(lua, -2, "kind");
+        lua_pushinteger(lua, (lua_Integer)spans[i].machines.members);
+        lua_setfield(lua, -2, "victims");
         lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
     }
     (void)lua_pushstring(lua, run->scenario->failure_mode);
-    return 2;
+    lua_pushboolean(lua, run->scenario->is_experiment);
+    return 3;
 }
 
 /* native.set_measuring(is_measuring) */

@@ -7,9 +7,9 @@
 
 struct lua_State;
 
-enum { SCRIPT_MEASURE_MODULE_COUNT = 4 };
+enum { SCRIPT_MEASURE_MODULE_COUNT = 5 };
 
-/* The texts of probes.lua, leases.lua, figures.lua and measure.lua, which the build provides. */
+/* The texts of probes.lua, leases.lua, figures.lua, applications.lua and measure.lua, which the build provides. */
 extern const struct base_bytes script_measure_modules[SCRIPT_MEASURE_MODULE_COUNT];
 
 /* native.load_measure(): returns the function that measures. Few runs need it, so it is loaded on demand. */

@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- c:measure_failure: what clients see while a scenario injects a fault and repairs it.
 -- sim/world/recovery/recovery.h defines when a member has recovered, for the figure and the verdict alike.
-local native, probes, leases, figures = ...
+local native, probes, leases, figures, applications = ...
 local maximum = math.max
 
 local BASELINE, PATIENCE = 2, 30 -- In election timeouts, or seconds if those are shorter.
@@ -38,11 +38,22 @@ end
 ---@field has_begun_earlier? boolean the function has repaired a fault that it did not inject
 ---@field fits_mode? boolean
 
+---The faults so far. Removing a member ends its faults, at the latest when the function returns.
+---@type fun(members: faultline.member[], returned: number): { from: number, to: number?, mode: string? }[], string?
+local function fault_spans(members, returned)
+  local spans, mode = native.fault_spans()
+  for _, span in ipairs(spans) do
+    if not span.to and span.victims ~= 0 and (span.victims & bits_of(members)) == 0 then span.to = returned end
+  end
+  return spans, mode
+end
+
 ---The function may wait before its fault or after its repair, so the times come from the faults' own spans.
----@type fun(called: number, returned: number, is_running: boolean, is_alone: boolean): faultline.measured_fault
-local function find_fault(called, returned, is_running, is_alone)
-  local spans, mode = native.fault_spans() ---@type { from: number, to: number?, mode: string? }[], string?
-  local found = { fits_mode = not mode or (mode == "bootstrap" and not is_running) }
+---@type fun(called: number, returned: number, is_running: boolean, members: table): faultline.measured_fault
+local function find_fault(called, returned, is_running, members)
+  local spans, mode = fault_spans(members, returned)
+  local is_alone, takes_any_fault = #members == 1, not mode or mode == "site" or mode == "replacement"
+  local found = { fits_mode = takes_any_fault or (mode == "bootstrap" and not is_running) }
   for _, span in ipairs(spans) do
     local is_boot = mode == "bootstrap" or not is_running
     if span.from <= returned and (span.from >= called or (is_boot and (span.to or called) >= called)) then
@@ -51,8 +62,8 @@ local function find_fault(called, returned, is_running, is_alone)
       found.is_lasting = found.is_lasting or not span.to
       -- A cut is also a way for members to fail.
       local is_cut = span.mode == "partition"
-      local fits = span.mode == mode or (is_cut and mode ~= "bootstrap") or (is_alone and mode == "leader" and
-        span.mode == "majority")
+      local fits = span.mode == mode or (is_cut and mode ~= "bootstrap" and mode ~= "none")
+        or (is_alone and mode == "leader" and span.mode == "majority")
       found.fits_mode = found.fits_mode or (fits and not (is_cut and span.to == span.from))
     elseif span.from < called and span.to and span.to >= called and span.to <= returned then
       found.has_begun_earlier = true
@@ -99,9 +110,9 @@ local function await_recovery(probe, members, failed, repaired)
 end
 
 ---Why the members could not be expected to serve after the repair, if the run shows a reason.
----@type fun(probe: faultline.probe, called: number, repaired: number): string?
-local function find_hindrance(probe, called, repaired)
-  for _, span in ipairs((native.fault_spans())) do
+---@type fun(probe: faultline.probe, members: faultline.member[], called: number, repaired: number): string?
+local function find_hindrance(probe, members, called, repaired)
+  for _, span in ipairs((fault_spans(members, repaired))) do
     if not span.to or span.to > repaired then return "a fault was still in effect" end
     if span.kind == "move" and span.from >= called then return "a member had left the address that its client knew" end
   end
@@ -131,8 +142,33 @@ local function start(probe, members)
   if is_running and offers("leases") then leases.start(probe, #members) end
   for _, m in ipairs(members) do probes.start_client(probe, m) end
   probes.start_client(probe, nil)
+  if is_running and cluster_description() then applications.start(probe) end
   if is_running then sleep(BASELINE * probe.unit) end
   return is_running
+end
+
+---Returns the voters after the function. Those that it has added get clients too.
+---@type fun(probe: faultline.probe, members: faultline.member[], machine_count: integer): faultline.member[]
+local function follow_membership(probe, members, machine_count)
+  local candidates = { table.unpack(members) }
+  for id = machine_count + 1, #probe.c do
+    if probe.c[id].alive then table.insert(candidates, probe.c[id]) end
+  end
+
+  members = voters(probe, candidates)
+  for _, m in ipairs(members) do
+    if m.id > machine_count then probes.start_client(probe, m) end
+  end
+  return members
+end
+
+---A scenario with a failure_mode has them as bounds over all of its runs instead.
+---@param measured table<string, number>
+local function expect_objectives(measured)
+  for name, limit in pairs(cluster_description().objectives or {}) do
+    local found = measured[name] or 0
+    expect(found <= limit, ("the objective %s of %g is met (found %.3g)"):format(name, limit, found))
+  end
 end
 
 ---@param c faultline.cluster
@@ -142,22 +178,25 @@ return function(c, fault)
   native.set_measuring(true)
   local probe = probes.new(c)
   local members = voters(probe, c:members())
-  local member_count = #members
+  local member_count, machine_count = #members, #c
+  local _, mode, is_experiment = native.fault_spans()
   local is_running = start(probe, members)
+  local measures_quiet = mode == "none" or (cluster_description() and not mode)
+  if measures_quiet then probes.watch_elections(probe) end
 
   local called = now()
   fault()
   local returned = now()
-  local found = find_fault(called, returned, is_running, #members == 1)
+  local found = find_fault(called, returned, is_running, members)
   if found.has_begun_earlier and not found.from then
     error("c:measure_failure: found a fault that began before the call, expected the function to inject it", 0)
   end
-  native.count_injector("c:measure_failure", found.from ~= nil)
+  native.count_injector("c:measure_failure", found.from ~= nil or mode == "none")
 
   local failed, repaired = found.from or called, found.to or returned
   if repaired > now() then sleep(repaired - now()) end -- A stall or a frozen clock ends by itself.
   probes.end_retries(probe, repaired)
-  members = voters(probe, members)
+  members = follow_membership(probe, members, machine_count)
   local recovery = await_recovery(probe, members, failed, repaired)
   if recovery.unrecovered ~= 0 then -- A member may have applied its demotion or removal only since.
     members = voters(probe, members)
@@ -165,15 +204,18 @@ return function(c, fault)
   end
   local ended = now()
   probe.is_stopped = true
+  if probe.load then probe.load:stop() end
 
   -- A member that was down, or that never served, shows nothing about recovery.
-  local hindrance = find_hindrance(probe, called, repaired)
+  local hindrance = find_hindrance(probe, members, called, repaired)
   local liable = (recovery.had_served | ~recovery.unrecovered) & live_bits(members)
   if hindrance then liable = 0 end
   native.decide(bits_of(members), failed, repaired, liable, hindrance or "it was down, or had not served before")
 
   figures.record_gaps(probe, members, failed, ended, recovery.unrecovered == 0)
-  probes.record(probe, "fault_time", repaired - failed)
+  if mode ~= "none" then
+    probes.record(probe, mode == "replacement" and "replacement_time" or "fault_time", repaired - failed)
+  end
   probes.record(probe, "members_measured", member_count)
   record_recovery(probe, members, recovery, repaired)
   leases.record(probe)
@@ -183,13 +225,17 @@ return function(c, fault)
 
   leases.revoke(probe)
   probes.drain(probe)
+  if probe.controllers_lost then applications.record(probe) end
+  if cluster_description() then figures.record_repaired_gaps(probe, repaired, ended) end
+  if measures_quiet then figures.record_quiet(probe, called, found.from or ended) end
   figures.record_losses(probe, members, ended)
-  probes.record(probe, "faults_lasting", find_fault(called, returned, is_running, #members == 1).is_lasting == true)
+  probes.record(probe, "faults_lasting", find_fault(called, returned, is_running, members).is_lasting == true)
   probes.record(probe, "faults_of_other_mode", found.from ~= nil and not found.fits_mode)
-  probes.record(probe, "faults_missing", not found.from)
+  probes.record(probe, "faults_missing", not found.from and mode ~= "none")
   native.set_measuring(false)
 
   -- So that a comparison with a bound fails, rather than raising an error.
   probe.figures.recovery_time = probe.figures.recovery_time or math.huge
+  if cluster_description() and not mode and not is_experiment then expect_objectives(probe.figures) end
   return probe.figures
 end

@@ -9,6 +9,7 @@ local probes = {}
 
 probes.EXPIRING = "measure/expiring"
 probes.TIMEOUT = 3 -- In units.
+local INTERVAL_MIN = 0.025
 local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes share them.
 
 ---@class faultline.probe_request
@@ -32,19 +33,35 @@ local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes sha
 ---@field lease? { ttl: integer, due: number, gone: number?, seen_by: table<integer, true> } the one that is not renewed
 ---@field holders faultline.lease_holder[]
 ---@field figures table<string, number>
+---@field elections number[] when new leaders appeared
+---@field started table<faultline.member, number> when the client of each began
+---@field site? string of the clients with all endpoints
+---@field load? faultline.load
+---@field controllers_lost? integer
 
 ---@type fun(c: faultline.cluster): faultline.probe
 function probes.new(c)
   local deployed = deployment()
   local unit = math.max(deployed and deployed.E or E, 1)
   local writes_per_unit = offers("revisions") and 4 or 2 -- Other servers cost far more CPU time per request than etcd.
-  return { c = c, unit = unit, interval = unit / writes_per_unit, requests = {}, keys = {}, in_flight = 0,
-           is_stopped = false, readers = {}, holders = {}, figures = {} }
+  local interval = unit / writes_per_unit
+
+  -- A gap shows only if it spans several requests, so short timeouts and objectives need more of them.
+  local described = cluster_description() or {}
+  if next(described) then
+    local objectives = described.objectives or {}
+    local finest = math.min(E, objectives.write_gap or E, objectives.read_gap or E)
+    interval = math.min(interval, math.max(finest / writes_per_unit, INTERVAL_MIN))
+  end
+  return { c = c, unit = unit, interval = interval, requests = {}, keys = {}, in_flight = 0, is_stopped = false,
+           readers = {}, holders = {}, figures = {}, elections = {}, started = {},
+           site = described.load and described.load.site }
 end
 
 ---@type fun(probe: faultline.probe, endpoints: faultline.member[]?): faultline.client
 function probes.connect(probe, endpoints)
-  return probe.c:client { endpoints = endpoints, timeout = probes.TIMEOUT * probe.unit, reconnect = 1 }
+  local site = not endpoints and probe.site or nil
+  return probe.c:client { endpoints = endpoints, timeout = probes.TIMEOUT * probe.unit, reconnect = 1, site = site }
 end
 
 ---Runs the function in the background; probes.drain waits for it.
@@ -123,6 +140,7 @@ function probes.start_client(probe, member)
   -- A shared round robin could send every read to the same member.
   local reader = member and writer or probes.connect(probe)
   probe.readers[#probe.readers + 1] = reader
+  if member then probe.started[member] = now() end
 
   repeat_until_stopped(probe, probe.interval, function(count)
     local key = ("measure/%s/%d/%d"):format(member and member.name or "all", writer.id, count)
@@ -131,6 +149,20 @@ function probes.start_client(probe, member)
     end
   end)
   repeat_until_stopped(probe, 2 * probe.interval, function() read(probe, member, reader) end)
+end
+
+---@param probe faultline.probe
+function probes.watch_elections(probe)
+  spawn(function()
+    local last
+    while not probe.is_stopped do
+      local leader = probe.c:leader()
+      local reign = leader and ("%s %s"):format(leader.name, offers("revisions") and leader.term) or last
+      if last and reign ~= last then table.insert(probe.elections, now()) end
+      last = reign
+      sleep(probe.interval)
+    end
+  end)
 end
 
 ---A client retries a failed read up to 100 times. After the repair, that would hide a lapse, and make a dead member

@@ -2,6 +2,8 @@
 #include "sim/script/strict/settings.h"
 
 #include "sim/script/bounds.h"
+#include "sim/script/description/description.h"
+#include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/world/client/load.h"
@@ -122,13 +124,19 @@ static void count_options(const struct script_run *run)
 
 /* --- metrics --- */
 
+static bool is_recorded(const struct script_run *run, const char *name)
+{
+    for (uint32_t i = 0; i < run->metric_count; i++) {
+        if (strcmp(run->metrics[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void count_metric(const struct script_run *run, const char *name)
 {
-    bool is_recorded = false;
-    for (uint32_t i = 0; i < run->metric_count && !is_recorded; i++) {
-        is_recorded = strcmp(run->metrics[i].name, name) == 0;
-    }
-    count_named(run, SCRIPT_INPUT_METRIC, name, is_recorded);
+    count_named(run, SCRIPT_INPUT_METRIC, name, is_recorded(run, name));
 }
 
 static void count_metrics(const struct script_run *run)
@@ -155,8 +163,43 @@ static void count_metrics(const struct script_run *run)
     }
 }
 
+/* --- a user's own cluster --- */
+
+/* Scenarios may study any timeouts, but a user who gives them from outside means to deploy them. */
+static void doubt_timeouts(const struct script_run *run)
+{
+    const struct sim_options *options = sim_world_options(run->world);
+    bool is_users = options->target->description || options->target->cluster_defaults;
+    for (uint32_t i = 0; i < run->state->param_count; i++) {
+        const struct script_param *param = &run->state->params[i];
+        is_users |= strcmp(param->name, "election") == 0 || strcmp(param->name, "heartbeat") == 0;
+    }
+
+    uint64_t election_ns = options->cluster.election_ns;
+    bool is_refused = election_ns < 5 * options->cluster.heartbeat_ns || election_ns > UINT64_C(50000000000);
+    if (is_users && is_refused && sim_target_can(options->target, SIM_CAN_MODEL)) {
+        script_warn_at(
+            &(struct script_place){&run->state->sources->items[options->target->description ? 1 : 0], 1},
+            "etcd would refuse to start: its election timeout must be at least five heartbeats, and at most "
+            "50 s");
+    }
+}
+
+static void note_unused_description(const struct script_run *run)
+{
+    lua_State *lua = run->state->lua;
+    if (!is_recorded(run, "faults_missing") && !run->scenario->failure_mode &&
+        !run->scenario->is_experiment && script_description_push(lua, "objectives")) {
+        lua_pop(lua, 1);
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "--cluster: the objectives were not checked, because the run had no c:measure_failure");
+    }
+}
+
 void script_settings_count(const struct script_run *run)
 {
+    doubt_timeouts(run);
+    note_unused_description(run);
     count_size(run);
     if (run->is_trial) {
         return;

@@ -281,6 +281,19 @@ static json_t *read_value(const struct option *option, const char *text)
     return is_in_range(option, value) ? to_json(option, (uint64_t)value) : NULL;
 }
 
+bool etcd_is_malformed_flag(const char *flag, const char *text)
+{
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (options[i].flag && strcmp(options[i].flag, flag) == 0) {
+            char *end = NULL;
+            bool is_positive = strtoll(text, &end, 0) > 0;
+            bool takes_number = options[i].type != FLAG_BOOL && options[i].type != FLAG_DURATION;
+            return takes_number && (*end != '\0' || (options[i].type == FLAG_MS && !is_positive));
+        }
+    }
+    return false;
+}
+
 bool etcd_option_from_flag(const struct server_binary *binary, const char *flag, const char *text,
                            json_t *values)
 {

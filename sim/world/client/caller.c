@@ -18,6 +18,7 @@
 #include "sim/world/fault_record.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/recovery/recovery.h"
+#include "sim/world/sites.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -357,6 +358,7 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
 {
     sim_announce(world);
     struct sim_machine *machine = sim_machine_new(world, SIM_ROLE_CLIENT);
+    sim_site_assign_client(machine, options);
     machine->as_client.endpoint_count = options->endpoint_count;
     for (uint32_t i = 0; i < options->endpoint_count; i++) {
         machine->as_client.endpoints[i] = options->endpoints[i];

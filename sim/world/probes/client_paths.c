@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/client/client.h"
 #include "sim/world/inside.h"
+#include "sim/world/sites.h"
 
 #include <inttypes.h>
 
@@ -22,7 +23,8 @@ static bool is_link_fast(const struct sim_machine *from, const struct sim_machin
     const struct sim_link *link = sim_link_of(world, from->number, to->number);
     const struct sim_link_options *options = sim_options_of(world, link);
     bool is_lossy = options->loss_ppm != 0 || options->corrupt_ppm != 0 || options->bandwidth_bytes != 0;
-    return !is_lossy && !sim_link_is_obstructed(link) && sim_reach_longest(&options->latency) <= LONG_NS &&
+    return !is_lossy && !sim_link_is_obstructed(link) &&
+           sim_reach_longest(&options->latency) + sim_distance_ns(from, to) <= LONG_NS &&
            link->last_arrival_ns <= world->now_ns + LONG_NS;
 }
 
@@ -62,7 +64,8 @@ static bool is_open_to_all(const struct sim_machine *client, uint64_t since_ns)
 
 static uint64_t one_way_ns(const struct sim_world *world, uint32_t from, uint32_t to)
 {
-    return sim_reach_longest(&sim_options_of(world, sim_link_of(world, from, to))->latency);
+    return sim_reach_longest(&sim_options_of(world, sim_link_of(world, from, to))->latency) +
+           sim_distance_ns(world->machines[from], world->machines[to]);
 }
 
 bool sim_hearing_is_in_time(const struct sim_machine *client, uint32_t member, uint64_t timeout_ns)

@@ -7,6 +7,7 @@
 #include "sim/world/data/durations.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
+#include "sim/world/sites.h"
 
 enum {
     LOSS_PPM = 1000, /* At this rate, five consecutive heartbeats are practically never lost. */
@@ -46,7 +47,7 @@ static bool is_link_healthy(const struct sim_machine *from, const struct sim_mac
         delays->known = options;
         delays->known_ns = sim_reach_longest(&options->latency);
     }
-    uint64_t one_way_ns = delays->known_ns;
+    uint64_t one_way_ns = delays->known_ns + sim_distance_ns(from, to);
     /* Frames sent while the link was slower delay all later ones. */
     bool is_late = link->last_arrival_ns > from->world->now_ns + one_way_ns;
     delays->one_way_ns = greater(delays->one_way_ns, one_way_ns);

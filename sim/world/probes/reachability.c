@@ -13,6 +13,7 @@
 #include "core/raft/conf_change.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
+#include "sim/world/sites.h"
 
 enum { WAITING_MAX = 256, BOUND_ELECTIONS = 30, DRIFT_PPM = 10000 };
 
@@ -136,7 +137,7 @@ static struct check_way catch_up_bound(const struct sim_machine *leader, const s
     member_get_report(leader->as_member.member, &report);
     raft_index applied = member_applied(member->as_member.member);
     uint64_t round_ns = sim_reach_longest(&there->latency) + sim_reach_longest(&back->latency) +
-                        sim_reach_longest(&world->options.disk.write) +
+                        2 * sim_distance_ns(leader, member) + sim_reach_longest(&world->options.disk.write) +
                         sim_reach_longest(&world->options.disk.sync);
     uint64_t entry_ns = 8 * (cpu->message_ns + cpu->entry_ns) + 4 * round_ns / leader->options.max_inflight;
     uint64_t missing = report.last_index > applied ? report.last_index - applied : 0;

@@ -192,6 +192,15 @@ static uint32_t count_members(const char *list)
     return count;
 }
 
+static void describe_error(const struct etcd_file *file, const char *path, char error[SERVER_ERROR_MAX])
+{
+    char line[16] = "";
+    if (file->error_line > 0) {
+        (void)snprintf(line, sizeof line, ":%u", file->error_line);
+    }
+    (void)snprintf(error, SERVER_ERROR_MAX, "--server-config: %.300s%s: %s", path, line, file->error);
+}
+
 bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
     if (!server->options.config) {
@@ -200,12 +209,7 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
     struct etcd_config *config = sim_allocate(sizeof *config);
     server->config = config;
     if (!load(config, server)) {
-        char line[16] = "";
-        if (config->file.error_line > 0) {
-            (void)snprintf(line, sizeof line, ":%u", config->file.error_line);
-        }
-        (void)snprintf(error, SERVER_ERROR_MAX, "--server-config: %.300s%s: %s", server->options.config, line,
-                       config->file.error);
+        describe_error(&config->file, server->options.config, error);
         return false;
     }
     server->target.configured_members =
@@ -225,6 +229,53 @@ void etcd_config_close(struct server *server)
         free(server->config->options_text);
         free(server->config);
     }
+}
+
+/* --- for a core, which has no binary to ask --- */
+
+static void list_setting(char *list, size_t size, const struct etcd_setting *setting)
+{
+    size_t used = strlen(list);
+    (void)snprintf(list + used, size - used, "%s%s (line %u)", used > 0 ? ", " : "", setting->name,
+                   setting->line);
+}
+
+static void take_for_core(const struct etcd_setting *setting, json_t *options, struct server_core_config *out)
+{
+    static const struct server_binary any_version;
+    if (setting->is_foreign || setting->value[0] == '\0' || is_replaced(setting)) {
+        return;
+    }
+
+    if (!setting->is_ignored && etcd_is_malformed_flag(setting->name, setting->value)) {
+        list_setting(out->invalid, sizeof out->invalid, setting);
+    } else if (setting->is_ignored ||
+               !etcd_option_from_flag(&any_version, setting->name, setting->value, options) ||
+               json_object_del(options, "compaction_batch") == 0) {
+        list_setting(out->unapplied, sizeof out->unapplied, setting);
+    }
+}
+
+bool server_configure_core(const char *path, struct server_core_config *out, char error[SERVER_ERROR_MAX])
+{
+    struct etcd_file *file = sim_allocate(sizeof *file);
+    bool is_read = etcd_file_read(file, path) && check_is_member(file);
+    if (is_read) {
+        *out = (struct server_core_config){.members =
+                                               count_members(etcd_file_find(file, "initial-cluster")->value)};
+        json_t *options = json_pack("{s:f, s:f}", "heartbeat", 0.1, "election", 1.0);
+        for (uint32_t i = 0; i < file->count; i++) {
+            take_for_core(&file->settings[i], options, out);
+        }
+        (void)json_dumpb(options, out->options, sizeof out->options - 1, JSON_SORT_KEYS);
+        json_decref(options);
+    } else {
+        describe_error(file, path, error);
+    }
+
+    etcd_file_release(file);
+    free(file);
+    return is_read;
 }
 
 /* --- a member's start --- */

@@ -20,6 +20,8 @@ void etcd_config_write_file(const struct server_node *node, struct server_comman
 /* Adds the option that is equivalent to the flag. Returns false if there is none for this value and version. */
 bool etcd_option_from_flag(const struct server_binary *binary, const char *flag, const char *text,
                            json_t *values);
+/* Does the flag of an option take a whole number, and the text is none? */
+bool etcd_is_malformed_flag(const char *flag, const char *text);
 /* Steps through the flags of those values from which `cluster` differs. Start with `*slot` 0; returns NULL at the end. */
 const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, const json_t *values,
                                    size_t *slot);

@@ -1,0 +1,87 @@
+/* A description's objectives become bounds on the worst run of each scenario that has a failure_mode. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/description/description.h"
+
+#include "sim/world/fault_table.h"
+
+#include <math.h>
+#include <string.h>
+
+#define LONGEST_NS UINT64_C(300000000000) /* The shipped faults outlast the objective. */
+#define MODE(name) (1U << SIM_MODE_##name)
+#define ALL_MODES ((1U << SIM_MODE_COUNT) - 1)
+#define WITHOUT_QUORUM (MODE(MAJORITY) | MODE(BOOTSTRAP))
+#define WITH_QUORUM (ALL_MODES & ~WITHOUT_QUORUM)
+
+static const struct script_key keys[] = {
+    {.name = "write_gap", .type = SCRIPT_NS, .max = LONGEST_NS},
+    {.name = "read_gap", .type = SCRIPT_NS, .max = LONGEST_NS},
+    {.name = "recovery_time", .type = SCRIPT_NS, .max = LONGEST_NS},
+    {.name = "write_latency",
+     .type = SCRIPT_NS,
+     .max = UINT64_C(2000000000)}, /* Below the probes' timeout. */
+    {.name = "needless_elections", .type = SCRIPT_U64, .max = 1000},
+    {.name = "controllers_lost_share", .type = SCRIPT_PPM},
+};
+
+static const struct {
+    const char *objective;
+    const char *metric;
+    unsigned modes;
+} bounds[] = {
+    {"write_gap", "write_gap", WITH_QUORUM},
+    {"write_gap", "repaired_write_gap", WITHOUT_QUORUM},
+    {"read_gap", "read_gap", WITH_QUORUM},
+    {"read_gap", "repaired_read_gap", WITHOUT_QUORUM},
+    {"recovery_time", "recovery_time", ALL_MODES & ~MODE(NONE)},
+    {"write_latency", "write_latency", MODE(NONE)},
+    {"needless_elections", "needless_elections", MODE(NONE)},
+    {"controllers_lost_share", "controllers_lost_share", WITH_QUORUM},
+};
+
+enum { BOUND_COUNT = sizeof bounds / sizeof bounds[0] };
+
+void script_objectives_check(lua_State *lua, const struct script_path *path)
+{
+    struct script_path inner = script_path_in(path, "objectives");
+    uint64_t ignored = 0;
+    script_read_table(lua, -1, &inner, keys, sizeof keys / sizeof keys[0], &ignored);
+}
+
+static unsigned mode_bit(const char *name)
+{
+    enum sim_failure_mode mode = SIM_MODE_NONE;
+    while (strcmp(sim_failure_mode_name(mode), name) != 0) {
+        mode++;
+    }
+    return 1U << mode;
+}
+
+void script_objectives_bind(lua_State *lua, struct base_arena *arena, struct script_scenario *scenario)
+{
+    if (!scenario->failure_mode || !script_description_push(lua, "objectives")) {
+        return;
+    }
+
+    struct script_expect *rows =
+        base_arena_alloc(arena, (scenario->expect_count + BOUND_COUNT) * sizeof *rows);
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        rows[i] = scenario->expects[i];
+    }
+    scenario->expects = rows;
+
+    for (size_t i = 0; i < BOUND_COUNT; i++) {
+        bool is_given = lua_getfield(lua, -1, bounds[i].objective) != LUA_TNIL;
+        if (is_given && (bounds[i].modes & mode_bit(scenario->failure_mode))) {
+            rows[scenario->expect_count++] = (struct script_expect){.stat = "max",
+                                                                    .of = bounds[i].metric,
+                                                                    .near = NAN,
+                                                                    .within = NAN,
+                                                                    .min = NAN,
+                                                                    .max = lua_tonumber(lua, -1),
+                                                                    .line = scenario->line};
+        }
+        lua_pop(lua, 1);
+    }
+    lua_pop(lua, 1);
+}

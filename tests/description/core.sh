@@ -1,0 +1,96 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# core.sh PROGRAM: --cluster on the built-in core.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
+cp "$here"/*.lua "$here/metrics.txt" .
+ln -s "$here/../../scenarios" .
+
+describe() { printf 'return {\n%s\n}\n' "$1" >d.lua; }
+# table STATUS PATTERN ARGUMENT…
+table() {
+    wanted=$1 text=$2
+    shift 2
+    gives "$wanted" "$text" run --cluster d.lua --seeds 1 --jobs 1 "$@"
+}
+
+test_case "sites"
+gives 0 '1 held' run sites.lua
+
+test_case "only a site with the quorum misses an objective, however generous that is"
+describe 'sites = { ["<a>"] = 2, b = 1 }, objectives = { write_gap = 20*s }'
+table 1 '^9 scenarios: 8 held' --db r.db --html r.html
+has '^site <a> is lost: That takes the quorum'
+has '^  site <a> is lost  *100 %  .* no$'
+has '^A majority fails .* yes$'
+has '^No fault  *0 %  *2 s  *yes$'
+has 'site &lt;a&gt; is lost' r.html
+eval "ends_saying 1 write_gap replay $(sed -n 's/^  [^ ]*faultline replay //p' out)"
+ends 1 report r.db -o stored.html
+has 'That takes the quorum' stored.html
+
+test_case "a changed description does not resume"
+describe 'sites = { ["<a>"] = 2, b = 1 }, objectives = { write_gap = 30*s }'
+ends 2 run --db r.db --resume
+
+test_case "each objective can be missed"
+describe 'objectives = { write_gap = 0.2*s, read_gap = 0.2*s, recovery_time = 1*s }'
+table 1 'max of write_gap' --filter 'leader loses'
+has 'max of read_gap'
+has 'max of recovery_time'
+describe 'cluster = { members = 1 }, objectives = { write_gap = 1*s, controllers_lost_share = 0 }'
+table 1 'max of repaired_write_gap'
+has 'max of controllers_lost_share'
+describe 'cluster = { heartbeat = 10*ms, election = 50*ms }, disk = { sync = { p50 = 5*ms, p99 = 100*ms } },
+    objectives = { write_latency = 20*ms, needless_elections = 0 }'
+table 1 'max of write_latency' --filter 'no fault'
+has 'max of needless_elections'
+
+test_case "a scenario of the user"
+describe 'cluster = { members = 5, election = 0.5*s }, objectives = { write_gap = param("gap", 9*s) }'
+table 0 '1 held' own.lua
+table 1 'the objective write_gap of 1 is met' own.lua --param gap=1s
+
+test_case "a replacement takes the time of its snapshot"
+describe 'data = 1*GiB, disk = { bandwidth = 100*MiB }'
+table 0 'The new member served after [12][0-9]\.[0-9] s' --filter replaced
+
+test_case "etcd's settings"
+describe ''
+printf '%s\n' 'election-timeout: 300' 'max-txn-ops: 5' 'snapshot-count: many' \
+    'initial-cluster: a=http://a,b=http://b,c=http://c,d=http://d' >etcd.yml
+table 0 ', 4 members' --server-config etcd.yml --filter 'leader loses'
+has '^The leader fails  *0\.[2-9] s'
+has 'etcd would refuse to start'
+has 'does not apply max-txn-ops (line 2)'
+has 'refuse the value of snapshot-count (line 3)'
+
+test_case "a /metrics page, also as PowerShell saves it"
+describe 'metrics = param("page", "metrics.txt")'
+table 0 '1 held' metrics.lua
+sed 's/$/\r/' metrics.txt metrics.txt | iconv -t UTF-16 >wide.txt
+table 0 '1 held' metrics.lua --param page=wide.txt
+python3 "$here/fuzz_metrics.py" "$faultline" || fail "a damaged page"
+
+test_case "the sweep"
+describe 'objectives = { write_gap = 2.5*s }'
+gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --trials 2 --jobs 1 -o figures --tables
+! grep -q 'election 5000 ms' out || fail "a slow failover meets the objective"
+has 'run --cluster d.lua --server etcd --param heartbeat=[0-9]*ms --param election=[0-9]*ms$'
+describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
+gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --trials 1 --jobs 1 --filter 100/1000
+
+head -n 4 metrics.txt >cut.txt
+while read -r line; do
+    test_case "${line% | *}"
+    describe "${line% | *}"
+    ends_saying 2 "${line#* | }" run --cluster d.lua
+    says 'd.lua:2: '
+done <"$here/mistakes.txt"
+
+test_case "init's description"
+ends 0 init project
+gives 0 '1 held' run --cluster project/cluster.lua --seeds 1 --filter east
+finish

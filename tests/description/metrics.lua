@@ -1,0 +1,13 @@
+scenario "the page gives the latencies and the size" { seeds = 1, cluster = { members = 1 }, run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  expect(cli:put("k", "v") and cluster_description().data == 2*MiB)
+
+  local sent = now()
+  expect(cli:get("k", { serializable = true }))
+  expect(now() - sent > 12*ms and now() - sent < 27*ms)
+
+  sent = now()
+  expect(cli:put("k", "w"))
+  expect(now() - sent > 44*ms)
+end }

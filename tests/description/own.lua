@@ -1,0 +1,10 @@
+scenario "the description gives the defaults" { seeds = 1, cluster = { election = 2*s }, run = function(c)
+  c:await_healthy()
+  expect(#c == 5 and E == 2*s)
+  c:measure_failure(function()
+    local leader = c:await_leader()
+    leader:crash()
+    sleep(10*s)
+    leader:restart()
+  end)
+end }
