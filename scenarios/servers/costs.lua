@@ -214,3 +214,32 @@ scenario "the cost of failed requests and snapshot transfers" {
     measure_growth(c, fail_requests_and_transfer, 1)
   end,
 }
+
+-- Small batches and a slow disk make maintenance last as it does on a large store.
+scenario "the cost of maintenance to other clients" {
+  needs = { "processes", "etcd" }, seeds = 8,
+  cluster = { members = 1, compaction_batch = 5 }, disk = { sync = { 10*ms, 11*ms } },
+  run = function(c)
+    c:await_healthy()
+    local client, puts, revision = c:client(), {}, nil
+    for i = 1, 100 do puts[i] = { "put", "k" .. i, "x" } end
+    for _ = 1, 5 do revision = client:txn { success = puts }.revision end
+
+    local kinds = {
+      backup = function() return c:backup(c[1]) end,
+      compaction = function() return client:compact(revision) end,
+      defragmentation = function() return c[1]:defrag() end,
+    }
+    for name, maintain in pairs(kinds) do
+      local is_done = false
+      spawn(function()
+        expect(maintain())
+        is_done = true
+      end)
+      repeat
+        timed(name .. "_write_latency", function() expect(client:put("probe", now())) end)
+        timed(name .. "_read_latency", function() expect(client:get("probe")) end)
+      until is_done
+    end
+  end,
+}

@@ -40,9 +40,11 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
         "$root/scenarios/swarm/programs/sequences.lua" >names
     while read -r name; do
         test_case "$name"
+        batch=
         case $name in
+        overlapping_maintenance) feature=corruption_checks batch=--param=compaction_batch=2 ;;
         retention) feature=short_log ;;
-        over_quota) feature=quota ;;
+        over_quota | full_store) feature=quota ;;
         automatic_compaction) feature=auto_compaction ;;
         *) feature=auth ;;
         esac
@@ -50,7 +52,7 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
             echo "skipped: the sequence $name needs etcd 3.5.14"
             continue
         fi
-        sequence 0 ' 0 did not' "$name" --known shipped --param features=$feature
+        sequence 0 ' 0 did not' "$name" --known shipped --param features=$feature ${batch:+"$batch"}
     done <names
 fi
 finish

@@ -39,7 +39,7 @@ local all = {
     options = function()
       return { auth = true, auth_token = choose { "simple", "jwt" }, auth_ttl = choose { 3*s, 5*min } }
     end,
-    period = 4, workload = "users", sequences = { "changed_permissions", "credentials" },
+    period = 4, workload = "users", sequences = { "changed_permissions", "credentials", "contended_accounts" },
   },
   auto_compaction = {
     options = function() return { compact_period = choose { 1*s, 3*s } } end, sequences = { "automatic_compaction" },
@@ -49,6 +49,7 @@ local all = {
       local after_compaction = VERSION >= 3005005 and 2*s or nil
       return { initial_corrupt_check = true, corrupt_check = 3*s, compact_hash_check = after_compaction }
     end,
+    period = 4, sequences = { "overlapping_maintenance" },
   },
   lease_checkpoints = {
     since = 3005000, options = function() return { lease_checkpoint = true } end,
@@ -61,7 +62,7 @@ local all = {
   commit_interval = { options = function() return { commit_interval = choose { 5*ms, 2*s } } end },
   quota = { -- With small socket buffers, a leader resends large entries faster than a joining member receives them.
     options = function() return { quota = 256*KiB, socket_buffer = 1*MiB } end,
-    workload = "large_values", sequences = { "over_quota" },
+    workload = "large_values", sequences = { "over_quota", "full_store" },
   },
   wal_cut = {
     options = function() return { socket_buffer = 1*MiB, tcp_split = 0 } end,

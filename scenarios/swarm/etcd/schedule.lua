@@ -43,12 +43,14 @@ function schedule.draw(swarm, of_features, are_wanted)
   for _, sequence in pairs(are_wanted and sequences.all or {}) do reached(sequence.state, false) end
   if are_wanted and turn <= SCRIPTED_TURNS then
     if #of_features > 0 then drawn[1] = choose_evenly("sequence of a feature", of_features) end
-    local overlap = turn % 3 == 0 and "overlapping_maintenance" or "generated_requests"
-    drawn[#drawn + 1] = sequences.usable(swarm, overlap, { "generated_requests", "overlapping_maintenance" })
     if turn % 4 == 0 then drawn[#drawn + 1] = "every_option" end
     for _, list in ipairs { REQUESTS, STORAGE, CONSENSUS } do
       drawn[#drawn + 1] = sequences.usable(swarm, list[(turn - 1) % #list + 1], list)
     end
+
+    -- Last, because generated requests often meet a known bug that ends the run.
+    local overlap = turn % 3 == 0 and "overlapping_maintenance" or "generated_requests"
+    drawn[#drawn + 1] = sequences.usable(swarm, overlap, { "generated_requests", "overlapping_maintenance" })
   end
   return sequences.choose(drawn)
 end

@@ -144,24 +144,68 @@ end
 declare_param("objects", { values = OBJECTS, list = true })
 declare_param("lock_holds", {})
 
+---@param on swarm.stage
+---@param objects string separated by commas
+---@param has_holds boolean
+---@return boolean is_done
+local function contend_for(on, objects, has_holds)
+  local cli, m, is_older = on:patient_client(on.leader), any_voter(on), {}
+  for _, id in ipairs(cli:leases() or {}) do is_older[id] = true end
+
+  for object in objects:gmatch "[^,]+" do
+    local focus = { revision = 1, leases = {}, member = api.id(m) }
+    for _ = 1, ROUNDS do
+      prepare(cli, object, focus, on.swarm.world.cluster.auth)
+      if not focus.leases[1] then return false end
+      contend(on, m, object, focus, has_holds)
+    end
+    eventually(function() return clean_up(on, cli, is_older) end, { every = 100*ms })
+  end
+  return true
+end
+
 all.generated_requests = {
   state = "generated requests contended for one object", voters = 1, applies = api.has_gateway,
   run = function(on)
-    local cli, is_older = on:patient_client(on.leader), {}
-    for _, id in ipairs(cli:leases() or {}) do is_older[id] = true end
-
-    local m, has_holds = any_voter(on), param("lock_holds", random(3) > 1)
     local drawn = table.concat(shuffle { table.unpack(OBJECTS) }, ",", 1, OBJECTS_PER_RUN)
-    for object in param("objects", drawn):gmatch "[^,]+" do
-      local focus = { revision = 1, leases = {}, member = api.id(m) }
-      for _ = 1, ROUNDS do
-        prepare(cli, object, focus, on.swarm.world.cluster.auth)
-        if not focus.leases[1] then return false end
-        contend(on, m, object, focus, has_holds)
+    return contend_for(on, param("objects", drawn), param("lock_holds", random(3) > 1))
+  end,
+}
+
+all.contended_accounts = {
+  state = "generated requests contended for an account that was in use", voters = 1,
+  applies = function(swarm) return swarm.world.cluster.auth and api.has_gateway(swarm) end,
+  run = function(on) return contend_for(on, "user,role,user,role", true) end,
+}
+
+-- A store has a boundary too. Only a request that would grow it may then be refused.
+all.full_store = {
+  state = "generated requests met a full store", voters = 1,
+  applies = function(swarm)
+    return swarm.world.cluster.quota and not api.is_overridden(swarm.c, "quota-backend") and api.has_gateway(swarm)
+  end,
+  run = function(on)
+    local cli, m = on:patient_client(on.leader), any_voter(on)
+    local focus = { revision = 1, leases = {}, member = api.id(m) }
+    prepare(cli, "key", focus)
+    if not focus.leases[1] then return false end
+
+    -- etcd compares the size of its last commit, so a burst of writes overshoots the quota.
+    api.batch(cli, 8, function(i) return "put", "full/" .. i, ("x"):rep(on.swarm.world.cluster.quota // 6) end)
+    sleep(on.swarm.world.cluster.commit_interval or 200*ms)
+    local is_full = not cli:put(KEY, "x")
+    for _ = 1, 2 * ROUNDS do contend(on, m, "key", focus, false) end
+
+    eventually(function()
+      local revision = cli:delete("full/", { prefix = true })
+      if revision then cli:compact(revision) end
+      sleep(500*ms)
+      for _, member in ipairs(on.c:members()) do
+        if member.alive then member:defrag() end
       end
-      eventually(function() return clean_up(on, cli, is_older) end, { every = 100*ms })
-    end
-    return true
+      return cli:disarm() and cli:put(KEY, "x") and cli:delete(KEY)
+    end, { every = E, within = 60*s })
+    return is_full
   end,
 }
 
@@ -187,31 +231,51 @@ local MAINTENANCE = {
 }
 
 -- etcd pauses for 10 ms after each batch of a compaction, so one of a hundred batches lasts for over a second.
+-- Meanwhile new watches keep catching up on the member, which reads its database in the background.
+---@param on swarm.stage
+---@param kinds string[]
+---@return boolean has_overlap
+local function overlap_compaction(on, kinds)
+  local cli, m = on:patient_client(on.leader), on.followers[1] or on.leader
+  local puts, written = {}, nil
+  for i = 1, 100 do puts[i] = { "put", "maintained/" .. i, "x" } end
+  for _ = 1, math.min(on.swarm.world.cluster.compaction_batch, 10) do written = cli:txn { success = puts } end
+  local watched = written and cli:put("maintained/0", now())
+  if not watched then return false end
+  local compaction = cli:async("compact", written.revision) -- The reply comes when it is complete.
+
+  local pending, has_overlap = #kinds, false
+  for _, kind in ipairs(kinds) do
+    spawn(function()
+      sleep(random() * 500*ms)
+      note(("%s on %s"):format(kind, m.name))
+      has_overlap = has_overlap or not compaction.done
+      MAINTENANCE[kind](on, m)
+      pending = pending - 1
+    end)
+  end
+  for _ = 1, 5 do
+    if m.alive then interleavings.hold_some(m, HOLDS_PER_ROUND) end
+    local watch = on.clients[m.name]:watch("maintained/0", { rev = watched })
+    sleep(100*ms)
+    if watch then watch:cancel() end
+  end
+  while pending > 0 do sleep(50*ms) end
+  compaction:await()
+
+  -- The leader's next comparison of hashes must find nothing, and a later restart could free a member that is stuck.
+  sleep(on.swarm.world.cluster.corrupt_check or 0)
+  on.c:await_healthy { within = 60*s }
+  return has_overlap
+end
+
+-- Every kind takes part, two at a time.
 all.overlapping_maintenance = {
   state = "other maintenance overlapped a long compaction", voters = 1,
   applies = function(swarm) return swarm.world.cluster.compaction_batch and not swarm.world.cluster.quota end,
   run = function(on)
-    local cli, m = on:patient_client(on.leader), on.followers[1] or on.leader
-    local puts, written = {}, nil
-    for i = 1, 100 do puts[i] = { "put", "maintained/" .. i, "x" } end
-    for _ = 1, math.min(on.swarm.world.cluster.compaction_batch, 10) do written = cli:txn { success = puts } end
-    if not written then return false end
-    local compaction = cli:async("compact", written.revision) -- The reply comes when it is complete.
-
-    local chosen, pending, has_overlap = shuffle(names.keys(MAINTENANCE)), random(2, 4), false
-    for i = 1, pending do
-      spawn(function()
-        sleep(random() * 500*ms)
-        note(("%s on %s"):format(chosen[i], m.name))
-        has_overlap = has_overlap or not compaction.done
-        MAINTENANCE[chosen[i]](on, m)
-        pending = pending - 1
-      end)
-    end
-    while pending > 0 do sleep(50*ms) end
-    compaction:await()
-    -- The leader's next comparison of hashes must find nothing.
-    sleep(on.swarm.world.cluster.corrupt_check or 0)
+    local kinds, has_overlap = shuffle(names.keys(MAINTENANCE)), false
+    for i = 1, #kinds, 2 do has_overlap = overlap_compaction(on, { kinds[i], kinds[i + 1] }) or has_overlap end
     return has_overlap
   end,
 }
