@@ -526,8 +526,10 @@ static bool make_waiting(void *context, size_t number, struct campaign_schedule 
     number += search->start;
     size_t slot = number / WAITS;
     (void)seed;
-    if (!search->used_wait[number % WAITS] ||
-        time_at(from, slot) - (slot > 0 ? time_at(from, slot - 1) : 0) < WAIT_MIN_NS) {
+    uint64_t previous_ns = slot > 0 ? time_at(from, slot - 1) : 0;
+    /* However short the first delay is, a server needs longer to start on real Linux. */
+    bool awaits_start = previous_ns == 0 && sim_target_can(search->trials.target, SIM_CAN_PROCESSES);
+    if (!search->used_wait[number % WAITS] || time_at(from, slot) - previous_ns < (awaits_start ? 1 : WAIT_MIN_NS)) {
         return false;
     }
     campaign_schedule_copy(out, from);
