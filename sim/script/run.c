@@ -984,7 +984,9 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     if (options->tape) {
         script_tape_open(run.state, options->tape);
     }
-    setup.evidence = script_catalogue_covers(script_file_target(file)) ? script_evidence_new() : NULL;
+    if (script_catalogue_covers(script_file_target(file))) {
+        setup.evidence = script_evidence_new(sim_target_can(script_file_target(file), SIM_CAN_NATIVE));
+    }
     run_trapped(&setup, out);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
         script_catalogue_identify(setup.evidence, out->finding);

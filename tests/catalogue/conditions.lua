@@ -179,6 +179,22 @@ case("a follower's lessor counts down a lease that was granted after its term", 
   expect(not causes.promotion_after_demotion(revoked(4, 6)))
 end)
 
+case("a resumed leader's first expiry scan wins its race only natively", function()
+  local function revoked(time, resumed, is_native)
+    local run = run_of({ lease = "ab", ttl = 4 }, {
+      leads(1, "m1", 2), confirms(1.5, "m1", "Grant"), event(2, "m1", "pause"), leads(3, "m2", 3),
+      event(8, resumed, "resume"), event(8.01, "m1", "role", { role_name = "follower" }),
+      revokes(time, "m1", "follower"),
+    })
+    run.native = is_native
+    return causes.revocation_after_stall(run)
+  end
+  expect(revoked(8.02, "m1", true))
+  expect(not revoked(8.02, "m1", false))
+  expect(not revoked(8.6, "m1", true))
+  expect(not revoked(8.02, "m3", true))
+end)
+
 case("the proxy is to blame only under one leader", function()
   local function proxied(...)
     return run_of({ lease = "ab", ttl = 4, renewal_proxied = true, renewal_sent_at = 5, gone_at = 8 },

@@ -99,6 +99,8 @@ static void push_run(lua_State *lua, const struct request *request)
     script_field_machine(lua, "machine", finding->machine);
     script_field_seconds(lua, "time", (int64_t)finding->time_ns);
     script_field_finding(lua, "finding", finding);
+    lua_pushboolean(lua, script_evidence_is_native(request->evidence));
+    lua_setfield(lua, -2, "native");
     script_evidence_push(lua, request->evidence, finding->time_ns);
     lua_setfield(lua, -2, "events");
 }

@@ -43,6 +43,7 @@ struct script_evidence {
     struct kept *first, **end;
     size_t item_count; /* Events and operations. */
     size_t size_bytes;
+    bool is_native;
 };
 
 static bool is_full(const struct script_evidence *evidence)
@@ -163,13 +164,19 @@ static void take(void *context, const struct sim_event *event)
     }
 }
 
-struct script_evidence *script_evidence_new(void)
+struct script_evidence *script_evidence_new(bool is_native)
 {
     struct script_evidence *evidence = base_zalloc(&script_memory, sizeof *evidence);
     evidence->sink = (struct sim_sink){.context = evidence, .event = take};
     evidence->end = &evidence->first;
     base_arena_init(&evidence->arena, &script_memory);
+    evidence->is_native = is_native;
     return evidence;
+}
+
+bool script_evidence_is_native(const struct script_evidence *evidence)
+{
+    return evidence->is_native;
 }
 
 void script_evidence_listen(struct script_evidence *evidence, struct sim_recorder *recorder)

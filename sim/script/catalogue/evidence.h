@@ -9,7 +9,8 @@
 
 struct script_evidence;
 
-struct script_evidence *script_evidence_new(void);
+struct script_evidence *script_evidence_new(bool is_native);
+bool script_evidence_is_native(const struct script_evidence *evidence);
 /* Call it once, before the run's first event. */
 void script_evidence_listen(struct script_evidence *evidence, struct sim_recorder *recorder);
 /* Stops listening. NULL is ignored. */

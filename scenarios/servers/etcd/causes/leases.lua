@@ -10,6 +10,7 @@ local CLOCK_RATE_MIN = 0.95 -- A lease may seem that much shorter on a fast cloc
 local TRANSIT = 0.001 -- A request needs about that long to arrive.
 local CHECKPOINT_AGE = 300 -- At which etcd first records a lease's remaining time.
 local PENDING_REVOKES_MAX = 16
+local RESUME_RACE = 0.5 -- The interval of the expiry scan, so only the first one after a pause counts.
 
 ---@param run table
 ---@param request string
@@ -97,9 +98,22 @@ function causes.queued_revocations(run)
   return oldest and evidence.running_time(run, member, oldest.time, step_down.time) <= request_timeout(run, member)
 end
 
--- The member's disk stalled while it led, and it proposed the revocation soon after that stall.
+---After a pause, the expiry scan races with the Raft loop. It has won only on several CPUs, which a simulated machine
+---lacks, so a simulated run with this symptom shows another bug.
+---@param run table
+---@param proposal table
+---@param step_down table
+---@return boolean
+local function has_raced_after_pause(run, proposal, step_down)
+  local resume = last(run:select("resume", nil, proposal.machine), step_down.time)
+  return run.native == true and resume ~= nil and proposal.time - resume.time <= RESUME_RACE
+end
+
+-- The member's disk stalled or its process was paused while it led, and it proposed the revocation soon after that.
 function causes.revocation_after_stall(run)
   local proposal, election, step_down = pending_revocation(run, 1)
+  if proposal and has_raced_after_pause(run, proposal, step_down) then return true end
+
   local stall = proposal and last(run:select("fault", { fault = "disk stalled" }, proposal.machine), step_down.time)
   if not stall or stall.time < election.time then return false end
   local waited = evidence.running_time(run, stall.machine, stall.time, proposal.time)
