@@ -116,6 +116,8 @@ static bool ignore_own_writes(int wire)
 
 int native_device_new(uint32_t address, const char **failed)
 {
+    /* Listing the new namespace's sockets would otherwise walk the host's whole table, which takes milliseconds. */
+    (void)native_write_at(AT_FDCWD, "/proc/sys/net/ipv4/tcp_child_ehash_entries", "512");
     *failed = "cannot create a network namespace";
     if (unshare(CLONE_NEWNET) != 0) {
         return -1;

@@ -23,7 +23,8 @@ struct linux_native_run *linux_native_run_new(uint64_t window_ns);
 void linux_native_run_free(struct linux_native_run *run);
 /* The wall clock at the run's start, in nanoseconds since 1970. */
 int64_t linux_native_epoch_ns(const struct linux_native_run *run);
-struct linux_native_delays linux_native_delays(const struct linux_native_run *run);
+/* Of the whole run, or of its last one to two windows. */
+struct linux_native_delays linux_native_delays(const struct linux_native_run *run, bool is_recent);
 /* Waits for the real time `next_ns`, and returns true once it has come. Returns false earlier if a machine has asked
  * for a run, which may be due before that time. */
 bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns);

@@ -31,6 +31,10 @@ uint64_t native_now(const struct linux_native_run *run)
 
 struct linux_native_run *linux_native_run_new(uint64_t window_ns)
 {
+    /* Linux may share the CPUs out by session, and each program has its own. This process carries all their packets, so it
+     * must not get less. */
+    (void)setsid();
+
     struct linux_native_run *run = sim_allocate(sizeof *run);
     run->origin_ns = clock_ns(CLOCK_MONOTONIC);
     run->epoch_ns = (int64_t)clock_ns(CLOCK_REALTIME);
@@ -58,11 +62,6 @@ int64_t linux_native_epoch_ns(const struct linux_native_run *run)
     return run->epoch_ns;
 }
 
-struct linux_native_delays linux_native_delays(const struct linux_native_run *run)
-{
-    return run->delays;
-}
-
 /* --- waits for a CPU --- */
 
 /* The second number of schedstat, as in the kernel's sched-stats.rst. */
@@ -81,8 +80,8 @@ static void compare_wait(struct linux_native_run *run, struct native_wait now)
 {
     for (uint32_t i = 0; i < run->wait_count; i++) {
         const struct native_wait *before = &run->waits[i];
-        if (before->thread == now.thread && now.waited_ns > before->waited_ns + run->delays.cpu_wait_ns) {
-            run->delays.cpu_wait_ns = now.waited_ns - before->waited_ns;
+        if (before->thread == now.thread && now.waited_ns > before->waited_ns + run->current.cpu_wait_ns) {
+            run->current.cpu_wait_ns = now.waited_ns - before->waited_ns;
         }
     }
 }
@@ -115,6 +114,27 @@ static void sample_waits(struct linux_native_run *run)
     run->wait_count = count;
 }
 
+static struct linux_native_delays worse(struct linux_native_delays a, struct linux_native_delays b)
+{
+    return (struct linux_native_delays){.lateness_ns =
+                                            a.lateness_ns > b.lateness_ns ? a.lateness_ns : b.lateness_ns,
+                                        .cpu_wait_ns =
+                                            a.cpu_wait_ns > b.cpu_wait_ns ? a.cpu_wait_ns : b.cpu_wait_ns};
+}
+
+static void end_window(struct linux_native_run *run)
+{
+    sample_waits(run);
+    run->worst = worse(run->worst, run->current);
+    run->previous = run->current;
+    run->current = (struct linux_native_delays){0};
+}
+
+struct linux_native_delays linux_native_delays(const struct linux_native_run *run, bool is_recent)
+{
+    return worse(run->current, is_recent ? run->previous : run->worst);
+}
+
 /* --- waiting --- */
 
 static void tick(struct linux_native_run *run, uint64_t now_ns)
@@ -127,7 +147,7 @@ static void tick(struct linux_native_run *run, uint64_t now_ns)
 
     if (now_ns - run->sampled_ns >= run->window_ns) {
         run->sampled_ns = now_ns;
-        sample_waits(run);
+        end_window(run);
     }
 }
 
@@ -149,8 +169,8 @@ bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns)
 
     uint64_t now_ns = native_now(run);
     bool is_due = next_ns <= now_ns;
-    if (is_due && now_ns - next_ns > run->delays.lateness_ns) {
-        run->delays.lateness_ns = now_ns - next_ns;
+    if (is_due && now_ns - next_ns > run->current.lateness_ns) {
+        run->current.lateness_ns = now_ns - next_ns;
     }
 
     if (now_ns - run->ticked_ns >= TICK_NS) {

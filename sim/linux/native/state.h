@@ -37,7 +37,7 @@ struct linux_native_run {
         retired; /* Packet sockets. Closing one takes tens of milliseconds, so that waits for the run's end. */
     uint32_t retired_count, retired_capacity;
 
-    struct linux_native_delays delays;
+    struct linux_native_delays current, previous, worst; /* Of this window, the one before, and all before. */
     uint64_t window_ns, sampled_ns;
     struct native_wait *waits; /* The last sample. */
     uint32_t wait_count;

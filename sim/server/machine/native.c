@@ -101,9 +101,15 @@ static bool has_broken_safety(const struct check *check)
  * from after they really came. */
 static void check_host(struct sim_world *world)
 {
-    const struct linux_native_delays delays = linux_native_delays(server_native_run(world));
-    bool is_busy = delays.lateness_ns > window_ns(world) / 2 || delays.cpu_wait_ns > window_ns(world) / 4 * 3;
-    if (!is_busy || has_broken_safety(world->check)) {
+    const uint64_t window = window_ns(world);
+    const struct linux_native_delays delays = linux_native_delays(server_native_run(world), false);
+    bool is_busy = delays.lateness_ns > window / 2 || delays.cpu_wait_ns > window / 4 * 3;
+
+    /* A scenario's deadline may be far shorter than the election timeout, so less is enough to doubt a failure. */
+    const struct linux_native_delays recent = linux_native_delays(server_native_run(world), true);
+    bool was_just_busy = recent.lateness_ns > window / 10 || recent.cpu_wait_ns > window / 4;
+    bool is_in_doubt = is_busy || (was_just_busy && check_first(world->check));
+    if (!is_in_doubt || has_broken_safety(world->check)) {
         return;
     }
 

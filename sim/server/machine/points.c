@@ -105,6 +105,13 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
     if (!is_native(match) && !sim_use_simulation(world, "an injection point at ", place)) {
         return true;
     }
+    /* The keys come from the random numbers that the emulation hands out. */
+    bool is_in_traffic =
+        match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_RECEIVE || match->verb == SIM_VERB_COMMIT;
+    if (is_in_traffic && sim_has_peer_tls(&world->options.cluster) &&
+        !sim_use_simulation(world, "an injection point in ", "encrypted peer traffic")) {
+        return true;
+    }
     if (match->verb == SIM_VERB_FUNCTION) {
         server_functions_watch(world, match);
         return true;
