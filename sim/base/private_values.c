@@ -39,6 +39,11 @@ void sim_private_values_use(const struct sim_private_values *values)
     current = values;
 }
 
+const struct sim_private_values *sim_private_values_in_use(void)
+{
+    return current;
+}
+
 bool sim_value_is_private(struct base_bytes value)
 {
     if (!current || current->count == 0 || value.size == 0) {

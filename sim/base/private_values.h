@@ -22,6 +22,7 @@ void sim_private_values_sort(struct sim_private_values *values);
 
 /* Chooses those of the run that this process is about to make. Borrowed; NULL for none. */
 void sim_private_values_use(const struct sim_private_values *values);
+const struct sim_private_values *sim_private_values_in_use(void);
 bool sim_value_is_private(struct base_bytes value);
 /* The value, or SIM_PRIVATE_TEXT. */
 struct base_bytes sim_value_shown(struct base_bytes value);

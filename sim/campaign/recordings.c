@@ -4,6 +4,7 @@
 #define _GNU_SOURCE
 #include "sim/campaign/recordings.h"
 
+#include "sim/base/private_values.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/result.h"
 #include "sim/target/target.h"
@@ -40,6 +41,7 @@ struct slot {
     struct run_key key;
     size_t used;
     struct entry *first, **end;
+    struct sim_private_values private_values; /* The process that plays it back must hide them too. */
     struct base_bytes outcome;
     struct base_bytes impairments; /* The items; a result lacks them. */
     struct {
@@ -231,6 +233,12 @@ static void complete(struct slot *slot, const struct script_outcome *outcome)
         size_t size = outcome->impairments->count * sizeof(struct sim_impairment);
         slot->impairments = (struct base_bytes){keep(slot, outcome->impairments->items, size), size};
     }
+
+    const struct sim_private_values *values = sim_private_values_in_use();
+    slot->private_values = values ? *values : (struct sim_private_values){0};
+    if (values) {
+        slot->private_values.hashes = keep(slot, values->hashes, values->count * sizeof *values->hashes);
+    }
     slot->state = SLOT_COMPLETE;
 }
 
@@ -353,6 +361,7 @@ void campaign_run_again(const struct script_file *file, uint32_t number,
             (struct script_outcome){.verdict = SCRIPT_UNJUDGED, .error = "the native run left no recording"};
         return;
     }
+    sim_private_values_use(&slot->private_values);
     if (options->sink) {
         play(slot, options->sink);
     }

@@ -6,6 +6,7 @@ end
 local function write(c)
   local client = c:client()
   eventually(function() return client:put("k", "v") end, { within = 60*s })
+  sleep(2*s) -- The server's start keeps a host busy, which would put a failure right after it in doubt.
   return client
 end
 

@@ -29,6 +29,12 @@ uint64_t native_now(const struct linux_native_run *run)
     return clock_ns(CLOCK_MONOTONIC) - run->origin_ns;
 }
 
+static void reset_clock(struct linux_native_run *run)
+{
+    run->origin_ns = clock_ns(CLOCK_MONOTONIC);
+    run->epoch_ns = (int64_t)clock_ns(CLOCK_REALTIME);
+}
+
 struct linux_native_run *linux_native_run_new(uint64_t window_ns)
 {
     /* Linux may share the CPUs out by session, and each program has its own. This process carries all their packets, so it
@@ -36,8 +42,7 @@ struct linux_native_run *linux_native_run_new(uint64_t window_ns)
     (void)setsid();
 
     struct linux_native_run *run = sim_allocate(sizeof *run);
-    run->origin_ns = clock_ns(CLOCK_MONOTONIC);
-    run->epoch_ns = (int64_t)clock_ns(CLOCK_REALTIME);
+    reset_clock(run);
     run->epoll = epoll_create1(EPOLL_CLOEXEC);
     run->window_ns = window_ns;
     native_flows_init(run);
@@ -165,6 +170,13 @@ bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns)
 {
     if (LIST_EMPTY(&run->machines) && next_ns == UINT64_MAX) { /* Nothing can happen any more. */
         return true;
+    }
+
+    /* Creating machines and installing their data is no delay. No packet passes before the clock has started. */
+    if (!run->has_started) {
+        reset_clock(run);
+        run->has_started = next_ns > 0;
+        return next_ns == 0;
     }
 
     uint64_t now_ns = native_now(run);

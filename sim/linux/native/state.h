@@ -28,7 +28,8 @@ enum { NATIVE_USER_ID = 1000, NATIVE_CHUNK_BYTES = 1 << 16 };
 struct linux_native_run {
     uint64_t origin_ns; /* On the host's monotonic clock. */
     int64_t epoch_ns;
-    int epoll; /* Of the machines' epolls. */
+    bool has_started; /* All events of time 0 are done. */
+    int epoll;        /* Of the machines' epolls. */
     uint64_t polled_ns, ticked_ns;
     LIST_HEAD(, native_machine) machines;
     struct base_map flows; /* Both ends of each TCP connection, by their addresses. */
