@@ -4,6 +4,7 @@
 
 A figure agrees if the ranges of its simulated and native runs overlap, with the tolerance of calibration/compare.py.
 Elections and retransmissions make some figures bimodal, so a schedule that differs gets more runs before it fails.
+The lease checker is off, because a stalled or paused leader triggers known bugs of etcd that would end the run.
 """
 import argparse
 import json
@@ -37,7 +38,7 @@ def measure(options: argparse.Namespace, arguments: list[str], samples: Samples)
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder, "report.json")
         command = [options.program, "run", str(HERE / "schedule.lua"), "--server", "etcd", "--server-binary", options.etcd,
-                   "--known", "shipped", "--json", str(report), *arguments]
+                   "--checks", "-lease", "--known", "shipped", "--json", str(report), *arguments]
         run = subprocess.run(command, capture_output=True, text=True, check=False)
         is_busy = run.returncode == NOT_JUDGED and "the host was too busy" in run.stdout
         if run.returncode != 0 and not is_busy:
