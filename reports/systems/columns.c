@@ -88,9 +88,9 @@ static bool has_claims(const struct campaign_tally *tally)
     return tally->scenario->claims && tally->scenario->claims[0];
 }
 
-static const char *check_campaign(const struct campaign *campaign)
+static const char *check_campaign(const struct report_systems *systems, const struct campaign *campaign)
 {
-    bool has_results = false;
+    bool has_results = systems->lists_scenarios;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         has_results |= tally->scenario->exhaust || has_claims(tally) || tally->scenario->failure_mode;
@@ -137,7 +137,7 @@ const char *report_systems_add(struct report_systems *systems, const struct camp
                                const char *fallback)
 {
     assert(systems->row_count == 0);
-    const char *refusal = check_campaign(campaign);
+    const char *refusal = check_campaign(systems, campaign);
     if (refusal) {
         return refusal;
     }

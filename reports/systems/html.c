@@ -67,8 +67,10 @@ static void write_rows(const struct report_systems *systems, FILE *out)
     for (size_t i = 0; i < systems->row_count; i++) {
         const struct report_row *row = &systems->rows[i];
         if (i > 0 && strcmp(row->section, systems->rows[i - 1].section) != 0) {
-            fprintf(out, "</tbody><tbody>\n<tr><th scope=\"rowgroup\" colspan=\"%zu\">%s</th></tr>\n",
-                    systems->column_count + 1, row->section);
+            fprintf(out, "</tbody><tbody>\n<tr><th scope=\"rowgroup\" colspan=\"%zu\">",
+                    systems->column_count + 1);
+            report_text_escape(out, row->section);
+            fputs("</th></tr>\n", out);
         }
         write_element("<tr><th scope=\"row\">", row->label, "", out);
         if (row->metric) {

@@ -6,6 +6,7 @@
 #include "reports/html/html.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/figures.h"
+#include "sim/campaign/modes/measured.h"
 #include "sim/campaign/modes/modes.h"
 
 #include <inttypes.h>
@@ -107,24 +108,29 @@ static bool find_quantiles(const struct report_column *column, const char *claim
     return all.count > 0;
 }
 
+static void fill_quantiles(struct report_cell *cell, const char *metric, const struct campaign_quantiles *all)
+{
+    char low[CAMPAIGN_VALUE_TEXT_MAX];
+    char high[CAMPAIGN_VALUE_TEXT_MAX];
+    cell->text = campaign_text_copy(campaign_value_text(metric, all->median, low));
+    if (strcmp(campaign_value_text(metric, all->min, low), campaign_value_text(metric, all->max, high)) !=
+        0) {
+        report_systems_append(&cell->figure, "%s to %s", low, high);
+    }
+}
+
 static void add_measurement(struct report_systems *systems, const struct measurement *measurement)
 {
     struct report_row *row = NULL;
     double largest = 0;
     for (size_t i = 0; i < systems->column_count; i++) {
         struct campaign_quantiles all;
-        char low[CAMPAIGN_VALUE_TEXT_MAX];
-        char high[CAMPAIGN_VALUE_TEXT_MAX];
         if (!find_quantiles(&systems->columns[i], measurement->claim, measurement->metric, &all)) {
             continue;
         }
         row = row_for(systems, measurement->section, measurement->label);
         struct report_cell *cell = &row->cells[i];
-        cell->text = campaign_text_copy(campaign_value_text(measurement->metric, all.median, low));
-        if (strcmp(campaign_value_text(measurement->metric, all.min, low),
-                   campaign_value_text(measurement->metric, all.max, high)) != 0) {
-            report_systems_append(&cell->figure, "%s to %s", low, high);
-        }
+        fill_quantiles(cell, measurement->metric, &all);
         cell->share = all.median;
         largest = all.median > largest ? all.median : largest;
     }
@@ -301,6 +307,80 @@ static void add_claims_of(struct report_systems *systems, const struct campaign_
     }
 }
 
+/* c:measure_failure also records what only its own sentences need. */
+static bool is_worth_a_row(const struct campaign_tally *tally, const char *metric)
+{
+    static const char *const figures[] = {"write_gap",
+                                          "read_gap",
+                                          "client_gap",
+                                          "recovery_time",
+                                          "writes_lost",
+                                          "pinned_failed_share",
+                                          "balanced_failed_share",
+                                          "holders_gave_up_share",
+                                          "lease_overrun_time"};
+    for (size_t i = 0; i < sizeof figures / sizeof figures[0]; i++) {
+        if (strcmp(figures[i], metric) == 0) {
+            return true;
+        }
+    }
+    return !campaign_has_measurement(tally) || !campaign_is_measured_metric(metric);
+}
+
+static void fill_scenario(struct report_systems *systems, size_t slot, const struct campaign_tally *tally)
+{
+    const char *section = tally->scenario->name;
+    struct report_cell *verdict = &row_for(systems, section, "verdict")->cells[slot];
+    bool is_namesake = verdict->text != NULL; /* Of a scenario in another file. */
+    report_systems_append(&verdict->text, "%s%s", is_namesake ? "; " : "",
+                          campaign_verdict_word(campaign_verdict_of(tally)));
+    if (tally->violated > 0) {
+        report_systems_append(&verdict->text, " in %" PRIu64 " of %" PRIu64, tally->violated, tally->runs);
+    }
+    if (report_html_has_failed(tally)) {
+        worsen(verdict, REPORT_BAD);
+    }
+    if (tally->failure_count > 0) {
+        *new_note(verdict) = campaign_text_copy(tally->failures[0].sentence);
+    }
+
+    for (size_t i = 0; i < tally->metric_count; i++) {
+        const struct campaign_metric *metric = &tally->metrics[i];
+        if (!is_worth_a_row(tally, metric->name)) {
+            continue;
+        }
+
+        struct campaign_quantiles all;
+        char *label = NULL;
+        campaign_metric_quantiles(metric, &all);
+        report_systems_append(&label, "median %s", metric->name);
+        if (is_namesake) {
+            report_systems_append(&label, " (%s)", tally->scenario->file);
+        }
+        fill_quantiles(&row_for(systems, section, label)->cells[slot], metric->name, &all);
+        free(label);
+    }
+}
+
+/* All columns are filled at once, so that the scenario's rows stay together. */
+static void add_scenario(struct report_systems *systems, const char *name)
+{
+    size_t row_count = systems->row_count;
+    (void)row_for(systems, name, "verdict");
+    if (systems->row_count == row_count) {
+        return;
+    }
+
+    for (size_t slot = 0; slot < systems->column_count; slot++) {
+        const struct campaign *own = &systems->columns[slot].scenarios;
+        for (size_t i = 0; i < own->tally_count; i++) {
+            if (strcmp(own->tallies[i].scenario->name, name) == 0) {
+                fill_scenario(systems, slot, &own->tallies[i]);
+            }
+        }
+    }
+}
+
 void report_systems_finish(struct report_systems *systems)
 {
     for (size_t i = 0; i < systems->column_count; i++) {
@@ -323,4 +403,11 @@ void report_systems_finish(struct report_systems *systems)
         add_claims_of(systems, &campaign_modes[i]);
     }
     add_claims_of(systems, NULL);
+
+    for (size_t slot = 0; systems->lists_scenarios && slot < systems->column_count; slot++) {
+        const struct campaign *own = &systems->columns[slot].scenarios;
+        for (size_t i = 0; i < own->tally_count; i++) {
+            add_scenario(systems, own->tallies[i].scenario->name);
+        }
+    }
 }

@@ -56,6 +56,8 @@ struct report_systems {
     size_t column_count;
     struct report_row *rows;
     size_t row_count;
+    bool
+        lists_scenarios; /* Each scenario then has rows of its own, so none needs a claim. Set it before adding any. */
 };
 
 /* Borrows the campaign. `fallback` names its system if it does not. Returns NULL, or why it cannot be

@@ -66,7 +66,8 @@ bool cmd_native_begin(struct cmd_plan *plan, const char *command)
         return refuse(command, "", error);
     }
     return campaign_recordings_open() ||
-           refuse(command, "cannot reserve memory for the recordings: ", strerror(errno));
+           refuse(command,
+                  "cannot reserve address space for the recordings (see ulimit -v): ", strerror(errno));
 }
 
 /* --- replay --native --- */
@@ -169,7 +170,7 @@ int cmd_native_report(const struct cmd_confirmation *confirmation, FILE *out)
     unsigned counts[sizeof words / sizeof words[0]] = {0};
     unsigned same_count = 0;
     bool has_failure = confirmation->signature[0] != '\0';
-    fprintf(out, "\nsimulated: %s%s%s\n", words[confirmation->simulated], has_failure ? ": " : "",
+    fprintf(out, "simulated: %s%s%s\n", words[confirmation->simulated], has_failure ? ": " : "",
             confirmation->signature);
 
     for (unsigned i = 0; i < CMD_NATIVE_ATTEMPTS; i++) {

@@ -809,7 +809,9 @@ static int replay_natively(struct replay *replay)
     replay->attempt = cmd_native_confirm(&confirmation, options, plan.units);
     int status = write_files(replay, &plan);
     (void)replay_unit(replay, plan.units);
+    fputs(replay->is_markdown ? "\n```text\n" : "\n", replay->printer.out);
     status = graver(status, cmd_native_report(&confirmation, replay->printer.out));
+    fputs(replay->is_markdown ? "```\n" : "", replay->printer.out);
     campaign_plan_release(&plan);
     return status;
 }

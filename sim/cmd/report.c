@@ -13,6 +13,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
+#include "sim/campaign/recordings.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/plan.h"
@@ -237,23 +238,29 @@ static int worse_status(int a, int b)
     return a < b ? a : b;
 }
 
-/* Returns the results, which `systems` borrows, or NULL after printing the error. */
-static struct report_loaded *load_system(struct report_systems *systems, const char *path, struct target *target)
+/* Loads the results into `all`, which `systems` borrows. Returns false after printing the error. */
+static bool load_systems(struct report_systems *systems, const char **paths, uint32_t count, struct target *target,
+                         struct report_loaded **all)
 {
-    char error[REPORT_TEXT_MAX];
-    check_outdated("report", path, target);
-    struct report_loaded *loaded = report_db_load_known(path, target->known, error);
-    if (!loaded) {
-        fprintf(stderr, "faultline report: %s\n", error);
-        return NULL;
+    for (uint32_t slot = 0; slot < count; slot++) {
+        char error[REPORT_TEXT_MAX];
+        check_outdated("report", paths[slot], target);
+        all[slot] = report_db_load_known(paths[slot], target->known, error);
+        if (!all[slot]) {
+            fprintf(stderr, "faultline report: %s\n", error);
+            return false;
+        }
+        systems->lists_scenarios |= campaign_plan_is_native(&report_loaded_campaign(all[slot])->options->plan);
     }
-    const char *refusal = report_systems_add(systems, report_loaded_campaign(loaded), path);
-    if (refusal) {
-        fprintf(stderr, "faultline report: %s: cannot be compared: %s\n", path, refusal);
-        report_loaded_free(loaded);
-        return NULL;
+
+    for (uint32_t slot = 0; slot < count; slot++) {
+        const char *refusal = report_systems_add(systems, report_loaded_campaign(all[slot]), paths[slot]);
+        if (refusal) {
+            fprintf(stderr, "faultline report: %s: cannot be compared: %s\n", paths[slot], refusal);
+            return false;
+        }
     }
-    return loaded;
+    return true;
 }
 
 static int write_systems(struct report_systems *systems, const char *path)
@@ -283,15 +290,15 @@ static int compare_systems(const char **paths, uint32_t count, struct target *ta
     struct report_systems systems = {0};
     struct report_loaded **all = campaign_alloc(count * sizeof(struct report_loaded *));
     int status = CMD_HELD;
-    uint32_t slot = 0;
-    for (; slot < count && (all[slot] = load_system(&systems, paths[slot], target)); slot++) {
+    bool is_loaded = load_systems(&systems, paths, count, target, all);
+    for (uint32_t slot = 0; is_loaded && slot < count; slot++) {
         int own = campaign_exit_status(report_loaded_campaign(all[slot]));
         if (own != CMD_HELD) {
             fprintf(stderr, "faultline report: %s: not everything held; its own report says why\n", paths[slot]);
         }
         status = worse_status(status, own);
     }
-    status = slot < count ? CMD_WRONG : worse_status(status, write_systems(&systems, page));
+    status = is_loaded ? worse_status(status, write_systems(&systems, page)) : CMD_WRONG;
     report_systems_release(&systems);
     for (uint32_t i = 0; i < count; i++) {
         report_loaded_free(all[i]);

@@ -34,4 +34,5 @@ set -- run "$root/scenarios/servers/claims/modes.lua" --filter 'a follower crash
 on_etcd 0 '' "$@" --db simulated.db
 on_native_etcd 0 '' "$@" --db native.db
 gives 0 'etcd [0-9.]* .*etcd [0-9.]* (native)' report simulated.db native.db
+has '^| median recovery.*time *| [0-9.]* m\?s *| [0-9.]* m\?s *|$'
 finish

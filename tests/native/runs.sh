@@ -26,4 +26,12 @@ gives 2 'never merge' merge simulated.db native.db -o merged.db
 gives 2 'found simulated runs, expected native' report native.db --against simulated.db
 on_etcd 2 'found native runs, expected simulated' run cases.lua --scenario holds --against native.db
 on_native_etcd 2 'native' run cases.lua --scenario holds --db simulated.db --resume
+
+test_case 'any scenario can be shown side by side'
+on_etcd 0 '1 held' run compared.lua --db first.db
+on_native_etcd 0 '1 held' run compared.lua --db second.db
+gives 0 '^| median is.*native *| 0 *| 1 *|$' report first.db second.db -o both.html
+has '^| verdict *| held *| held *|$'
+has '&lt;b&gt;' both.html
+lacks 'a <b> in' both.html
 finish
