@@ -53,6 +53,7 @@ UNREACHABLE(void linux_native_run_free(struct linux_native_run *run))
 UNREACHABLE(int64_t linux_native_epoch_ns(const struct linux_native_run *run))
 UNREACHABLE(struct linux_native_delays linux_native_delays(const struct linux_native_run *run,
                                                            bool is_recent))
+UNREACHABLE(void linux_native_forget_cpu_waits(struct linux_native_run *run))
 UNREACHABLE(bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns))
 UNREACHABLE(struct linux_kernel *linux_native_kernel_new(struct linux_native_run *run,
                                                          const struct linux_host *host,

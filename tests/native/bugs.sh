@@ -25,7 +25,7 @@ while read -r file state; do
     if [ "$state" = fixed ]; then
         on_native_etcd 0 ' 1 held' "$@" --seeds 1
     else
-        on_native_etcd 1 "$(sed -n "s/^$file /^  */p" "$here/../server/symptoms.txt")" "$@" --seeds 20 --fail-fast
+        on_native_etcd 1 "$(sed -n "s/^$file /^  */p" "$here/../server/symptoms.txt")" "$@" --seeds 100 --fail-fast
     fi
 done <rows
 finish

@@ -25,6 +25,8 @@ void linux_native_run_free(struct linux_native_run *run);
 int64_t linux_native_epoch_ns(const struct linux_native_run *run);
 /* Of the whole run, or of its last one to two windows. */
 struct linux_native_delays linux_native_delays(const struct linux_native_run *run, bool is_recent);
+/* Those so far then count only as recent ones. */
+void linux_native_forget_cpu_waits(struct linux_native_run *run);
 /* Waits for the real time `next_ns`, and returns true once it has come. Returns false earlier if a machine has asked
  * for a run, which may be due before that time. */
 bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns);

@@ -127,9 +127,15 @@ static struct linux_native_delays worse(struct linux_native_delays a, struct lin
                                             a.cpu_wait_ns > b.cpu_wait_ns ? a.cpu_wait_ns : b.cpu_wait_ns};
 }
 
-static void end_window(struct linux_native_run *run)
+static void end_window(struct linux_native_run *run, uint64_t now_ns)
 {
+    /* A window ends at a tick, and so is longer than it should be. */
+    double scale = (double)run->window_ns / (double)(now_ns - run->sampled_ns);
+    assert(scale <= 1);
     sample_waits(run);
+    run->current.cpu_wait_ns = (uint64_t)((double)run->current.cpu_wait_ns * scale);
+    run->sampled_ns = now_ns;
+
     run->worst = worse(run->worst, run->current);
     run->previous = run->current;
     run->current = (struct linux_native_delays){0};
@@ -140,7 +146,19 @@ struct linux_native_delays linux_native_delays(const struct linux_native_run *ru
     return worse(run->current, is_recent ? run->previous : run->worst);
 }
 
+void linux_native_forget_cpu_waits(struct linux_native_run *run)
+{
+    run->worst.cpu_wait_ns = 0;
+}
+
 /* --- waiting --- */
+
+static void note_lateness(struct linux_native_run *run, uint64_t due_ns, uint64_t now_ns)
+{
+    if (now_ns > due_ns && now_ns - due_ns > run->current.lateness_ns) {
+        run->current.lateness_ns = now_ns - due_ns;
+    }
+}
 
 static void tick(struct linux_native_run *run, uint64_t now_ns)
 {
@@ -151,8 +169,7 @@ static void tick(struct linux_native_run *run, uint64_t now_ns)
     }
 
     if (now_ns - run->sampled_ns >= run->window_ns) {
-        run->sampled_ns = now_ns;
-        end_window(run);
+        end_window(run, now_ns);
     }
 }
 
@@ -181,9 +198,7 @@ bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns)
 
     uint64_t now_ns = native_now(run);
     bool is_due = next_ns <= now_ns;
-    if (is_due && now_ns - next_ns > run->current.lateness_ns) {
-        run->current.lateness_ns = now_ns - next_ns;
-    }
+    note_lateness(run, next_ns, now_ns);
 
     if (now_ns - run->ticked_ns >= TICK_NS) {
         tick(run, now_ns);
@@ -193,6 +208,7 @@ bool linux_native_wait(struct linux_native_run *run, uint64_t next_ns)
         if (ppoll(&(struct pollfd){.fd = run->epoll, .events = POLLIN}, 1, &timeout, NULL) > 0) {
             wake_ready(run);
         }
+        note_lateness(run, now_ns + wait_ns, native_now(run)); /* Packets may have waited meanwhile. */
     } else if (now_ns - run->polled_ns >= NATIVE_MS) { /* A backlog of events must not starve the machines. */
         wake_ready(run);
     }

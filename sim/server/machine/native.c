@@ -11,13 +11,27 @@
 /* A run that waits takes no CPU time, so the usual budget would never end it. */
 enum { MINUTES_MAX = 15 };
 
+enum { START_SECONDS = 5 };
+
 struct linux_native_run *server_native_run(const struct sim_world *world)
 {
     return ((const struct server_run *)world->target_state)->native;
 }
 
+static bool is_starting(const struct sim_world *world)
+{
+    bool is_early = world->now_ns < START_SECONDS * SERVER_SECOND;
+    for (enum sim_fault_kind kind = 0; is_early && kind < SIM_KIND_COUNT; kind++) {
+        is_early = !sim_has_fault_kind(world, kind);
+    }
+    return is_early;
+}
+
 static void await_step(struct sim_world *world)
 {
+    if (is_starting(world)) { /* Members that start together compete for the CPUs on an idle host too. */
+        linux_native_forget_cpu_waits(server_native_run(world));
+    }
     if (world->now_ns > MINUTES_MAX * (60 * SERVER_SECOND)) {
         sim_world_halt(world, SIM_HALT_UNJUDGED, "the native run had not ended after %d minutes",
                        MINUTES_MAX);
@@ -102,8 +116,8 @@ static bool has_broken_safety(const struct check *check)
 static void check_host(struct sim_world *world)
 {
     const uint64_t window = window_ns(world);
-    const struct linux_native_delays delays = linux_native_delays(server_native_run(world), false);
-    bool is_busy = delays.lateness_ns > window / 2 || delays.cpu_wait_ns > window / 4 * 3;
+    const struct linux_native_delays whole = linux_native_delays(server_native_run(world), false);
+    bool is_busy = whole.lateness_ns > window / 2 || whole.cpu_wait_ns > window / 4 * 3;
 
     /* A scenario's deadline may be far shorter than the election timeout, so less is enough to doubt a failure. */
     const struct linux_native_delays recent = linux_native_delays(server_native_run(world), true);
@@ -113,6 +127,7 @@ static void check_host(struct sim_world *world)
         return;
     }
 
+    const struct linux_native_delays delays = is_busy ? whole : recent;
     sim_world_halt(
         world, SIM_HALT_UNJUDGED,
         "the host was too busy for timing and liveness to be judged, and no safety rule was broken. Events "
