@@ -161,7 +161,7 @@ endif()
 include(sim/cmd/embedded.cmake)
 add_executable(faultline ${embedded})
 add_subdirectory(sim/cmd)
-target_link_libraries(faultline PRIVATE faultline_strict faultline_server faultline::reports)
+target_link_libraries(faultline PRIVATE faultline_strict faultline_server faultline_image faultline::reports)
 # Its C++ is one header of random numbers: not worth a library to load at start.
 # Some distributions package the static library separately.
 execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.a OUTPUT_VARIABLE static_runtime)

@@ -7,6 +7,7 @@
 #include "sim/cmd/folder.h"
 #include "sim/cmd/pack.h"
 #include "sim/cmd/usage.h"
+#include "sim/image/folder_archive.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -64,7 +65,7 @@ static int bundle(const char *folder, const char *output)
     int status = CMD_WRONG;
     if (!report_bundle_fill(folder, temporary, cmd_folder_is_output, error)) {
         fprintf(stderr, "faultline bundle: %s\n", error);
-    } else if (!cmd_pack_write(temporary, name, output)) {
+    } else if (!image_folder_pack(temporary, name, output)) {
         fprintf(stderr, "faultline bundle: %s: cannot be written\n", output);
         (void)remove(output);
         status = CMD_UNJUDGED;

@@ -6,7 +6,6 @@
 
 #include <fcntl.h>
 #include <ftw.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,65 +42,6 @@ static int wait_for(pid_t child)
     int status = 0;
     bool is_over = child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status);
     return is_over ? WEXITSTATUS(status) : CMD_UNJUDGED;
-}
-
-static bool run_tar(const char *const words[])
-{
-    (void)fflush(NULL);
-    pid_t child = fork();
-    if (child == 0) {
-        (void)execvp(words[0], (char *const *)(uintptr_t)words);
-        _exit(127);
-    }
-    return wait_for(child) == 0;
-}
-
-bool cmd_pack_write(const char *folder, const char *name, const char *file)
-{
-    char from[CMD_PATH_MAX + 16];
-    char to[CMD_PATH_MAX + 16];
-    char rename_to[CMD_PATH_MAX + 16];
-    (void)snprintf(from, sizeof from, "--directory=%s", folder);
-    (void)snprintf(to, sizeof to, "--file=%s", file);
-    /* The flag S leaves symbolic link targets unchanged. */
-    (void)snprintf(rename_to, sizeof rename_to, "--transform=s|^\\.|%s|S", name);
-    const char *const words[] = {"tar",
-                                 "--create",
-                                 "--gzip",
-                                 "--sort=name",
-                                 "--mtime=@0",
-                                 "--owner=0",
-                                 "--group=0",
-                                 "--numeric-owner",
-                                 "--mode=u+rwX,go+rX,go-w",
-                                 "--format=gnu",
-                                 "--force-local",
-                                 "--no-unquote",
-                                 from,
-                                 to,
-                                 rename_to,
-                                 ".",
-                                 NULL};
-    return run_tar(words);
-}
-
-bool cmd_pack_read(const char *file, const char *folder)
-{
-    char from[CMD_PATH_MAX + 16];
-    char to[CMD_PATH_MAX + 16];
-    (void)snprintf(from, sizeof from, "--file=%s", file);
-    (void)snprintf(to, sizeof to, "--directory=%s", folder);
-    const char *const words[] = {"tar",
-                                 "--extract",
-                                 "--gzip",
-                                 "--strip-components=1",
-                                 "--no-same-owner",
-                                 "--force-local",
-                                 "--no-unquote",
-                                 from,
-                                 to,
-                                 NULL};
-    return run_tar(words);
 }
 
 int cmd_pack_run(const char *folder, int (*command)(int argc, char **argv), int argc, char **argv)

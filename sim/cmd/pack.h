@@ -1,4 +1,4 @@
-/* Temporary folders, archives and subcommands, for bundle and verify. */
+/* Temporary folders and subcommands, for bundle and verify. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_PACK_H
 #define SIM_CMD_PACK_H
@@ -10,10 +10,6 @@ enum { CMD_PATH_MAX = 4096 };
 /* Creates an empty folder in $TMPDIR, for cmd_pack_remove. */
 bool cmd_pack_folder(char out[CMD_PATH_MAX]);
 void cmd_pack_remove(const char *folder);
-/* Writes `folder` as a reproducible .tar.gz whose top folder is `name`. */
-bool cmd_pack_write(const char *folder, const char *name, const char *file);
-/* Extracts an archive without its top folder. */
-bool cmd_pack_read(const char *file, const char *folder);
 /* Runs a command in a child process in `folder`, discarding standard output. Returns its exit status. */
 int cmd_pack_run(const char *folder, int (*command)(int argc, char **argv), int argc, char **argv);
 

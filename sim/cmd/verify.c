@@ -11,6 +11,7 @@
 #include "sim/cmd/plan.h"
 #include "sim/cmd/usage.h"
 #include "sim/cmd/verify_command.h"
+#include "sim/image/folder_archive.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -83,7 +84,7 @@ static bool open_bundle(struct verify *verify, const char *path)
         if (!realpath(path, verify->bundle)) {
             return false;
         }
-    } else if (mkdir(verify->bundle, 0777) != 0 || !cmd_pack_read(path, verify->bundle)) {
+    } else if (mkdir(verify->bundle, 0777) != 0 || !image_folder_unpack(path, verify->bundle)) {
         fprintf(stderr, "faultline verify: %s: found no readable archive, expected a bundle\n", path);
         return false;
     }

@@ -43,4 +43,6 @@ ends_saying 1 "differs: \"what is required later, and a parameter's\" seed 2: dr
 says "this is faultline"
 ends_saying 2 "expected a bundle" verify "$here/grid.lua"
 ends_saying 2 "expected a bundle" verify nothing.tar.gz
+tar -czPf escaping.tar.gz --transform 's|^|paper/../|' paper.tar.gz
+ends_saying 2 "found no readable archive" verify escaping.tar.gz
 finish
