@@ -7,6 +7,7 @@
 #include "sim/campaign/failure_text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/check/markup.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -19,49 +20,21 @@ char *report_text_clean(const char *text)
 {
     char *clean = campaign_alloc(strlen(text) * (sizeof replacement - 1) + 1);
     char *to = clean;
-    const unsigned char *end = (const unsigned char *)text + strlen(text);
-    for (const unsigned char *at = (const unsigned char *)text; at < end;) {
-        size_t size = check_utf8_size(at, (size_t)(end - at));
-        bool is_control = (*at < 0x20 && *at != '\t' && *at != '\n') || *at == 0x7f;
-        bool is_noncharacter = size == 3 && at[0] == 0xef && at[1] == 0xbf && at[2] >= 0xbe; /* Not XML. */
-        if (size == 0 || is_control || is_noncharacter) {
-            memcpy(to, replacement, sizeof replacement - 1);
-            to += sizeof replacement - 1;
-            at += is_noncharacter ? size : 1;
-        } else {
-            memcpy(to, at, size);
-            to += size;
-            at += size;
-        }
+    for (size_t left = strlen(text); left > 0;) {
+        const char *written = NULL;
+        size_t size = check_markup_character(text, left, &written);
+        size_t clean_size = written ? strlen(written) : size;
+        memcpy(to, written ? written : text, clean_size);
+        to += clean_size;
+        text += size;
+        left -= size;
     }
     return clean;
 }
 
 void report_text_escape(FILE *out, const char *text)
 {
-    char *clean = report_text_clean(text);
-    for (const char *at = clean; *at != '\0'; at++) {
-        switch (*at) {
-        case '&':
-            fputs("&amp;", out);
-            break;
-        case '<':
-            fputs("&lt;", out);
-            break;
-        case '>':
-            fputs("&gt;", out);
-            break;
-        case '"':
-            fputs("&quot;", out);
-            break;
-        case '\'':
-            fputs("&#39;", out);
-            break;
-        default:
-            fputc(*at, out);
-        }
-    }
-    free(clean);
+    check_markup_put(out, text, strlen(text));
 }
 
 /* What means something to Markdown has a backslash before it. */

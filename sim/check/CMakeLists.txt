@@ -116,6 +116,7 @@ faultline_sources(sim
         service/service.c
         service/store.c
         service/watch.c
+        markup.c
         settings.c
         state.c
         table.c

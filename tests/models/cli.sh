@@ -29,7 +29,7 @@ has '^  1-2: T0 (process 0, n<1>), ok: read key :x -> \[\]; append 1 to key :y$'
 has "^    rw: T2 read key :y as \\[\\], without T0's 1\$"
 model 1 '^G-single-realtime: ' list-append
 model 1 '"class":"G2-item".*"member":"n<1>".*"edge":"rw"' list-append --consistency serializable --json --html h.html
-has 'n&#60;1&#62;' h.html
+has 'n&lt;1&gt;' h.html
 has 'rw key :y</text>' h.html
 ! grep -q 'n<1>\|a&b' h.html || fail "the page does not escape the history's text"
 if command -v python3 >/dev/null; then

@@ -3,6 +3,7 @@
 
 #include "core/base/bytes.h"
 #include "sim/base/file_guard.h"
+#include "sim/check/markup.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -55,18 +56,7 @@ void check_print_json(const char *text)
 
 void check_put_html(FILE *file, const char *text)
 {
-    for (; *text != '\0'; text++) {
-        const char *name = *text == '<'   ? "&lt;"
-                           : *text == '>' ? "&gt;"
-                           : *text == '&' ? "&amp;"
-                           : *text == '"' ? "&quot;"
-                                          : NULL;
-        if (name) {
-            (void)fputs(name, file);
-        } else {
-            (void)fputc(*text, file);
-        }
-    }
+    check_markup_put(file, text, strlen(text));
 }
 
 FILE *check_page_open(const char *path, const char *heading)

@@ -1,7 +1,7 @@
 /* Draws an anomaly: its transactions in a column, an arrow from each to the next, and one back to the first. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/markup.h"
 #include "sim/check/models/inside.h"
-#include "sim/check/utf8.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -23,23 +23,6 @@ static size_t line_size(const char *text)
     return size;
 }
 
-static void put_escaped(FILE *file, const char *text, size_t size)
-{
-    for (size_t at = 0, step; at < size; at += step) {
-        const unsigned char *next = (const unsigned char *)text + at;
-        step = check_utf8_size(next, size - at);
-        if (step == 0 || *next < ' ' ||
-            (step == 3 && next[0] == 0xef && next[1] == 0xbf && next[2] >= 0xbe)) {
-            (void)fputs(CHECK_UTF8_REPLACEMENT, file); /* XML has no way to write these. */
-            step += step == 0;
-        } else if (strchr("<>&\"'", *next)) {
-            (void)fprintf(file, "&#%d;", *next);
-        } else {
-            (void)fwrite(next, 1, step, file);
-        }
-    }
-}
-
 /* Without a file, it only measures. */
 struct canvas {
     FILE *file;
@@ -57,7 +40,7 @@ static void put_lines(struct canvas *canvas, uint32_t x, const char *attributes,
         if (canvas->file) {
             (void)fprintf(canvas->file, "<text x=\"%" PRIu32 "\" y=\"%" PRIu32 "\"%s>", x, canvas->y - 5,
                           attributes);
-            put_escaped(canvas->file, text, size);
+            check_markup_put(canvas->file, text, size);
             (void)fputs("</text>\n", canvas->file);
         }
         text += size + strspn(text + size, "; ");
