@@ -5,7 +5,7 @@
 # The exit status is the run's: 0 all held, 1 violated, 2 wrong, 3 not judged.
 # -v prints every scenario with its metrics.
 # --all, as the first argument, runs every seed instead of a sample.
-# --server etcd downloads etcd and tests the same claims on it, beside the model.
+# --server etcd downloads etcd and tests the same claims on it, beside the built-in core.
 # --server with the name of a shipped driver downloads that server and measures them there; a driver's path works too.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)

@@ -1,4 +1,4 @@
-/* A server's claims beside the built-in model's. */
+/* A server's claims beside the built-in core's. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html.h"
 #include "reports/html/html_modes.h"
@@ -39,16 +39,16 @@ void report_html_model(const struct campaign *campaign, const struct campaign *m
     struct campaign_claims modelled;
     campaign_claims_init(&claims, campaign);
     campaign_claims_init(&modelled, model);
-    fputs("<h2 id=\"model\">Comparison with the model</h2>\n<section class=\"card\" "
+    fputs("<h2 id=\"model\">Comparison with the built-in core</h2>\n<section class=\"card\" "
           "aria-labelledby=\"model\">\n"
-          "<p class=\"soft\">The same scenarios and seeds on the built-in model. Figures are medians, with "
-          "their range. The model's own report, of scenarios/failures, has other faults and so other "
+          "<p class=\"soft\">The same scenarios and seeds on the built-in core. Figures are medians, with "
+          "their range. The built-in core's own report, of scenarios/failures, has other faults and so other "
           "figures.</p>\n"
           "<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-label=\"comparison\">"
           "<table><tr><th>claim</th><th>main figure</th><th class=\"result\">",
           out);
     report_text_escape(out, campaign_system(campaign));
-    fputs("</th><th class=\"result\">model</th></tr>\n", out);
+    fputs("</th><th class=\"result\">built-in</th></tr>\n", out);
     for (size_t i = 0; i < claims.count && i < modelled.count; i++) {
         const char *id = claims.rows[i].id;
         const char *metric = campaign_claim_main_metric(campaign, id);

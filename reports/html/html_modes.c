@@ -85,7 +85,7 @@ static void write_model(const struct campaign *campaign, const struct campaign_t
     if (counterpart && counterpart->pictures && tally->pictures) {
         const struct report_side sides[] = {{campaign, tally, campaign_system(campaign), NULL},
                                             {model, counterpart, campaign_system(model), NULL}};
-        fputs("<details class=\"more\"><summary>beside the built-in model</summary>\n", out);
+        fputs("<details class=\"more\"><summary>beside the built-in core</summary>\n", out);
         report_html_sides(sides, 2, out);
         fputs("</details>\n", out);
     }

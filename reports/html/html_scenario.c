@@ -36,7 +36,7 @@ static void write_demands(const struct campaign_tally *tally, FILE *out)
         struct campaign_demand demand;
         campaign_demand_get(tally, i, &demand);
         fprintf(out, "<p><span class=\"tag %s\">%s</span> ", classes[demand.state],
-                campaign_demand_word(demand.state));
+                campaign_demand_verdict(demand.state));
         report_text_escape(out, demand.sentence);
         fputs("</p>\n", out);
     }

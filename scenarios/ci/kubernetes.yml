@@ -46,7 +46,7 @@ spec:
               faultline "$@" --shard auto/64 --jobs 1 -q \
                 --db "part-$JOB_COMPLETION_INDEX.db" --resume-or-start || [ $? = 1 ]
             - sh
-          args: [run, /scenarios, --seeds, "100000"] # Or: [sweep, /scenarios, --trials, "10000"]
+          args: [run, /scenarios, --seeds, "100000"] # Or: [sweep, /scenarios, --seeds, "10000"]
           resources:
             requests:
               cpu: "1"

@@ -153,7 +153,8 @@ static void print_claim(const void *context, size_t slot)
     campaign_claim_print_details(line.out, claim, table->indent + 2);
     bool is_explained = claim->verdict == CAMPAIGN_VERDICT_MATCHES || claim->difference || claim->needs;
     if (on_model != claim->verdict && !(is_explained && on_model == CAMPAIGN_VERDICT_HELD)) {
-        fprintf(line.out, "%*son the model: %s\n", table->indent, "", campaign_verdict_word(on_model));
+        fprintf(line.out, "%*son the built-in core: %s\n", table->indent, "",
+                campaign_verdict_word(on_model));
     }
     if (claim->has_bugs) {
         print_bugs(table, claim);
@@ -238,7 +239,7 @@ static void print_claims(const struct campaign_printer *printer, const struct ca
     print_sentence_and_name(&table, &line, "claim", "");
     print_cell(&line, "median", VALUE_COLUMNS);
     if (model) {
-        print_cell(&line, "model", VALUE_COLUMNS);
+        print_cell(&line, "built-in", VALUE_COLUMNS);
     }
     fputc('\n', line.out);
     campaign_modes_print(line.out, campaign, claims, print_claim, &table);
@@ -278,7 +279,8 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
             struct campaign_demand demand;
             campaign_demand_get(tally, slot, &demand);
             if (demand.state == CAMPAIGN_OPEN) {
-                (void)print_cut(line.out, demand.sentence, LINE_COLUMNS - fprintf(line.out, "    open: "));
+                (void)print_cut(line.out, demand.sentence,
+                                LINE_COLUMNS - fprintf(line.out, "    not judged: "));
                 fputc('\n', line.out);
                 break;
             }

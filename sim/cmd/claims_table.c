@@ -77,7 +77,7 @@ void cmd_print_claims_beside_model(const struct campaign *model, const struct ca
         campaign_table_print(out, server);
     }
     fprintf(out, "claims; figures are median (minimum to maximum), times in seconds\n%-28s %-32s %s\n",
-            "claim", "model", server->options->plan.target->name);
+            "claim", "built-in", server->options->plan.target->name);
     campaign_modes_print(out, server, &comparison.right, print_claim, &comparison);
     campaign_claims_release(&comparison.left);
     campaign_claims_release(&comparison.right);

@@ -56,7 +56,7 @@ static void print_calls(FILE *out)
         } else if (row->undo == SIM_UNDO_KUBERNETES) {
             (void)fputs("The new pod ", out);
         } else if (row->undo != SIM_UNDO_NONE) {
-            (void)fputs(row->undo == SIM_UNDO_TIME ? "Time " : "The usual value ", out);
+            (void)fputs(row->undo == SIM_UNDO_TIME ? "Time " : "Setting it back ", out);
         }
         (void)fprintf(out, "| %s | %s |\n", row->targets ? row->targets : "All",
                       row->is_native ? "Yes" : "No");

@@ -69,7 +69,7 @@ void cmd_sure_print(const struct cmd_sure *sure, const struct campaign *campaign
         fprintf(out, " and %zu more", count - NAMED_MAX);
     }
     if (count > 0) {
-        fprintf(out, " after %" PRIu64 " trials\n", sure->most);
+        fprintf(out, " after %" PRIu64 " seeds\n", sure->most);
     } else {
         fprintf(out, "all expectations are decided\n");
     }

@@ -8,7 +8,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../helpers.sh"
 cp "$here/curves.lua" "$here/curves.csv" "$work"
 
-ends_saying 0 "met: expect median of wait at [lag=10 mode=a size=3] relative to [lag=100 mode=a size=3]: found 0.1, expected at most 0.5" \
+ends_saying 0 "held: expect median of wait at [lag=10 mode=a size=3] relative to [lag=100 mode=a size=3]: found 0.1, expected at most 0.5" \
     sweep curves.lua -o out
 grep -q "expect mean of wait at \[lag=100 mode=b size=5\] relative to \[lag=1 mode=b size=5\]: found 100, expected 100" said ||
     fail "found no row about a point that comes later"
@@ -29,7 +29,7 @@ cp out/lags.pdf before.pdf
 sleep 1 # So that a creation date would differ.
 ends_saying 0 "met" sweep curves.lua -o out
 cmp out/lags.pdf before.pdf || fail "the files differ"
-ends_saying 1 "unmet: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01
+ends_saying 1 "violated: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01
 # The verdict of a results file is that of the run.
 "$program" sweep curves.lua --param most=0.01 --db one.db --json one.json >said 2>&1 || [ $? = 1 ]
 "$program" report one.db -o two.json >said 2>&1 || [ $? = 1 ]

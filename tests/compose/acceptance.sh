@@ -15,7 +15,7 @@ fuzz() {
     [ "$seeds" != 0 ] || return 0
     gives "$row_status" "$row_pattern" fuzz "$file" --images images --seeds "$seeds" "$@"
     [ "${FAULTLINE_DEEP:-}" = 1 ] || return 0
-    if grep -q ' unmet: ' out; then # The campaign has failed, but none of its runs.
+    if grep -q ' violated: ' out; then # The campaign has failed, but none of its runs.
         replays 0 '^held: '
     elif [ "$row_status" != 0 ]; then
         replays "$row_status" "$row_pattern"
@@ -31,7 +31,7 @@ orders)
     file=$root/scenarios/compose/orders/compose.yaml
     flock "$DEBS" sh "$root/scenarios/compose/orders/images.sh" images
     fuzz 1 'expected client to keep its assertion: no order counts twice' 1 20 --env RETRY=blind
-    fuzz 0 'open: sometimes "an order was sent twice"' 0 5 --env RETRY=blind --faults none
+    fuzz 0 'not judged: sometimes "an order was sent twice"' 0 5 --env RETRY=blind --faults none
     fuzz 0 '1 held' 0 20
     fuzz 0 '1 held' 1 20 --faults crash
     ;;

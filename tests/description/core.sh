@@ -76,11 +76,11 @@ python3 "$here/fuzz_metrics.py" "$faultline" || fail "a damaged page"
 
 test_case "the sweep"
 describe 'objectives = { write_gap = 2.5*s }'
-gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --trials 2 --jobs 1 -o figures --tables
+gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --seeds 2 --jobs 1 -o figures --tables
 ! grep -q 'election 5000 ms' out || fail "a slow failover meets the objective"
 has 'run --cluster d.lua --server etcd --param heartbeat=[0-9]*ms --param election=[0-9]*ms$'
 describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
-gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --trials 1 --jobs 1 --filter 100/1000
+gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
 
 head -n 4 metrics.txt >cut.txt
 while read -r line; do

@@ -9,7 +9,7 @@ set -- # The scenarios in load/ carry no claims.
 for name in bootstrap discovery followers leader majority partition; do
     set -- "$@" "$root/scenarios/servers/claims/$name.lua"
 done
-on_etcd 0 '^claim  *model  *etcd 3' run "$@" --claims --seeds 1 --jobs 1
+on_etcd 0 '^claim  *built-in  *etcd 3' run "$@" --claims --seeds 1 --jobs 1
 for claim in $("$faultline" list --claims | sed -n 's/^\([a-z]*\.[a-z-]*\) .*/\1/p'); do
     has "^$claim  *held  *held"
 done

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# brief.sh PROGRAM: --brief fits a screen, and reports name the system and compare it with the model.
+# brief.sh PROGRAM: --brief fits a screen, and reports name the system and compare it with the built-in core.
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
@@ -14,7 +14,7 @@ failover='failover lasts roughly one election timeout  *a new leader after [0-9.
 gives 0 '^The leader fails  .*  8 of 8$' run "$root/scenarios/failures" --claims --brief \
     --seeds 3 --param quick=true --html page.html --json report.json
 fits 25
-python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 page.html report.json || fail "the model's reports"
+python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 page.html report.json || fail "the built-in core's reports"
 has '<p class="answer">.*All held' page.html
 has '<title>Faultline: .* held on the built-in core</title>' page.html
 gives 0 'figure  *count  *min' run "$root/scenarios/failures" --claim leader.elected --claims --brief -v --seeds 1
@@ -25,9 +25,9 @@ on_etcd 0 "$failover  *[0-9.]* m\?s\$" run "$root/scenarios/servers/claims" \
     --claim leader.election-time --claims --brief --seeds 1 --html page.html
 fits
 has '<h1>.* on etcd 3\.[0-9.]*</h1>' page.html
-has 'Comparison with the model' page.html
+has 'Comparison with the built-in core' page.html
 
-# The scenarios that the model shares with etcd have their main figures too.
+# The scenarios that the built-in core shares with etcd have their main figures too.
 gives 0 '^the built-in core, 3 members; each fault lasts 8 s' run "$root/scenarios/servers/claims" \
     --claims --brief --seeds 1 --html page.html --json report.json
 python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 1 page.html report.json || fail "the shared reports"

@@ -67,7 +67,7 @@ local function misses_objective(figures)
 end
 
 experiment "timeouts" {
-  grid = { timeouts = list_settings() }, trials = offers("processes") and 4 or 20,
+  grid = { timeouts = list_settings() }, seeds = offers("processes") and 4 or 20,
   needs = { "revisions" }, tolerance = "exceeded", strict = true,
   cluster = cluster_at, network = { tcp = true },
   figure = {

@@ -11,6 +11,15 @@
 #include <stdio.h>
 #include <string.h>
 
+const char *campaign_demand_verdict(enum campaign_demand_state state)
+{
+    static const char *const verdicts[] = {[CAMPAIGN_MET] = "held",
+                                           [CAMPAIGN_UNMET] = "violated",
+                                           [CAMPAIGN_OPEN] = "not judged",
+                                           [CAMPAIGN_PARTS] = "known"};
+    return verdicts[state];
+}
+
 const char *campaign_demand_word(enum campaign_demand_state state)
 {
     static const char *const words[] = {"met", "unmet", "open", "parts"};

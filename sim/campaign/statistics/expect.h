@@ -13,7 +13,9 @@ enum campaign_demand_state {
     CAMPAIGN_PARTS /* A known deviation, with a stated reason. */
 };
 
-/* "met", "unmet", "open", "parts". */
+/* For readers: "held", "violated", "not judged", "known". */
+const char *campaign_demand_verdict(enum campaign_demand_state state);
+/* As files store it: "met", "unmet", "open", "parts". */
 const char *campaign_demand_word(enum campaign_demand_state state);
 
 /* The observed value in a closed tally, or NAN. */

@@ -71,7 +71,7 @@ ends 0 replay wide.lua --seed 1
 
 test_case "an estimate fails once chance cannot explain it"
 sed 's/max = 3/near = 3/' gate.lua >estimate.lua
-ends_saying 0 'open: ' run estimate.lua --seeds 1
+ends_saying 0 'not judged: ' run estimate.lua --seeds 1
 ends 1 run estimate.lua --seeds 1 --strict
 ends 1 run estimate.lua --seeds 10
 
