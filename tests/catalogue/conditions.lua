@@ -168,12 +168,14 @@ case("a leader that never steps down is not merely deposed", function()
 end)
 
 case("a follower's lessor counts down a lease that was granted after its term", function()
-  local function revoked(granted, time)
-    return run_of({ lease = "ab", ttl = 4 }, {
+  local function revoked(granted, time, other)
+    return run_of({ lease = "ab", ttl = 4, gone_at = time + 0.1 }, {
       leads(1, "m1", 2), leads(2, "m2", 3), event(3, "m1", "role", { role_name = "follower" }),
-      confirms(granted, "m2", "Grant"), revokes(time, "m1", "follower"),
+      confirms(granted, "m2", "Grant"), revokes(time, "m1", "follower"), other,
     })
   end
+  expect(causes.promotion_after_demotion(revoked(4, 9, revokes(9.2, "m3", "follower"))))
+  expect(not causes.promotion_after_demotion(revoked(4, 9, revokes(8.9, "m2", "leader"))))
   expect(causes.promotion_after_demotion(revoked(4, 9)))
   expect(not causes.promotion_after_demotion(revoked(2.5, 9)))
   expect(not causes.promotion_after_demotion(revoked(4, 6)))

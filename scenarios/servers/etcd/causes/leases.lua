@@ -58,11 +58,11 @@ end
 ---@return table? election of that member
 ---@return table? step_down its next change of role
 local function late_revocation(run)
-  local proposals = expiries(run)
-  local proposal = last(proposals)
+  local proposals, gone_at = expiries(run), run.finding.gone_at or run.time -- A later proposal is not the cause.
+  local proposal = last(proposals, gone_at)
   if not proposal or proposal.role_name ~= "follower" then return end
   for _, other in ipairs(proposals) do
-    if other.machine ~= proposal.machine then return end
+    if other.machine ~= proposal.machine and other.time <= gone_at then return end
   end
   local election, successor = leaders.lost_election(run, proposal.machine, proposal.time)
   if not election or proposal.time < deadline_under(run, election) then return end
