@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Regenerate run-page.png, the picture in the top-level README. Needs chromium.
+# Regenerate run-page.png, the picture in findings.md. Needs chromium.
 # usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
 # Run it from the source directory. The default run is a failure of etcd, which must have been downloaded.
 set -eu
