@@ -33,7 +33,7 @@
 ---@field claims? string[] `claims = {}`: ids of the claims it tests
 ---@field tags? string[] `tags = {}`: labels for --tag
 ---@field seeds? integer `seeds = 100`: default number of seeds
----@field seeds_per_boot? integer `seeds_per_boot = 1`: so many consecutive seeds are one run until c:end_boot(); a server then boots once for them
+---@field seeds_per_boot? integer `seeds_per_boot = 1`: with 4, seeds 1 to 4 behave alike until the scenario calls c:end_boot(), so that a server needs to boot only once for them
 ---@field cluster? faultline.cluster_options|fun(p: table): faultline.cluster_options `cluster = {}`: cluster options, or a function that returns them
 ---@field sites? table<string, integer> `sites = nil`: the number of members in each site: { east = 2, west = 1 }
 ---@field network? faultline.network_options|fun(p: table): faultline.network_options `network = {}`: network model
@@ -58,7 +58,7 @@
 ---@class faultline.experiment_options
 ---@field source? string `source = nil`: citation of the published result
 ---@field grid? table<string, any[]> `grid = {}`: axes, { name = {…}, … }; run(c, p) and cluster(p) receive each combination
----@field trials? integer `trials = 100`: runs per combination
+---@field trials? integer `trials = 100`: an older name of seeds, the runs per combination
 ---@field figure? faultline.figure_options|faultline.figure_options[] `figure = nil`: a figure or a list of figures
 
 ---@class faultline.figure_options
@@ -100,7 +100,7 @@
 ---@field over? table<string, any> `over = {}`: baseline point for a ratio: where = { x = 5 }, over = { x = 1 }, max = 0.5
 ---@field curve? faultline.curve_options `curve = nil`: published distribution; max bounds the Kolmogorov-Smirnov distance
 ---@field published? boolean `published = false`: near is a published value
----@field parts? string `parts = nil`: reason for a known deviation; the row is then unmet only if the values agree
+---@field parts? string `parts = nil`: reason for a known deviation; the row is then violated only if the values agree
 
 ---@class faultline.cluster_options
 ---@field members? integer `members = 3`: initial voters
@@ -1245,7 +1245,7 @@ function application:clock(options) end
 ---@return fun(options: faultline.scenario_options)
 function scenario(name) end
 
----`experiment "name" { grid = {…}, trials = N, run = function(c, p) … end, … }`: declare an experiment over a parameter grid
+---`experiment "name" { grid = {…}, seeds = N, run = function(c, p) … end, … }`: declare an experiment over a parameter grid
 ---@return fun(options: faultline.scenario_options)
 function experiment(name) end
 
@@ -1321,13 +1321,10 @@ function claim(id, fn, capability) end
 ---`sometimes(name, cond)`: require cond to be true in at least one seed
 function sometimes(name, cond) end
 
----`reached(name, cond)`: count the runs that reach a rare state, which a false cond only declares; fuzz lists those that no run reached
-function reached(name, cond) end
-
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"
@@ -1350,10 +1347,6 @@ function random(...) end
 ---@return any
 function choose(list) end
 
----`choose_evenly(name, list)`: return an item, so that every #list seeds (before c:end_boot(), boots) get each once, in an order that depends on the name
----@return any
-function choose_evenly(name, list) end
-
 ---`shuffle(list)`: shuffle the list in place and return it
 ---@return any[]
 function shuffle(list) end
@@ -1368,21 +1361,6 @@ function deployment() end
 ---`param(name, default)`: return the value of --param name=value, or the default
 ---@return any
 function param(name, default) end
-
----`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: refuse a --param outside `values` and `unlisted`, which errors do not offer (with `list`, any of its items, separated by commas); accept and show `alias` for the name and `value_aliases[value]` for a value; return the text that --param gave, or nil
----@return string?
-function declare_param(name, options) end
-
----`param_used(name, value, cond)`: for a fuzzer that may skip a value of --param: a campaign is not judged unless cond is true in some run
-function param_used(name, value, cond) end
-
----`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels), method=, undo=, fuzzers=, inject=}; inject(m), if present, returns the function that undoes the fault
----@return table<string, table>
-function fault_kinds() end
-
----`requested_faults()`: for a fuzzer of your own: return the value of --faults, or nil
----@return string?
-function requested_faults() end
 
 ---`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point
 ---@param options? faultline.at_options
@@ -1418,3 +1396,25 @@ function constant(x) end
 ---`empirical{…}`: a distribution of measured durations
 ---@return faultline.distribution
 function empirical(options) end
+
+---`reached(name, cond)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it
+function reached(name, cond) end
+
+---`choose_evenly(name, list)`: return an item, so that every #list seeds (before c:end_boot(), boots) get each once, in an order that depends on the name
+---@return any
+function choose_evenly(name, list) end
+
+---`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: return the text that --param gave, or nil, and refuse one that is not in `values`. Those in `unlisted` are accepted too, but the error does not suggest them. With `list`, the text may be several values with commas. `alias` is another name for the parameter, and `value_aliases[value]` one for a value
+---@return string?
+function declare_param(name, options) end
+
+---`param_used(name, value, cond)`: for a fuzzer that may skip a value of --param: a campaign is not judged unless cond is true in some run
+function param_used(name, value, cond) end
+
+---`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels), method=, undo=, fuzzers=, inject=}; inject(m), if present, returns the function that undoes the fault
+---@return table<string, table>
+function fault_kinds() end
+
+---`requested_faults()`: for a fuzzer of your own: return the value of --faults, or nil
+---@return string?
+function requested_faults() end
