@@ -16,9 +16,13 @@
 
 enum { JSON_BYTES_MAX = 4 << 20, INDEX_DEPTH_MAX = 4, HEX_COUNT = IMAGE_DIGEST_SIZE - 1 };
 
+/* As bits. A whole name wins over the end of another. */
+enum { MATCHES_END = 1, MATCHES_WHOLE = 2 };
+
 /* The images of a list that could be meant. */
 struct choice {
     json_t *first;
+    bool is_exact;
     bool is_ambiguous;
     char tags[300];
     char platform[64]; /* Of one that was passed over. */
@@ -122,17 +126,23 @@ static bool refuse_platform(const char *name, char error[IMAGE_ERROR_MAX])
 }
 
 /* "v1", "etcd:v1" and "example.org/etcd:v1" all select the last. */
-static bool note_tag(struct choice *choice, const char *own, const char *tag)
+static int note_tag(struct choice *choice, const char *own, const char *tag)
 {
     size_t used = strlen(choice->tags);
     if (own && own[0] != '\0') {
         (void)snprintf(choice->tags + used, sizeof choice->tags - used, "%s%s", used > 0 ? ", " : "", own);
     }
     if (!own || !tag || strlen(own) < strlen(tag)) {
-        return false;
+        return 0;
     }
     const char *end = own + strlen(own) - strlen(tag);
-    return strcmp(end, tag) == 0 && (end == own || end[-1] == ':' || end[-1] == '/');
+    if (strcmp(end, tag) != 0) {
+        return 0;
+    }
+    if (end == own) {
+        return MATCHES_WHOLE;
+    }
+    return end[-1] == ':' || end[-1] == '/' ? MATCHES_END : 0;
 }
 
 static bool is_selected(const char *tag, char mark, const char *id)
@@ -140,8 +150,17 @@ static bool is_selected(const char *tag, char mark, const char *id)
     return tag && tag[0] == mark && strcmp(tag + 1, id) == 0;
 }
 
-static void consider(struct choice *choice, json_t *image, const char *key)
+static void consider(struct choice *choice, json_t *image, const char *key, int match)
 {
+    bool is_exact = (match & MATCHES_WHOLE) != 0;
+    if (choice->is_exact && !is_exact) {
+        return;
+    }
+    if (is_exact && !choice->is_exact) {
+        choice->first = NULL;
+        choice->is_ambiguous = false;
+        choice->is_exact = true;
+    }
     choice->first = choice->first ? choice->first : image;
     choice->is_ambiguous |= strcmp(text_of(choice->first, key), text_of(image, key)) != 0;
 }
@@ -171,11 +190,12 @@ static json_t *choose_descriptor(const json_t *index, const char *tag, bool is_t
     for (size_t i = 0; i < json_array_size(list); i++) {
         json_t *descriptor = json_array_get(list, i);
         const json_t *notes = json_object_get(descriptor, "annotations");
-        bool is_named = note_tag(&choice, text_of(notes, "org.opencontainers.image.ref.name"), tag);
-        is_named |= note_tag(&choice, text_of(notes, "io.containerd.image.name"), tag);
-        is_named |= is_selected(tag, IMAGE_BY_DIGEST, text_of(descriptor, "digest"));
-        if ((is_named || !tag) && is_our_platform(json_object_get(descriptor, "platform"), choice.platform)) {
-            consider(&choice, descriptor, "digest");
+        int match = note_tag(&choice, text_of(notes, "org.opencontainers.image.ref.name"), tag);
+        match |= note_tag(&choice, text_of(notes, "io.containerd.image.name"), tag);
+        match |= is_selected(tag, IMAGE_BY_DIGEST, text_of(descriptor, "digest"));
+        if ((match != 0 || !tag) &&
+            is_our_platform(json_object_get(descriptor, "platform"), choice.platform)) {
+            consider(&choice, descriptor, "digest", match);
         }
     }
     choice.is_ambiguous &= is_top; /* Within one image, the first variant of a platform is the default. */
@@ -206,6 +226,36 @@ static bool read_manifest(struct image_manifest *manifest, const struct image_so
     return is_read;
 }
 
+static bool has_blob(const struct image_source *source, const json_t *descriptor)
+{
+    struct image_layer blob;
+    char ignored[IMAGE_ERROR_MAX];
+    bool is_missing = false;
+    if (!name_blob(descriptor, BLOBS, &blob, ignored)) {
+        return false;
+    }
+    json_decref(image_json_load(source, blob.name, blob.file_digest, &is_missing, ignored));
+    return !is_missing;
+}
+
+/* A pull keeps the whole index of an image, but only one platform's files. If those are another's, it replaces the error. */
+static void explain_missing(const struct image_source *source, const json_t *index, const json_t *ours,
+                            char error[IMAGE_ERROR_MAX])
+{
+    const json_t *list = json_object_get(index, "manifests");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *other = json_array_get(list, i);
+        const json_t *platform = json_object_get(other, "platform");
+        char name[64] = "";
+        bool is_foreign =
+            !is_our_platform(platform, name) && strcmp(text_of(platform, "architecture"), "unknown") != 0;
+        if (is_foreign && has_blob(source, other) && !has_blob(source, ours)) {
+            (void)refuse_platform(name, error);
+            return;
+        }
+    }
+}
+
 static bool read_layout(struct image_manifest *manifest, const struct image_source *source, json_t *index,
                         const char *tag, char error[IMAGE_ERROR_MAX])
 {
@@ -214,6 +264,9 @@ static bool read_layout(struct image_manifest *manifest, const struct image_sour
          depth++) {
         const json_t *descriptor = choose_descriptor(document, depth == 0 ? tag : NULL, depth == 0, error);
         json_t *next = descriptor ? load_blob(source, descriptor, BLOBS, error) : NULL;
+        if (descriptor && !next) {
+            explain_missing(source, document, descriptor, error);
+        }
         json_decref(document);
         document = next;
     }
@@ -228,13 +281,12 @@ static bool read_docker(struct image_manifest *manifest, const struct image_sour
     struct choice choice = {0};
     for (size_t i = 0; i < json_array_size(images); i++) {
         const json_t *tags = json_object_get(json_array_get(images, i), "RepoTags");
-        bool is_wanted =
-            !tag || is_selected(tag, IMAGE_BY_CONFIG, text_of(json_array_get(images, i), "Config"));
+        int match = !tag || is_selected(tag, IMAGE_BY_CONFIG, text_of(json_array_get(images, i), "Config"));
         for (size_t j = 0; j < json_array_size(tags); j++) {
-            is_wanted |= note_tag(&choice, json_string_value(json_array_get(tags, j)), tag);
+            match |= note_tag(&choice, json_string_value(json_array_get(tags, j)), tag);
         }
-        if (is_wanted) {
-            consider(&choice, json_array_get(images, i), "Config");
+        if (match != 0) {
+            consider(&choice, json_array_get(images, i), "Config", match);
         }
     }
     const json_t *image = decide(&choice, tag, error);
