@@ -28,8 +28,8 @@ struct file {
 
 struct init {
     struct file ci;
-    const char *server; /* Or a Compose file. May be NULL. */
-    bool has_both;      /* A server and a Compose file were given. */
+    const char *server; /* Each may be NULL. */
+    const char *deployment;
 };
 
 static bool set_ci(void *target, const char *value)
@@ -46,8 +46,11 @@ static bool set_ci(void *target, const char *value)
 static bool set_server(void *target, const char *value)
 {
     struct init *init = target;
-    init->has_both |= init->server && script_is_compose_file(init->server) != script_is_compose_file(value);
-    init->server = value;
+    if (script_is_compose_file(value)) {
+        init->deployment = value;
+    } else {
+        init->server = value;
+    }
     return cmd_workflow_accepts(value);
 }
 
@@ -82,7 +85,7 @@ static FILE *create(char *path)
     return fopen(path, "wx");
 }
 
-/* A pull request brings its own binaries, which a chosen release would conflict with. */
+/* A pull request or a deployment brings its own binaries, which a chosen release would conflict with. */
 static const char *server_of_change(const struct init *init)
 {
     return server_is_release(init->server) ? "etcd" : init->server;
@@ -94,11 +97,14 @@ static bool write_file(const struct init *init, const char *folder, const struct
     (void)snprintf(path, sizeof path, "%s/%s", folder, file->to);
     FILE *out = create(path);
     bool is_good = out != NULL;
-    if (out && file->is_template) {
+    if (out && init->deployment) {
+        cmd_workflow_write(out, cmd_embedded(file->from), init->deployment,
+                           init->server ? server_of_change(init) : NULL);
+    } else if (out && file->is_template) {
         cmd_workflow_write(out, cmd_embedded(file->from),
-                           file->for_server ? init->server : server_of_change(init));
-        if (file->for_server && init->server && !script_is_compose_file(init->server)) {
-            cmd_workflow_write(out, cmd_embedded(file->for_server), server_of_change(init));
+                           file->for_server ? init->server : server_of_change(init), NULL);
+        if (file->for_server && init->server) {
+            cmd_workflow_write(out, cmd_embedded(file->for_server), server_of_change(init), NULL);
         }
     } else if (out && file->from) {
         struct base_bytes text = cmd_embedded(file->from);
@@ -140,16 +146,6 @@ static const char *url_reminder(void)
     return cmd_workflow_setting("FAULTLINE_URL")[0] ? "" : "; fill in FAULTLINE_URL at its top";
 }
 
-static int begin_compose(const struct init *init, const char *folder)
-{
-    if (!is_free(folder, &init->ci, 1) || !write_file(init, folder, &init->ci)) {
-        return CMD_WRONG;
-    }
-    printf("%s/%s  fuzzes %s in CI; add a step that fetches images.tar%s\n", folder, init->ci.to,
-           init->server, url_reminder());
-    return CMD_HELD;
-}
-
 /* CI starts in the project's folder, which need not be the current one. */
 static void warn_of_missing_driver(const char *folder, const char *server)
 {
@@ -178,6 +174,18 @@ static bool offer_description(const struct init *init, const char *folder)
     }
     printf("%s  describes your cluster, for run --cluster\n", path);
     return true;
+}
+
+static int begin_compose(const struct init *init, const char *folder)
+{
+    if (!is_free(folder, &init->ci, 1) || !write_file(init, folder, &init->ci)) {
+        return CMD_WRONG;
+    }
+    warn_of_missing_driver(folder, init->server);
+    printf("%s/%s  fuzzes %s%s%s in CI; add a step that fetches images.tar%s\n", folder, init->ci.to,
+           init->deployment, init->server ? " with --server " : "",
+           init->server ? server_of_change(init) : "", url_reminder());
+    return CMD_HELD;
 }
 
 static int begin(const struct init *init, const char *folder)
@@ -239,15 +247,8 @@ int cmd_init(int argc, char **argv)
     } else if (cmd_workflow_check_settings()) {
         fprintf(stderr, "faultline init: %s\n", cmd_workflow_check_settings());
     } else {
-        if (init.has_both) {
-            fprintf(stderr,
-                    "faultline init: warning: of --server and --compose, only the last one applies (%s). To "
-                    "test a deployment, use --compose, and add --server to the workflow's fuzz command\n",
-                    init.server);
-        }
-        bool is_compose = init.server && script_is_compose_file(init.server);
-        status =
-            (is_compose ? begin_compose : begin)(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
+        status = (init.deployment ? begin_compose
+                                  : begin)(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
     }
     free(arguments.words);
     return status;

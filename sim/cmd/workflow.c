@@ -146,7 +146,7 @@ static void write_failure_modes(FILE *out, const char *server)
             server, cmd_find_catalogue(server) ? " --known shipped" : "");
 }
 
-static void write_line(FILE *out, const char *line, const char *server)
+static void write_line(FILE *out, const char *line, const char *server, const char *driver)
 {
     bool is_server = server && !script_is_compose_file(server);
     if ((!is_server && strstr(line, "FAULTLINE_BUILD_SERVER")) || write_setting(out, line)) {
@@ -191,14 +191,15 @@ static void write_line(FILE *out, const char *line, const char *server)
         write_download(out, GITLAB_INDENT, server);
     }
     if (run && script_is_compose_file(server)) {
-        fprintf(out, "%.*sfaultline fuzz %s --images images.tar", (int)(run - line), line, server);
+        fprintf(out, "%.*sfaultline fuzz %s%s%s --images images.tar", (int)(run - line), line, server,
+                driver ? " --server " : "", driver ? driver : "");
     } else if (run) {
         fprintf(out, "%.*s" RUN " --server %s", (int)(run - line), line, server);
     }
     fputs(run ? run + strlen(RUN) : line, out);
 }
 
-void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server)
+void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver)
 {
     char line[LINE_BYTES_MAX];
     size_t size = 0;
@@ -207,7 +208,7 @@ void cmd_workflow_write(FILE *out, struct base_bytes template, const char *serve
         line[size++] = (char)template.data[at];
         if (template.data[at] == '\n') {
             line[size] = '\0';
-            write_line(out, line, server);
+            write_line(out, line, server, driver);
             size = 0;
         }
     }

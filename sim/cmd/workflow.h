@@ -11,8 +11,8 @@
 bool cmd_workflow_downloads(const char *server);
 /* That, or a driver's relative path that needs no quoting in YAML or a shell. */
 bool cmd_workflow_accepts(const char *server);
-/* `server` may also be such a path of a Compose file, or NULL. */
-void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server);
+/* `server` may also be such a path of a deployment, or NULL. `driver` is NULL, or the --server of that deployment. */
+void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver);
 /* The value that a workflow gets for a FAULTLINE_ variable: the environment's, a default, or "". */
 const char *cmd_workflow_setting(const char *name);
 /* Returns why those values must not be written, or NULL. */
