@@ -1355,7 +1355,7 @@ function shuffle(list) end
 ---@return table?
 function cluster_description() end
 
----`deployment()`: if services of a Compose file or pods are the members, return {members=, election=, heartbeat=, pre_vote=, has_pods=} as they run; otherwise nil
+---`deployment()`: if services of a Compose file or pods are the members, return {members=, election=, heartbeat=, pre_vote=, has_pods=, client_service=} as they run; otherwise nil
 function deployment() end
 
 ---`param(name, default)`: return the value of --param name=value, or the default

@@ -68,7 +68,7 @@ faultline_label(unsanitized server_init)
 faultline_label(extended layering purity claim_mutants client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,
 faultline_label(extended server_shipped server_raft_defects workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
-    "compose_(campaigns|members_.*|orders|postgres|rules|server)" "kubernetes_(cases|controllers|drivers|pods)")
+    "compose_(campaigns|members_.*|orders|postgres|rules|server)" "kubernetes_(access|cases|controllers|drivers|pods|starts)")
 # the reproductions of etcd's bugs, and the pages in a browser,
 faultline_label(extended server_bugs server_rules browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.

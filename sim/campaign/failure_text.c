@@ -27,7 +27,7 @@ static void split(const struct check_finding *finding, struct check_violation *h
 {
     struct check_finding part = *finding;
     part.note_count = 0;
-    if (finding->rule && finding->detail) {
+    if (finding->rule && finding->detail && !strstr(finding->detail, CHECK_LAST_OUTPUT)) {
         part.detail = NULL;
         append(out->details, sizeof out->details, "", finding->detail + strspn(finding->detail, ":;, "));
     }

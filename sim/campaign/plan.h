@@ -69,6 +69,8 @@ struct campaign_plan_options {
     const char *server_config; /* The argument of --server-config, or NULL. */
     const char *strict;        /* "" with --strict, else NULL. It takes effect through `target`. */
     const char *more_tags[15]; /* Alternatives to `tag`; the list ends with NULL, unless it is full. */
+    const char *login;          /* The argument of --login, or NULL. */
+    const char *cluster_domain; /* The argument of --cluster-domain, or NULL. */
     const char *native;        /* "" with --native, and otherwise NULL. */
     const char *cluster;       /* The argument of --cluster, or NULL. It takes effect through `target`. */
 };

@@ -28,6 +28,7 @@
 #include "sim/script/bounds.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
+#include "sim/check/finding/prose.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -78,7 +79,7 @@ static void print_what(FILE *out, const struct campaign_failure *failure, const 
         fprintf(out, "%s: ", check_info(failure->judge)->name);
         break;
     case CAMPAIGN_WRONG:
-        fputs("script error: ", out);
+        fputs(strstr(text->rule, CHECK_INPUT_ERROR) == text->rule ? "" : "script error: ", out);
         break;
     case CAMPAIGN_UNJUDGED:
         fputs(failure->finding ? CHECK_UNCONFIRMED : "not judged: ", out);

@@ -24,6 +24,8 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--images", CAMPAIGN_OPTION_TRUSTED, FIELD(images), 16},
     {"--allow-bind", CAMPAIGN_OPTION_TRUSTED, FIELD(allowed_binds), 16},
     {"--env", CAMPAIGN_OPTION_TEXT, FIELD(variables), 128},
+    {"--login", CAMPAIGN_OPTION_TEXT, FIELD(login), 1},
+    {"--cluster-domain", CAMPAIGN_OPTION_TEXT, FIELD(cluster_domain), 1},
     {"--faults", CAMPAIGN_OPTION_TEXT, FIELD(faults), 1},
     {"--plant", CAMPAIGN_OPTION_TEXT, FIELD(plant), 1},
     {"--exhaust", CAMPAIGN_OPTION_TEXT, FIELD(exhaust), 1},

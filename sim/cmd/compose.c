@@ -8,6 +8,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/trial.h"
+#include "sim/deployment/kubernetes/kubernetes.h"
 #include "sim/script/deployment/compose.h"
 
 #include <assert.h>
@@ -61,6 +62,21 @@ bool cmd_plan_set_images(void *target, const char *value)
 bool cmd_plan_set_allow_bind(void *target, const char *value)
 {
     return add(target, "--allow-bind", value);
+}
+
+bool cmd_plan_set_login(void *target, const char *value)
+{
+    return add(target, "--login", value);
+}
+
+bool cmd_plan_set_cluster_domain(void *target, const char *value)
+{
+    size_t size = strspn(value, "abcdefghijklmnopqrstuvwxyz0123456789-.");
+    if (size == 0 || size > KUBERNETES_DOMAIN_BYTES_MAX || value[size] != '\0') {
+        return false;
+    }
+    bool has_empty_label = value[0] == '.' || value[size - 1] == '.' || strstr(value, "..");
+    return !has_empty_label && add(target, "--cluster-domain", value);
 }
 
 bool cmd_plan_set_env(void *target, const char *value)
@@ -250,6 +266,15 @@ bool cmd_compose_find(struct campaign_plan_options *options, const char *command
                 command);
         return false;
     }
+    if (!options->compose && (options->login || options->cluster_domain)) {
+        fprintf(stderr, "faultline %s: found --login or --cluster-domain without a deployment\n", command);
+        return false;
+    }
+    if (options->login && (!options->server || strcmp(options->server, SERVER_NONE) == 0)) {
+        fprintf(stderr, "faultline %s: found --login without --server, whose clients would use it\n",
+                command);
+        return false;
+    }
     return check_pins(options, command);
 }
 
@@ -281,6 +306,8 @@ void cmd_compose_give(const struct campaign_plan_options *options, struct server
     memcpy(images, options->images, sizeof options->images);
     memcpy(allowed_binds, options->allowed_binds, sizeof options->allowed_binds);
     server->compose = options->compose;
+    server->login = options->login;
+    server->cluster_domain = options->cluster_domain;
     server->images = images;
     server->allowed_binds = allowed_binds;
     server->variables = given_variables(options);

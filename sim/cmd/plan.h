@@ -66,6 +66,10 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
      cmd_plan_set_env, "NAME or NAME=VALUE in UTF-8, at most 128 times"}, \
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
+    {"--login", "[USER:]SOURCE", "where the members' password is: a variable, a /file or SECRET/KEY", \
+     cmd_plan_set_login, "a variable, a /file or SECRET/KEY, once"}, \
+    {"--cluster-domain", "NAME", "the DNS domain of a manifest's cluster (default: cluster.local)", \
+     cmd_plan_set_cluster_domain, "a domain of at most 59 bytes in lower case, once"}, \
     {"--faults", "LIST", "the faults of a fuzzer, or of a scenario with applications: all, none or kinds", \
      cmd_plan_set_faults, cmd_faults_expected}
 /* clang-format on */
@@ -138,6 +142,8 @@ bool cmd_plan_set_app_image(void *target, const char *value);
 bool cmd_plan_set_compose(void *target, const char *value);
 bool cmd_plan_set_images(void *target, const char *value);
 bool cmd_plan_set_allow_bind(void *target, const char *value);
+bool cmd_plan_set_login(void *target, const char *value);
+bool cmd_plan_set_cluster_domain(void *target, const char *value);
 bool cmd_plan_set_env(void *target, const char *value);
 bool cmd_plan_set_faults(void *target, const char *value);
 bool cmd_plan_set_plant(void *target, const char *value);

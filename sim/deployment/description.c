@@ -170,6 +170,7 @@ static void decode_mount(struct deployment *deployment, const json_t *json, void
     mount->root = ownership_of(json);
     mount->volume = place_of(deployment, json_object_get(json, "volume"));
     mount->sub_path = text(json, "sub_path");
+    mount->size_bytes = large(json, "size");
     mount->ends_with_pod = equals(json, "lifetime", "pod");
     mount->is_memory = flag(json, "is_memory");
     assert(mount->target);
@@ -273,6 +274,7 @@ static void decode_process(struct deployment *deployment, const json_t *json,
     out->has_group = has(json, "group");
     out->group = number(json, "group");
     out->must_not_be_root = flag(json, "must_not_be_root");
+    out->protects_first_process = flag(json, "protects_first_process");
 
     out->memory_bytes = large(json, "memory");
     out->cpu_thousandths = number(json, "cpus");
@@ -348,18 +350,53 @@ static void decode_extension(struct deployment *deployment, const json_t *json,
 static void decode_port(struct deployment *deployment, const json_t *json, void *out)
 {
     struct deployment_port *port = out;
-    (void)deployment;
+    port->place = place_of(deployment, json);
     port->name = text(json, "name");
     port->protocol = text(json, "protocol");
     port->port = (uint16_t)number(json, "port");
     port->target = (uint16_t)number(json, "target");
+    port->target_name = text(json, "target_name");
+    port->may_reach_sidecar = flag(json, "may_reach_sidecar");
+}
+
+static void decode_service(struct deployment *deployment, const json_t *json, void *out)
+{
+    struct deployment_service *service = out;
+    service->place = place_of(deployment, json);
+    service->name = text(json, "name");
+    service->space = text(json, "namespace");
+    service->address = number(json, "address");
+    service->external_name = text(json, "external_name");
+    service->is_api = flag(json, "is_api");
+    service->has_affinity = flag(json, "has_affinity");
+    service->may_have_endpoints = flag(json, "may_have_endpoints");
+    service->ports = list(deployment, json_object_get(json, "ports"), decode_port, sizeof *service->ports,
+                          &service->port_count);
+}
+
+static void decode_allowance(struct deployment *deployment, const json_t *json, void *out)
+{
+    struct deployment_allowance *allowance = out;
+    (void)deployment;
+    allowance->peer = (int)json_integer_value(json_object_get(json, "peer"));
+    allowance->protocol = text(json, "protocol");
+    allowance->first_port = (uint16_t)number(json, "first");
+    allowance->last_port = (uint16_t)number(json, "last");
+}
+
+static struct deployment_filter filter_of(struct deployment *deployment, const json_t *json)
+{
+    struct deployment_filter filter = {.place = place_of(deployment, json), .policy = text(json, "name")};
+    filter.allowances = list(deployment, json_object_get(json, "allowances"), decode_allowance,
+                             sizeof *filter.allowances, &filter.allowance_count);
+    return filter;
 }
 
 static void decode_endpoint(struct deployment *deployment, const json_t *json, void *out)
 {
     struct deployment_endpoint *endpoint = out;
-    endpoint->name = text(json, "name");
-    endpoint->is_headless = flag(json, "is_headless");
+    assert(number(json, "slot") < deployment->service_count);
+    endpoint->service = &deployment->services[number(json, "slot")];
     endpoint->is_governing = flag(json, "is_governing");
     endpoint->ports = list(deployment, json_object_get(json, "ports"), decode_port, sizeof *endpoint->ports,
                            &endpoint->port_count);
@@ -378,6 +415,12 @@ static const struct deployment_pod *pod_of(struct deployment *deployment, const 
                       sizeof *pod->inits, &pod->init_count);
     pod->endpoints = list(deployment, json_object_get(json, "services"), decode_endpoint,
                           sizeof *pod->endpoints, &pod->endpoint_count);
+    pod->ingress = filter_of(deployment, json_object_get(json, "ingress"));
+    pod->egress = filter_of(deployment, json_object_get(json, "egress"));
+    pod->has_sidecars = json_array_size(json_object_get(json, "sidecars")) > 0;
+    pod->has_fs_group = has(json, "fs_group");
+    pod->fs_group = number(json, "fs_group");
+    pod->trusts_volume_root = flag(json, "trusts_volume_root");
     return pod;
 }
 
@@ -416,9 +459,16 @@ bool deployment_read(struct deployment *deployment, const struct compose_options
     *deployment = (struct deployment){0};
     if (kubernetes_is_manifest(options->path)) {
         deployment->json = kubernetes_read(options, server, error);
+    } else if (options->cluster_domain) {
+        (void)snprintf(error, COMPOSE_ERROR_MAX, "--cluster-domain applies only to Kubernetes manifests");
     } else {
         deployment->json = compose_read(options, error);
     }
+
+    const json_t *cluster = json_object_get(json_array_get(deployment->json, 0), "cluster");
+    deployment->domain = text(cluster, "domain");
+    deployment->services = list(deployment, json_object_get(cluster, "services"), decode_service,
+                                sizeof *deployment->services, &deployment->service_count);
     deployment->containers = list(deployment, deployment->json, decode_container,
                                   sizeof *deployment->containers, &deployment->count);
     deployment->notes = texts(deployment, json_array_get(deployment->json, 0), "notes");

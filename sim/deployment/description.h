@@ -48,6 +48,7 @@ struct deployment_mount {
     /* In a pod. */
     struct deployment_place volume;
     const char *sub_path;
+    uint64_t size_bytes; /* Or 0. */
     bool ends_with_pod;
     bool is_memory; /* A power loss empties it. */
 };
@@ -121,16 +122,46 @@ struct deployment_action {
 };
 
 struct deployment_port {
+    struct deployment_place place;
     const char *name;
     const char *protocol;
     uint16_t port;
-    uint16_t target;
+    uint16_t target; /* If it has a name, only an endpoint has its number. */
+    const char *target_name;
+    bool may_reach_sidecar; /* Of an endpoint. */
+};
+
+struct deployment_service {
+    struct deployment_place place;
+    const char *name;
+    const char *space;
+    uint32_t address; /* 0 if it is headless, or has an external name. */
+    const char *external_name;
+    bool is_api; /* That of the API server, which every cluster has. */
+    bool has_affinity;
+    bool may_have_endpoints; /* On a real cluster, even if it selects no pod here. */
+    const struct deployment_port *ports;
+    uint32_t port_count;
+};
+
+struct deployment_allowance {
+    int peer;             /* The slot of a pod, or one of the two that kubernetes.h defines. */
+    const char *protocol; /* NULL for all. */
+    uint16_t first_port;
+    uint16_t last_port;
+};
+
+/* What all NetworkPolicies allow one pod in one direction. */
+struct deployment_filter {
+    struct deployment_place place;
+    const char *policy; /* The name of one; NULL if none isolates the pod. */
+    const struct deployment_allowance *allowances;
+    uint32_t allowance_count;
 };
 
 /* A Service, as it applies to one pod that it selects. */
 struct deployment_endpoint {
-    const char *name;
-    bool is_headless;
+    const struct deployment_service *service;
     bool is_governing; /* It is the StatefulSet's serviceName, under which the pod has a name. */
     const struct deployment_port *ports;
     uint32_t port_count;
@@ -145,6 +176,12 @@ struct deployment_pod {
     uint32_t init_count;
     const struct deployment_endpoint *endpoints;
     uint32_t endpoint_count;
+    struct deployment_filter ingress;
+    struct deployment_filter egress;
+    bool has_sidecars;
+    bool has_fs_group;
+    uint32_t fs_group;
+    bool trusts_volume_root; /* Its fsGroupChangePolicy is OnRootMismatch. */
 };
 
 enum deployment_restart { DEPLOYMENT_NEVER, DEPLOYMENT_ALWAYS, DEPLOYMENT_ON_FAILURE };
@@ -169,6 +206,7 @@ struct deployment_container {
     bool has_group; /* It replaces that of the image's user. */
     uint32_t group;
     bool must_not_be_root;
+    bool protects_first_process; /* From signals that it does not handle. */
 
     /* Its limits; 0 is none. */
     uint64_t memory_bytes;
@@ -212,6 +250,9 @@ struct deployment_container {
 struct deployment {
     const struct deployment_container *containers; /* In the file's order, without init containers. */
     uint32_t count;
+    const char *domain; /* Only a manifest has one, and Services. */
+    const struct deployment_service *services;
+    uint32_t service_count;
     const char *const *notes; /* What its user should know. */
     json_t *json;             /* As the reader gave it. It owns the texts, so it must not change. */
     void **blocks;

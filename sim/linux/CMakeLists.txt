@@ -99,6 +99,7 @@ set(sources
     net/netlink.c
     net/network.c
     net/options.c
+    net/redirect.c
     net/rights.c
     net/socket.c
     net/tcp.c

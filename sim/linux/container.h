@@ -76,6 +76,7 @@ struct linux_container {
     const struct linux_container_mount *mounts; /* Outer ones first. */
     uint32_t mount_count;
     bool is_read_only;                            /* Outside the mounts. */
+    bool protects_first_process;                  /* It gets only the signals that it handles. */
     struct linux_limit limits[LINUX_LIMIT_COUNT]; /* By RLIMIT_ number. */
     uint64_t memory_bytes;                        /* Replaces the machine's, unless it is 0. */
     void *context;
@@ -102,6 +103,10 @@ void linux_kernel_recreate_container(struct linux_kernel *kernel);
 bool linux_kernel_remove_container(struct linux_kernel *kernel, struct linux_error *error);
 /* Call between two containers. */
 void linux_kernel_discard_volume(struct linux_kernel *kernel, const char *kept);
+/* Likewise. Gives all its files to the group, which may then read and write them. With `trusts_root`, it does so only if
+ * the volume's top is not yet like that. */
+void linux_kernel_regroup_volume(struct linux_kernel *kernel, const char *kept, uint32_t group,
+                                 bool trusts_root);
 /* Ends all connections silently. No process may run. */
 void linux_kernel_set_address(struct linux_kernel *kernel, uint32_t address);
 /* As execvp does, in the container's directory. `folders` is the value of PATH. */

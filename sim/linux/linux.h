@@ -93,6 +93,7 @@ struct linux_execution {
     const char *directory;
     const char *const *arguments;
     const char *const *environment;
+    uint64_t *delay_ns; /* Unless NULL, the host may set how long the program waits before it starts. */
 };
 
 enum linux_name_outcome { LINUX_NAME_UNKNOWN, LINUX_NAME_FOUND, LINUX_NAME_FAILS, LINUX_NAME_SILENT };
@@ -112,6 +113,13 @@ struct linux_lookup {
     uint32_t srv_count; /* A name with SRV records has no address. The two lists are borrowed. */
     const char *const *srv_hosts;
     const uint16_t *srv_ports;
+    const char *const *further_names; /* Of an address that has several; borrowed. */
+    uint32_t further_name_count;
+};
+
+struct linux_destination {
+    uint32_t address;
+    uint16_t port;
 };
 
 /* Callbacks must not call the kernel, except where noted. Those from `output` on may be NULL. */
@@ -142,6 +150,10 @@ struct linux_host {
     /* Would an ARP request for the address be answered now? */
     enum linux_route (*route)(void *context, uint32_t address);
     void (*resolve)(void *context, struct linux_lookup *lookup);
+    /* If a socket connects or sends to a virtual address, sets `real` and returns true. Before, `real` has that socket's
+     * earlier choice, or zeros. */
+    bool (*redirect)(void *context, struct linux_destination wanted, bool is_udp,
+                     struct linux_destination *real);
     /* A process is about to get SIGKILL because it uses more than the machine's memory. */
     void (*out_of_memory)(void *context, int pid, const char *program, uint64_t limit_bytes);
     /* A process is about to die of a signal that it caused at this place, outside the C library:
@@ -362,6 +374,16 @@ struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel);
 uint32_t linux_packet_flow(struct base_bytes packet);
 /* Its size with real headers, before it is split into segments or fragments. */
 uint64_t linux_packet_ip_bytes(struct base_bytes packet);
+
+/* What a firewall sees of it. */
+struct linux_packet_header {
+    bool is_udp;
+    bool may_open_flow; /* A datagram, or TCP from the end that has connected; not ICMP. */
+    uint16_t source_port;
+    uint16_t destination_port;
+};
+
+struct linux_packet_header linux_packet_header(struct base_bytes packet);
 
 /* Forks this process with the programs of all its machines, while none of them runs. The original waits
  * until the copy has exited. Returns 0 in the copy, which must end with sim_children_exit; 1 in the

@@ -126,6 +126,9 @@ UNREACHABLE(bool linux_kernel_use_container(struct linux_kernel *kernel,
                                             struct linux_error *error))
 UNREACHABLE(void linux_kernel_recreate_container(struct linux_kernel *kernel))
 UNREACHABLE(bool linux_kernel_remove_container(struct linux_kernel *kernel, struct linux_error *error))
+UNREACHABLE(struct linux_packet_header linux_packet_header(struct base_bytes packet))
+UNREACHABLE(void linux_kernel_regroup_volume(struct linux_kernel *kernel, const char *kept, uint32_t group,
+                                             bool trusts_root))
 UNREACHABLE(void linux_kernel_discard_volume(struct linux_kernel *kernel, const char *kept))
 UNREACHABLE(void linux_kernel_set_address(struct linux_kernel *kernel, uint32_t address))
 UNREACHABLE(void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user,

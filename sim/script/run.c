@@ -53,6 +53,7 @@
 #include "sim/world/services.h"
 #include "sim/world/steps/steps.h"
 #include "sim/world/trap.h"
+#include "sim/check/finding/prose.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -716,7 +717,10 @@ static void take_halt(const struct script_run *run, struct script_outcome *out)
     enum sim_halt halt = sim_world_halted(run->world, &reason);
     /* A run that ran out of CPU time has that as its reason, whatever its unfinished state looks like. */
     bool is_interrupted = out->verdict == SCRIPT_UNJUDGED && script_interruption();
-    if (halt != SIM_HALT_NONE && !(is_interrupted && halt == SIM_HALT_UNJUDGED)) {
+    if (halt == SIM_HALT_INPUT) {
+        out->verdict = SCRIPT_WRONG;
+        (void)snprintf(out->error, sizeof out->error, CHECK_INPUT_ERROR "%s", reason);
+    } else if (halt != SIM_HALT_NONE && !(is_interrupted && halt == SIM_HALT_UNJUDGED)) {
         out->verdict = verdicts[halt];
         (void)snprintf(out->error, sizeof out->error, "%.400s:%u: %s", run->start.source->path,
                        (unsigned)run->start.line, reason);

@@ -136,6 +136,7 @@ add_library(faultline_server STATIC
     members/causes.c
     members/container.c
     members/date.c
+    members/login.c
     members/survey.c
     others.c
     protocols/buffer.c

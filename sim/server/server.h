@@ -34,7 +34,9 @@ struct server_options {
     const char *const *allowed_binds;
     struct json_t *variables; /* See compose_options. */
     struct json_t *refusals;  /* Likewise. */
-    const char *faultline;    /* Identifies this build; may be NULL. */
+    const char *login;        /* These two are the options of those names, or NULL. */
+    const char *cluster_domain;
+    const char *faultline; /* Identifies this build; may be NULL. */
 };
 
 /* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */

@@ -30,6 +30,44 @@ struct sim_pod_action {
     void *context;
 };
 
+enum { SIM_POD_TEXT_MAX = 320, SIM_POD_OBSTACLES_MAX = 8 };
+
+/* A NetworkPolicy or a Service at which a pod's connection has ended. */
+struct sim_pod_refusal {
+    const char *name; /* NULL if there is none. */
+    const char *file; /* NULL for the first. */
+    uint32_t line;
+    uint16_t port;
+    const char *peer; /* Of a policy; NULL for the name server. */
+    bool is_egress;
+};
+
+/* What the run has shown about a pod that is not ready. What it has not shown is NULL or empty. */
+struct sim_pod_evidence {
+    char output[SIM_POD_TEXT_MAX]; /* Its container's last line, or the error just before that. */
+    const char *setting;           /* A flag or variable of the manifest that this error names, */
+    uint32_t setting_line;
+    const char *link;               /* and a Service's variable whose value it has. */
+    char command[SIM_POD_TEXT_MAX]; /* The one that it repeats most, or else its youngest process. */
+    uint32_t repeat_count;
+    bool is_busy;             /* It ran without a pause, perhaps in an earlier container. */
+    const char *unknown_name; /* One that it has looked up, and that no readiness would create. */
+    uint64_t sought;          /* Bits of the pods that it has asked for while they did not exist. */
+    struct sim_pod_refusal policy;
+    struct sim_pod_refusal service;
+    bool has_called_api;
+    bool lacks_login; /* Its server listens, but has never served our clients, which have no password. */
+};
+
+/* What keeps an application from the members. Each cause starts with its place. */
+struct sim_pod_obstacles {
+    sim_machine_number pod;
+    uint32_t count;
+    char causes[SIM_POD_OBSTACLES_MAX][SIM_POD_TEXT_MAX];
+};
+
+enum sim_pod_route { SIM_POD_UNCHANGED, SIM_POD_CHOSEN, SIM_POD_REFUSED };
+
 /* None of these counts as a fault. */
 struct sim_pod_host {
     /* Until this call, and in the final checks, every pod is an endpoint of its Services, and no answer is cached. */
@@ -46,7 +84,33 @@ struct sim_pod_host {
     void (*publish)(struct sim_world *world, sim_machine_number pod, bool has_address, uint64_t endpoints);
     /* Starts a probe or a hook of the main container, which must run. Returns false if its program is missing. */
     bool (*act)(struct sim_world *world, const struct sim_pod_action *action);
+
+    /* The pod has become ready, which makes the evidence so far obsolete. */
+    void (*see_ready)(struct sim_world *world, sim_machine_number pod);
+    void (*collect_evidence)(struct sim_world *world, sim_machine_number pod, struct sim_pod_evidence *out);
+    /* Notes what another storage class would have refused. */
+    void (*note_volumes)(struct sim_world *world, sim_machine_number pod);
+    /* Call these when all pods are ready. What is no certain obstacle becomes a note. */
+    void (*check_services)(struct sim_world *world, struct sim_pod_obstacles *out);
+    void (*check_urls)(struct sim_world *world, struct sim_pod_obstacles *out);
+
+    /* The name of the Service that leads to all members' client port, or NULL. */
+    const char *(*client_service)(const struct sim_target *target);
+    /* Returns whether that has changed anything, which it cannot without such a Service. */
+    bool (*set_client)(struct sim_world *world, sim_machine_number client, bool uses_service);
+    enum sim_pod_route (*route_client)(struct sim_world *world, sim_machine_number client,
+                                       uint64_t connection, sim_machine_number *member);
 };
+
+/* NULL unless the target runs a manifest. */
+const struct sim_pod_host *sim_pods_of(const struct sim_target *target);
+/* Like sim_client_new. If the options name no endpoints and a manifest has a client Service, that is the only endpoint. */
+sim_machine_number sim_application_client_new(struct sim_world *world,
+                                              const struct sim_client_options *options);
+/* From now on the client connects to the members directly. Returns whether it has used the Service so far. */
+bool sim_client_leave_service(struct sim_world *world, sim_machine_number client);
+/* Call when a client opens a connection: the Service may choose its endpoint. Returns false after refusing it. */
+bool sim_client_pass_service(struct sim_machine *client, uint64_t connection);
 
 bool sim_is_pod(const struct sim_world *world, sim_machine_number number);
 /* Records a fault that the model carries out, or a reaction of the kubelet. The next start ends it, at the latest. */

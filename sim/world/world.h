@@ -74,7 +74,8 @@ enum sim_halt {
     SIM_HALT_NONE,
     SIM_HALT_UNJUDGED,     /* The emulation cannot be trusted for this run. */
     SIM_HALT_INAPPLICABLE, /* The scenario needs something that the target lacks. */
-    SIM_HALT_USAGE         /* The scenario or the command line is wrong. */
+    SIM_HALT_USAGE,        /* The scenario or the command line is wrong. */
+    SIM_HALT_INPUT /* The deployment lacks something, whichever scenario runs. */
 };
 /* Call once, before the verdict and the digest are read. */
 void sim_world_conclude(struct sim_world *world);

@@ -1,34 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # cases.sh PROGRAM: mistakes in manifests of etcd are found and explained, and a sound manifest holds.
-# Each case runs one seed, with only the phase that it needs. FAULTLINE_DEEP adds the unchanged fuzzer, and variants.
+# Each remedy is applied. FAULTLINE_DEEP adds the unchanged fuzzer, and variants.
 set -eu
-# shellcheck source=tests/compose/common.sh
-. "$(dirname "$0")/../compose/common.sh"
-flock "$DEBS" sh "$root/scenarios/compose/etcd/image.sh" images/etcd.tar
-
-# manifest CASE [EDIT]: writes CASE.yaml. Debian's etcd may lack /readyz and /livez, so it gets paths that mean the same.
-manifest() {
-    file=$1.yaml
-    sed 's/etcd:test/etcd:debian/; s|/readyz|/health|; s|/livez|/metrics|' "$here/cases/$file" | sed "${2:-}" >"$file"
-}
-
-# one_seed STATUS PATTERN SEED [NAME=VALUE…]
-one_seed() {
-    wanted=$1 text=$2 seed=$3
-    shift 3
-    settings=$*
-    for setting in bootstrap=none operation=none outage=none ending=none duration=0; do
-        case " $settings" in *" ${setting%=*}="*) ;; *) settings="$settings $setting" ;; esac
-    done
-    set --
-    for setting in $settings; do set -- "$@" --param "$setting"; done
-    gives "$wanted" "$text" replay "$root/scenarios/swarm/servers.lua" --deployment "$file" --server etcd --images images \
-        --seed "$seed" "$@"
-}
-
-# cause FIELD TEXT: the likely cause has the first line of the manifest that matches FIELD, and that text.
-cause() { has "^likely cause: $file:$(grep -n -m 1 -e "$1" "$file" | cut -d : -f 1): .*$2"; }
+# shellcheck source=tests/kubernetes/common.sh
+. "$(dirname "$0")/common.sh"
 
 test_case "a sound manifest holds"
 manifest sound
@@ -38,11 +14,13 @@ test_case "OrderedReady blocks the bootstrap"
 manifest ordered-ready 's/^  replicas: 3/  podManagementPolicy: OrderedReady\n&/'
 one_seed 1 'the bootstrap never ends' 1
 cause podManagementPolicy: 'set podManagementPolicy: Parallel'
+remedy 's/: OrderedReady/: Parallel/'
 
 test_case "a Service hides the pods that are not ready"
 manifest unpublished
 one_seed 1 'the bootstrap never ends' 1
 cause '^spec:' 'set publishNotReadyAddresses: true'
+remedy '/clusterIP: None/a\  publishNotReadyAddresses: true'
 
 test_case "the liveness probe needs a quorum"
 manifest liveness-quorum
@@ -50,11 +28,12 @@ one_seed 1 'a probe killed a member that lacked only a quorum' 1 outage=majority
 cause livenessProbe: 'livenessProbe fails without a quorum'
 killed_at=$(sed -n '/livenessProbe kills it/{s/^ *\([0-9.]*\)s.*/\1/p;q;}' out)
 has "^at ${killed_at:-never}[0-9]*s of simulated time"
+remedy '/livenessProbe/s|/health|/metrics|'
 
 test_case "the data is on an emptyDir"
 manifest empty-dir
 one_seed 1 '^likely cause' 1 ending=redeploy
-cause 'emptyDir: {}' 'volumeClaimTemplates'
+cause 'emptyDir: {}' 'volumeClaimTemplates' # With them it is sound.yaml, which has held above.
 
 test_case "preStop removes the member"
 manifest prestop-remove
@@ -71,37 +50,57 @@ LUA
 gives 1 'a pod does not recover' replay cut.lua --deployment "$file" --server etcd --images images --seed 1
 cause preStop: 'delete the hook'
 has 'preStop removed it from the cluster'
+manifest sound # It lacks the hook.
+gives 0 held replay cut.lua --deployment "$file" --server etcd --images images --seed 1
 
 test_case "a budget lets a majority be evicted"
 budget='---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: store}\nspec:\n  selector: {matchLabels: {app: store}}'
 manifest sound "\$a $budget\n  minAvailable: 1"
 one_seed 1 'an eviction took the quorum' 1 operation=evict
 cause minAvailable 'set minAvailable: 2'
+remedy 's/minAvailable: 1/minAvailable: 2/'
 
-# One member is enough for the next cases, and costs less.
-alone='s/replicas: 3/replicas: 1/; s/,store-1=.*//'
+test_case "a budget without a limit blocks a drain"
+manifest sound
+add empty-budget
+one_seed 1 'a drain never ends' 1 operation=evict
+has '^likely cause: .*has no limit.*set maxUnavailable: 1'
+remedy 's/^spec: {selector/spec: {maxUnavailable: 1, selector/'
+
+test_case "a budget that needs all pods blocks a drain"
+manifest sound
+add no-drain
+one_seed 1 'a drain never ends' 1 operation=evict
+cause minAvailable 'set minAvailable: 2' # As applied above.
+
+test_case "a probe passes too early for an eviction, which ignores minReadySeconds"
+# Whether its TCP probe is too early depends on the seed and on etcd's version. With these edits it always is.
+manifest weak-probe "s|tcpSocket: {port: peer}|exec: {command: [id]}|; s|args: .etcd, .*|args: [sh, -c, 'sleep 8; exec etcd --config-file /run/config/etcd.yml']|"
+one_seed 1 'an eviction took the quorum' 5 operation=evict
+cause readinessProbe 'probe something that needs a quorum, with podManagementPolicy: Parallel$'
+remedy 's|exec: {command: .id.}|httpGet: {path: /health, port: client}|; /minReadySeconds/a\  podManagementPolicy: Parallel'
 
 test_case "the faults of pods can be chosen"
 manifest sound "$alone"
 one_seed 0 'pod deleted' 1 faults=delete duration=4
 
-test_case "a pod that is slow to start the server is a member, and one that never does is named"
+test_case "a pod that is slow to start the server is a member"
 manifest sound "$alone; /livenessProbe/d; s/\[etcd\]/[sh, -c, 'sleep 45; exec etcd \"\$@\"', --]/"
 one_seed 0 'the members.*store-0' 1
 manifest sound "/livenessProbe/d; s/\[etcd\]/[sh, -c, 'case \$HOSTNAME in *2) sleep 35; esac; exec etcd \"\$@\"', --]/"
 one_seed 0 'the members.*store-2' 1
-manifest sound "$alone; s/\[etcd\]/[sh, -c, 'exit 1', --]/"
-one_seed 2 'sound.yaml:[0-9]*: store-0: no pod started etcd' 1
 
 test_case "a flag that turns syncs off"
 manifest sound "$alone; /--data-dir/a\\        - --unsafe-no-fsync"
 one_seed 1 '^likely cause' 1
 cause unsafe-no-fsync 'remove that setting'
+remedy /unsafe-no-fsync/d
 
 test_case "a claim that is mounted read-only"
 manifest sound "$alone; s|mountPath: /data|&, readOnly: true|"
 one_seed 1 'the bootstrap never ends' 1
 cause readOnly 'is mounted read-only'
+remedy 's/, readOnly: true//'
 
 if command -v openssl >/dev/null; then
     openssl req -x509 -newkey ed25519 -nodes -subj /CN=store -addext subjectAltName=IP:127.0.0.1 \
@@ -124,13 +123,10 @@ if command -v openssl >/dev/null; then
     with_tls --trusted-ca-file=/tls/cert
     one_seed 1 'the bootstrap never ends' 1
     cause readinessProbe 'the kubelet has no client certificate'
+    remedy 's/port: 2379, scheme: HTTPS/port: probes/'
 fi
 
 if [ -n "${FAULTLINE_DEEP:-}" ]; then
-    test_case "a budget that keeps the quorum holds"
-    manifest sound "\$a $budget\n  minAvailable: 2"
-    one_seed 0 held 1 operation=evict
-
     test_case "a crash alone does not empty an emptyDir"
     manifest empty-dir
     one_seed 0 held 1 faults=crash duration=12

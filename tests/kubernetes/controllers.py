@@ -29,13 +29,15 @@ HERE = Path(__file__).resolve().parent
 GROUPS = {"StatefulSet": "apis/apps/v1", "PodDisruptionBudget": "apis/policy/v1"}
 MANIFEST_COUNT, PATIENCE, QUIET = 12, 30.0, 0.5
 Json = dict[str, Any]
+BUDGETS: list[Json] = [{"maxUnavailable": 1}, {"maxUnavailable": "50%"}, {"minAvailable": 2}, {"minAvailable": "51%"},
+                       {"minAvailable": "100%"}, {}]
 
 
 def draw_manifest(number: int, draws: random.Random) -> list[Json]:
     labels, replicas = {"app": "store"}, draws.choice([2, 3, 3, 4, 5])
     metadata = {"name": "store", "namespace": f"trial-{number}"}
     strategy = draws.choice([{}, {}, {}, {"rollingUpdate": {"partition": 1}}, {"type": "OnDelete"}])
-    budget = draws.choice([{"maxUnavailable": 1}, {"maxUnavailable": "50%"}, {"minAvailable": 2}, {"minAvailable": "51%"}])
+    budget = BUDGETS[(number - 1) // 2 % len(BUDGETS)]
     container = {"name": "store", "image": "store:1"}
     return [
         {"apiVersion": "v1", "kind": "Service", "metadata": metadata,

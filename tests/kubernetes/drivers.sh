@@ -57,9 +57,23 @@ checks 0 'are the pods store-0, store-1' fuzz pods.yaml --server redis --param d
 has 'faults injected: .*delete'
 ! grep opensesame out || fail "the report has the password"
 
+test_case "clients use a Service that leads to the master and the replica"
+{ echo ---; sed s/2379/7000/ "$here/cases/client.yaml"; } >>pods.yaml
+checks 0 'the Service client' fuzz pods.yaml --server redis --param duration=10s
+
 test_case "it is a violation if no member ever serves"
 pods '--replicaof nobody 7000 --replica-serve-stale-data no'
 checks 1 'store-0 does not serve' fuzz pods.yaml --server redis --param bootstrap=none
+
+test_case "a server that exits at once is a violation, with its output"
+pods '--no-such-flag yes'
+checks 1 'the bootstrap never ends.*its last output: ' fuzz pods.yaml --server redis --param bootstrap=none
+
+test_case "a missing login is suggested"
+pods ''
+sed -i /x-faultline/d pods.yaml
+checks 1 '^likely cause: .*pass --login' fuzz pods.yaml --server redis --param bootstrap=none
+checks 0 '1 held' fuzz pods.yaml --server redis --login PASSWORD --param duration=0 --faults none
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     example=$root/scenarios/kubernetes/zookeeper

@@ -46,7 +46,7 @@ spec:
       - name: web
         image: box:test
         securityContext: {runAsUser: 1000}
-        command: [sh, -c, 'touch /tmp/ready /tmp/alive; if [ -e /work/deaf ]; then trap "" TERM; fi; exec httpd -f -p 8080 -h /tmp']
+        command: [sh, -c, 'touch /tmp/ready /tmp/alive; [ -e /work/deaf ] || trap exit TERM; httpd -f -p 8080 -h /tmp & wait']
         env: [{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]
         startupProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}
         readinessProbe: {httpGet: {path: /ready, port: 8080}, periodSeconds: 1, failureThreshold: 3, successThreshold: 2}

@@ -98,7 +98,7 @@ class Translation(Case):
         self.has(self.first["pod"]["init_containers"][0]["mounts"][0], source="store-1/scratch")
 
     def test_files_have_modes_and_any_bytes(self) -> None:
-        script, blob, space = self.first["contents"]
+        script, blob, space = self.first["contents"][:3]  # The kubelet's own follow.
         self.has(script, target="/bin/start.sh", text="echo $HOME {{ .x }}\n", mode=0o755)
         self.has(blob, target="/etc/all/keys/blob", hex="ff0001", mode=0o440, gid=3)
         self.has(space, text="data", mode=0o644)
@@ -106,8 +106,9 @@ class Translation(Case):
     def test_services_select_pods(self) -> None:
         self.assertEqual([len(each["pod"]["services"]) for each in self.containers], [2, 1, 1])
         peers, first = self.first["pod"]["services"]
-        self.has(peers, is_headless=True, is_governing=True, publishes_unready=True,
-                 ports=[{"name": "peer", "protocol": "TCP", "port": 80, "target": 2380}])
+        self.has(peers, is_headless=True, is_governing=True, publishes_unready=True)
+        (port,) = peers["ports"]
+        self.has(port, name="peer", protocol="TCP", port=80, target=2380)
         self.has(first, is_headless=False, is_governing=False, publishes_unready=False)
 
     def test_budgets_round_up(self) -> None:

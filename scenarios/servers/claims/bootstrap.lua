@@ -32,7 +32,8 @@ scenario "a cluster serves once a quorum has started" {
     end
     claim("bootstrap.all", function()
       if common.is_etcd then
-        expect(not c:client { timeout = 3*s }:put("k", "v"), "one of three members serves nothing")
+        local client = c:client { endpoints = common.all(c), timeout = 3*s }
+        expect(not client:put("k", "v"), "one of three members serves nothing")
       else -- The first member may found the cluster alone, provided that the others then join it.
         common.writes_during_outage(c, { m[1] })
       end
@@ -83,7 +84,7 @@ scenario "the old token after a partial wipe loses data silently" {
   run = function(c)
     local leader = common.settle(c)
     local id, wiped = leader.cluster_id, c:followers()
-    common.put(c:client(), "k", "v")
+    common.put(c:client { endpoints = common.all(c) }, "k", "v")
     common.wipe(wiped)
     if common.is_etcd then
       c:bootstrap { only = { wiped[1] } }

@@ -114,6 +114,10 @@ end
 ---@return faultline.client client connected to this member, which may redirect it
 function common.client_of(c, member, timeout) return connect(c, member, timeout, true) end
 
+---The endpoints of a client of all members. A claim is about the server, so it bypasses a manifest's client Service.
+---@type fun(c: faultline.cluster): faultline.member[]?
+function common.all(c) return deployment() and deployment().client_service and c:members() or nil end
+
 ---No other member serves this client.
 ---@type fun(c: faultline.cluster, member: faultline.member, timeout: number?): faultline.client
 function common.pinned_to(c, member, timeout) return connect(c, member, timeout, false) end
@@ -176,7 +180,7 @@ end
 function common.try_to_write(c, endpoints)
   local began, elapsed = now(), nil
   local timeout = common.scaled(200*ms)
-  local client = c:client { endpoints = endpoints, timeout = timeout, reconnect = 1*s }
+  local client = c:client { endpoints = endpoints or common.all(c), timeout = timeout, reconnect = 1*s }
   local function attempt()
     if client:put("probe", "x") then elapsed = elapsed or now() - began end
   end

@@ -61,7 +61,7 @@ scenario "reads move to the surviving members" {
   cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
-    local client, victim, slowest, failures = c:client(), choose(c:followers()), 0, 0
+    local client, victim, slowest, failures = c:client { endpoints = common.all(c) }, choose(c:followers()), 0, 0
     common.put(client, "k", "v")
     sleep(common.scaled(100*ms))
     local has_share = common.is_etcd or common.pinned_to(c, victim):get("k")

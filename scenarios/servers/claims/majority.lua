@@ -85,7 +85,7 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
   cluster = common.cluster(),
   run = function(c)
     local survivor, size = common.settle(c), #c
-    common.put(c:client(), "k", "v")
+    common.put(c:client { endpoints = common.all(c) }, "k", "v")
     sleep(common.scaled(500*ms))
     common.wipe(c:followers())
     survivor:stop()
@@ -119,7 +119,7 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
 
 ---@type claims.back_up
 local function back_up_revisions(c)
-  local reader = c:client()
+  local reader = c:client { endpoints = common.all(c) }
   local load = c:load { rate = 20, mix = { put = 1 }, keys = 10 }
   sleep(500*ms + random() * s)
   local backup = c:backup(choose(c:members()))
@@ -173,7 +173,7 @@ scenario "a backup taken under load restores" {
   cluster = common.cluster(),
   run = function(c)
     common.settle(c)
-    common.put(c:client(), "k", "v")
+    common.put(c:client { endpoints = common.all(c) }, "k", "v")
     local backup, check_contents = (common.is_etcd and back_up_revisions or back_up_keys)(c)
     local is_restored = claim("majority.disaster", function()
       expect(backup, "a member takes a backup under load")
@@ -184,7 +184,7 @@ scenario "a backup taken under load restores" {
       end
       local began = now()
       expect(c:restore(backup), "the restored cluster elects a leader")
-      local client = c:client()
+      local client = c:client { endpoints = common.all(c) }
       common.await("the restored cluster serves reads", function() return client:get("k") ~= false end)
       record("restore_time", now() - began)
     end)
@@ -226,7 +226,7 @@ scenario "all members lose power under load" {
     claim("several.at-once", function()
       record("recovery_time", common.time_to_write(c))
       if not writer then return end
-      local reader = c:client()
+      local reader = c:client { endpoints = common.all(c) }
       for _, key in ipairs(writer.keys) do
         common.expect_value(reader, key, "v", "every acknowledged write survives")
       end

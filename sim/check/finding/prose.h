@@ -11,6 +11,11 @@
 /* In the error of a run that is not judged, follows the reason and "; ", and precedes "CHECKER: SENTENCE". */
 #define CHECK_UNCONFIRMED "unconfirmed failure: "
 
+/* Starts the text of an error for which the scenario is not to blame. */
+#define CHECK_INPUT_ERROR "input error: "
+/* In a detail, before a container's own words. Such a detail comes before the likely cause, which is only inferred. */
+#define CHECK_LAST_OUTPUT "; its last output: "
+
 /* Whether the pattern matches the signature that version 0.2.0, 0.3.0 or 0.4.0 gave this violation. */
 bool check_prose_matches(const struct check_violation *violation, const char *pattern);
 

@@ -20,7 +20,9 @@ struct compose_options {
      * sim/base/environment.h hides those values. */
     json_t *variables;
     const char *const *allowed_folders; /* Besides the file's own, for all that it names; ended by NULL. */
-    json_t *refusals; /* NULL, or a list that receives those for which `error` has no room. */
+    json_t *refusals;  /* NULL, or a list that receives those for which `error` has no room. */
+    const char *login; /* These two are the options of those names, or NULL. Only manifests use them. */
+    const char *cluster_domain;
 };
 
 size_t compose_first_path_size(const char *paths);

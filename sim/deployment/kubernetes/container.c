@@ -22,7 +22,6 @@ static void read_process(const struct kubernetes_container *container)
     const struct yaml_node *node = container->node;
     const char *image = kubernetes_required(reader, node, "image", "container");
     const char *folder = kubernetes_text(node, "workingDir", NULL);
-    const char *signal = kubernetes_text(yaml_get(node, "lifecycle"), "stopSignal", NULL);
     const struct yaml_node *limits = yaml_get(yaml_get(node, "resources"), "limits");
     double memory = kubernetes_quantity_of(yaml_get(limits, "memory"));
     double cpus = kubernetes_quantity_of(yaml_get(limits, "cpu"));
@@ -40,9 +39,9 @@ static void read_process(const struct kubernetes_container *container)
     if (folder) {
         kubernetes_set_text(reader, container->out, "working_dir", folder);
     }
-    if (signal) {
-        kubernetes_set_text(reader, container->out, "stop_signal", signal);
-    }
+    kubernetes_set_flag(container->out, "protects_first_process",
+                        !kubernetes_is_true(container->pod->spec, "shareProcessNamespace") &&
+                            !kubernetes_is_true(container->pod->spec, "hostPID"));
     if (memory > 0 && memory < 6 * 0x1p20) { /* The least that a runtime accepts. */
         compose_refuse(reader, kubernetes_line(node, "resources"),
                        "memory: found a limit below 6Mi; the suffix m means thousandths, so use Mi");

@@ -94,6 +94,21 @@ static void add_values(struct compose_reader *reader, const struct kubernetes_ob
     }
 }
 
+static json_t *data_of(const struct kubernetes_pod *pod, struct kubernetes_object *object)
+{
+    struct compose_reader *reader = pod->manifest->reader;
+    bool is_secret = strcmp(object->kind, "Secret") == 0;
+    if (!object->data) {
+        object->data = compose_own(reader, json_object());
+        add_values(reader, object, "data", is_secret);
+        add_values(reader, object, is_secret ? "stringData" : "binaryData", !is_secret);
+        if (is_secret) {
+            hide(pod, object);
+        }
+    }
+    return object->data;
+}
+
 json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind, const struct yaml_node *reference,
                         const char *key)
 {
@@ -111,15 +126,43 @@ json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind, cons
             "create %s %.100s --from-literal=KEY=VALUE --dry-run=client -o yaml",
             kind, name, pod->set->space, is_secret ? "secret generic" : "configmap", name);
     }
-    if (object && !object->data) {
-        object->data = compose_own(reader, json_object());
-        add_values(reader, object, "data", is_secret);
-        add_values(reader, object, is_secret ? "stringData" : "binaryData", !is_secret);
-        if (is_secret) {
-            hide(pod, object);
-        }
+    return object ? data_of(pod, object) : NULL;
+}
+
+const char *kubernetes_login_source(const char *login)
+{
+    const char *colon = strchr(login, ':');
+    return colon ? colon + 1 : login;
+}
+
+bool kubernetes_is_secret_key(const char *source)
+{
+    return source[0] != '/' && strchr(source, '/');
+}
+
+void kubernetes_read_login(const struct kubernetes_pod *pod, json_t *container)
+{
+    struct compose_reader *reader = pod->manifest->reader;
+    const char *login = reader->options->login;
+    if (!login || !kubernetes_is_secret_key(kubernetes_login_source(login))) {
+        return;
     }
-    return object ? object->data : NULL;
+
+    char *name = compose_format(reader, "%s", kubernetes_login_source(login));
+    const char *key = compose_split(name, '/');
+    struct kubernetes_object *secret = pod->manifest->objects;
+    while (secret && (strcmp(secret->kind, "Secret") != 0 || strcmp(secret->name, name) != 0)) {
+        secret = secret->next;
+    }
+    json_t *value = secret ? json_object_get(data_of(pod, secret), key) : NULL;
+    if (!value || !kubernetes_is_text(value)) {
+        compose_refuse(reader, secret ? secret->node->line : 0, "--login: found no such %s",
+                       secret ? "key with text in this Secret" : "Secret; name its file too");
+        return;
+    }
+
+    json_t *client = json_object_get(container, "client");
+    (void)json_object_set(client ? client : kubernetes_add_object(container, "client"), "password", value);
 }
 
 const json_t *kubernetes_datum(struct compose_reader *reader, const json_t *data,

@@ -1,5 +1,5 @@
-/* A container's variables, as the kubelet sets them: first all of envFrom, and then each of env, which may use those
- * before it. The variables that name Services and the API server are missing, since neither has an address here. */
+/* A container's variables, as the kubelet sets them: first those of Services, then all of envFrom, and then each of env,
+ * which may use those before it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
 
@@ -72,14 +72,13 @@ static const char *field_value(const struct kubernetes_container *container, con
     struct compose_reader *reader = container->reader;
     const struct kubernetes_pod *pod = container->pod;
     const char *path = kubernetes_text(field, "fieldPath", "");
-    const char *const values[][2] = {{"metadata.name", pod->name},
-                                     {"metadata.namespace", pod->set->space},
-                                     {"metadata.uid", KUBERNETES_POD_UID},
-                                     {"spec.nodeName", compose_format(reader, "node-%s", pod->name)},
-                                     {"spec.serviceAccountName",
-                                      kubernetes_text(pod->spec, "serviceAccountName", "default")},
-                                     {"status.podIP status.podIPs status.hostIP status.hostIPs",
-                                      KUBERNETES_POD_IP}};
+    const char *const values[][2] = {
+        {"metadata.name", pod->name},
+        {"metadata.namespace", pod->set->space},
+        {"metadata.uid", KUBERNETES_POD_UID},
+        {"spec.nodeName", compose_format(reader, KUBERNETES_NODE_PREFIX "%s", pod->name)},
+        {"spec.serviceAccountName", kubernetes_text(pod->spec, "serviceAccountName", "default")},
+        {"status.podIP status.podIPs status.hostIP status.hostIPs", KUBERNETES_POD_IP}};
     if (compose_is_among(path, "status.hostIP status.hostIPs")) {
         compose_note(reader, field->line, "a node has the address of its pod", path);
     }
@@ -209,6 +208,7 @@ static const json_t *value_of(const struct kubernetes_container *container, cons
 void kubernetes_read_environment(const struct kubernetes_container *container)
 {
     (void)kubernetes_add_object(container->out, "environment");
+    kubernetes_add_service_variables(container);
     for (const struct yaml_item *item = yaml_list(container->node, "envFrom"); item; item = item->next) {
         add_all(container, item->value);
     }

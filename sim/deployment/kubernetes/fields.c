@@ -1,7 +1,8 @@
 /* The fields of the objects that are read, as of Kubernetes 1.34, and what becomes of each.
  *
  * A field that the table lacks, or whose value has another type, is refused, as by the API server's strict validation. A
- * noted field is ignored with all that is in it. The other files refuse what the simulation cannot honour, because that
+ * noted field is ignored, and is checked only if the table gives its type.
+ * The other files refuse what the simulation cannot honour, because that
  * depends on use: a hostPath that only a sidecar mounts does no harm.
  *
  * A row lists NAME:TYPE, or just NAME for text. A type is another section, [TYPE] for a list, {TYPE} for a map, words with
@@ -16,7 +17,7 @@
 #define NODES "ignored, as each pod has a node with one processor to itself"
 #define PRIVILEGES "ignored, as all containers have the same privileges and kernel settings"
 #define CLUSTER "ignored, as the simulation has no API server, registry or terminal"
-#define STORAGE "ignored, as each volume is on its pod's disk, without a size"
+#define STORAGE "ignored, as each volume is on its pod's disk"
 #define NETWORK "ignored, as the simulation has its own network and name server"
 #define CHANGES "ignored, as pods are not scaled, and are updated one at a time"
 
@@ -54,23 +55,27 @@ static const struct row {
      "containers:[container] initContainers:[container] volumes:[volume] terminationGracePeriodSeconds:count "
      "securityContext:podSecurity hostAliases:[alias] dnsConfig:dns restartPolicy:Always| "
      "dnsPolicy:ClusterFirst|ClusterFirstWithHostNet|Default|None hostNetwork:flag setHostnameAsFQDN:flag "
-     "hostnameOverride readinessGates:any activeDeadlineSeconds:any ephemeralContainers:any",
+     "hostnameOverride readinessGates:any activeDeadlineSeconds:any ephemeralContainers:any "
+     "schedulingGates:any serviceAccountName serviceAccount automountServiceAccountToken:flag "
+     "enableServiceLinks:flag hostPID:flag shareProcessNamespace:flag",
      NULL},
     {"pod",
-     "affinity tolerations nodeSelector nodeName topologySpreadConstraints priority priorityClassName "
-     "preemptionPolicy schedulerName schedulingGates overhead os runtimeClassName resources resourceClaims",
+     "affinity:affinity tolerations nodeSelector nodeName topologySpreadConstraints priority "
+     "priorityClassName "
+     "preemptionPolicy schedulerName overhead os runtimeClassName resources resourceClaims",
      NODES},
-    {"pod",
-     "serviceAccountName serviceAccount automountServiceAccountToken imagePullSecrets enableServiceLinks",
-     CLUSTER},
-    {"pod", "hostPID hostIPC hostUsers shareProcessNamespace", PRIVILEGES},
+    {"pod", "imagePullSecrets", CLUSTER},
+    {"pod", "hostIPC hostUsers", PRIVILEGES},
     {"pod", "hostname subdomain", "ignored, as a StatefulSet replaces them"},
     {"podSecurity",
-     "runAsUser:count runAsGroup:count runAsNonRoot:flag fsGroup:count supplementalGroups:[count]", NULL},
+     "runAsUser:count runAsGroup:count runAsNonRoot:flag fsGroup:count supplementalGroups:[count] "
+     "fsGroupChangePolicy:Always|OnRootMismatch",
+     NULL},
     {"podSecurity",
-     "fsGroupChangePolicy supplementalGroupsPolicy sysctls seLinuxOptions seLinuxChangePolicy seccompProfile "
+     "supplementalGroupsPolicy sysctls seLinuxOptions seLinuxChangePolicy seccompProfile "
      "appArmorProfile windowsOptions",
      PRIVILEGES},
+    {"affinity", "nodeAffinity:any podAffinity:any podAntiAffinity:any", NULL},
     {"alias", "ip hostnames:[text]", NULL},
     {"dns", "searches:[text] options:[pair]", NULL},
     {"dns", "nameservers", NETWORK},
@@ -80,9 +85,9 @@ static const struct row {
      "name image command:[text] args:[text] workingDir env:[variable] envFrom:[variables] ports:[port] "
      "resources:resources volumeMounts:[mount] volumeDevices:any startupProbe:probe readinessProbe:probe "
      "livenessProbe:probe lifecycle:lifecycle securityContext:security restartPolicy:Always|Never|OnFailure "
-     "restartPolicyRules:any",
+     "restartPolicyRules:any terminationMessagePath",
      NULL},
-    {"container", "imagePullPolicy terminationMessagePath terminationMessagePolicy stdin stdinOnce tty",
+    {"container", "imagePullPolicy:Always|IfNotPresent|Never terminationMessagePolicy stdin stdinOnce tty",
      CLUSTER},
     {"container", "resizePolicy", NODES},
     {"security", "runAsUser:count runAsGroup:count runAsNonRoot:flag readOnlyRootFilesystem:flag", NULL},
@@ -94,9 +99,9 @@ static const struct row {
     {"port", "name containerPort:count protocol:TCP|UDP|SCTP", NULL},
     {"port", "hostPort hostIP", NETWORK},
     {"resources", "limits:limits", NULL},
-    {"resources", "requests claims", NODES},
+    {"resources", "requests:{quantity} claims", NODES},
     {"limits", "memory:quantity", NULL},
-    {"limits", "cpu ephemeral-storage hugepages-2Mi hugepages-1Gi", NODES},
+    {"limits", "cpu:quantity ephemeral-storage:quantity hugepages-2Mi hugepages-1Gi", NODES},
 
     {"variable", "name value valueFrom:source", NULL},
     {"source",
@@ -112,7 +117,8 @@ static const struct row {
      "exec:exec httpGet:http tcpSocket:tcp grpc:any initialDelaySeconds:count periodSeconds:count "
      "timeoutSeconds:count successThreshold:count failureThreshold:count terminationGracePeriodSeconds:count",
      NULL},
-    {"lifecycle", "postStart:hook preStop:hook stopSignal", NULL},
+    {"lifecycle", "postStart:hook preStop:hook", NULL},
+    {"lifecycle", "stopSignal", "ignored, as by Kubernetes without the feature gate ContainerStopSignals"},
     {"hook", "exec:exec httpGet:http sleep:sleep tcpSocket:tcp", NULL},
     {"exec", "command:[text]", NULL},
     {"http", "port:either path host scheme:HTTP|HTTPS httpHeaders:[pair]", NULL},
@@ -128,8 +134,7 @@ static const struct row {
      "flocker:any gcePersistentDisk:any gitRepo:any glusterfs:any iscsi:any photonPersistentDisk:any "
      "portworxVolume:any quobyte:any rbd:any scaleIO:any storageos:any vsphereVolume:any",
      NULL},
-    {"emptyDir", "medium", NULL},
-    {"emptyDir", "sizeLimit", STORAGE},
+    {"emptyDir", "medium sizeLimit:quantity", NULL},
     {"claimed", "claimName readOnly:flag", NULL},
     {"ephemeral", "volumeClaimTemplate:PersistentVolumeClaim", NULL},
     {"configMap", "name optional:flag defaultMode:count items:[file]", NULL},
@@ -138,29 +143,41 @@ static const struct row {
     {"downward", "defaultMode:count items:[downwardFile]", NULL},
     {"downwardFile", "path mode:count fieldRef:field resourceFieldRef:resource", NULL},
     {"projected", "defaultMode:count sources:[projection]", NULL},
-    {"projection", "configMap:projectedData secret:projectedData downwardAPI:downward", NULL},
-    {"projection", "serviceAccountToken clusterTrustBundle podCertificate", CLUSTER},
+    {"projection",
+     "configMap:projectedData secret:projectedData downwardAPI:downward serviceAccountToken:any", NULL},
+    {"projection", "clusterTrustBundle podCertificate", CLUSTER},
     {"projectedData", "name optional:flag items:[file]", NULL},
 
     {"PersistentVolumeClaim", OBJECT "spec:claim", NULL},
-    {"claim", "volumeMode:Filesystem|Block", NULL},
-    {"claim", "accessModes resources storageClassName selector volumeName volumeAttributesClassName",
-     STORAGE},
+    {"claim",
+     "volumeMode:Filesystem|Block resources:sizes "
+     "accessModes:[ReadWriteOnce|ReadWriteOncePod|ReadWriteMany|ReadOnlyMany]",
+     NULL},
+    {"sizes", "requests:{quantity} limits:{quantity}", NULL},
+    {"claim", "storageClassName selector volumeName volumeAttributesClassName", STORAGE},
     {"claim", "dataSource dataSourceRef", "ignored, as every volume starts empty"},
 
     {"Service", OBJECT "spec:service", NULL},
     {"service",
      "selector:{text} ports:[servicePort] clusterIP clusterIPs:[text] publishNotReadyAddresses:flag "
-     "type:ClusterIP|NodePort|LoadBalancer|ExternalName",
+     "type:ClusterIP|NodePort|LoadBalancer|ExternalName externalName sessionAffinity:None|ClientIP",
      NULL},
     {"service",
-     "externalName externalIPs externalTrafficPolicy internalTrafficPolicy trafficDistribution ipFamilies "
-     "ipFamilyPolicy sessionAffinity sessionAffinityConfig loadBalancerIP loadBalancerClass "
+     "externalIPs externalTrafficPolicy internalTrafficPolicy trafficDistribution ipFamilies "
+     "ipFamilyPolicy sessionAffinityConfig loadBalancerIP loadBalancerClass "
      "loadBalancerSourceRanges allocateLoadBalancerNodePorts healthCheckNodePort",
      NETWORK},
     {"servicePort", "name port:count targetPort:either protocol:TCP|UDP|SCTP", NULL},
     {"servicePort", "nodePort appProtocol", NETWORK},
 
+    {"NetworkPolicy", OBJECT "spec:policy", NULL},
+    {"policy", "podSelector:selector policyTypes:[Ingress|Egress] ingress:[ingress] egress:[egress]", NULL},
+    {"ingress", "from:[peer] ports:[policyPort]", NULL},
+    {"egress", "to:[peer] ports:[policyPort]", NULL},
+    {"peer", "podSelector:selector namespaceSelector:selector ipBlock:any", NULL},
+    {"policyPort", "port:either endPort:count protocol:TCP|UDP|SCTP", NULL},
+
+    {"ServiceAccount", OBJECT "automountServiceAccountToken:flag secrets:any imagePullSecrets:any", NULL},
     {"ConfigMap", OBJECT "data:{text} binaryData:{text} immutable:flag", NULL},
     {"Secret", OBJECT "data:{text} stringData:{text} type immutable:flag", NULL},
 
@@ -282,9 +299,10 @@ static void check_section(struct compose_reader *reader, const struct yaml_node 
     for (const struct yaml_item *item = map->items; item; item = item->next) {
         struct field field;
         if (find_field(section, item->key, is_same, &field)) {
-            if (!field.row->note) {
+            if (!field.row->note || strcmp(field.type, "text") != 0) {
                 check_value(reader, item, item->key, field.type);
-            } else if (!asks_for_nothing(item->value)) {
+            }
+            if (field.row->note && !asks_for_nothing(item->value)) {
                 compose_note(reader, item->line, field.row->note, item->key);
             }
         } else if (strcmp(section, "limits") == 0 && strchr(item->key, '/')) { /* A device of the node. */

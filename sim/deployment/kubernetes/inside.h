@@ -9,6 +9,9 @@
 #include "sim/deployment/compose/reader.h"
 #include "sim/deployment/kubernetes/kubernetes.h"
 
+#define KUBERNETES_POD_NAME_LABEL "statefulset.kubernetes.io/pod-name"
+#define KUBERNETES_POD_INDEX_LABEL "apps.kubernetes.io/pod-index"
+
 /* An object of a kind that is read. */
 struct kubernetes_object {
     struct kubernetes_object *next;
@@ -18,12 +21,17 @@ struct kubernetes_object {
     const struct yaml_node *node;
     const struct yaml_node *spec; /* May be NULL. */
     json_t *data;                 /* See kubernetes_data; NULL until it is used. */
+    uint32_t slot;                /* Of a Service, in the manifest's list. */
 };
 
 struct kubernetes_manifest {
     struct compose_reader *reader;
     const char *server; /* Its plain name, or "". */
     struct kubernetes_object *objects;
+    struct yaml_item *other_workloads; /* Those that do not run. */
+    bool has_role;                     /* It binds one, so a program may change objects. */
+    const char *domain;
+    json_t *services;
 };
 
 /* A pod that is being read into `out`. */
@@ -102,6 +110,8 @@ json_t *kubernetes_data(const struct kubernetes_pod *pod, const char *kind, cons
 /* One value of that result. The key is in `selector`, and a missing one is refused likewise. */
 const json_t *kubernetes_datum(struct compose_reader *reader, const json_t *data,
                                const struct yaml_node *reference, const struct yaml_node *selector);
+/* Sets the container's client.password, if --login names a Secret's key. */
+void kubernetes_read_login(const struct kubernetes_pod *pod, json_t *container);
 /* Is the value UTF-8, without zero bytes? */
 bool kubernetes_is_text(const json_t *value);
 
@@ -109,15 +119,28 @@ bool kubernetes_is_text(const json_t *value);
 
 /* Does a selector with matchLabels and matchExpressions select these labels? */
 bool kubernetes_selects(const struct yaml_node *selector, const json_t *labels);
-void kubernetes_find_services(const struct kubernetes_pod *pod);
+bool kubernetes_has_labels(const struct yaml_item *wanted, const json_t *labels);
 /* For the containers of all pods. */
 void kubernetes_find_budgets(const struct kubernetes_manifest *manifest, const json_t *containers);
+
+/* --- services.c --- */
+
+/* Sets the manifest's `services`, which the others need. */
+void kubernetes_read_services(struct kubernetes_manifest *manifest);
+void kubernetes_find_services(const struct kubernetes_pod *pod);
+void kubernetes_add_service_variables(const struct kubernetes_container *container);
+
+/* --- policies.c --- */
+
+void kubernetes_apply_policies(const struct kubernetes_manifest *manifest, const json_t *containers);
 
 /* --- sidecars.c --- */
 
 /* NULL if the pod has no container. */
 const struct yaml_node *kubernetes_choose_container(const struct kubernetes_pod *pod);
 void kubernetes_leave_out(const struct kubernetes_pod *pod, const struct yaml_node *container);
+/* Does a sidecar declare this port, or none at all? */
+bool kubernetes_may_be_sidecar_port(const struct kubernetes_pod *pod, json_int_t port);
 /* Does only a sidecar declare this port? */
 bool kubernetes_is_sidecar_port(const struct kubernetes_pod *pod, json_int_t port);
 

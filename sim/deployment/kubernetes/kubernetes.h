@@ -10,7 +10,7 @@
  * CONTAINER @ has these keys of compose.h. Its `lines` and `files` also know the keys of a Compose service.
  *
  *   name, hostname, service, replica     the pod's name, twice; the StatefulSet's name; a number from 1
- *   image, entrypoint, command, environment, working_dir, stop_signal, stop_grace_period, read_only, memory, cpus, hosts
+ *   image, entrypoint, command, environment, working_dir, stop_grace_period, read_only, memory, cpus, hosts
  *   user, groups             "UID" or "UID:GID"; fsGroup and supplementalGroups
  *   restart                  "always"; "on-failure" for an init container
  *   networks                 one network, without aliases: a pod's names come from `pod.services`
@@ -26,7 +26,9 @@
  *   must_not_be_root         runAsNonRoot
  *   probes                   {startup, readiness, liveness}, each a PROBE if given
  *   hooks                    {post_start, pre_stop}, each an ACTION if given
+ *   protects_first_process   it has a process namespace of its own
  *   pod                      POD; missing in an init container
+ *   cluster                  in the first container only: {domain, services}, as in sim/deployment/description.h
  *
  * POD @ (the template's spec)
  *   name, namespace, ordinal, labels
@@ -37,12 +39,15 @@
  *   init_containers          a list of CONTAINER, in order. Their `name` is the pod's too
  *   sidecars                 a list of {container, image} @, which do not run; a note says so
  *   grace_period, fs_group   the second only if given
+ *   trusts_volume_root       fsGroupChangePolicy is OnRootMismatch
+ *   ports                    the numbers of its containers' ports, by name
+ *   ingress, egress          {name, allowances} @, if a NetworkPolicy isolates it
  *   searches, ndots          for resolv.conf: a list of domains, and a number
- *   services                 those that select the pod: a list of {name, is_headless, is_governing, publishes_unready,
+ *   services                 those that select the pod: a list of {name, slot, is_headless, is_governing, publishes_unready,
  *                            ports: a list of {name if given, protocol, port, target}} @. The place is that of the spec
  *   budgets                  those that select the pod: a list of {name, expected, desired_healthy, evicts_unready} @.
  *                            `expected` counts the selected pods; percentages are resolved. `evicts_unready` is the
- *                            policy AlwaysAllow
+ *                            policy AlwaysAllow. `has_no_limit` marks one that allows no disruption for that reason
  *
  * ACTION @ has a `kind`, and by kind:
  *   exec    command, a list of strings
@@ -58,6 +63,7 @@
  *                            "pod": an emptyDir. The type is volume, and the source POD/VOLUME
  *                            "container": a read-only tmpfs, which `contents` fills
  *   is_memory                an emptyDir with the medium Memory, which a power loss empties
+ *   size                     the bytes that a claim requests, or an emptyDir's sizeLimit
  *   sub_path                 a relative path in the volume, if given
  * The containers of a pod share a volume by its source. mode, uid and gid describe the root of a new volume. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -72,7 +78,20 @@
 #define KUBERNETES_POD_IP KUBERNETES_MARK "podIP"
 #define KUBERNETES_POD_UID KUBERNETES_MARK "podUID"
 
-#define KUBERNETES_DOMAIN "cluster.local"
+#define KUBERNETES_NODE_PREFIX "node-" /* With the pod's name, that of its node. */
+
+enum {
+    KUBERNETES_DOMAIN_BYTES_MAX = 59, /* So that the longest name of a pod fits into 255. */
+    KUBERNETES_SERVICES_OF_POD_MAX = 64,
+    KUBERNETES_DNS_PORT = 53,
+    KUBERNETES_ANY_PEER = -1, /* These two are the peers of an allowance that are no pod. */
+    KUBERNETES_NAME_SERVER = -2
+};
+
+/* What follows the user in the value of --login. */
+const char *kubernetes_login_source(const char *login);
+/* Whether that has the form SECRET/KEY. The reader then puts the value into each container's `client`. */
+bool kubernetes_is_secret_key(const char *source);
 
 /* Is the first of these files, which are as in compose_options, a manifest rather than a Compose file? */
 bool kubernetes_is_manifest(const char *paths);

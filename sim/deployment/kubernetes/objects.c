@@ -1,6 +1,6 @@
 /* Lists the objects of all files, as `kubectl apply` would create them.
  *
- * Six kinds are read. Any other is named in a note, unless its API group cannot have it: a misspelt Service would
+ * Eight kinds are read. Any other is named in a note, unless its API group cannot have it: a misspelt Service would
  * otherwise look like a cluster whose members cannot find each other. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
@@ -16,11 +16,12 @@ static const struct {
     const char *read;
     const char *others;
 } groups[] = {
-    {"v1", "Service ConfigMap Secret PersistentVolumeClaim",
-     "Pod PodTemplate ReplicationController Namespace Node ServiceAccount Endpoints PersistentVolume "
+    {"v1", "Service ConfigMap Secret PersistentVolumeClaim ServiceAccount",
+     "Pod PodTemplate ReplicationController Namespace Node Endpoints PersistentVolume "
      "LimitRange ResourceQuota Event Binding"},
     {"apps/v1", "StatefulSet", "Deployment DaemonSet ReplicaSet ControllerRevision"},
     {"policy/v1", "PodDisruptionBudget", "Eviction"},
+    {"networking.k8s.io/v1", "NetworkPolicy", "Ingress IngressClass IPAddress ServiceCIDR"},
 };
 
 struct loading {
@@ -110,7 +111,7 @@ static bool is_read(struct compose_reader *reader, const struct yaml_node *node,
 {
     for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
         bool is_in_group = strcmp(version, groups[i].version) == 0;
-        if (compose_is_among(kind, groups[i].read) && !strchr(version, '.')) {
+        if (compose_is_among(kind, groups[i].read) && (is_in_group || !strchr(version, '.'))) {
             if (!is_in_group) {
                 compose_refuse(reader, kubernetes_line(node, "apiVersion"),
                                "apiVersion: current Kubernetes has no %s in %.60s; use %s", kind, version,
@@ -133,6 +134,7 @@ static void note_other(struct loading *loading, const struct yaml_node *node, co
     struct compose_reader *reader = loading->manifest->reader;
     const struct yaml_node *metadata = yaml_get(node, "metadata");
     uint32_t line = kubernetes_line(node, "kind");
+    loading->manifest->has_role |= compose_is_among(kind, "RoleBinding ClusterRoleBinding");
     if (!compose_is_among(kind, "Pod Deployment DaemonSet ReplicaSet ReplicationController Job CronJob")) {
         compose_note(reader, line, "objects that have no effect in the simulation",
                      compose_format(reader, "%.60s", kind));
@@ -144,6 +146,9 @@ static void note_other(struct loading *loading, const struct yaml_node *node, co
         return;
     }
     compose_note(reader, line, "not run, as only the pods of StatefulSets are", subject);
+    struct yaml_item *item = compose_allocate(reader, sizeof *item);
+    *item = (struct yaml_item){.next = loading->manifest->other_workloads, .value = node};
+    loading->manifest->other_workloads = item;
     if (!loading->workload) {
         loading->workload = node;
     }

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { LABEL_BYTES_MAX = 63, INIT_CONTAINERS_MAX = 16 };
+enum { LABEL_BYTES_MAX = 63, SET_NAME_BYTES_MAX = 52, INIT_CONTAINERS_MAX = 16 };
 
 static void check_name(struct compose_reader *reader, uint32_t line, const char *key, const char *name)
 {
@@ -46,8 +46,8 @@ static void read_labels(const struct kubernetes_pod *pod, json_int_t ordinal)
         compose_refuse(reader, kubernetes_line(pod->set->spec, "selector"),
                        "selector: expected one that matches the labels of the template");
     }
-    kubernetes_set_text(reader, labels, "statefulset.kubernetes.io/pod-name", pod->name);
-    kubernetes_set_text(reader, labels, "apps.kubernetes.io/pod-index",
+    kubernetes_set_text(reader, labels, KUBERNETES_POD_NAME_LABEL, pod->name);
+    kubernetes_set_text(reader, labels, KUBERNETES_POD_INDEX_LABEL,
                         compose_format(reader, "%lld", (long long)ordinal));
 }
 
@@ -58,6 +58,7 @@ static void refuse_unsupported(const struct kubernetes_pod *pod)
         {"setHostnameAsFQDN", "remove it, and use `hostname -f`"},
         {"hostnameOverride", "remove it"},
         {"readinessGates", "remove it, since no controller sets conditions here"},
+        {"schedulingGates", "remove it, since no controller opens them here"},
         {"activeDeadlineSeconds", "remove it, as a StatefulSet requires"},
         {"ephemeralContainers", "remove it, as a StatefulSet requires"}};
     struct compose_reader *reader = pod->manifest->reader;
@@ -80,9 +81,9 @@ static void read_resolver(const struct kubernetes_pod *pod)
     struct compose_reader *reader = pod->manifest->reader;
     const struct yaml_node *config = yaml_get(pod->spec, "dnsConfig");
     json_t *searches = kubernetes_add_list(pod->out, "searches");
-    (void)json_array_append_new(searches, json_sprintf("%s.svc." KUBERNETES_DOMAIN, pod->set->space));
-    (void)json_array_append_new(searches, json_string("svc." KUBERNETES_DOMAIN));
-    (void)json_array_append_new(searches, json_string(KUBERNETES_DOMAIN));
+    (void)json_array_append_new(searches, json_sprintf("%s.svc.%s", pod->set->space, pod->manifest->domain));
+    (void)json_array_append_new(searches, json_sprintf("svc.%s", pod->manifest->domain));
+    (void)json_array_append_new(searches, json_string(pod->manifest->domain));
     for (const struct yaml_item *item = yaml_list(config, "searches"); item; item = item->next) {
         (void)json_array_append(searches, compose_string(reader, item->line, yaml_text_of(item->value)));
     }
@@ -119,6 +120,38 @@ static void read_other_containers(const struct kubernetes_pod *pod)
     }
 }
 
+static void read_port_names(const struct kubernetes_pod *pod)
+{
+    static const char *const lists[] = {"containers", "initContainers"};
+    json_t *names = kubernetes_add_object(pod->out, "ports");
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        for (const struct yaml_item *item = yaml_list(pod->spec, lists[i]); item; item = item->next) {
+            for (const struct yaml_item *port = yaml_list(item->value, "ports"); port; port = port->next) {
+                const char *name = kubernetes_text(port->value, "name", NULL);
+                if (name && !json_object_get(names, name)) {
+                    kubernetes_set_number(names, name,
+                                          kubernetes_count(pod->manifest->reader, port->value,
+                                                           "containerPort", 0));
+                }
+            }
+        }
+    }
+}
+
+/* Kubernetes would leave such a reference as it is, and the server would then refuse that text as a password. */
+static void refuse_undefined(const struct compose_service *service, uint32_t line, const char *key,
+                             const char *text)
+{
+    size_t size = strcspn(text, ")");
+    if (strncmp(text, "$(", 2) == 0 && text[size] == ')' &&
+        !json_object_getn(json_object_get(service->out, "environment"), text + 2, size - 2)) {
+        compose_refuse(
+            service->reader, line,
+            "%.60s: the container has no variable %.*s; correct it, or use password_file or --login", key,
+            (int)size - 2, text + 2);
+    }
+}
+
 /* The annotation x-faultline is YAML, with the keys that a Compose service has under that name. `node` is its text. */
 static void read_extension(const struct compose_service *service)
 {
@@ -135,6 +168,8 @@ static void read_extension(const struct compose_service *service)
     compose_read_extension(&parsed);
     json_t *client = json_object_get(service->out, "client");
     for (void *at = json_object_iter(client); at; at = json_object_iter_next(client, at)) {
+        refuse_undefined(service, first_line, json_object_iter_key(at),
+                         json_string_value(json_object_iter_value(at)));
         const char *value = kubernetes_expand(reader, json_string_value(json_object_iter_value(at)),
                                               json_object_get(service->out, "environment"));
         (void)json_object_iter_set(client, at, compose_string(reader, first_line, value));
@@ -171,16 +206,21 @@ static json_t *read_pod(const struct kubernetes_pod *pod, json_int_t ordinal)
                                            GRACE_SECONDS));
     if (group >= 0) {
         kubernetes_set_number(pod->out, "fs_group", group);
+        const char *policy =
+            kubernetes_text(yaml_get(pod->spec, "securityContext"), "fsGroupChangePolicy", "");
+        kubernetes_set_flag(pod->out, "trusts_volume_root", strcmp(policy, "OnRootMismatch") == 0);
     }
     (void)kubernetes_add_list(pod->out, "budgets");
     refuse_unsupported(pod);
     read_labels(pod, ordinal);
     read_resolver(pod);
     read_other_containers(pod);
+    read_port_names(pod);
     kubernetes_find_services(pod);
     json_t *container = kubernetes_read_container(pod, pod->main);
     (void)json_object_set(container, "pod", pod->out);
     read_annotations(pod, container);
+    kubernetes_read_login(pod, container);
     return container;
 }
 
@@ -192,8 +232,11 @@ static void check_pod_name(const struct kubernetes_pod *pod, uint32_t line, cons
         compose_fail(reader, kubernetes_line(pod->set->spec, "replicas"),
                      "found more than %d pods, which is the limit", COMPOSE_SERVICES_MAX);
     }
-    if (strlen(pod->name) > LABEL_BYTES_MAX) {
-        compose_refuse(reader, line, "name: its pods' names exceed %d bytes; shorten it", LABEL_BYTES_MAX);
+    if (strlen(pod->set->name) > SET_NAME_BYTES_MAX) {
+        compose_refuse(
+            reader, line,
+            "name: with over %d bytes, the label controller-revision-hash is too long for a pod; shorten it",
+            SET_NAME_BYTES_MAX);
     }
     for (size_t i = 0; i < json_array_size(containers); i++) {
         if (strcmp(json_string_value(json_object_get(json_array_get(containers, i), "name")), pod->name) ==
@@ -258,7 +301,9 @@ static json_t *read_manifest(struct compose_reader *reader, const void *server)
     struct kubernetes_manifest manifest = {.reader = reader, .server = server_name(reader, server)};
     json_t *containers = compose_own(reader, json_array());
     const struct kubernetes_object *last = NULL;
+    manifest.domain = reader->options->cluster_domain ? reader->options->cluster_domain : "cluster.local";
     kubernetes_load(&manifest);
+    kubernetes_read_services(&manifest);
     json_t *ignored = reader->notes; /* A console shows few notes, so those on the pods go before these. */
     reader->notes = compose_own(reader, json_object());
     for (const struct kubernetes_object *object = manifest.objects; object; object = object->next) {
@@ -269,9 +314,13 @@ static json_t *read_manifest(struct compose_reader *reader, const void *server)
     }
     assert(last);
     kubernetes_find_budgets(&manifest, containers);
+    kubernetes_apply_policies(&manifest, containers);
     (void)json_object_update_recursive(reader->notes, ignored);
     if (json_array_size(containers) > 0) {
         (void)json_object_set(json_array_get(containers, 0), "notes", compose_list_notes(reader));
+        (void)json_object_set_new(json_array_get(containers, 0), "cluster",
+                                  json_pack("{s:s, s:O}", "domain", manifest.domain, "services",
+                                            manifest.services));
     } else if (json_object_size(reader->refusals) == 0) {
         compose_refuse(reader, kubernetes_line(last->spec, "replicas"),
                        "replicas: found no pod; set it to 3");
@@ -289,6 +338,7 @@ json_t *kubernetes_read(const struct compose_options *options, const char *serve
                        "and files");
         return NULL;
     }
-    struct compose_options own = {.path = options->path, .refusals = options->refusals};
+    struct compose_options own = *options;
+    own.variables = NULL;
     return compose_run(&own, read_manifest, server, error);
 }

@@ -1,10 +1,10 @@
-/* Finds the Services and disruption budgets that select a pod. Its labels never change, so this is done once. */
+/* Matches selectors, and finds the disruption budgets that select a pod. Its labels never change, so this is done once. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
 
 #include <stdlib.h>
 
-static bool has_labels(const struct yaml_item *wanted, const json_t *labels)
+bool kubernetes_has_labels(const struct yaml_item *wanted, const json_t *labels)
 {
     for (; wanted; wanted = wanted->next) {
         const char *value = json_string_value(json_object_get(labels, wanted->key));
@@ -31,100 +31,11 @@ static bool meets(const struct yaml_node *expression, const json_t *labels)
 
 bool kubernetes_selects(const struct yaml_node *selector, const json_t *labels)
 {
-    bool is_selected = selector && has_labels(yaml_entries(selector, "matchLabels"), labels);
+    bool is_selected = selector && kubernetes_has_labels(yaml_entries(selector, "matchLabels"), labels);
     for (const struct yaml_item *item = yaml_list(selector, "matchExpressions"); item; item = item->next) {
         is_selected &= meets(item->value, labels);
     }
     return is_selected;
-}
-
-/* --- Services --- */
-
-/* A pod is no endpoint of a port whose target it does not name. */
-static void add_port(const struct kubernetes_pod *pod, const struct yaml_node *node, json_t *ports)
-{
-    struct compose_reader *reader = pod->manifest->reader;
-    const struct yaml_node *given = yaml_get(node, "targetPort");
-    json_int_t port = kubernetes_count(reader, node, "port", 0);
-    if (port == 0 || port > UINT16_MAX) {
-        compose_refuse(reader, kubernetes_line(node, "port"), "port: expected a number from 1 to 65535");
-    }
-    bool is_given = yaml_text_of(given)[0] != '\0' && kubernetes_count_of(reader, given) != 0;
-    json_int_t target = is_given ? -1 : port;
-    for (const struct yaml_item *item = yaml_list(pod->spec, "containers"); item && target < 0;
-         item = item->next) {
-        target = kubernetes_port(reader, item->value, given);
-    }
-    if (target < 0) {
-        compose_note(reader, node->line, "ports of Services whose targetPort no container has",
-                     yaml_text_of(given));
-        return;
-    }
-    json_t *out = kubernetes_placed(reader, node->line, NULL);
-    if (kubernetes_text(node, "name", NULL)) {
-        kubernetes_set_text(reader, out, "name", kubernetes_text(node, "name", NULL));
-    }
-    kubernetes_set_text(reader, out, "protocol", kubernetes_text(node, "protocol", "TCP"));
-    kubernetes_set_number(out, "port", port);
-    kubernetes_set_number(out, "target", target);
-    (void)json_array_append(ports, out);
-}
-
-static bool is_headless(const struct yaml_node *spec)
-{
-    const struct yaml_item *first = yaml_list(spec, "clusterIPs");
-    return strcmp(kubernetes_text(spec, "clusterIP", first ? yaml_text_of(first->value) : ""), "None") == 0;
-}
-
-static json_t *read_service(const struct kubernetes_pod *pod, const struct kubernetes_object *service)
-{
-    static const char obsolete[] = "service.alpha.kubernetes.io/tolerate-unready-endpoints";
-    struct compose_reader *reader = pod->manifest->reader;
-    const struct yaml_node *annotations = yaml_get(yaml_get(service->node, "metadata"), "annotations");
-    json_t *out = kubernetes_placed(reader, kubernetes_line(service->node, "spec"), service->spec);
-    bool publishes = kubernetes_is_true(service->spec, "publishNotReadyAddresses");
-    kubernetes_set_text(reader, out, "name", service->name);
-    kubernetes_set_flag(out, "is_headless", is_headless(service->spec));
-    kubernetes_set_flag(out, "is_governing",
-                        strcmp(service->name, kubernetes_text(pod->set->spec, "serviceName", "")) == 0);
-    kubernetes_set_flag(out, "publishes_unready", publishes);
-    json_t *ports = kubernetes_add_list(out, "ports");
-    for (const struct yaml_item *item = yaml_list(service->spec, "ports"); item; item = item->next) {
-        add_port(pod, item->value, ports);
-    }
-    if (!is_headless(service->spec)) {
-        compose_note(reader, kubernetes_line(service->node, "spec"),
-                     "Services without an address of their own here, whose names resolve to their ready pods",
-                     service->name);
-    }
-    if (!publishes && yaml_get(annotations, obsolete)) {
-        compose_note(reader, kubernetes_line(annotations, obsolete),
-                     "ignored, as by current Kubernetes; use publishNotReadyAddresses",
-                     "tolerate-unready-endpoints");
-    }
-    return out;
-}
-
-void kubernetes_find_services(const struct kubernetes_pod *pod)
-{
-    json_t *list = kubernetes_add_list(pod->out, "services");
-    bool is_governed = false;
-    for (const struct kubernetes_object *object = pod->manifest->objects; object; object = object->next) {
-        const struct yaml_item *selector = yaml_entries(object->spec, "selector");
-        if (strcmp(object->kind, "Service") == 0 && strcmp(object->space, pod->set->space) == 0 && selector &&
-            has_labels(selector, json_object_get(pod->out, "labels")) &&
-            strcmp(kubernetes_text(object->spec, "type", ""), "ExternalName") != 0) {
-            json_t *service = read_service(pod, object);
-            is_governed |= json_is_true(json_object_get(service, "is_governing"));
-            (void)json_array_append(list, service);
-        }
-    }
-    if (!is_governed) {
-        compose_note(
-            pod->manifest->reader, kubernetes_line(pod->set->spec, "serviceName"),
-            "pods without DNS names, as their serviceName is no Service in the manifest that selects them",
-            pod->set->name);
-    }
 }
 
 /* --- budgets --- */
@@ -177,6 +88,7 @@ static void read_budget(struct compose_reader *reader, const struct kubernetes_o
     kubernetes_set_text(reader, out, "name", budget->name);
     kubernetes_set_number(out, "expected", expected);
     kubernetes_set_number(out, "desired_healthy", desired > 0 ? desired : 0);
+    kubernetes_set_flag(out, "has_no_limit", !least && !most);
     kubernetes_set_flag(out, "evicts_unready",
                         strcmp(kubernetes_text(budget->spec, "unhealthyPodEvictionPolicy", ""),
                                "AlwaysAllow") == 0);

@@ -100,7 +100,7 @@ static bool declares(struct compose_reader *reader, const struct yaml_node *cont
     return item != NULL;
 }
 
-bool kubernetes_is_sidecar_port(const struct kubernetes_pod *pod, json_int_t port)
+static bool has_sidecar_at(const struct kubernetes_pod *pod, json_int_t port, bool counts_undeclared)
 {
     static const char *const lists[] = {"containers", "initContainers"};
     struct compose_reader *reader = pod->manifest->reader;
@@ -108,8 +108,20 @@ bool kubernetes_is_sidecar_port(const struct kubernetes_pod *pod, json_int_t por
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         for (const struct yaml_item *item = yaml_list(pod->spec, lists[i]); item; item = item->next) {
             bool is_long_lived = i == 0 || kubernetes_text(item->value, "restartPolicy", NULL);
-            is_declared |= is_long_lived && declares(reader, item->value, port);
+            bool may_listen = declares(reader, item->value, port) ||
+                              (counts_undeclared && !yaml_list(item->value, "ports"));
+            is_declared |= is_long_lived && item->value != pod->main && may_listen;
         }
     }
     return is_declared && !declares(reader, pod->main, port);
+}
+
+bool kubernetes_is_sidecar_port(const struct kubernetes_pod *pod, json_int_t port)
+{
+    return has_sidecar_at(pod, port, false);
+}
+
+bool kubernetes_may_be_sidecar_port(const struct kubernetes_pod *pod, json_int_t port)
+{
+    return has_sidecar_at(pod, port, true);
 }

@@ -1,5 +1,5 @@
-/* The API server's rules on names, and on fields that depend on each other. Such a manifest would run in the
- * simulation, but a real cluster rejects it, or never creates its pods. */
+/* The API server's rules on names, and on fields that depend on each other. Only those that change a run or
+ * prevent a pod belong here; `kubectl apply --dry-run=server` knows the rest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
 
@@ -90,6 +90,10 @@ static void check_claim(struct compose_reader *reader, const struct yaml_node *c
         compose_refuse(reader, kubernetes_line(claim, "spec"),
                        "spec: a claim needs a size; set resources.requests.storage");
     }
+    if (!yaml_list(spec, "accessModes")) {
+        compose_refuse(reader, kubernetes_line(claim, "spec"),
+                       "spec: a claim needs accessModes, such as [ReadWriteOnce]");
+    }
 }
 
 static void check_requests(struct compose_reader *reader, const struct yaml_node *resources)
@@ -111,6 +115,12 @@ static void check_container(struct compose_reader *reader, const struct yaml_nod
 {
     check_names(reader, compose_own(reader, json_object()), yaml_list(container, "ports"),
                 PORT_NAME_BYTES_MAX);
+    for (const struct yaml_item *port = yaml_list(container, "ports"); port; port = port->next) {
+        json_int_t number = kubernetes_count(reader, port->value, "containerPort", 0);
+        if (number == 0 || number > UINT16_MAX) {
+            compose_refuse(reader, port->line, "containerPort: expected a number from 1 to 65535");
+        }
+    }
     check_requests(reader, yaml_get(container, "resources"));
     for (const struct yaml_item *hook = yaml_entries(container, "lifecycle"); hook; hook = hook->next) {
         if (kubernetes_count(reader, yaml_get(hook->value, "sleep"), "seconds", 0) >
@@ -157,14 +167,35 @@ static void check_set(struct compose_reader *reader, const struct yaml_node *spe
     }
 }
 
+/* Such a port would match nothing, and so look like a policy that blocks. */
+static void check_rules(struct compose_reader *reader, const struct yaml_item *rules)
+{
+    for (; rules; rules = rules->next) {
+        for (const struct yaml_item *item = yaml_list(rules->value, "ports"); item; item = item->next) {
+            const char *text = kubernetes_text(item->value, "port", NULL);
+            json_int_t first = kubernetes_count(reader, item->value, "port", -1);
+            json_int_t last = kubernetes_count(reader, item->value, "endPort", first);
+            bool is_name_or_all = last < 0 && (!text || strpbrk(text, LOWER));
+            if (!is_name_or_all && (first < 1 || last < first || last > UINT16_MAX)) {
+                compose_refuse(reader, item->line,
+                               "port: expected a name, or numbers from 1 to 65535 without quotes");
+            }
+        }
+    }
+}
+
 void kubernetes_validate(struct compose_reader *reader, const struct kubernetes_object *object)
 {
     check_labels(reader, object->node);
     if (strcmp(object->kind, "Service") == 0) {
+        check_name(reader, yaml_get(object->node, "metadata"), NAME_BYTES_MAX);
         check_service(reader, object->spec);
     } else if (strcmp(object->kind, "StatefulSet") == 0) {
         check_set(reader, object->spec);
     } else if (strcmp(object->kind, "PersistentVolumeClaim") == 0) {
         check_claim(reader, object->node);
+    } else if (strcmp(object->kind, "NetworkPolicy") == 0) {
+        check_rules(reader, yaml_list(object->spec, "ingress"));
+        check_rules(reader, yaml_list(object->spec, "egress"));
     }
 }

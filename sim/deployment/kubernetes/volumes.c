@@ -1,12 +1,15 @@
 /* A container's volumeMounts. Only a volume that is mounted is looked at, so those of sidecars cannot stop a test.
  *
  * The root of a new volume is writable for everyone. For a claim, that depends on the provisioner, so the strictest choice
- * would report failures that most clusters do not have. */
+ * would report failures that most clusters do not have. sim/server/kubernetes/storage.c notes when it matters. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
 
 #include <stdio.h>
 #include <sys/stat.h>
+
+#define ACCOUNT_FOLDER "/var/run/secrets/kubernetes.io/serviceaccount"
+#define TOKEN "simulated-token"
 
 struct mount {
     const struct kubernetes_container *container;
@@ -141,6 +144,12 @@ static bool add_projections(const struct mount *mount, const struct yaml_node *p
             const struct yaml_item *source = yaml_entry(item->value, kinds[i]);
             is_file |= source && add_files(mount, source, "name", mode);
         }
+        const char *path = kubernetes_text(yaml_get(item->value, "serviceAccountToken"), "path", NULL);
+        if (path) {
+            struct compose_reader *reader = mount->container->reader;
+            is_file |= add_file(mount, clean_relative(reader, item->line, "path", path),
+                                compose_string(reader, item->line, TOKEN), mode);
+        }
     }
     return is_file;
 }
@@ -160,9 +169,18 @@ static bool read_files(const struct mount *mount, const struct yaml_item *source
 
 /* --- volumes --- */
 
-static void check_claim(struct compose_reader *reader, const struct yaml_node *claim)
+static void set_size(const struct mount *mount, const struct yaml_node *quantity)
 {
+    if (kubernetes_quantity_of(quantity) > 0) {
+        kubernetes_set_number(mount->out, "size", (json_int_t)kubernetes_quantity_of(quantity));
+    }
+}
+
+static void apply_claim(const struct mount *mount, const struct yaml_node *claim)
+{
+    struct compose_reader *reader = mount->container->reader;
     const struct yaml_node *spec = yaml_get(claim, "spec");
+    set_size(mount, yaml_get(yaml_get(yaml_get(spec, "resources"), "requests"), "storage"));
     if (strcmp(kubernetes_text(spec, "volumeMode", ""), "Block") == 0) {
         compose_refuse(reader, kubernetes_line(spec, "volumeMode"),
                        "volumeMode: Block is not supported; use Filesystem");
@@ -176,7 +194,7 @@ static void read_claim(const struct mount *mount, const struct yaml_node *source
     const struct kubernetes_object *claim =
         kubernetes_find(mount->container->pod, "PersistentVolumeClaim", name);
     if (claim) {
-        check_claim(reader, claim->node);
+        apply_claim(mount, claim->node);
     } else {
         compose_note(reader, source->line, "claims that are not in the manifest, and start empty", name);
     }
@@ -205,6 +223,8 @@ static bool read_volume(const struct mount *mount, const struct yaml_node *volum
         const char *medium = kubernetes_text(yaml_get(volume, "emptyDir"), "medium", "");
         set_kind(mount, "pod", compose_format(reader, "%s/%s", mount->container->pod->name, mount->name));
         kubernetes_set_flag(mount->out, "is_memory", medium[0] != '\0');
+        set_size(mount, yaml_get(yaml_get(volume, "emptyDir"), "sizeLimit"));
+        apply_claim(mount, yaml_get(yaml_get(volume, "ephemeral"), "volumeClaimTemplate"));
     } else if (strcmp(source->key, "persistentVolumeClaim") == 0) {
         read_claim(mount, source->value);
     } else if (compose_is_among(source->key, "configMap secret downwardAPI projected")) {
@@ -280,11 +300,44 @@ static void read_mount(const struct kubernetes_container *container, const struc
     kubernetes_set_flag(mount.out, "read_only", kubernetes_is_true(node, "readOnly"));
     kubernetes_set_flag(mount.out, "nocopy", true);
     if (claim) {
-        check_claim(reader, claim);
+        apply_claim(&mount, claim);
         set_kind(&mount, "claim", compose_format(reader, "%s-%s", mount.name, pod->name));
     }
     if (claim || read_volume(&mount, volume)) {
         (void)json_array_append(json_object_get(container->out, "mounts"), mount.out);
+    }
+}
+
+/* --- what every container gets --- */
+
+/* The pod's setting overrides its account's. */
+static bool mounts_account(const struct kubernetes_pod *pod)
+{
+    static const char key[] = "automountServiceAccountToken";
+    const char *name = kubernetes_text(pod->spec, "serviceAccountName",
+                                       kubernetes_text(pod->spec, "serviceAccount", "default"));
+    const struct kubernetes_object *account = kubernetes_find(pod, "ServiceAccount", name);
+    const struct yaml_node *owner = account && !yaml_get(pod->spec, key) ? account->node : pod->spec;
+    return kubernetes_truth_of(yaml_get(owner, key)) != 0;
+}
+
+static void add_kubelet_files(const struct kubernetes_container *container, const json_t *targets)
+{
+    struct compose_reader *reader = container->reader;
+    const struct yaml_node *node = container->node;
+    const char *log = compose_clean_target(reader, kubernetes_text(node, "terminationMessagePath", "/dev"));
+    struct mount mount = {.container = container,
+                          .node = node,
+                          .target = log ? log : "/dev/termination-log",
+                          .sub_path = ""};
+    (void)add_file(&mount, "", compose_string(reader, node->line, ""), 0666);
+
+    if (mounts_account(container->pod) && !json_object_get(targets, ACCOUNT_FOLDER)) {
+        mount.target = ACCOUNT_FOLDER;
+        (void)add_file(&mount, "namespace", compose_string(reader, node->line, container->pod->set->space),
+                       0644);
+        (void)add_file(&mount, "token", compose_string(reader, node->line, TOKEN), 0644);
+        (void)add_file(&mount, "ca.crt", compose_string(reader, node->line, ""), 0644);
     }
 }
 
@@ -296,4 +349,5 @@ void kubernetes_read_mounts(const struct kubernetes_container *container)
     for (const struct yaml_item *item = yaml_list(container->node, "volumeMounts"); item; item = item->next) {
         read_mount(container, item->value, targets);
     }
+    add_kubelet_files(container, targets);
 }

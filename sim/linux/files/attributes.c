@@ -21,6 +21,7 @@ void linux_node_of_file(struct linux_file *file, struct linux_node *node)
     node->size = handle ? linux_handle_size(handle) : 0;
     node->mode = handle ? handle->mode : file->type->mode | 0600;
     node->number = handle ? 0 : file->number;
+    node->mount_link = 0;
 }
 
 static int node_of_file(struct linux_file *file, struct linux_node *node)

@@ -49,6 +49,9 @@ int linux_container_check_writable(const struct linux_node *node)
         return 0;
     }
     const struct linux_mount_point *point = linux_mount_point_of(files, node->path);
+    if (node->mount_link != 0 && point && point->mount.kept) {
+        return node->mount_link == LINUX_READ_ONLY_MOUNT_LINK ? -EROFS : 0;
+    }
     bool is_read_only = point ? point->mount.is_read_only
                               : files->container->settings.is_read_only &&
                                     !linux_path_after(node->path, "/dev") && !linux_proc_covers(node->path);

@@ -98,9 +98,13 @@ struct linux_node {
     disk_file file;      /* 0 unless it is a simulated file. */
     uint32_t number;     /* Of a pipe, socket or device that was not reached by a path; otherwise 0. */
     bool is_executable;  /* Its mount is. */
+    uint32_t mount_link; /* The mode of the second mount through which the path has led, or 0. */
     char path[PATH_MAX]; /* Absolute, without links. */
     char host_path[PATH_MAX];
 };
+
+/* See kept_volumes.c. No program can give a link the sticky bit. */
+enum { LINUX_READ_ONLY_MOUNT_LINK = S_IFLNK | 01555, LINUX_WRITABLE_MOUNT_LINK = S_IFLNK | 01777 };
 
 /* The rest of `path`, if it is `prefix` or lies below it; otherwise NULL. */
 static inline const char *linux_path_after(const char *path, const char *prefix)

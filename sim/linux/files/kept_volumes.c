@@ -8,8 +8,10 @@
  *     subPath conf, at /etc/app         etc/app/a.cfg
  *
  * A move makes the disk's names durable, as the next commit of a journal would. Unsynced data stays unsynced.
- * A file cannot be in two places, so a second mount of the same files is a symbolic link to the first. */
+ * A file cannot be in two places, so a second mount of the same files is a symbolic link to the first. Its mode
+ * marks it as a mount, and says whether a path through it may be written. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/chosen_files.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -81,7 +83,9 @@ int linux_kept_link(struct linux_kernel *kernel, const struct linux_container_mo
     }
     sim_disk_erase(node.volume->disk, linux_node_name(&node));
     install(kernel, node.volume->disk, linux_node_name(&node),
-            (struct sim_disk_attributes){.mode = S_IFLNK | 0777}, mount->link);
+            (struct sim_disk_attributes){.mode = mount->is_read_only ? LINUX_READ_ONLY_MOUNT_LINK
+                                                                     : LINUX_WRITABLE_MOUNT_LINK},
+            mount->link);
     if (node.volume == &kernel->files->data) {
         container->links[container->link_count++] = linux_copy_text(linux_node_name(&node));
     }
@@ -114,4 +118,26 @@ void linux_kernel_discard_volume(struct linux_kernel *kernel, const char *kept)
     struct linux_files *files = linux_files_of(kernel);
     assert(!files->container);
     sim_disk_erase(files->data.disk, kept);
+}
+
+/* After SetVolumeOwnership in Kubernetes' pkg/volume/volume_linux.go. */
+void linux_kernel_regroup_volume(struct linux_kernel *kernel, const char *kept, uint32_t group,
+                                 bool trusts_root)
+{
+    enum { FILE_BITS = 0660, FOLDER_BITS = S_ISGID | 0770 };
+    struct sim_disk *disk = linux_files_of(kernel)->data.disk;
+    disk_file top = sim_disk_find(disk, kept);
+    const struct sim_disk_attributes *root = top != 0 ? sim_disk_attributes(disk, top) : NULL;
+    if (!root || (trusts_root && root->group == group && (root->mode & FOLDER_BITS) == FOLDER_BITS)) {
+        return;
+    }
+
+    const char *name;
+    for (uint32_t slot = 0; (name = sim_disk_name_at(disk, slot)); slot++) {
+        if (linux_path_after(name, kept)) {
+            struct sim_disk_attributes *attributes = sim_disk_attributes(disk, sim_disk_find(disk, name));
+            attributes->group = group;
+            attributes->mode |= S_ISDIR(attributes->mode) ? FOLDER_BITS : FILE_BITS;
+        }
+    }
 }

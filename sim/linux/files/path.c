@@ -69,6 +69,7 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
     node->size = 0;
     node->is_executable = false;
     node->number = 0;
+    node->mount_link = 0;
     node->host_path[0] = '\0';
     const char *name = linux_node_name(node);
     node->file = sim_disk_find(node->volume->disk, name);
@@ -224,6 +225,7 @@ int linux_resolve(struct linux_kernel *kernel, const struct linux_process *proce
     linux_lookup(kernel, node);
     const struct linux_process *searcher = how & LINUX_UNCHECKED ? NULL : process;
     int link_count = 0;
+    uint32_t mount_link = 0;
     for (path += strspn(path, "/"); *path != '\0'; path += strspn(path, "/")) {
         size_t size = strcspn(path, "/");
         int error = node->mode == 0 ? -ENOENT : linux_permit(searcher, node, X_OK);
@@ -239,8 +241,14 @@ int linux_resolve(struct linux_kernel *kernel, const struct linux_process *proce
             if (linux_proc_covers(node->path)) { /* On Linux, such a link leads straight to its file. */
                 searcher = NULL;
             }
+            uint32_t mode = node->mode;
             error = ++link_count > LINK_COUNT_MAX ? -ELOOP : expand_link(node, process, path, pending);
             path = pending;
+            if (mode == LINUX_READ_ONLY_MOUNT_LINK || mode == LINUX_WRITABLE_MOUNT_LINK) {
+                mount_link = mode;
+            } else if (error == 0 && pending[0] == '/') {
+                mount_link = 0;
+            }
         } else if (*path == '/' && node->mode != 0 && !S_ISDIR(node->mode)) {
             error = -ENOTDIR;
         }
@@ -248,6 +256,7 @@ int linux_resolve(struct linux_kernel *kernel, const struct linux_process *proce
             return error;
         }
     }
+    node->mount_link = mount_link;
     const char *library = kernel->files->replaced_library;
     if (library && S_ISREG(node->mode) && node->host_path[0] != '\0' && strcmp(node->path, library) != 0 &&
         strcmp(basename(node->path), basename(library)) == 0) {

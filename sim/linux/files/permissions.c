@@ -84,6 +84,7 @@ int linux_permit_entry(const struct linux_node *node)
     }
     struct linux_node folder;
     find_folder(node, &folder);
+    folder.mount_link = node->mount_link;
     int error = linux_container_check_writable(&folder);
     if (error == 0) {
         error = linux_permit(thread->process, &folder, W_OK | X_OK);

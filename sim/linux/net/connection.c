@@ -24,6 +24,7 @@ struct linux_connection *linux_emulated_connect(struct linux_kernel *kernel, uin
     connection->stream->is_simulators = true;
     TAILQ_INSERT_TAIL(&kernel->network.connections, connection, in_all);
     struct linux_address peer = {.family = AF_INET, .ip = linux_ipv4(address), .port = port};
+    linux_redirect(socket, &peer);
     int error = kernel->is_off ? -ECONNABORTED : linux_tcp.connect(socket, &peer);
     if (error != -EINPROGRESS) {
         linux_tcp_end(connection->stream, -error);

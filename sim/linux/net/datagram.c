@@ -62,6 +62,11 @@ static int64_t datagram_write(struct linux_file *file, struct linux_io *io)
         io->flags |= MSG_NOSIGNAL;
         return -EPIPE;
     }
+    struct linux_address real = *to;
+    if (to != &socket->peer) {
+        linux_redirect(socket, &real);
+        to = &real;
+    }
     int error = socket->local.family == AF_UNIX ? send_unix(socket, to, io) : ensure_port(socket);
     if (error == 0 && (socket->local.family == AF_INET || socket->local.family == AF_INET6)) {
         linux_contact_datagram(file->kernel, to);

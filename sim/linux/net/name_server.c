@@ -156,6 +156,12 @@ static struct linux_lookup look_up(struct linux_kernel *kernel, struct question 
     if (is_reverse) {
         uint8_t labels[NS_MAXCDNAME + 2];
         put_record(reply, type, labels, write_labels(lookup.name, labels));
+        for (uint32_t i = 0; i < lookup.further_name_count; i++) {
+            size_t size = write_labels(lookup.further_names[i], labels);
+            if (reply->size + NS_INT16SZ + NS_RRFIXEDSZ + size <= reply->size_max) {
+                put_record(reply, type, labels, size);
+            }
+        }
     } else if (type == ns_t_srv) {
         for (uint32_t i = 0; i < lookup.srv_count; i++) {
             if (!put_service(reply, lookup.srv_hosts[i], lookup.srv_ports[i])) {

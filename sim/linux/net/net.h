@@ -118,6 +118,8 @@ struct linux_socket {
     int type;
     struct linux_address local; /* Its family is the socket's. */
     struct linux_address peer;
+    struct linux_destination virtual_peer; /* See redirect.c. */
+    struct linux_destination real_peer;
     bool is_icmp;
     bool is_bound;
     bool has_bound_ip; /* Otherwise each connect chooses one. */
@@ -316,5 +318,11 @@ void linux_unix_close(struct linux_file *file);
 /* Runs the callbacks of the simulator's connections. */
 void linux_connections_report(struct linux_kernel *kernel);
 void linux_connections_free(struct linux_kernel *kernel);
+
+/* --- redirect.c --- */
+
+/* Replaces a virtual address with a real one, and the other way round. */
+void linux_redirect(struct linux_socket *socket, struct linux_address *address);
+struct linux_address linux_apparent_address(const struct linux_socket *socket, struct linux_address real);
 
 #endif

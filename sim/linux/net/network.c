@@ -244,6 +244,19 @@ uint64_t linux_packet_ip_bytes(struct base_bytes packet)
     return network_bytes + (decoded.flags & LINUX_UDP ? UDP_BYTES : TCP_BYTES) + decoded.data.size;
 }
 
+struct linux_packet_header linux_packet_header(struct base_bytes packet)
+{
+    struct linux_packet decoded;
+    (void)decode(packet, &decoded);
+    bool is_udp = (decoded.flags & LINUX_UDP) != 0;
+    bool is_icmp = linux_is_echo_packet(&decoded) || (is_udp && (decoded.flags & LINUX_RST));
+    return (struct linux_packet_header){.is_udp = is_udp,
+                                        .may_open_flow =
+                                            !is_icmp && (is_udp || (decoded.flags & LINUX_FROM_INITIATOR)),
+                                        .source_port = decoded.source_port,
+                                        .destination_port = decoded.destination_port};
+}
+
 static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
 {
     struct linux_packet packet;

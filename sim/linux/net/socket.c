@@ -291,7 +291,10 @@ int64_t linux_sys_connect(struct linux_thread *thread)
     if (error == 0 && address.family == AF_UNSPEC && socket->type != SOCK_DGRAM) {
         return linux_unsupported(thread->kernel, EAFNOSUPPORT, "disconnecting a stream with AF_UNSPEC");
     }
-    error = error < 0 ? error : socket->protocol->connect(socket, &address);
+    if (error == 0) {
+        linux_redirect(socket, &address);
+        error = socket->protocol->connect(socket, &address);
+    }
     if (error == -EAGAIN) {
         return linux_await_file(thread, true, error);
     }
@@ -328,7 +331,7 @@ int64_t linux_sys_getsockname(struct linux_thread *thread)
 int64_t linux_sys_getpeername(struct linux_thread *thread)
 {
     const struct linux_socket *socket = subject_of(thread);
-    return socket->is_connected
-               ? linux_address_out(thread, thread->arg[1].u64, thread->arg[2].u64, &socket->peer)
-               : -ENOTCONN;
+    const struct linux_address peer = linux_apparent_address(socket, socket->peer);
+    return socket->is_connected ? linux_address_out(thread, thread->arg[1].u64, thread->arg[2].u64, &peer)
+                                : -ENOTCONN;
 }

@@ -30,6 +30,7 @@ static void accept_packet(struct linux_socket *socket, const struct linux_packet
         linux_file_notify(&socket->file, POLLERR);
     }
     if ((!is_refusal || queues_errors) && socket->received.size + socket->errors.size < LINUX_STREAM_BYTES) {
+        from = linux_apparent_address(socket, from);
         linux_datagram_enqueue(socket, &from, ancillary, packet->data);
     }
 }

@@ -156,11 +156,12 @@ static struct linux_memory *load(struct linux_kernel *kernel, struct program *pr
     return memory;
 }
 
-static void report_execution(const struct linux_thread *thread, const struct program *program)
+static void report_execution(struct linux_thread *thread, const struct program *program)
 {
     const struct linux_host *host = &thread->kernel->host;
     const struct linux_node *node = &program->executable.program.node;
     char directory[PATH_MAX];
+    uint64_t delay_ns = 0;
     linux_file_path(thread->process->directory, directory);
     host->executed(host->context,
                    &(struct linux_execution){.pid = thread->process->pid,
@@ -169,7 +170,11 @@ static void report_execution(const struct linux_thread *thread, const struct pro
                                              .host_path = node->host_path,
                                              .directory = directory,
                                              .arguments = (const char *const *)program->arguments.list,
-                                             .environment = (const char *const *)program->environment.list});
+                                             .environment = (const char *const *)program->environment.list,
+                                             .delay_ns = &delay_ns});
+    if (delay_ns > 0) {
+        linux_deschedule(thread, delay_ns);
+    }
 }
 
 static int execute(struct linux_thread *thread, const char *path, struct program *program)

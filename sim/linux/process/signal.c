@@ -8,13 +8,24 @@
  * instruction. An ignored signal is dropped when it is sent, unless every receiver blocks it. A call such as ppoll
  * replaces the mask until its result; if a signal interrupts it, the handler's frame restores the old mask. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
+
+/* pid_namespaces(7). The signals of a crash are left out: Linux forces a fault's, and abort() then causes a fault. */
+static bool is_protected(const struct linux_process *process, int signal)
+{
+    const struct linux_container *container = process->pid == 1 ? linux_container_of(process->kernel) : NULL;
+    bool is_forced =
+        (signal >= SIGILL && signal <= SIGKILL) || signal == SIGSEGV || signal == SIGSYS || signal == SIGSTOP;
+    return container && container->protects_first_process && !is_forced;
+}
 
 static bool is_ignored(const struct linux_process *process, int signal)
 {
     uint64_t handler = process->actions[signal - 1].handler;
     bool by_default = signal == SIGCHLD || signal == SIGURG || signal == SIGWINCH || signal == SIGCONT;
-    return handler == (uintptr_t)SIG_IGN || (handler == (uintptr_t)SIG_DFL && by_default);
+    return handler == (uintptr_t)SIG_IGN ||
+           (handler == (uintptr_t)SIG_DFL && (by_default || is_protected(process, signal)));
 }
 
 static uint64_t pending_set(const struct linux_thread *thread)

@@ -10,6 +10,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/client/capacity.h"
+#include "sim/world/pods.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -203,7 +204,7 @@ int script_cluster_client(lua_State *lua)
         }
     }
     script_client_reserve(lua, run->world, 1);
-    sim_machine_number machine = sim_client_new(run->world, &options);
+    sim_machine_number machine = sim_application_client_new(run->world, &options);
     if (!reading.follows_redirects && script_target(lua)->hooks) {
         script_target(lua)->hooks->forbid_redirects(run->world, machine);
     }

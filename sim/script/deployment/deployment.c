@@ -9,6 +9,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/value.h"
 #include "sim/world/application.h"
+#include "sim/world/pods.h"
 #include "sim/world/services.h"
 
 #include <inttypes.h>
@@ -131,5 +132,7 @@ int script_deployment_push(lua_State *lua)
     lua_setfield(lua, -2, "pre_vote");
     lua_pushboolean(lua, script_has_pods(target));
     lua_setfield(lua, -2, "has_pods");
+    (void)lua_pushstring(lua, script_has_pods(target) ? sim_pods_of(target)->client_service(target) : NULL);
+    lua_setfield(lua, -2, "client_service");
     return 1;
 }

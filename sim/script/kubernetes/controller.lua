@@ -96,7 +96,7 @@ function controller.may_evict(ordinal, all)
   end
   local desired = budget.desired_healthy
   if not ordinal.ready_since and (budget.evicts_unready or (desired > 0 and healthy >= desired)) then return true end
-  return healthy > desired
+  return healthy > desired and not budget.has_no_limit -- For such a budget, the controller expects no pod.
 end
 
 return controller

@@ -8,7 +8,7 @@
 -- kubelet.sync takes the steps that need no waiting, and tasks take the others. A task belongs to one incarnation of
 -- the machine, and ends with it. A paused machine stands for a frozen node, so its kubelet waits too. A container that
 -- the scenario has ended stays down until `restart`.
-local native, controller, findings = ...
+local native, controller, causes, findings = ...
 local ipairs, now, sleep, spawn = ipairs, now, sleep, native.spawn
 local floor, format, max, min = math.floor, string.format, math.max, math.min
 
@@ -42,7 +42,9 @@ local kubelet = { TICK = TICK, LONGEST_BACKOFF = LONGEST_BACKOFF, is_supervising
 ---@field backoffs table<integer, number> The next one of each container.
 ---@field server_at? number When the last container executed the server.
 ---@field has_served? boolean In any container.
----@field last_exit? string
+---@field slot integer Among all pods.
+---@field has_failed? boolean Its last container ended by itself, and none has passed a readiness probe since.
+---@field last_status? integer
 ---@field is_unscheduled? boolean The scenario has not started it yet.
 ---@field is_running? boolean As last seen.
 ---@field is_stopping? boolean
@@ -60,11 +62,19 @@ function kubelet.draw(pod, low, high)
   return low + (high - low) * native.draw(pod.number, pod.draw_count)
 end
 
+---What a pod has overcome explains no later failure.
+---@param pod faultline.pod
+function kubelet.forget_failures(pod)
+  pod.has_failed = false
+  native.see_ready(pod.number)
+end
+
 ---@param pod faultline.pod
 ---@param is_ready boolean
 local function set_ready(pod, is_ready)
   if is_ready == (pod.ready_since ~= nil) then return end
   pod.ready_since = is_ready and now() or nil
+  if is_ready and pod.probes.readiness then kubelet.forget_failures(pod) end
   native.tell(pod.number, is_ready and "the pod is ready" or "the pod is not ready")
 end
 
@@ -101,7 +111,7 @@ local function run_hook(pod, name, limit, is_current)
   if hook.kind == "sleep" then return sleep_until(pod, now() + min(hook.seconds, limit), is_current, TICK) end
   local has_passed, outcome = native.act(pod.number, name, limit)
   pod.hook_failures[name] = not has_passed and (outcome or "a missing program") or nil
-  native.tell(pod.number, format("%s ends with %s", findings.FIELDS[name], outcome or "a missing program"))
+  native.tell(pod.number, format("%s ends with %s", causes.FIELDS[name], outcome or "a missing program"))
   if has_passed == nil then native.note(findings.missing_program(pod, hook, name)) end
   return has_passed == true
 end
@@ -164,10 +174,19 @@ end
 local function run_probe(pod, name, started_at, is_current)
   local probe, record, successes = pod.probes[name], pod.records[name], 0
   local due = max(started_at + probe.initial_delay, now()) + kubelet.draw(pod, 0, probe.period)
+
+  -- UpdatePodStatus in prober_manager.go asks for a readiness probe as soon as it sees the container run.
+  local tick ---@type number?
+  if name == "readiness" and now() >= started_at + probe.initial_delay then
+    tick = due
+    due = min(due, now() + kubelet.draw(pod, TICK, 1))
+  end
+
   while sleep_until(pod, due, is_current, 1) do
     if name ~= "readiness" and (pod.is_terminating or pod.is_stopping) then return false end
     local has_passed = probe_once(pod, name, is_current)
-    due = max(due + probe.period, now())
+    if not tick or tick <= due then tick = due + probe.period end
+    due = max(tick, now())
     if has_passed ~= nil then successes = has_passed and successes + 1 or 0 end
     local has_failed = has_passed == false and record.failures >= probe.failure_threshold
     if has_passed and successes >= probe.success_threshold then
@@ -179,7 +198,7 @@ local function run_probe(pod, name, started_at, is_current)
       record.killed_at = now()
       findings.see_kill(pod, name)
       native.begin_span(pod.number, "probe_kill",
-        format("its %s kills it after %s", findings.FIELDS[name], record.outcome))
+        format("its %s kills it after %s", causes.FIELDS[name], record.outcome))
       return begin_to_stop(pod, probe.grace_period)
     end
   end
@@ -234,6 +253,8 @@ end
 local function back_off(pod, view)
   local life = native.life(pod.app)
   local uptime, container = life.uptime, view.init_container
+  pod.has_failed = not pod.is_stopping
+  pod.last_status = life.status
   pod.server_at = life.has_server and (pod.server_at or now()) or nil
   local wait = uptime < STABLE_UPTIME and pod.backoffs[container] or 0
   pod.backoffs[container] = min(max(2 * wait, FIRST_BACKOFF), LONGEST_BACKOFF)

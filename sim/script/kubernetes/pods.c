@@ -2,7 +2,8 @@
  *
  *   controller.lua   the StatefulSet controller, endpoints and disruption budgets, without any simulation
  *   kubelet.lua      containers, probes, hooks and back-off
- *   findings.lua     what is wrong, and which line of the manifest explains it
+ *   findings.lua     what is wrong
+ *   causes.lua       which line of the manifest explains it
  *   pods.lua         runs them, and carries out the scenario's faults
  *
  * This file adds the functions of sim/world/pods.h to the table `native`. They take a machine's number. */
@@ -29,7 +30,7 @@ static const char handlers_key;
 
 bool script_has_pods(const struct sim_target *target)
 {
-    return target->apps && target->apps->services && target->apps->services->pods(target);
+    return sim_pods_of(target) != NULL;
 }
 
 static struct sim_world *world_of(lua_State *lua)
@@ -39,7 +40,7 @@ static struct sim_world *world_of(lua_State *lua)
 
 static const struct sim_pod_host *host_of(lua_State *lua)
 {
-    return script_target(lua)->apps->services->pods(script_target(lua));
+    return sim_pods_of(script_target(lua));
 }
 
 static sim_machine_number pod_at(lua_State *lua)
@@ -187,6 +188,74 @@ static int view_pod(lua_State *lua)
     return 1;
 }
 
+/* Leaves the field nil for NULL or an empty text. */
+static void set_text(lua_State *lua, const char *name, const char *text)
+{
+    (void)lua_pushstring(lua, text && text[0] != '\0' ? text : NULL);
+    lua_setfield(lua, -2, name);
+}
+
+static void set_refusal(lua_State *lua, const char *name, const struct sim_pod_refusal *refusal)
+{
+    if (!refusal->name) {
+        return;
+    }
+    lua_newtable(lua);
+    set_text(lua, "name", refusal->name);
+    set_text(lua, "file", refusal->file);
+    set_number(lua, "line", refusal->line);
+    set_number(lua, "port", refusal->port);
+    set_text(lua, "peer", refusal->peer);
+    set_flag(lua, "is_egress", refusal->is_egress);
+    lua_setfield(lua, -2, name);
+}
+
+static int push_evidence(lua_State *lua)
+{
+    struct sim_pod_evidence evidence;
+    host_of(lua)->collect_evidence(world_of(lua), pod_at(lua), &evidence);
+    lua_newtable(lua);
+    set_text(lua, "output", evidence.output);
+    set_text(lua, "setting", evidence.setting);
+    set_number(lua, "setting_line", evidence.setting_line);
+    set_text(lua, "link", evidence.link);
+    set_text(lua, "command", evidence.command);
+    set_number(lua, "repeat_count", evidence.repeat_count);
+    set_flag(lua, "is_busy", evidence.is_busy);
+    set_text(lua, "unknown_name", evidence.unknown_name);
+    set_number(lua, "sought", evidence.sought);
+    set_refusal(lua, "policy", &evidence.policy);
+    set_refusal(lua, "service", &evidence.service);
+    set_flag(lua, "has_called_api", evidence.has_called_api);
+    set_flag(lua, "lacks_login", evidence.lacks_login);
+    return 1;
+}
+
+/* Returns a list of causes, and the pod that the first concerns. */
+static int push_obstacles(lua_State *lua,
+                          void (*check)(struct sim_world *world, struct sim_pod_obstacles *out))
+{
+    struct sim_pod_obstacles obstacles = {0};
+    check(world_of(lua), &obstacles);
+    lua_newtable(lua);
+    for (uint32_t i = 0; i < obstacles.count; i++) {
+        (void)lua_pushstring(lua, obstacles.causes[i]);
+        lua_rawseti(lua, -2, i + 1);
+    }
+    lua_pushinteger(lua, obstacles.pod);
+    return 2;
+}
+
+static int check_services(lua_State *lua)
+{
+    return push_obstacles(lua, host_of(lua)->check_services);
+}
+
+static int check_urls(lua_State *lua)
+{
+    return push_obstacles(lua, host_of(lua)->check_urls);
+}
+
 #define FROM_WORLD(name, function)                                                                           \
     static int name##_pod(lua_State *lua)                                                                    \
     {                                                                                                        \
@@ -208,6 +277,8 @@ FROM_HOST(stop)
 FROM_HOST(kill)
 FROM_HOST(release)
 FROM_HOST(remove)
+FROM_HOST(see_ready)
+FROM_HOST(note_volumes)
 #undef FROM_HOST
 
 static int publish(lua_State *lua)
@@ -323,6 +394,11 @@ void script_pods_load(lua_State *lua)
                                       {"kill", kill_pod},
                                       {"release", release_pod},
                                       {"remove", remove_pod},
+                                      {"see_ready", see_ready_pod},
+                                      {"note_volumes", note_volumes_pod},
+                                      {"evidence", push_evidence},
+                                      {"check_services", check_services},
+                                      {"check_urls", check_urls},
                                       {"publish", publish},
                                       {"act", act},
                                       {"begin_span", begin_span},
@@ -336,6 +412,7 @@ void script_pods_load(lua_State *lua)
         const char *name;
         const unsigned char *text;
     } modules[] = {{"=kubernetes/controller", script_kubernetes_controller_text},
+                   {"=kubernetes/causes", script_kubernetes_causes_text},
                    {"=kubernetes/findings", script_kubernetes_findings_text},
                    {"=kubernetes/kubelet", script_kubernetes_kubelet_text},
                    {"=kubernetes/pods", script_kubernetes_pods_text}};

@@ -8,6 +8,7 @@
 /* The build embeds these files, each with a terminating zero. */
 extern const unsigned char script_kubernetes_controller_text[];
 extern const unsigned char script_kubernetes_kubelet_text[];
+extern const unsigned char script_kubernetes_causes_text[];
 extern const unsigned char script_kubernetes_findings_text[];
 extern const unsigned char script_kubernetes_pods_text[];
 

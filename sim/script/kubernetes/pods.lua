@@ -3,7 +3,7 @@
 -- their steps, and the scenario's faults arrive through `handlers`.
 --
 -- Supervision outlasts the scenario's run function until every pod is in its final state.
-local native, controller, findings, kubelet = ...
+local native, controller, causes, findings, kubelet = ...
 local ipairs, now, sleep, spawn = ipairs, now, sleep, native.spawn
 local format, max, min = string.format, math.max, math.min
 
@@ -117,8 +117,7 @@ local function evict_next()
     terminate(table.remove(evictions, 1), "evict", "pod evicted")
     if #evictions > 0 then evict_next() end
   elseif are_all_healthy() then
-    native.note(format("the disruption budgets of %s allow no eviction, so a drain would never end",
-      pod.set.settings.name))
+    findings.see_blocked_drain(pod)
     native.count_miss("evict")
     table.remove(evictions, 1)
   end
@@ -147,7 +146,6 @@ local function sync()
   for _, pod in ipairs(pods) do
     kubelet.sync(pod)
     kubelet.publish(pod)
-    if pod.is_member and not pod.app.alive then pod.last_exit = pod.app.exit end
   end
   watch_operation()
   has_bootstrapped = has_bootstrapped or are_all_healthy()
@@ -273,10 +271,20 @@ end
 local function find_late(since)
   local late, why = {}, nil
   for _, pod in ipairs(pods) do
+    kubelet.publish(pod) -- It may have become ready since the last tick.
     local reason = findings.unrecovered(pod, since)
     if reason then late[#late + 1], why = pod, why or reason end
   end
   return late, why
+end
+
+local function inspect_ready_pods()
+  if not are_all_healthy() then return end -- The scenario holds one down.
+  for _, pod in ipairs(pods) do
+    kubelet.forget_failures(pod)
+    native.note_volumes(pod.number)
+  end
+  findings.check_services()
 end
 
 ---The time starts again whenever a new pod has become ready, since pods may start in turn.
@@ -287,7 +295,7 @@ local function await_final_states(since, gives_up)
   while is_supervising() and not (gives_up and gives_up()) do
     findings.report_kept()
     local late, why = find_late(since)
-    if #late + #evictions + #rollouts == 0 then return end
+    if #late + #evictions + #rollouts == 0 then return inspect_ready_pods() end
     for slot, pod in ipairs(pods) do
       if pod.ready_since and ready_generations[slot] ~= pod.generation then
         ready_generations[slot], progress_at = pod.generation, now()
@@ -324,6 +332,7 @@ local function conclude()
       native.waive(format("the scenario ends with a fault in effect, so %s need not recover", pod.name))
     end
   end
+  findings.check_urls()
   kubelet.is_supervising = false
 end
 
@@ -358,6 +367,7 @@ local function add_pod(c, pod)
   for name in pairs(pod.probes) do pod.records[name] = { failures = 0 } end
   table.insert(pod.set.ordinals, pod)
   pods[#pods + 1], by_number[pod.number] = pod, pod
+  pod.slot = #pods
 end
 
 ---@class faultline.project
@@ -386,7 +396,8 @@ return function(c, services, file)
     return pod.app:command(name)
   end
   function project.is_quiet() return now() < select(3, native.sdk()) end
-  findings.file = file
+  causes.file = file
+  causes.domain = services[1].cluster.domain
   local is_held_back = native.supervise(handlers, cache_time)
   for _, pod in ipairs(services) do
     add_pod(c, pod)

@@ -28,10 +28,16 @@ local function longest_gap(times, from, to, resolution)
   return longest, count
 end
 
+---An application cannot bypass its Service, as the clients of single members do.
+---@type fun(request: faultline.probe_request, is_write: boolean): boolean
+local function ends_gap(request, is_write)
+  return request.is_write == is_write and not (request.member and probes.has_service())
+end
+
 ---@type fun(probe: faultline.probe, name: "write"|"read", from: number, to: number)
 local function record_gap(probe, name, from, to)
   local is_write = name == "write"
-  local times = successes(probe, to, function(request) return request.is_write == is_write end)
+  local times = successes(probe, to, function(request) return ends_gap(request, is_write) end)
   local longest, count = longest_gap(times, from, to, 2 * probe.interval * (is_write and 1 or 2))
   probes.record(probe, name .. "_gap", longest)
   if is_write then probes.record(probe, "write_stops", count) end
@@ -71,7 +77,7 @@ end
 function figures.record_repaired_gaps(probe, repaired, to)
   for name, is_write in pairs { write = true, read = false } do
     local times = successes(probe, to, function(request)
-      return request.is_write == is_write and request.ended > repaired
+      return ends_gap(request, is_write) and request.ended > repaired
     end)
     probes.record(probe, "repaired_" .. name .. "_gap", (longest_gap(times, repaired, to, 0)))
   end

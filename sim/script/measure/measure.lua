@@ -109,6 +109,18 @@ local function await_recovery(probe, members, failed, repaired)
   end
 end
 
+---A Service admits clients only after a readiness probe, which may come long after the members serve.
+---@type fun(probe: faultline.probe, repaired: number)
+local function await_service(probe, repaired)
+  while now() < repaired + BACKOFF_MAX do
+    for _, request in ipairs(probe.requests) do
+      local is_recent = request.sent > maximum(repaired, now() - probes.TIMEOUT * probe.unit)
+      if is_recent and request.ok and not request.member then return sleep(probes.TIMEOUT * probe.unit) end
+    end
+    sleep(probe.unit)
+  end
+end
+
 ---Why the members could not be expected to serve after the repair, if the run shows a reason.
 ---@type fun(probe: faultline.probe, members: faultline.member[], called: number, repaired: number): string?
 local function find_hindrance(probe, members, called, repaired)
@@ -141,7 +153,8 @@ local function start(probe, members)
 
   if is_running and offers("leases") then leases.start(probe, #members) end
   for _, m in ipairs(members) do probes.start_client(probe, m) end
-  probes.start_client(probe, nil)
+  -- A Service's client stays with one pod, so it takes several to sample them.
+  for _ = 1, probes.has_service() and 2 * #members or 1 do probes.start_client(probe, nil) end
   if is_running and cluster_description() then applications.start(probe) end
   if is_running then sleep(BASELINE * probe.unit) end
   return is_running
@@ -202,6 +215,7 @@ return function(c, fault)
     members = voters(probe, members)
     recovery = native.recovery(bits_of(members), failed, repaired)
   end
+  if recovery.unrecovered == 0 and probes.has_service() then await_service(probe, repaired) end
   local ended = now()
   probe.is_stopped = true
   if probe.load then probe.load:stop() end

@@ -64,6 +64,10 @@ function probes.connect(probe, endpoints)
   return probe.c:client { endpoints = endpoints, timeout = probes.TIMEOUT * probe.unit, reconnect = 1, site = site }
 end
 
+---Whether a client without endpoints has one connection, through the Service of a manifest.
+---@return boolean
+function probes.has_service() return (deployment() or {}).client_service ~= nil end
+
 ---Runs the function in the background; probes.drain waits for it.
 ---@type fun(probe: faultline.probe, fn: function, ...: any)
 function probes.launch(probe, fn, ...)

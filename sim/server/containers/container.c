@@ -20,6 +20,7 @@
 #include "sim/check/utf8.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/mounts.h"
+#include "sim/server/kubernetes/network.h"
 #include "sim/server/members/members.h"
 #include "sim/server/sdk/sdk.h"
 
@@ -43,6 +44,10 @@ struct server_services *server_services_of(const struct sim_world *world)
     if (!run->services) {
         run->services = sim_allocate(sizeof *run->services);
         run->services->reached = json_object();
+        run->services->udp_flows = json_object();
+        if (server_pod_host(world->target)) {
+            run->services->pods = sim_allocate(project_of(world)->count * sizeof *run->services->pods);
+        }
     }
     return run->services;
 }
@@ -60,6 +65,12 @@ void server_services_end_run(struct sim_world *world)
     }
     service_free_commands(services);
     service_free_names(services);
+    for (uint32_t slot = 0; services->pods && slot < project_of(world)->count; slot++) {
+        pod_forget_trouble(&services->pods[slot]);
+    }
+    free(services->pods);
+    free(services->callers);
+    json_decref(services->udp_flows);
     json_decref(services->reached);
     free(services);
 }
@@ -338,6 +349,7 @@ static bool make_container(struct server_node *node, const struct server_service
                                         .store_program = store_program,
                                         .denied = note_denial};
     container.memory_bytes = service->spec->memory_bytes;
+    container.protects_first_process = service->spec->protects_first_process;
     read_limits(service, container.limits);
     bool is_made = linux_kernel_use_container(node->kernel, &container, error);
     free(mounts);

@@ -76,11 +76,15 @@ struct server_services {
     json_t *reached;                       /* The tallies that this run has counted. */
 
     /* With a manifest. */
-    struct service_pod pods[SIM_APPS_MAX]; /* By service. */
-    struct service_action *actions;        /* The probes and hooks that run. */
-    struct service_answer *answers;        /* The name server's cache, */
-    uint64_t cache_ns;                     /* and how long it keeps one. */
+    struct service_pod *pods;       /* By service. */
+    struct service_action *actions; /* The probes and hooks that run. */
+    struct service_answer *answers; /* The name server's cache, */
+    uint64_t cache_ns;              /* and how long it keeps one. */
     struct service_srv_list *srv_list;
+    struct service_caller *callers;
+    uint32_t caller_count;
+    uint32_t caller_capacity;
+    json_t *udp_flows; /* As keys: those whose replies NetworkPolicies admit. */
     bool is_supervised;
 };
 

@@ -53,6 +53,11 @@ bool service_plan_networks(struct server_project *project, char error[SERVER_ERR
 
 static bool is_declared(const struct server_project *project, uint32_t address)
 {
+    for (uint32_t i = 0; i < project->deployment.service_count; i++) {
+        if (project->deployment.services[i].address == address) {
+            return true;
+        }
+    }
     for (const struct server_service *service = project->services;
          service < project->services + project->count; service++) {
         for (uint32_t i = 0; i < service->spec->network_count; i++) {

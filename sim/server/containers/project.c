@@ -298,8 +298,8 @@ static bool read_files(struct server_project *project, const struct server_optio
     size_t size = compose_first_path_size(options->compose);
     project->paths = options->compose;
     project->path = memcpy(sim_allocate(size + 1), options->compose, size);
-    const struct compose_options files = {options->compose, options->variables, options->allowed_binds,
-                                          options->refusals};
+    const struct compose_options files = {options->compose,  options->variables, options->allowed_binds,
+                                          options->refusals, options->login,     options->cluster_domain};
     if (!deployment_read(&project->deployment, &files, options->name, error)) {
         return false;
     }

@@ -181,8 +181,9 @@ static void on_login_finished(struct etcd_receiver *receiver, int code, const ch
     bool is_given = given_password(session) && session->base.node->machine->as_client.user[0] == '\0';
     if (is_given && code != GRPC_OK && !is_off && token->number == 0 &&
         etcd_status(code, text) == BASE_AUTH_FAILED) {
-        sim_world_halt(session->member->world, SIM_HALT_USAGE,
-                       "etcd refuses the user or password of x-faultline.client");
+        sim_world_halt(
+            session->member->world, SIM_HALT_INPUT,
+            "etcd refuses the user or password; name the right ones with --login or x-faultline.client");
     }
     token->is_current |= is_off || code == GRPC_OK;
     session->login.is_in_flight = false;
@@ -247,9 +248,9 @@ bool etcd_login_refused(struct etcd_session *session, uint32_t token_number)
 {
     struct sim_world *world = session->member->world;
     if (world->target->deployment && !uses_auth(session)) {
-        sim_world_halt(
-            world, SIM_HALT_USAGE,
-            "etcd demands a login; give a member x-faultline: {client: {user: NAME, password: ${VARIABLE}}}");
+        sim_world_halt(world, SIM_HALT_INPUT,
+                       "etcd demands a login; pass --login USER:SOURCE, where SOURCE is the variable, the "
+                       "/file or the SECRET/KEY that has the password");
         return false;
     }
     if (is_own_monitor(session)) {

@@ -151,6 +151,13 @@ static void read_listeners(struct source *source, struct server_settings *out)
         set_hazard(source, "advertise-client-urls", hazard,
                    "its advertise-client-urls is only local, which misleads clients that discover endpoints");
     }
+    if (advertised && strlen(advertised) < sizeof out->client_urls) {
+        struct server_hazard place = {0};
+        set_hazard(source, "advertise-client-urls", &place, "%s", "");
+        memcpy(out->client_urls_setting, place.setting, sizeof place.setting);
+        memcpy(out->client_urls, advertised, strlen(advertised) + 1);
+    }
+    (void)read_listener(text_of(source, "listen-metrics-urls", ""), &out->metrics_port, &has_tls);
     out->client_port = ETCD_CLIENT_PORT;
     out->peer_port = ETCD_PEER_PORT;
     if (!read_listener(text_of(source, "listen-peer-urls", ""), &out->peer_port, &out->has_peer_tls) &&

@@ -154,7 +154,7 @@ void etcd_check_foreign_tls(const struct etcd_session *session, const char *caus
     if (strncmp(cause, "TLS: ", strlen("TLS: ")) == 0 && session->member->container &&
         session->member->served_hash == 0) {
         sim_world_halt(
-            session->member->world, SIM_HALT_USAGE,
+            session->member->world, SIM_HALT_INPUT,
             "%s refuses Faultline's client (%s); give a member x-faultline: {client: {cert: PATH, key: "
             "PATH}}, with paths in its container",
             session->member->machine->name, cause);

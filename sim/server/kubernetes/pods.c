@@ -17,6 +17,7 @@
 #include "sim/linux/control.h"
 #include "sim/server/containers/inside.h"
 #include "sim/server/containers/networks.h"
+#include "sim/server/kubernetes/network.h"
 #include "sim/server/members/members.h"
 #include "sim/world/fault_record.h"
 
@@ -36,17 +37,26 @@ struct service_pod *server_pod_of(const struct sim_machine *machine)
     return &server_services_of(machine->world)->pods[service - project->services];
 }
 
-/* For a machine that is known to run a pod. */
-static struct service_pod *pod_of(const struct sim_machine *machine)
+struct service_pod *pod_of(const struct sim_machine *machine)
 {
     struct service_pod *pod = server_pod_of(machine);
     assert(pod);
     return pod;
 }
 
+uint32_t pod_slot(const struct sim_machine *machine)
+{
+    return (uint32_t)(pod_of(machine) - server_services_of(machine->world)->pods);
+}
+
+const struct deployment *pod_deployment(const struct sim_world *world)
+{
+    return &((const struct server *)world->target->context)->project->deployment;
+}
+
 /* --- containers --- */
 
-static void discard_volumes(const struct server_node *node, const struct server_service *container)
+static void prepare_volumes(const struct server_node *node, const struct server_service *container)
 {
     const struct service_pod *pod = pod_of(node->machine);
     for (uint32_t i = 0; i < container->mount_count; i++) {
@@ -55,6 +65,14 @@ static void discard_volumes(const struct server_node *node, const struct server_
         if (mount->settings.kept && mount->source.ends_with_pod &&
             (pod->is_new || (pod->has_lost_memory && is_memory))) {
             linux_kernel_discard_volume(node->kernel, mount->volume);
+        }
+
+        /* The kubelet mounts a claim again for a new pod, and after a reboot. */
+        const struct deployment_pod *spec = server_service_of(node->machine)->pod;
+        if (mount->settings.kept && !mount->source.ends_with_pod && spec->has_fs_group &&
+            (pod->is_new || pod->has_lost_memory)) {
+            linux_kernel_regroup_volume(node->kernel, mount->volume, spec->fs_group,
+                                        spec->trusts_volume_root);
         }
     }
 }
@@ -66,10 +84,11 @@ bool service_pod_prepare(struct server_node *node, struct linux_error *error)
     if (pod->container && !linux_kernel_remove_container(node->kernel, error)) {
         return false;
     }
-    discard_volumes(node, service);
+    prepare_volumes(node, service);
     for (uint32_t i = 0; i < service->init_count; i++) {
-        discard_volumes(node, &service->inits[i]);
+        prepare_volumes(node, &service->inits[i]);
     }
+    pod_forget_loops(node);
     pod->is_new = pod->has_lost_memory = pod->is_released = false;
     pod->container =
         pod->completed_count < service->init_count ? &service->inits[pod->completed_count] : service;
@@ -163,8 +182,8 @@ void service_pod_write_names(const struct server_node *node, struct base_buffer 
     add_text(hosts, "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n");
     add_address(hosts, node->address);
     if (subdomain[0] != '\0') {
-        (void)snprintf(text, sizeof text, "\t%s.%s.%s.svc." KUBERNETES_DOMAIN, service->name, subdomain,
-                       service->pod->space);
+        (void)snprintf(text, sizeof text, "\t%s.%s.%s.svc.%s", service->name, subdomain, service->pod->space,
+                       pod_deployment(node->world)->domain);
         add_text(hosts, text);
     }
     (void)snprintf(text, sizeof text, "\t%s\n", service->name);
@@ -304,6 +323,19 @@ static void publish(struct sim_world *world, sim_machine_number number, bool has
     pod->endpoints = endpoints;
 }
 
+static void see_ready(struct sim_world *world, sim_machine_number number)
+{
+    struct service_pod *pod = pod_of(sim_machine_at(world, number));
+    pod->loops.busy.count = 0;
+    pod->withheld = 0;
+    pod_forget_trouble(pod);
+}
+
+static void note_volumes(struct sim_world *world, sim_machine_number number)
+{
+    pod_note_volumes(sim_machine_at(world, number));
+}
+
 const struct sim_pod_host *server_pod_host(const struct sim_target *target)
 {
     static const struct sim_pod_host host = {.supervise = supervise,
@@ -313,7 +345,15 @@ const struct sim_pod_host *server_pod_host(const struct sim_target *target)
                                              .release = release,
                                              .remove = remove_pod,
                                              .publish = publish,
-                                             .act = service_pod_act};
+                                             .act = service_pod_act,
+                                             .see_ready = see_ready,
+                                             .note_volumes = note_volumes,
+                                             .collect_evidence = pod_collect_evidence,
+                                             .check_services = pod_check_services,
+                                             .check_urls = pod_check_urls,
+                                             .client_service = pod_client_service,
+                                             .set_client = pod_set_client,
+                                             .route_client = pod_route_client};
     const struct server_project *project = ((const struct server *)target->context)->project;
     return project && project->services[0].pod ? &host : NULL;
 }

@@ -2,14 +2,14 @@
  * file, so that programs ask the server.
  *
  * A service may be called "m1" or "a1", and several may share an alias. A service's name hides the simulation's own,
- * except that machines other than services still reach a member that exists. services/networks.c decides which
- * services know each other. A pod knows only the names of services/pod_names.c. */
+ * except that machines other than services still reach a member that exists. containers/networks.c decides which
+ * services know each other. A pod knows only the names of kubernetes/dns.c. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/names.h"
 
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
-#include "sim/server/kubernetes/pods.h"
+#include "sim/server/kubernetes/network.h"
 #include "sim/server/state.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/processes.h"
@@ -202,6 +202,11 @@ static struct record find_record(const struct server_node *asker, struct linux_l
 void server_resolve(void *context, struct linux_lookup *lookup)
 {
     const struct sim_world *world = ((const struct server_node *)context)->world;
+    if (!pod_may_look_up(((const struct server_node *)context)->machine)) {
+        lookup->outcome = LINUX_NAME_SILENT;
+        return;
+    }
+
     const struct record found = find_record(context, lookup);
     const struct record *record = &found;
     const struct sim_name_fault *fault = fault_of(world, record);

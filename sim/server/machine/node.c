@@ -23,7 +23,7 @@
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/host/functions.h"
-#include "sim/server/kubernetes/pods.h"
+#include "sim/server/kubernetes/network.h"
 #include "sim/server/machine/names.h"
 #include "sim/server/machine/native.h"
 #include "sim/server/machine/processes.h"
@@ -98,7 +98,8 @@ static void arm(void *context, uint64_t time_ns)
 static void send_to(const struct server_node *node, uint32_t to, struct base_bytes packet)
 {
     if (to != 0 && sim_has_link(node->world, node->machine->number, to) &&
-        server_can_reach(node->machine, sim_machine_at(node->world, to))) {
+        server_can_reach(node->machine, sim_machine_at(node->world, to)) &&
+        pod_may_send(node->machine, sim_machine_at(node->world, to), packet)) {
         server_others_packet(node, to);
         if (node->world->steps && linux_kernel_is_in_call(node->kernel)) {
             sim_steps_note_output(node->machine, to, NULL);
@@ -211,6 +212,7 @@ static void create_kernel(struct server_node *node)
     server_spawn_bind(&host);
     if (node->server->project) {
         host.executed = server_executed;
+        host.redirect = pod_redirect;
     }
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,

@@ -5,6 +5,7 @@
 #include "sim/base/environment.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/containers/services.h"
+#include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/sdk/sdk.h"
 #include "sim/server/tls/certificates.h"
@@ -75,6 +76,9 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     char *last_line = node->has_exited ? NULL : server_last_line_of(node, pid);
     if (server_tool_output(node, pid, stream, line, text)) {
         return;
+    }
+    if (last_line) {
+        server_pod_see_output(node, text);
     }
     if (node->machine->role == SIM_ROLE_APPLICATION) {
         server_app_output(node, pid, line, text);

@@ -2,7 +2,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/members/members.h"
 
-#include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/linux/inspect.h"
 #include "sim/server/containers/inside.h"
@@ -73,17 +72,6 @@ uint32_t server_member_number(const struct server *server, const struct server_s
     return 0;
 }
 
-const char *server_credential(const struct server *server, const char *field)
-{
-    for (uint32_t i = 0; server->members && i < server->members->count; i++) {
-        const char *value = deployment_value(server->members->found[i].service->spec->client, field);
-        if (value) {
-            return value;
-        }
-    }
-    return NULL;
-}
-
 static bool check_inputs(const struct server *server, char error[SERVER_ERROR_MAX])
 {
     const struct server_service *first = server->members->found[0].service;
@@ -118,11 +106,7 @@ bool server_members_find(struct server *server, server_recogniser recognise, voi
     for (uint32_t i = 0; i < members->count; i++) {
         (void)json_object_set_new(members->found[i].service->exported, "is_member", json_true());
     }
-    const char *password = server_credential(server, "password");
-    if (password) {
-        sim_environment_add("client.password", password);
-    }
-    return check_inputs(server, error);
+    return server_members_find_login(server, error) && check_inputs(server, error);
 }
 
 bool server_members_use_image(struct server *server, char error[SERVER_ERROR_MAX])

@@ -12,6 +12,7 @@
 #include "sim/server/containers/inside.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/host/mounts.h"
+#include "sim/server/kubernetes/network.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -414,6 +415,11 @@ void server_members_note(struct sim_world *world)
                 server_pod_host(world->target) ? "pods" : "services", text,
                 server->options.binary_count > 0 ? "; they run their images' binaries, not --server-binary"
                                                  : "");
+    if (server_pod_host(world->target) && pod_client_service(world->target)) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "clients without endpoints of their own connected through the Service %s",
+                    pod_client_service(world->target));
+    }
     for (uint32_t number = 1; number <= world->member_count; number++) {
         note_volatile_stores(world->machines[number]->target_state);
     }

@@ -15,7 +15,7 @@
 struct deployment_place;
 struct server_service;
 
-enum { SERVER_STORES_MAX = 2, SERVER_FOLDER_MAX = 512 };
+enum { SERVER_STORES_MAX = 2, SERVER_FOLDER_MAX = 512, SERVER_PASSWORD_MAX = 1024 };
 
 /* What must happen in a run before a setting can explain a finding. */
 enum server_trigger {
@@ -45,6 +45,9 @@ struct server_settings {
     struct sim_cluster_options options;
     uint16_t client_port;
     uint16_t peer_port;
+    uint16_t metrics_port;
+    char client_urls[1024];       /* Those that it advertises, with commas between them; */
+    char client_urls_setting[64]; /* and where, as in server_hazard. */
     bool has_client_tls;
     bool has_peer_tls;
     bool compacts_itself;
@@ -69,6 +72,9 @@ struct server_members {
     uint32_t count;
     struct sim_cluster_options options; /* For sim_target.deployment. */
     uint64_t election_ns;               /* The shortest that a member has. */
+    char
+        user[SERVER_PASSWORD_MAX]; /* Unless they are empty, these two replace those of x-faultline.client. */
+    char password[SERVER_PASSWORD_MAX];
 };
 
 enum server_loss { SERVER_LOSS_NONE, SERVER_LOSS_WHILE_DOWN, SERVER_LOSS_BY_SCRIPT, SERVER_LOSS_BY_MOVE };
@@ -104,14 +110,17 @@ void server_members_complete(struct server *server);
 uint64_t server_members_election_ns(const struct sim_target *target);
 /* The number of the member that the service is, or 0. */
 uint32_t server_member_number(const struct server *server, const struct server_service *service);
-/* A field of x-faultline.client, which any one member may give for all. NULL if none does. */
-const char *server_credential(const struct server *server, const char *field);
 void server_settings_init(struct server_settings *settings);
 /* Resolves a relative path as the process would. */
 void server_execution_path(const struct linux_execution *execution, const char *path,
                            char out[SERVER_FOLDER_MAX]);
 /* Returns the text of a file, for free(), or NULL. It has no effect on the run. */
 char *server_inspect_text(const struct server_node *node, const char *path);
+
+/* login.c */
+bool server_members_find_login(const struct server *server, char error[SERVER_ERROR_MAX]);
+/* A field of x-faultline.client, which any one member may give for all. NULL if none does. */
+const char *server_credential(const struct server *server, const char *field);
 
 /* date.c */
 void server_members_choose_date(const struct server_project *project, struct sim_cluster_options *options);

@@ -219,6 +219,64 @@ static void boot(struct server_survey *survey)
     }
 }
 
+/* Pretends that the pod has executed the server without arguments, if its image has that program. */
+static void assume_server(const struct candidate *candidate, const char *program)
+{
+    const struct server_service *service = candidate->found.service;
+    const char *folders = "";
+    for (uint32_t i = 0; i < service->environment.count; i++) {
+        if (strncmp(service->environment.items[i], "PATH=", strlen("PATH=")) == 0) {
+            folders = service->environment.items[i] + strlen("PATH=");
+        }
+    }
+
+    for (; *folders != '\0' && candidate->server_pid == 0; folders += strspn(folders, ":")) {
+        char path[sizeof candidate->found.program];
+        char host_path[SERVER_PATH_MAX];
+        (void)snprintf(path, sizeof path, "%.*s/%s", (int)strcspn(folders, ":"), folders, program);
+        folders += strcspn(folders, ":");
+        const struct linux_execution execution = {.pid = 1,
+                                                  .spawned_pid = 1,
+                                                  .program = path,
+                                                  .host_path = host_path,
+                                                  .directory = service->directory,
+                                                  .arguments = (const char *const[]){path, NULL},
+                                                  .environment = (const char *const[]){NULL}};
+        if (service_find_file(service, path, host_path)) {
+            server_survey_see(server_node_of(candidate->machine), &execution);
+        }
+    }
+}
+
+/* A manifest whose pods never get their server running is no wrong input, but a finding. A run needs members to report it,
+ * so these are the pods of the first StatefulSet that has tried the server, or else of the first that has its program. */
+static void assume_members(struct server_survey *survey, const char *program)
+{
+    struct candidate *end = survey->candidates + survey->server.project->count;
+    const struct candidate *first = survey->candidates;
+    while (first < end && first->server_pid == 0) {
+        first++;
+    }
+    for (const struct candidate *candidate = survey->candidates; first == end && candidate < end;
+         candidate++) {
+        assume_server(candidate, program);
+        first = candidate->server_pid != 0 ? candidate : end;
+    }
+
+    for (struct candidate *candidate = survey->candidates; first < end && candidate < end; candidate++) {
+        const struct server_service *service = candidate->found.service;
+        if (strcmp(service->spec->set, first->found.service->spec->set) == 0) {
+            candidate->found = first->found;
+            candidate->found.service = service;
+            candidate->found.settings.must_listen = false;
+            candidate->found.settings.stores[0] = candidate->found.settings.stores[1] =
+                (struct server_store){0};
+            memset(candidate->found.settings.hazards, 0, sizeof candidate->found.settings.hazards);
+            candidate->server_pid = 1;
+        }
+    }
+}
+
 static bool collect(const struct server_survey *survey, const char *product, struct server_members *out,
                     char error[SERVER_ERROR_MAX])
 {
@@ -238,11 +296,13 @@ static bool collect(const struct server_survey *survey, const char *product, str
                                 product);
         }
         if (is_awaited_pod(survey, candidate)) {
-            return service_fail(
-                project, service, &service->spec->place, error,
-                "no pod started %s in a trial boot; run the file without --server to see why, or "
-                "declare an application with the annotation x-faultline: \"member: false\"",
-                product);
+            char output[SIM_POD_TEXT_MAX];
+            pod_last_output(candidate->machine, output);
+            return service_fail(project, service, &service->spec->place, error,
+                                "no pod started %s in a trial boot, or has it on its PATH (last output: %s); "
+                                "check --server, or "
+                                "declare an application with the annotation x-faultline: \"member: false\"",
+                                product, output[0] != '\0' ? output : "none");
         }
         if (!runs_server(candidate)) {
             continue;
@@ -286,6 +346,9 @@ bool server_survey(struct server *server, server_recogniser recognise, void *con
         own->preemption.must_repeat = false;
         survey->world = sim_world_new(options, 1);
         boot(survey);
+        if (server->project->services[0].pod && !has_member(survey) && survey->world->halt == SIM_HALT_NONE) {
+            assume_members(survey, server->driver->program);
+        }
         out->count = 0;
         is_good = collect(survey, server->driver->name, out, error);
         sim_world_free(survey->world);

@@ -17,6 +17,7 @@
 #include "sim/world/evidence/used.h"
 #include "sim/world/fault_record.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/pods.h"
 #include "sim/world/recovery/recovery.h"
 #include "sim/world/sites.h"
 
@@ -68,6 +69,9 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
 {
     struct sim_machine *machine = context;
     assert(endpoint < machine->as_client.endpoint_count);
+    if (message->kind == WIRE_HELLO && !sim_client_pass_service(machine, connection)) {
+        return;
+    }
     if (!lives_there(machine, endpoint)) {
         return; /* Nobody answers where it lived before. */
     }
@@ -441,6 +445,7 @@ static uint32_t endpoint_free(const struct sim_machine *machine, uint32_t known,
 void sim_client_endpoints(struct sim_world *world, sim_machine_number client, uint64_t members)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
+    (void)sim_client_leave_service(world, client);
     uint32_t known = machine->as_client.endpoint_count; /* To the client, so far. */
     bool is_used[SIM_MEMBERS_MAX] = {false};
     for (uint32_t number = 1; number <= world->member_count; number++) {
@@ -501,6 +506,9 @@ uint64_t sim_client_call_at(struct sim_world *world, sim_machine_number client, 
                             const struct wire_request *request, sim_call_done done, void *context)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
+    if (sim_client_leave_service(world, client)) { /* A Service cannot be asked for one member. */
+        sim_client_endpoints(world, client, sim_members_open(world));
+    }
     uint32_t endpoint = endpoint_of(machine, member);
     if (endpoint == machine->as_client.endpoint_count ||
         client_endpoint_is_free(machine->as_client.client, endpoint)) {

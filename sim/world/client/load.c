@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/world/inside.h"
 #include "sim/world/client/session.h"
+#include "sim/world/pods.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -375,7 +376,7 @@ static void clients_make(struct sim_load *load)
             client.endpoint_count = 1;
             client.endpoints[0] = pinned;
         }
-        load->clients[i] = sim_client_new(world, &client);
+        load->clients[i] = sim_application_client_new(world, &client);
     }
 }
 
