@@ -118,6 +118,7 @@ set(sources
     process/backtrace.c
     process/busy.c
     process/clock.c
+    process/computation.c
     process/copy.c
     process/credentials.c
     process/environment.c

@@ -164,6 +164,8 @@ struct linux_host {
     void (*executed)(void *context, const struct linux_execution *execution); /* May inspect files. */
     /* A power loss took back unsynced bytes of a container's volume or own files. May be NULL. */
     void (*lost)(void *context, const char *path, uint64_t offset, uint64_t size_bytes);
+    /* The address in a Go program's file after that function's stack check, or 0. `name` is static. May be NULL. */
+    uint64_t (*find_go_function)(void *context, const char *host_path, const char *name);
 };
 
 struct linux_options {
@@ -220,6 +222,8 @@ struct linux_behaviour {
     uint64_t memory_bytes;  /* Of the machine, and the most that a process may use; 0 means 4 GiB. */
     bool has_ordered_names; /* See sim_disk_set_ordered. */
     bool has_strict_names;  /* See sim/disk/strict.h. */
+    /* How long computation takes, relative to the reference processor; 0: no time. See process/computation.h. */
+    uint64_t work_thousandths;
 };
 void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour);
 /* Switching the hook changes neither the schedule nor the digest. */
@@ -362,6 +366,7 @@ const char *linux_kernel_busy_thread(const struct linux_kernel *kernel);
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);
 
 struct linux_usage {
+    uint64_t busy_ns; /* Simulated processor time. */
     uint64_t call_count;
     uint64_t spin_count;  /* Spin loops that the scheduler interrupted. */
     uint64_t stop_count;  /* Switches to the supervisor. Not deterministic. */

@@ -128,6 +128,7 @@ add_library(faultline_server STATIC
     machine/node.c
     machine/points.c
     machine/processes.c
+    machine/processor.c
     machine/resources.c
     machine/spawn.c
     machine/steps.c

@@ -16,6 +16,7 @@
 #include "sim/server/host/lock_sites.h"
 #include "sim/server/machine/lost_names.h"
 #include "sim/server/machine/native.h"
+#include "sim/server/machine/processor.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
@@ -60,6 +61,7 @@ static void conclude(struct sim_world *world)
     check_deferred_conclude(world->check);
     server_members_note(world);
     server_note_preemption(world);
+    server_processor_conclude(world);
     server_explain_lost_names(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {
@@ -123,6 +125,7 @@ static void close_target(struct sim_target *target)
     server_project_close(server);
     server_functions_free(server);
     server_lock_sites_free(server);
+    server_go_functions_free(server);
     etcd_config_close(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);

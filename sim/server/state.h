@@ -40,6 +40,7 @@ struct server {
     struct server_inputs inputs;
     struct server_functions *functions;   /* NULL until needed. */
     struct server_lock_sites *lock_sites; /* Likewise. */
+    struct server_go_function *go_functions;
     struct sim_preemption preemption;
     uint64_t cpu_ns;
 };
@@ -70,6 +71,15 @@ struct server_backup {
     struct server_backup *next;
     uint32_t checksum;
     uint64_t cluster_id;
+};
+
+/* The latest sample of a machine's use of its processor; see machine/processor.c. */
+struct server_processor {
+    uint64_t time_ns;
+    uint64_t busy_ns;
+    uint64_t host_cpu_ns;
+    bool was_serving;
+    uint64_t saturated_ns; /* In all samples. */
 };
 
 /* A further process that a member needs. */
@@ -119,6 +129,7 @@ struct server_node {
     struct server_dirty_files *dirty; /* NULL until needed. */
     uint64_t held_until_ns;           /* The end of the last hold of a goroutine. */
 
+    struct server_processor processor;
     const struct symbols_lock_sites *lock_sites; /* Those that its kernel watches, or NULL. */
 
     uint64_t command_hash;

@@ -152,3 +152,35 @@ enum symbols_source symbols_read_go(struct symbols_reading *reading)
     }
     return reading->count > 0 ? SYMBOLS_GO : SYMBOLS_NONE;
 }
+
+struct body_search {
+    const char *name;
+    uint64_t address;
+};
+
+static void find_body(const struct go_table *table, void *context)
+{
+    enum { SHORT_BRANCH = 0x76, SHORT_BRANCH_BYTES = 2, LONG_BRANCH_BYTES = 6 };
+    struct body_search *search = context;
+    for (uint64_t slot = 0; search->address == 0 && slot < go_header(table, GO_HEADER_COUNT); slot++) {
+        uint64_t record = go_record_at(table, slot);
+        if (strcmp(go_text_at(table, GO_HEADER_NAMES, go_u32(table, record + GO_FUNC_NAME)), search->name) !=
+            0) {
+            continue;
+        }
+
+        uint64_t branch =
+            find_stack_check(table, table->text + go_u32(table, record), go_function_size(table, slot));
+        if (branch != 0) {
+            bool is_short = go_load(symbols_bytes_at(table->reading, branch, PF_X), 0, 1) == SHORT_BRANCH;
+            search->address = branch + (is_short ? SHORT_BRANCH_BYTES : LONG_BRANCH_BYTES);
+        }
+    }
+}
+
+uint64_t symbols_find_go_body(const char *path, const char *name)
+{
+    struct body_search search = {.name = name};
+    (void)symbols_with_go_table(path, find_body, &search);
+    return search.address;
+}

@@ -40,6 +40,8 @@ struct symbols {
 /* A file that is unreadable, no ELF file or damaged gives fewer functions or none. */
 struct symbols *symbols_read(const char *path);
 void symbols_free(struct symbols *symbols);
+/* The address after a Go function's stack check, which each call passes once; 0 if there is none. */
+uint64_t symbols_find_go_body(const char *path, const char *name);
 
 /* --- search.c --- */
 

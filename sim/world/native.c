@@ -32,4 +32,10 @@ void sim_check_native_options(struct sim_world *world)
     if (options->date[0] != '\0') {
         (void)sim_use_simulation(world, "the option ", "date");
     }
+    if (world->options.disk.bandwidth_bytes != 0) {
+        (void)sim_use_simulation(world, "the option ", "disk.bandwidth");
+    }
+    if (world->options.cpu.speed_thousandths != 0 && world->options.cpu.speed_thousandths != SIM_USUAL_PACE) {
+        (void)sim_use_simulation(world, "the option ", "cpu");
+    }
 }

@@ -28,8 +28,8 @@ app 'scale: 2' "$subnet" && fuzzes 2 'compose.yaml:3: subnet: has too few addres
 app 'networks: {default: {ipv4_address: 172.29.0.2}}' "$subnet" && fuzzes 2 'compose.yaml:2: ipv4_address: lies outside'
 
 echo "ignored keys and unset variables are noted"
-app 'cpus: 1, tty: true, privileged: false, cap_add: [IPC_LOCK], environment: {A: $NO_DATA, B: "${NO_LOG:-}"}'
-fuzzes 0 'ignored, .*: cpus (compose.yaml:2)'
+app 'cpu_shares: 1, tty: true, privileged: false, cap_add: [IPC_LOCK], environment: {A: $NO_DATA, B: "${NO_LOG:-}"}'
+fuzzes 0 'ignored, .*: cpu_shares (compose.yaml:2)'
 has 'not set.*: NO_DATA (compose.yaml:2)'
 ! grep 'note.*\(privileged\|NO_LOG\)' out || fail "found a note without a cause"
 

@@ -29,14 +29,14 @@ static const struct rule {
      "extra_hosts group_add healthcheck hostname image init label_file labels links mem_limit network_mode "
      "networks "
      "post_start profiles read_only restart scale secrets stop_grace_period stop_signal tmpfs ulimits user "
-     "volumes working_dir ipc pid runtime",
+     "volumes working_dir ipc pid runtime cpus",
      NULL},
     {"service", IGNORED,
      "attach build cgroup cgroup_parent credential_spec develop expose isolation logging platform ports "
      "pull_policy pull_refresh_after storage_opt userns_mode uts",
      HOST},
     {"service", IGNORED,
-     "blkio_config cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus "
+     "blkio_config cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares "
      "cpuset "
      "mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pids_limit shm_size",
      RESOURCES},
@@ -62,8 +62,8 @@ static const struct rule {
     {"deploy", READ, "replicas resources restart_policy", NULL},
     {"deploy", IGNORED, "endpoint_mode labels mode placement rollback_config update_config", HOST},
     {"resources", READ, "limits reservations", NULL},
-    {"limits", READ, "memory", NULL},
-    {"limits", IGNORED, "cpus pids", RESOURCES},
+    {"limits", READ, "cpus memory", NULL},
+    {"limits", IGNORED, "pids", RESOURCES},
     {"reservations", IGNORED, "cpus generic_resources memory", RESOURCES},
     {"reservations", REFUSED, "devices", "the simulation has no such devices"},
     {"restart_policy", READ, "condition max_attempts", NULL},

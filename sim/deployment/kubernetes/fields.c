@@ -100,8 +100,8 @@ static const struct row {
     {"port", "hostPort hostIP", NETWORK},
     {"resources", "limits:limits", NULL},
     {"resources", "requests:{quantity} claims", NODES},
-    {"limits", "memory:quantity", NULL},
-    {"limits", "cpu:quantity ephemeral-storage:quantity hugepages-2Mi hugepages-1Gi", NODES},
+    {"limits", "cpu:quantity memory:quantity", NULL},
+    {"limits", "ephemeral-storage:quantity hugepages-2Mi hugepages-1Gi", NODES},
 
     {"variable", "name value valueFrom:source", NULL},
     {"source",

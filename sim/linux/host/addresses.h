@@ -22,4 +22,8 @@
 #define LINUX_TRAMPOLINE_MIDDLE UINT64_C(0x555550000000)
 #define LINUX_TRAMPOLINE_HIGH (LINUX_MAPPINGS_END + (UINT64_C(16) << 20))
 
+/* Likewise for the meters of process/computation.c, in a program that has any. */
+#define LINUX_METERS_LOW (LINUX_TRAMPOLINE_LOW + 2 * PAGE_SIZE)
+#define LINUX_METERS_MIDDLE (LINUX_TRAMPOLINE_MIDDLE + 2 * PAGE_SIZE)
+
 #endif

@@ -6,6 +6,7 @@
  * than an error. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
+#include "sim/linux/process/computation.h"
 
 #include <sys/uio.h>
 
@@ -117,6 +118,9 @@ static int64_t transfer(struct linux_thread *thread, bool writes, struct spans s
         io->size = linux_min(total - *done, file->type->poll ? LINUX_STREAM_BYTES : FILE_CHUNK_BYTES);
         result = transfer_chunk(thread, writes, spans, io);
         *done += result > 0 ? (uint64_t)result : 0;
+        if (result > 0) {
+            linux_computation_note_bytes(thread, (uint64_t)result);
+        }
         io->offset += io->size;
         goes_on = result > 0 && *done < total && !(io->accepts_rights && io->rights) &&
                   (wants_all || result == FILE_CHUNK_BYTES);

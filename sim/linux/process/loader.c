@@ -5,6 +5,7 @@
 
 #include "sim/linux/host/processor.h"
 #include "sim/linux/kernel.h"
+#include "sim/linux/process/computation.h"
 
 #include <sys/mman.h>
 
@@ -291,6 +292,7 @@ bool linux_executable_load(struct linux_kernel *kernel, struct linux_executable 
         (first != program && !map_object(memory, first, 0, error))) {
         return false;
     }
+    linux_computation_meter(kernel, memory, program->node.host_path, program->bias);
     linux_functions_arm(kernel, memory->tracee, program->node.host_path, program->bias);
     memory->layout.heap_start = program->bias + program->elf.end;
     memory->layout.heap_end = memory->layout.heap_start;

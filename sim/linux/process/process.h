@@ -290,6 +290,7 @@ struct linux_scheduler {
     uint64_t slice_calls;   /* Left to the current thread. */
     uint64_t busy_until_ns; /* True time. */
     uint64_t burst_start_ns;
+    uint64_t owed_ns; /* The machine stays busy for so long after this burst. */
     struct linux_pacing pacing;
     uint64_t busy_calls; /* Since all threads last waited. */
     uint64_t call_cost_ns;

@@ -1,7 +1,7 @@
 /* The seeded scheduler. One thread of a machine runs at a time, and its time is divided at three levels:
  *
  * - A stretch is the program's own code up to the next system call or fault. It costs one call's time, plus its
- *   clock reads.
+ *   clock reads and whatever computation.c charges.
  * - A slice is a random number of stretches of one thread. It ends early if the thread blocks. Timers fire and
  *   waits time out only between slices.
  * - A burst is what runs at one instant of true time, until BURST_NS is used up or all threads wait. The machine's
@@ -19,9 +19,11 @@
 #include "sim/linux/kernel.h"
 
 #include "sim/linux/inspect/stretch.h"
+#include "sim/linux/process/computation.h"
 
 enum {
     BURST_NS = 50000,
+    WORKING_BURST_NS = 200000, /* If computation takes time, this holds about as many calls. */
     SLICE_CALLS_MAX = 20,
     /* After each so many calls without a wait, calls cost twice as much, up to a limit. Otherwise a
      * second of busy polling would take a million calls. */
@@ -65,6 +67,7 @@ int64_t linux_block(struct linux_thread *thread, enum linux_state state, int64_t
     }
     thread->state = state;
     thread->has_blocked = true;
+    linux_computation_note_wait(thread);
     return LINUX_BLOCKED;
 }
 
@@ -146,6 +149,11 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
 
 /* --- running --- */
 
+static uint64_t burst_ns(const struct linux_kernel *kernel)
+{
+    return linux_computation_is_on(kernel) ? WORKING_BURST_NS : BURST_NS;
+}
+
 /* Runs the program's own code. Returns true if the thread has reached a system call. */
 static bool execute(struct linux_thread *thread)
 {
@@ -160,9 +168,10 @@ static bool execute(struct linux_thread *thread)
     }
     page->clock_ns = kernel->clock_ns;
     page->wall_offset_ns = kernel->wall_offset_ns;
-    page->burst_end_ns = scheduler->burst_start_ns + BURST_NS;
-    page->clock_limit_ns = page->burst_end_ns + BURST_NS;
+    page->burst_end_ns = scheduler->burst_start_ns + burst_ns(kernel);
+    page->clock_limit_ns = page->burst_end_ns + burst_ns(kernel);
     page->call_cost_ns = scheduler->call_cost_ns + scheduler->busy_cost_ns;
+    linux_computation_prepare(kernel);
     /* The thread may run ahead only past calls after which it would continue anyway. */
     page->hooked = kernel->hooked;
     if (kernel->stops_at_calls) {
@@ -196,7 +205,8 @@ static bool execute(struct linux_thread *thread)
         linux_pacing_see_call(thread);
         return !kernel->is_abandoned;
     case LINUX_STOP_FAULT:
-        if (!linux_functions_take_fault(thread, &fault) && !linux_instructions_emulate(thread, &fault)) {
+        if (!linux_computation_take_fault(thread, &fault) && !linux_functions_take_fault(thread, &fault) &&
+            !linux_instructions_emulate(thread, &fault)) {
             linux_signal_fault(thread, &fault);
         }
         break;
@@ -255,7 +265,8 @@ bool linux_scheduler_run(struct linux_kernel *kernel)
     linux_clock_update(kernel);
     scheduler->burst_start_ns = kernel->clock_ns;
     bool is_stopped = false;
-    while (!is_stopped && may_run(kernel) && kernel->clock_ns < scheduler->burst_start_ns + BURST_NS) {
+    while (!is_stopped && may_run(kernel) &&
+           kernel->clock_ns < scheduler->burst_start_ns + burst_ns(kernel)) {
         struct linux_thread *thread = choose(kernel);
         if (!thread) {
             break;
@@ -264,7 +275,9 @@ bool linux_scheduler_run(struct linux_kernel *kernel)
         scheduler->is_interrupted = false;
         linux_network_loop_back(kernel);
     }
-    scheduler->busy_until_ns = burst_now(kernel);
+    scheduler->busy_until_ns = burst_now(kernel) + scheduler->owed_ns;
+    scheduler->owed_ns = 0;
+    kernel->usage.busy_ns += scheduler->busy_until_ns - linux_now(kernel);
     return is_stopped;
 }
 

@@ -62,14 +62,8 @@ void script_warn(lua_State *lua, const char *text)
     script_warn_at(&place, text);
 }
 
-void script_warn_at(const struct script_place *place, const char *text)
+static void add_line(const char *line)
 {
-    if (!shared || line_count() == WARNINGS_MAX || !place->source) {
-        return;
-    }
-    char line[SCRIPT_TEXT_MAX];
-    (void)snprintf(line, sizeof line, "%.700s:%u: warning: %.250s\n", place->source->path,
-                   (unsigned)place->line, text);
     for (size_t i = 0; i < line_count(); i++) {
         if (strcmp(shared->lines[i], line) == 0) {
             return;
@@ -78,5 +72,25 @@ void script_warn_at(const struct script_place *place, const char *text)
     unsigned slot = atomic_fetch_add(&shared->count, 1);
     if (slot < WARNINGS_MAX) {
         memcpy(shared->lines[slot], line, strlen(line) + 1);
+    }
+}
+
+void script_warn_at(const struct script_place *place, const char *text)
+{
+    if (!shared || line_count() == WARNINGS_MAX || !place->source) {
+        return;
+    }
+    char line[SCRIPT_TEXT_MAX];
+    (void)snprintf(line, sizeof line, "%.700s:%u: warning: %.250s\n", place->source->path,
+                   (unsigned)place->line, text);
+    add_line(line);
+}
+
+void script_warn_command(const char *text)
+{
+    if (shared && line_count() < WARNINGS_MAX) {
+        char line[SCRIPT_TEXT_MAX];
+        (void)snprintf(line, sizeof line, "faultline: warning: %.250s\n", text);
+        add_line(line);
     }
 }

@@ -13,5 +13,7 @@ void script_warnings_collect(void);
 /* Warn about the scenario's current line. Has no effect unless warnings are collected. */
 void script_warn(lua_State *lua, const char *text);
 void script_warn_at(const struct script_place *place, const char *text);
+/* Warn about no place in particular. */
+void script_warn_command(const char *text);
 
 #endif

@@ -6,6 +6,7 @@
 #include "sim/check/finding/cause.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
+#include "sim/server/machine/processor.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/processes.h"
 
@@ -37,7 +38,8 @@ void server_node_behave(const struct server_node *node)
                                                   .buffer_bytes = (uint32_t)options->socket_buffer_bytes,
                                                   .memory_bytes = options->memory_bytes,
                                                   .has_ordered_names = options->has_ordered_names,
-                                                  .has_strict_names = options->has_strict_names});
+                                                  .has_strict_names = options->has_strict_names,
+                                                  .work_thousandths = server_work_thousandths(node)});
 }
 
 static bool is_listed(const struct server_node *node, const char *request)

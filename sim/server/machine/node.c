@@ -27,6 +27,7 @@
 #include "sim/server/machine/names.h"
 #include "sim/server/machine/native.h"
 #include "sim/server/machine/processes.h"
+#include "sim/server/machine/processor.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
@@ -207,6 +208,7 @@ static void create_kernel(struct server_node *node)
                               .random = drew,
                               .abandon = abandon,
                               .lost = lost,
+                              .find_go_function = server_find_go_function,
                               .resolve = server_resolve,
                               .route = server_route};
     server_spawn_bind(&host);
@@ -343,6 +345,9 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         linux_kernel_clock_changed(node->kernel);
         break;
     case SIM_CHANGE_SPEED:
+        if (!server_native_run(node->world)) {
+            server_node_behave(node);
+        }
         linux_kernel_set_call_cost(node->kernel,
                                    (uint64_t)CALL_COST_NS * machine->slow_thousandths / SIM_USUAL_PACE);
         break;
@@ -428,6 +433,7 @@ void server_wake(struct sim_machine *machine)
     (void)linux_kernel_run(enter(machine)->kernel);
     server_node_plant_exit(node);
     leave(node);
+    server_processor_sample(node);
     /* Regular digests locate a divergence in time. */
     if (node->pid != 0 && now_ns - node->digest_ns >= SERVER_SECOND) {
         server_node_record_digest(node);

@@ -1,0 +1,175 @@
+/* A meter advances the page's clock inside the process, as a clock read does, so it costs no stop. It replaces the
+ * instructions that set up the function's frame by a jump. Go's register ABI leaves r12, r13 and the flags free there, and
+ * has the first argument in rax. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/process/computation.h"
+
+#include "sim/linux/host/addresses.h"
+
+#include <sys/mman.h>
+
+/* On the reference processor, in picoseconds. A call includes the program's own work between two calls. */
+enum { CALL_PS = 5000000, WAIT_PS = 35000000, BYTE_PS = 1000 };
+
+static const struct {
+    const char *name;
+    uint32_t call_ps;
+    uint32_t argument_ps; /* For each unit of its first argument. */
+} metered[] = {
+    /* Allocations stand for the code around them, and for the garbage collector. */
+    {"runtime.mallocgc", 250000, 400},
+    /* bcrypt is made to be slow, and does nothing else that could be counted. */
+    {"golang.org/x/crypto/blowfish.ExpandKey", 27000000, 0},
+};
+
+/* The scheduler makes the calls of a machine that never waits ever more expensive, to get through idle loops. Real work
+ * holds its count here: below that, but high enough for Go's monitor to preempt goroutines. */
+enum { WORKING_CALLS = 1024 };
+
+enum { SCALE_BITS = 20, SLOWDOWN_THOUSANDTHS_MAX = 10000000 };
+enum { METER_BYTES = 128, JUMP_BYTES = 5, JUMP_OPCODE = 0xe9, PROLOGUE_BYTES = 16 };
+
+/* Turns picoseconds on the reference processor into nanoseconds on this one, with SCALE_BITS of fraction. */
+static uint64_t scale_of(const struct linux_kernel *kernel)
+{
+    return (linux_min(kernel->behaviour.work_thousandths, SLOWDOWN_THOUSANDTHS_MAX) << SCALE_BITS) / 1000000;
+}
+
+static uint64_t scaled_ns(const struct linux_kernel *kernel, uint64_t work_ps)
+{
+    return work_ps * scale_of(kernel) >> SCALE_BITS;
+}
+
+void linux_computation_prepare(struct linux_kernel *kernel)
+{
+    kernel->arena.page->work_scale = scale_of(kernel);
+    kernel->arena.page->call_cost_ns += scaled_ns(kernel, CALL_PS);
+}
+
+static void charge(struct linux_thread *thread, uint64_t work_ps)
+{
+    uint64_t cost_ns = scaled_ns(thread->kernel, work_ps);
+    thread->kernel->scheduler.owed_ns += cost_ns;
+    thread->process->cpu_ns += cost_ns;
+}
+
+void linux_computation_note_bytes(struct linux_thread *thread, uint64_t size)
+{
+    struct linux_scheduler *scheduler = &thread->kernel->scheduler;
+    if (linux_computation_is_on(thread->kernel)) {
+        charge(thread, size * BYTE_PS);
+        scheduler->busy_calls = linux_min(scheduler->busy_calls, WORKING_CALLS);
+    }
+}
+
+void linux_computation_note_wait(struct linux_thread *thread)
+{
+    if (linux_computation_is_on(thread->kernel) && !thread->is_retry && !thread->is_go_monitor) {
+        charge(thread, WAIT_PS);
+    }
+}
+
+/* --- meters --- */
+
+/* How many bytes of whole instructions make room for a jump, and can run anywhere. 0 for an unknown prologue. */
+static size_t movable_size(const uint8_t code[PROLOGUE_BYTES])
+{
+    static const struct {
+        const char *start;
+        size_t size;
+    } known[] = {
+        {"\x55", 1},             /* push %rbp */
+        {"\x48\x89\xe5", 3},     /* mov %rsp, %rbp */
+        {"\x48\x83\xec", 4},     /* sub $byte, %rsp */
+        {"\x48\x83\xc4", 4},     /* add $-128, %rsp */
+        {"\x48\x81\xec", 7},     /* sub $long, %rsp */
+        {"\x48\x89\x6c\x24", 5}, /* mov %rbp, byte(%rsp) */
+    };
+    size_t size = 0;
+    for (size_t i = 0; i < sizeof known / sizeof known[0] && size < JUMP_BYTES; i++) {
+        if (memcmp(code + size, known[i].start, strlen(known[i].start)) == 0) {
+            size += known[i].size;
+        }
+    }
+    return size >= JUMP_BYTES ? size : 0;
+}
+
+static void write_jump(uint8_t *code, uint64_t from, uint64_t to)
+{
+    code[0] = JUMP_OPCODE;
+    base_store_u32(code + 1, (uint32_t)(to - from - JUMP_BYTES));
+}
+
+/* Returns the end of the code. */
+static uint8_t *write_meter(uint8_t *at, size_t slot, uint64_t site)
+{
+    static_assert(offsetof(struct linux_page, clock_ns) == 0, "see the operands below");
+    static_assert(offsetof(struct linux_page, clock_limit_ns) == 16, "see the operands below");
+    static_assert(offsetof(struct linux_page, work_scale) == 24, "see the operands below");
+    const uint64_t page = LINUX_PAGE_ADDRESS;
+    at = mempcpy(mempcpy(at, "\x49\xbc", 2), &page, 8);     /* movabs $page, %r12 */
+    at = mempcpy(at, "\x4d\x8b\x2c\x24", 4);                /* mov (%r12), %r13 */
+    at = mempcpy(at, "\x4d\x3b\x6c\x24\x10", 5);            /* cmp 16(%r12), %r13 */
+    at = mempcpy(mempcpy(at, "\x72\x09\xcc", 3), &site, 8); /* jb 1f; int3; .quad site; 1: */
+
+    at = mempcpy(mempcpy(at, "\x4c\x69\xe8", 3), &metered[slot].argument_ps, 4); /* imul $ps, %rax, %r13 */
+    at = mempcpy(mempcpy(at, "\x49\x81\xc5", 3), &metered[slot].call_ps, 4);     /* add $ps, %r13 */
+    at = mempcpy(at, "\x4d\x0f\xaf\x6c\x24\x18", 6);                             /* imul 24(%r12), %r13 */
+    at = mempcpy(mempcpy(at, "\x49\xc1\xed", 3), &(uint8_t){SCALE_BITS}, 1);     /* shr $bits, %r13 */
+    return mempcpy(at, "\x4d\x01\x2c\x24", 4);                                   /* add %r13, (%r12) */
+}
+
+static void install_meter(struct linux_tracee *tracee, size_t slot, uint64_t site, uint64_t address)
+{
+    uint8_t prologue[PROLOGUE_BYTES] = {0};
+    (void)linux_tracee_read(tracee, site, prologue, sizeof prologue);
+    size_t size = movable_size(prologue);
+    if (size == 0 || site - address > INT32_MAX) {
+        return;
+    }
+
+    uint8_t code[METER_BYTES] = {0};
+    uint8_t *end = mempcpy(write_meter(code, slot, site), prologue, size);
+    assert(end + JUMP_BYTES <= code + sizeof code);
+    write_jump(end, address + (uint64_t)(end - code), site + size);
+    write_jump(prologue, site, address);
+    if (linux_tracee_poke(tracee, address, code, sizeof code)) {
+        (void)linux_tracee_poke(tracee, site, prologue, sizeof prologue);
+    }
+}
+
+void linux_computation_meter(struct linux_kernel *kernel, struct linux_memory *memory, const char *host_path,
+                             uint64_t bias)
+{
+    if (!linux_computation_is_on(kernel) || !kernel->host.find_go_function) {
+        return;
+    }
+
+    uint64_t area = bias == 0 ? LINUX_METERS_LOW : LINUX_METERS_MIDDLE;
+    const uint64_t arguments[6] = {area, PAGE_SIZE, PROT_READ | PROT_EXEC,
+                                   MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE};
+    bool is_mapped = false;
+    for (size_t slot = 0; slot < sizeof metered / sizeof metered[0]; slot++) {
+        uint64_t site = kernel->host.find_go_function(kernel->host.context, host_path, metered[slot].name);
+        is_mapped = is_mapped || (site != 0 && linux_memory_map(memory, arguments) == (int64_t)area);
+        if (site != 0 && is_mapped) {
+            install_meter(memory->tracee, slot, bias + site, area + slot * METER_BYTES);
+        }
+    }
+}
+
+bool linux_computation_take_fault(struct linux_thread *thread, const siginfo_t *fault)
+{
+    struct user_regs_struct *registers = &thread->context.registers;
+    uint64_t area = registers->rip & PAGE_MASK;
+    bool is_in_meter = area == LINUX_METERS_LOW || area == LINUX_METERS_MIDDLE;
+    if (!linux_computation_is_on(thread->kernel) || fault->si_signo != SIGTRAP || !is_in_meter) {
+        return false;
+    }
+
+    /* The thread goes back to the function, so that a signal handler finds it in code that Go knows. */
+    (void)linux_tracee_read(linux_tracee_of(thread), registers->rip, &registers->rip, sizeof registers->rip);
+    thread->kernel->scheduler.slice_calls = 0;
+    thread->kernel->scheduler.busy_calls = WORKING_CALLS;
+    return true;
+}
