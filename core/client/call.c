@@ -4,7 +4,7 @@
 
 #include <assert.h>
 
-enum { BACKOFF_JITTER_PERCENT = 10 };
+enum { BACKOFF_JITTER_PERCENT = 10, QUICK_ATTEMPTS = 3, DOUBLINGS_MAX = 10 };
 
 static void check(const struct client_call *call)
 {
@@ -120,6 +120,10 @@ static void retry(struct client *client, struct client_call *call)
     }
     become(client, call, CLIENT_CALL_RESTING, 0);
     uint64_t delay = client_jittered(client, client->config.backoff_ns, BACKOFF_JITTER_PERCENT);
+    if (client->backs_off && call->attempts > QUICK_ATTEMPTS) {
+        uint32_t doublings = call->attempts - QUICK_ATTEMPTS;
+        delay <<= doublings < DOUBLINGS_MAX ? doublings : DOUBLINGS_MAX;
+    }
     call->retry_ns = client_after(client->now_ns, delay);
     uint64_t due_ns = call->retry_ns < call->deadline_ns ? call->retry_ns : call->deadline_ns;
     client_timer_set(client, &call->item, due_ns);

@@ -221,6 +221,11 @@ void client_disable_retries(struct client *client)
     client->config.retry_disabled = true;
 }
 
+void client_back_off_retries(struct client *client)
+{
+    client->backs_off = true;
+}
+
 uint64_t client_lease_deadline(const struct client *client, int64_t lease)
 {
     const struct client_keeper *keeper = client_index_get(&client->keepers, (uint64_t)lease);

@@ -9,5 +9,7 @@ struct client;
 void client_poll_leases(struct client *client);
 /* Every error reaches the caller. */
 void client_disable_retries(struct client *client);
+/* After the first few retries of a call, each waits twice as long as the last. */
+void client_back_off_retries(struct client *client);
 
 #endif

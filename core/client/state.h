@@ -208,6 +208,7 @@ struct client {
     uint64_t lease_request_min; /* Answers to requests before this one are another stream's. */
     uint32_t lease_endpoint;
     uint64_t lease_stream_ns; /* When that stream was opened. */
+    bool backs_off; /* See modes.h. */
     bool polls_leases;        /* See modes.h. */
     struct client_index watchers;
     uint32_t waiting_watchers;

@@ -72,6 +72,7 @@ faultline_sources(sim
         verdict.c
         workers/copies.c
         workers/cpu_count.c
+        workers/memory_fit.c
         workers/load_watchdog.c
         workers/pool.c
         workers/sharing.c

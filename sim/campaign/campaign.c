@@ -15,6 +15,7 @@
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/workers/load_watchdog.h"
+#include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/stop.h"
@@ -195,7 +196,7 @@ static void close_tally(struct campaign *campaign)
         struct campaign_look look = {.params = options->plan.params,
                                      .param_count = options->plan.param_count,
                                      .seed = options->plan.has_seeds ? options->plan.seed_first : 1,
-                                     .jobs = options->jobs,
+                                     .jobs = tally->scenario->memory_bytes > 0 ? 1 : options->jobs,
                                      .seed_ns = seed_ns(options)};
         campaign_look_again(&look, tally);
     }
@@ -423,7 +424,8 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     if (!campaign_plan_init(&campaign->plan, &options->plan, error)) {
         return false;
     }
-    if (!exhaust_expand(&campaign->plan, options, seed_ns(options), error) ||
+    if (!campaign_memory_suffices(&campaign->plan, error) ||
+        !exhaust_expand(&campaign->plan, options, seed_ns(options), error) ||
         (options->planned && !options->planned(options->context, &campaign->plan, error))) {
         campaign_plan_release(&campaign->plan);
         return false;
@@ -440,8 +442,9 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     campaign->began_ns = now(options);
     uint64_t tasks = campaign->plan.task_count - options->known_count;
     bool is_small = tasks < options->jobs;
+    uint32_t workers = is_small ? (uint32_t)tasks : options->jobs;
     struct campaign_pool pool = {.context = campaign,
-                                 .workers = is_small ? (uint32_t)tasks : options->jobs,
+                                 .workers = campaign_workers_that_fit(&campaign->plan, workers),
                                  .tasks = tasks,
                                  .work = run_task,
                                  .watch = {.run_ns = seed_ns(options), .interrupt = script_interrupt},

@@ -11,6 +11,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/bench_compare.h"
+#include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/usage.h"
@@ -314,17 +315,23 @@ static bool run_startup(const struct printer *printer)
     return true;
 }
 
-static bool run_server(const struct printer *printer)
+static struct sim_target *open_etcd(const struct printer *printer)
 {
     const struct server_options options = {
         .name = "etcd", .binaries = &printer->server_binary, .binary_count = printer->server_binary != NULL};
     char error[SERVER_ERROR_MAX];
-    struct bench_server_result result;
     struct sim_target *target = server_open(&options, error);
     if (!target) {
         fprintf(stderr, "faultline bench: server: %s\n", error);
         exit(CMD_WRONG);
     }
+    return target;
+}
+
+static bool run_server(const struct printer *printer)
+{
+    struct bench_server_result result;
+    struct sim_target *target = open_etcd(printer);
     bool is_measured = cmd_bench_server(target, &result);
     sim_target_close(target);
     if (is_measured) {
@@ -334,6 +341,46 @@ static bool run_server(const struct printer *printer)
         print_figure(printer, "server.memory", result.memory_mebibytes, "MiB", 3, true);
     }
     return is_measured;
+}
+
+static bool run_scale(const struct printer *printer, const char *name, enum bench_scale kind, uint32_t amount)
+{
+    struct bench_scale_result result;
+    struct sim_target *target = open_etcd(printer);
+    bool is_measured = cmd_bench_scale(target, kind, amount, &result);
+    sim_target_close(target);
+    if (is_measured) {
+        char figure[64];
+        (void)snprintf(figure, sizeof figure, "%s.cpu", name);
+        print_figure(printer, figure, result.cpu_s, "s", 3, true);
+        (void)snprintf(figure, sizeof figure, "%s.memory", name);
+        print_figure(printer, figure, result.peak_mebibytes, "MiB", 3, true);
+    }
+    return is_measured;
+}
+
+static bool run_server_rate(const struct printer *printer)
+{
+    return run_scale(printer, "server-rate.500", BENCH_WRITE_RATE, 500) &&
+           run_scale(printer, "server-rate.5000", BENCH_WRITE_RATE, 5000);
+}
+
+static bool run_server_clients(const struct printer *printer)
+{
+    return run_scale(printer, "server-clients.1000", BENCH_CLIENTS, 1000) &&
+           run_scale(printer, "server-clients.4000", BENCH_CLIENTS, 4000);
+}
+
+static bool run_server_100mb(const struct printer *printer)
+{
+    return run_scale(printer, "server-100mb.data", BENCH_PREPARED_MB, 100) &&
+           run_scale(printer, "server-100mb.written", BENCH_WRITTEN_MB, 100);
+}
+
+static bool run_server_1gb(const struct printer *printer)
+{
+    return run_scale(printer, "server-1gb.data", BENCH_PREPARED_MB, 1000) &&
+           run_scale(printer, "server-1gb.written", BENCH_WRITTEN_MB, 1000);
 }
 
 static const struct bench benches[] = {
@@ -358,6 +405,10 @@ static const struct bench benches[] = {
     {"recovery", "recover a log of 100,000 entries of 64 B after a crash", run_recovery},
     {"startup", "program start-up and exit", run_startup},
     {"server", "3 real etcd members, idle and at 50 writes/s; runs only when named", run_server},
+    {"server-rate", "likewise for 10 s at 500 and at 5,000 writes/s", run_server_rate},
+    {"server-clients", "likewise with 1,000 and with 4,000 clients", run_server_clients},
+    {"server-100mb", "likewise with 100 MB, as `data` and written by a client", run_server_100mb},
+    {"server-1gb", "likewise with 1 GB; needs 10 GiB of memory", run_server_1gb},
 };
 enum { BENCHES = sizeof benches / sizeof benches[0] };
 
@@ -420,7 +471,8 @@ static int run_named(const struct campaign_arguments *arguments, const struct pr
         status = own == CMD_HELD ? status : own;
     }
     for (int i = 0; arguments->word_count == 0 && i < BENCHES; i++) {
-        int own = benches[i].run == run_server ? CMD_HELD : run_apart(&benches[i], printer);
+        bool needs_etcd = strncmp(benches[i].name, "server", strlen("server")) == 0;
+        int own = needs_etcd ? CMD_HELD : run_apart(&benches[i], printer);
         status = own == CMD_HELD ? status : own;
     }
     return status;

@@ -11,6 +11,7 @@
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/cpu_count.h"
+#include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/watchdog.h"
@@ -279,6 +280,7 @@ static int explain_plan(struct command *command)
         return CMD_WRONG;
     }
     cmd_plan_doubt(&plan);
+    command->options.jobs = campaign_workers_that_fit(&plan, command->options.jobs);
     if (plan.unit_count == 1) {
         command->options.unit = plan.units;
         command->options.stop_ns =

@@ -22,6 +22,7 @@
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
+#include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/workloads/operations.h"
 #include "sim/cmd/branch.h"
@@ -738,6 +739,11 @@ static int replay_all(struct replay *replay)
     char error[SCRIPT_TEXT_MAX];
     if (!campaign_plan_init(&plan, &replay->plan.options, error)) {
         fprintf(stderr, "faultline replay: %s\n", error);
+        return CMD_WRONG;
+    }
+    if (!campaign_memory_suffices(&plan, error)) {
+        fprintf(stderr, "faultline replay: %s\n", error);
+        campaign_plan_release(&plan);
         return CMD_WRONG;
     }
     cmd_plan_doubt(&plan);

@@ -9,6 +9,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
+#include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
@@ -275,6 +276,7 @@ static int shrink(struct shrinking *shrinking)
         fprintf(stderr, "faultline shrink: %s\n", error);
         return CMD_WRONG;
     }
+    shrinking->jobs = campaign_workers_that_fit(&plan, shrinking->jobs);
     int status = CMD_WRONG;
     if (plan.unit_count != 1) {
         fprintf(stderr, "faultline shrink: found %zu scenarios, expected one; select it with --scenario\n",

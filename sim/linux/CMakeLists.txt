@@ -103,7 +103,8 @@ set(sources
     net/rights.c
     net/socket.c
     net/tcp.c
-        net/tcp_input.c
+        net/tcp_deadlines.c
+    net/tcp_input.c
     net/tcp_output.c
         net/tcp_sender.c
     net/udp.c

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #define MIB (UINT64_C(1) << 20)
+#define EMPTY_MEMBER_BYTES (64 * MIB)
 #define ETCD_BYTES_MAX (3584 * MIB) /* The simulated kernel has no files of 4 GiB. */
 
 extern const unsigned char script_data_text[];
@@ -83,6 +84,18 @@ void script_data_read(lua_State *lua, const struct script_path *path, struct sim
                           " MiB on etcd, whose files are held in memory; the built-in core has no such limit",
                           data->size_bytes / MIB, ETCD_BYTES_MAX / MIB);
     }
+}
+
+/* A prepared member has its database, and in its heap an index and garbage. Written data is also in its log, on disk and in
+ * memory. One more member allows for a replacement, or for a copy of the file. */
+uint64_t script_data_memory_bytes(const struct sim_target *target, const struct sim_options *options)
+{
+    uint64_t size_bytes = options->data.size_bytes;
+    if (size_bytes == 0 || method_of(target) == MODELLED) {
+        return 0;
+    }
+    uint64_t member_bytes = method_of(target) == INSTALLED ? size_bytes + size_bytes / 2 : 3 * size_bytes;
+    return (options->cluster.members + options->cluster.learners + 1) * (EMPTY_MEMBER_BYTES + member_bytes);
 }
 
 static int is_filled(lua_State *lua)

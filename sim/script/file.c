@@ -4,6 +4,7 @@
 
 #include "core/base/hash.h"
 #include "sim/script/api.h"
+#include "sim/script/data.h"
 #include "sim/script/description/description.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
@@ -210,6 +211,8 @@ static void add_scenario(lua_State *lua, struct script_file *file, struct script
     for (uint32_t point = 0; point < scenario->point_count && point < 64; point++) {
         push_point(lua, scenario, point);
         script_options_read(lua, 2, lua_gettop(lua), &path, options);
+        uint64_t memory_bytes = script_data_memory_bytes(script_target(lua), options);
+        scenario->memory_bytes = memory_bytes > scenario->memory_bytes ? memory_bytes : scenario->memory_bytes;
         lua_pop(lua, 1);
     }
     if (file->count == file->capacity) {

@@ -119,6 +119,7 @@ struct script_scenario {
     const char *failure_mode; /* The one of the five that it measures, such as "leader"; or NULL. */
     bool is_strict;           /* By its own option; see also sim_target.is_strict. */
     uint32_t intents;         /* A bit for each enum sim_intent. */
+    uint64_t memory_bytes;    /* An estimate of what a run needs of the host for its `data`; 0 if that is little. */
 };
 
 /* The seed that determines a run until c:end_boot(). */

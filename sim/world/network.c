@@ -469,6 +469,8 @@ static void each_link(struct sim_world *world, void (*visit)(struct sim_world *w
         for (const struct sim_machine *b = NULL; (b = sim_machine_next(world, b));) {
             if (sim_has_link(world, a->number, b->number)) {
                 visit(world, a->number, b->number);
+            } else if (a != b) {
+                b = world->machines[world->machine_count]; /* Both are clients, so skip all others too. */
             }
         }
     }

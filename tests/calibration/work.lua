@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The CPU time of etcd's operations, by its own /proc/PID/stat. Compare a simulated campaign with one under --native.
+-- The CPU time of etcd's operations, by its own metrics. Compare a simulated campaign with one under --native.
 -- The weights in sim/linux/process/computation.c were chosen on the operations tagged "fitted" only.
 
 local function cpu_time(c)

@@ -33,6 +33,12 @@ fuzzes 0 'ignored, .*: cpu_shares (compose.yaml:2)'
 has 'not set.*: NO_DATA (compose.yaml:2)'
 ! grep 'note.*\(privileged\|NO_LOG\)' out || fail "found a note without a cause"
 
+echo "a CPU limit slows its service"
+for limit in 'cpus: 0.001' 'deploy: {resources: {limits: {cpus: "0.001"}}}'; do
+    app "$limit, command: [sh, -c, 'while :; do : </dev/null; done']"
+    fuzzes 0 'a processor was saturated'
+done
+
 echo "all refusals are named"
 app 'restart: never, volumes: [../a:/a, ../b:/b]' "$(seq -f '  s%g: {image: x, devices: [a], network_mode: host}' 20)"
 fuzzes 2 'compose.yaml:22: s20: the key "devices"'

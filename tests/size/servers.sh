@@ -16,6 +16,17 @@ test_case "a driver's data is written first"
 "$2" -o echo "$root/tests/server/drivers/echo.c"
 ends 0 run "$here/written.lua" --seeds 1 --server memory_driver.lua
 
+test_case "runs must fit in memory"
+export FAULTLINE_MEMORY_MIB=100
+on_etcd 2 'pages.lua:2: data: .* needs about [0-9]* MiB of memory, but this host allows 100 MiB' run "$here/pages.lua"
+on_etcd 2 'this host allows 100 MiB' replay "$here/pages.lua" --seed 1
+FAULTLINE_MEMORY_MIB=400
+gives 0 'starting 1 of 2 workers' run "$here/written.lua" --seeds 2 --jobs 2 --server memory_driver.lua
+unset FAULTLINE_MEMORY_MIB
+
+test_case "computation takes time, which cpu and m:slow scale"
+on_etcd 0 '4 held' run "$here/computation.lua" --seeds 1 --jobs 1 --verify
+
 test_case "a cluster continues from a snapshot"
 on_etcd 0 held replay "$here/save.lua" --seed 1 --disks disks
 cp "$(find disks -name snapshot.db)" original.db

@@ -29,7 +29,7 @@ static long long read_field(const char *folder, const char *name, int field)
     return value;
 }
 
-static uint32_t quota_of(const char *folder)
+static uint64_t quota_of(const char *folder)
 {
     long long quota = read_field(folder, "cpu.max", 0);
     long long period = read_field(folder, "cpu.max", 1);
@@ -43,9 +43,18 @@ static uint32_t quota_of(const char *folder)
     return (uint32_t)((quota - 1) / period + 1);
 }
 
-uint32_t campaign_cpu_quota(const char *membership, const char *mount)
+static uint64_t memory_of(const char *folder)
 {
-    uint32_t least = UINT32_MAX;
+    long long limit = read_field(folder, "memory.max", 0);
+    if (limit <= 0) { /* cgroup v1 */
+        limit = read_field(folder, "memory.limit_in_bytes", 0);
+    }
+    return limit > 0 ? (uint64_t)limit : UINT64_MAX;
+}
+
+static uint64_t least_limit(const char *membership, const char *mount,
+                            uint64_t (*limit_of)(const char *folder), uint64_t least)
+{
     char line[LINE_BYTES];
     FILE *file = fopen(membership, "r");
     if (!file) {
@@ -61,12 +70,22 @@ uint32_t campaign_cpu_quota(const char *membership, const char *mount)
             char folder[3 * LINE_BYTES];
             *end = '\0';
             (void)snprintf(folder, sizeof folder, "%s/%s%s", mount, controllers, group);
-            uint32_t quota = quota_of(folder);
+            uint64_t quota = limit_of(folder);
             least = quota < least ? quota : least;
         }
     }
     (void)fclose(file);
     return least;
+}
+
+uint32_t campaign_cpu_quota(const char *membership, const char *mount)
+{
+    return (uint32_t)least_limit(membership, mount, quota_of, UINT32_MAX);
+}
+
+uint64_t campaign_memory_quota(const char *membership, const char *mount)
+{
+    return least_limit(membership, mount, memory_of, UINT64_MAX);
 }
 
 uint32_t campaign_cpu_count(void)

@@ -51,18 +51,34 @@ void check_final_next_pages(struct check_clients *clients, const struct check_fi
     }
 }
 
+/* A member that has failed a round must first answer for one key, so that a dead one costs little. */
+static void read_registers(struct check_clients *clients, const struct check_final_reader *reader,
+                           uint32_t member)
+{
+    uint64_t bit = UINT64_C(1) << (member - 1);
+    bool is_first = true;
+    clients->final_paging &= ~bit;
+
+    struct seen_range all = check_seen_all(clients);
+    for (const struct seen_key *key; (key = check_seen_next(&all));) {
+        if (!key->is_written) {
+            continue;
+        }
+        if (!is_first && (reader->failed & bit)) {
+            clients->final_paging |= bit;
+            return;
+        }
+        reader->send(reader->context, 0, member,
+                     &(struct wire_request){.kind = WIRE_KV, .op = {.kind = KV_RANGE, .key = key->name}});
+        is_first = false;
+    }
+}
+
 static void read_member(struct check_clients *clients, const struct check_final_reader *reader,
                         uint32_t member)
 {
-    struct wire_request read = {.kind = WIRE_KV, .op.kind = KV_RANGE};
     if (!clients->has_revisions) { /* Such stores rarely have range reads. */
-        struct seen_range all = check_seen_all(clients);
-        for (const struct seen_key *key; (key = check_seen_next(&all));) {
-            if (key->is_written) {
-                read.op.key = key->name;
-                reader->send(reader->context, 0, member, &read);
-            }
-        }
+        read_registers(clients, reader, member);
         return;
     }
     bool is_learner = clients->final_learners >> (member - 1) & 1;

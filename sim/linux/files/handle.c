@@ -222,10 +222,22 @@ static void handle_close(struct linux_file *file)
     free(handle);
 }
 
+/* A predicted write reaches the file late, which a mapping would show. */
+static bool has_predictable_writes(const struct linux_handle *handle)
+{
+    int flags = handle->file.flags;
+    bool is_plain = (flags & O_ACCMODE) != O_RDONLY && !(flags & (O_APPEND | O_DSYNC | O_DIRECT | O_PATH));
+    return is_plain && handle->inode && handle->inode->window == 0 && !handle->owes_error &&
+           handle->volume->disk == handle->file.kernel->options.disk &&
+           handle->position < LINUX_FILE_BYTES_MAX / 2;
+}
+
 static void handle_describe(struct linux_file *file, struct linux_hint *hint)
 {
+    const struct linux_handle *handle = (struct linux_handle *)file;
     hint->knows_position = true;
-    hint->position = (int64_t)((struct linux_handle *)file)->position;
+    hint->position = (int64_t)handle->position;
+    hint->room_bytes = has_predictable_writes(handle) ? LINUX_PREDICTION_COUNT_MAX * LINUX_RECORD_BYTES : 0;
 }
 
 static const struct linux_file_type handle_type = {S_IFREG,          handle_read,  handle_write,   NULL,

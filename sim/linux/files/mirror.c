@@ -101,6 +101,8 @@ uint64_t linux_mirror_open(struct linux_inode *inode)
             linux_abandon(kernel, "programs have mapped more than a million files");
         }
         inode->window = kernel->files->last_window * LINUX_WINDOW_BYTES;
+        memset(kernel->hints.stale, 0xff,
+               sizeof kernel->hints.stale); /* Its writes are no longer predictable. */
         refresh_own(inode, 0, LINUX_FILE_BYTES_MAX);
         linux_volume_changed(inode->volume);
     }

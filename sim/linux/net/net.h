@@ -154,6 +154,9 @@ struct linux_network {
     struct linux_name_reply *name_replies; /* On their way to this machine. */
     struct base_map streams;               /* TCP connections, by identifier. */
     uint64_t timer_ns;                     /* No TCP timer is due before this true time. */
+    struct linux_stream **by_deadline;     /* The same streams, as a binary heap; see tcp_deadlines.c. */
+    uint32_t by_deadline_count;
+    uint32_t by_deadline_capacity;
     struct sim_random random;
     uint64_t id_count;
     uint32_t port_count;

@@ -34,6 +34,7 @@ void linux_network_release(struct linux_kernel *kernel)
     assert(!kernel->network.name_replies);
     assert(kernel->network.streams.count == 0);
     base_map_release(&kernel->network.streams);
+    free(kernel->network.by_deadline);
     base_buffer_release(&kernel->network.packet);
     linux_queue_release(&kernel->network.loopback);
 }

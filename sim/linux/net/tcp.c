@@ -35,6 +35,7 @@ void linux_tcp_open(struct linux_stream *stream, enum linux_tcp_state state)
     stream->sees_cuts = sim_random_below(&kernel->network.random, 2) == 0;
     base_map_insert(&kernel->network.streams,
                     make_key(stream->key, stream->initiator_id, stream->is_initiator), stream);
+    linux_deadline_add(stream);
     linux_tcp_signal(stream, LINUX_SYN);
     linux_tcp_flush(stream);
 }
@@ -66,6 +67,7 @@ void linux_tcp_end(struct linux_stream *stream, int error)
     if (stream->state != LINUX_TCP_FRESH && stream->state != LINUX_TCP_CLOSED) {
         (void)base_map_remove(&socket->file.kernel->network.streams,
                               (struct base_bytes){stream->key, sizeof stream->key});
+        linux_deadline_remove(stream);
         linux_tcp_tap(stream, LINUX_TAP_CLOSED, (struct base_bytes){0});
     }
     while (stream->early) {

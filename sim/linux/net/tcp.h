@@ -105,6 +105,8 @@ struct linux_stream {
     uint32_t echo_us;
     struct linux_delayed_ack delayed;
 
+    uint64_t due_ns; /* Not later than its next timer. */
+    uint32_t deadline_slot;
     uint64_t wheel_phase_ns; /* Decides how its timers are rounded. */
     uint32_t backoff;
     uint32_t unanswered_count; /* Retransmissions or probes since the peer was last heard. */
@@ -156,5 +158,11 @@ void linux_sender_fire_timers(struct linux_stream *stream, uint64_t now);
 /* The retransmission timer has expired with data in flight. */
 void linux_sender_time_out(struct linux_stream *stream, uint64_t now);
 void linux_sender_release(struct linux_sender *sender);
+
+/* --- tcp_deadlines.c --- */
+
+void linux_deadline_add(struct linux_stream *stream);
+void linux_deadline_set(struct linux_stream *stream, uint64_t due_ns);
+void linux_deadline_remove(struct linux_stream *stream);
 
 #endif

@@ -6,7 +6,7 @@
  * Invariants:
  * - While a SYN, data or a FIN is unacknowledged, the retransmission timer is set. Otherwise keepalive applies, or
  *   the timeout of an orphan, which is a stream without a file.
- * - `network.timer_ns` is not later than any stream's next deadline. It may be earlier, which costs only a scan. */
+ * - `network.timer_ns` and `due_ns` are not later than a stream's next deadline. They may be earlier. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/net/tcp.h"
 
@@ -215,7 +215,11 @@ void linux_tcp_flush(struct linux_stream *stream)
         (!is_established || stream->acknowledged < stream->written + stream->socket.is_write_shut)) {
         linux_tcp_restart_timer(stream, now);
     }
-    kernel->network.timer_ns = linux_min(kernel->network.timer_ns, next_deadline(stream));
+    uint64_t due_ns = next_deadline(stream);
+    kernel->network.timer_ns = linux_min(kernel->network.timer_ns, due_ns);
+    if (due_ns < stream->due_ns) {
+        linux_deadline_set(stream, due_ns);
+    }
 }
 
 /* These two return false if the stream gives up. */
@@ -259,6 +263,44 @@ static bool keep_alive(struct linux_stream *stream, uint64_t now)
     return !is_dead;
 }
 
+static void fire_timers(struct linux_stream *stream, uint64_t now)
+{
+    if (stream->release_ns != 0 && stream->release_ns <= now) {
+        stream->release_ns = 0;
+        linux_tcp_flush(stream);
+    }
+    if (stream->acknowledge_ns != 0 && stream->acknowledge_ns <= now) {
+        stream->delayed.is_interactive = false; /* No reply came (tcp_delack_timer_handler). */
+        linux_tcp_signal(stream, 0);
+    }
+    linux_sender_fire_timers(stream, now);
+    if (expiry(stream) > now ||
+        (stream->retransmit_ns != 0 ? retransmit(stream, now) : keep_alive(stream, now))) {
+        linux_deadline_set(stream, next_deadline(stream));
+    } else {
+        linux_tcp_end(stream, is_unreachable(stream) ? EHOSTUNREACH : ETIMEDOUT);
+    }
+}
+
+/* Brings the top of the heap up to date. */
+static uint64_t earliest_deadline(struct linux_network *network)
+{
+    while (network->by_deadline_count > 0) {
+        struct linux_stream *first = network->by_deadline[0];
+        uint64_t due_ns = next_deadline(first);
+        if (due_ns == first->due_ns) {
+            return due_ns;
+        }
+        linux_deadline_set(first, due_ns);
+    }
+    return LINUX_NEVER;
+}
+
+static int compare_keys(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(uint64_t));
+}
+
 void linux_tcp_fire_timers(struct linux_kernel *kernel)
 {
     struct linux_network *network = &kernel->network;
@@ -267,25 +309,23 @@ void linux_tcp_fire_timers(struct linux_kernel *kernel)
         return;
     }
     network->timer_ns = LINUX_NEVER;
-    struct base_map_cursor cursor = base_map_seek(&network->streams, (struct base_bytes){0});
-    for (struct linux_stream *stream; (stream = base_map_next(&cursor));) {
-        if (stream->release_ns != 0 && stream->release_ns <= now) {
-            stream->release_ns = 0;
-            linux_tcp_flush(stream);
-        }
-        if (stream->acknowledge_ns != 0 && stream->acknowledge_ns <= now) {
-            stream->delayed.is_interactive = false; /* No reply came (tcp_delack_timer_handler). */
-            linux_tcp_signal(stream, 0);
-        }
-        linux_sender_fire_timers(stream, now);
-        if (expiry(stream) > now ||
-            (stream->retransmit_ns != 0 ? retransmit(stream, now) : keep_alive(stream, now))) {
-            network->timer_ns = linux_min(network->timer_ns, next_deadline(stream));
-            continue;
-        }
-        uint8_t key[sizeof stream->key];
-        memcpy(key, stream->key, sizeof key);
-        linux_tcp_end(stream, is_unreachable(stream) ? EHOSTUNREACH : ETIMEDOUT);
-        cursor = base_map_seek(&network->streams, (struct base_bytes){key, sizeof key});
+
+    /* Streams that are due together fire in the order of their keys, whatever the shape of the heap. */
+    struct base_buffer keys = {.allocator = network->packet.allocator};
+    while (network->by_deadline_count > 0 && network->by_deadline[0]->due_ns <= now) {
+        base_put_u64(&keys, base_load_u64(network->by_deadline[0]->key));
+        linux_deadline_set(network->by_deadline[0], LINUX_NEVER);
     }
+    if (keys.size > 0) {
+        qsort(keys.data, keys.size / sizeof(uint64_t), sizeof(uint64_t), compare_keys);
+    }
+    for (size_t at = 0; at < keys.size; at += sizeof(uint64_t)) {
+        struct linux_stream *stream =
+            base_map_get(&network->streams, (struct base_bytes){keys.data + at, sizeof(uint64_t)});
+        if (stream) {
+            fire_timers(stream, now);
+        }
+    }
+    base_buffer_release(&keys);
+    network->timer_ns = linux_min(network->timer_ns, earliest_deadline(network));
 }

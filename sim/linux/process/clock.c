@@ -179,7 +179,12 @@ static int64_t sleep_for(struct linux_thread *thread, uint64_t duration, uint64_
         return error;
     }
     if (!thread->is_retry) {
+        bool naps = linux_go_monitor_naps(thread) && linux_timeout_left(thread) == LINUX_NAP_NS;
         linux_go_monitor_note_sleep(thread, linux_timeout_left(thread));
+        if (naps) {
+            thread->kernel->clock_ns += LINUX_NAP_NS;
+            return 0;
+        }
         /* A thread that polls would make most of an idle machine's calls. Its wake-ups are coalesced with
          * the machine's next activity. */
         bool is_short = linux_timeout_left(thread) < POLLING_NS && !thread->is_go_monitor;

@@ -32,6 +32,21 @@ void linux_go_monitor_note_sleep(struct linux_thread *thread, uint64_t duration_
     thread->process->monitor_sleep_count += thread->is_go_monitor;
 }
 
+/* The monitor takes the processor from a syncing thread at its second look. It keeps running during the sleep
+ * between the two, which the stub can therefore predict. */
+bool linux_go_monitor_naps(const struct linux_thread *monitor)
+{
+    if (!monitor->is_go_monitor || monitor->process->monitor_sleep_count != 0 ||
+        !monitor->kernel->scheduler.load.is_high) {
+        return false;
+    }
+    const struct linux_thread *thread = monitor->kernel->scheduler.threads;
+    while (thread && !(thread->process == monitor->process && thread->state == LINUX_UNINTERRUPTIBLE)) {
+        thread = thread->next;
+    }
+    return thread != NULL;
+}
+
 /* The monitor wakes a thread only to give it a free processor, and parks only if all processors are free. */
 static void relieve_stuck_threads(const struct linux_thread *monitor)
 {

@@ -9,6 +9,8 @@
  * - Whatever else changes a hinted property of a file calls linux_hints_outdate.
  * - Nothing is published while a thread is ahead, since the stub's state is then newer than the emulation's. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/watcher.h"
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 void linux_hints_outdate(struct linux_file *file)
@@ -65,6 +67,18 @@ static void describe(struct linux_file *file, struct linux_hint *hint)
     }
 }
 
+/* Whether a write to the machine's disk must succeed, and has no other effect. */
+static bool is_disk_sound(const struct linux_process *process)
+{
+    struct sim_disk *disk = process->kernel->options.disk;
+    if (!disk || sim_disk_watcher_of(disk) || linux_files_are_watched(process->kernel->files)) {
+        return false;
+    }
+    const struct sim_disk_behaviour *behaviour = sim_disk_behaviour(disk);
+    return behaviour->write_error_ppm == 0 && behaviour->full_bytes == 0 &&
+           process->limits[RLIMIT_FSIZE].rlim_cur == RLIM_INFINITY;
+}
+
 static void describe_thread(const struct linux_thread *thread, struct linux_page *page)
 {
     const struct linux_process *process = thread->process;
@@ -73,6 +87,8 @@ static void describe_thread(const struct linux_thread *thread, struct linux_page
         .tid = thread->tid,
         .is_output_hooked = linux_call_set_has(&thread->kernel->hooked_except_on_sockets, SYS_write),
         .has_pending_signal = (thread->pending.set | process->pending.set) != 0,
+        .is_disk_sound = is_disk_sound(process),
+        .naps = linux_go_monitor_naps(thread),
         .mask = thread->mask};
     /* The table is too large to copy every time. Runtimes set their actions in one long series. */
     if (thread->call == SYS_rt_sigaction) {

@@ -282,6 +282,14 @@ struct linux_process {
     struct linux_pending pending;
 };
 
+/* The rate of a machine's calls, in windows of true time; see scheduler.c. */
+struct linux_load {
+    uint64_t window;
+    uint64_t call_count;   /* When that one began. */
+    uint32_t busy_windows; /* In a row, before it. */
+    bool is_high;
+};
+
 struct linux_scheduler {
     struct sim_random random;
     struct linux_thread *threads; /* In order of creation. */
@@ -292,6 +300,7 @@ struct linux_scheduler {
     uint64_t burst_start_ns;
     uint64_t owed_ns; /* The machine stays busy for so long after this burst. */
     struct linux_pacing pacing;
+    struct linux_load load;
     uint64_t busy_calls; /* Since all threads last waited. */
     uint64_t call_cost_ns;
     uint64_t busy_cost_ns; /* Added to it during this slice. */
@@ -389,6 +398,7 @@ bool linux_memory_limit_enforce(struct linux_thread *thread, bool is_due, bool w
 /* Call when any thread begins a sleep, or a system call. */
 void linux_go_monitor_note_sleep(struct linux_thread *thread, uint64_t duration_ns);
 void linux_go_monitor_note_call(struct linux_thread *thread);
+bool linux_go_monitor_naps(const struct linux_thread *monitor);
 /* How long after its deadline the monitor's current wait ends, as things stand. */
 uint64_t linux_go_monitor_slack(const struct linux_thread *thread);
 /* Is the current call that of Go's network poller? */

@@ -141,6 +141,10 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
         }
     }
     scheduler->slice_calls = sim_random_between(&scheduler->random, 1, SLICE_CALLS_MAX);
+    if (count == 1 && scheduler->load.is_high && scheduler->current->process->has_go_monitor) {
+        /* It would mostly be chosen again. */
+        scheduler->slice_calls = SLICE_CALLS_MAX;
+    }
     scheduler->busy_cost_ns =
         (LINUX_US << linux_min(scheduler->busy_calls / BUSY_CALLS, BUSY_DOUBLINGS_MAX)) - LINUX_US;
     scheduler->is_delay_due = sim_random_ppm(&scheduler->random, scheduler->delay_ppm);
@@ -255,12 +259,32 @@ static bool may_run(const struct linux_kernel *kernel)
     return kernel->scheduler.threads && !kernel->is_paused && !kernel->is_abandoned;
 }
 
+/* Under sustained load, a Go program gets schedules that need fewer stops. A lighter load is cheap anyway, and keeps the
+ * full variety of them. */
+static void measure_load(struct linux_kernel *kernel)
+{
+    enum { WINDOW_NS = 100000000, BUSY_WINDOW_CALLS = 400, BUSY_WINDOWS_MIN = 5 };
+    struct linux_load *load = &kernel->scheduler.load;
+    uint64_t window = linux_now(kernel) / WINDOW_NS;
+    if (window == load->window) {
+        return;
+    }
+
+    bool was_busy =
+        window == load->window + 1 && kernel->usage.call_count - load->call_count >= BUSY_WINDOW_CALLS;
+    load->busy_windows = was_busy ? load->busy_windows + 1 : 0;
+    load->is_high = load->busy_windows >= BUSY_WINDOWS_MIN;
+    load->window = window;
+    load->call_count = kernel->usage.call_count;
+}
+
 bool linux_scheduler_run(struct linux_kernel *kernel)
 {
     struct linux_scheduler *scheduler = &kernel->scheduler;
     if (!may_run(kernel) || linux_now(kernel) < scheduler->busy_until_ns) {
         return false;
     }
+    measure_load(kernel);
     linux_pacing_begin_burst(kernel);
     linux_clock_update(kernel);
     scheduler->burst_start_ns = kernel->clock_ns;

@@ -15,6 +15,7 @@ enum {
     LINUX_PAGE_BYTES = 1 << 18, /* The stub's stack is at its end. */
     LINUX_STUB_BYTES = 1 << 14,
     LINUX_CLOCK_READ_NS = 50,
+    LINUX_NAP_NS = 20000,
     LINUX_VECTOR_FEATURES = 0xe7, /* x87, SSE, AVX and AVX-512, */
     LINUX_VECTOR_BYTES = 2688,    /* and their XSAVE area. */
     LINUX_PREDICTION_COUNT_MAX = 19,
@@ -83,6 +84,8 @@ struct linux_thread_hint {
     bool is_output_hooked;
     bool has_pending_signal;
     bool knows_actions; /* The page's `actions` are current. */
+    bool is_disk_sound; /* No write to a file fails. */
+    bool naps;          /* See linux_go_monitor_naps. */
     uint64_t mask;
 };
 

@@ -82,6 +82,10 @@ static int64_t predict_write(struct linux_page *page, struct linux_hint *hint, u
     if (size > hint->room_bytes) {
         return UNKNOWN;
     }
+    if (hint->knows_position && (page->thread.is_output_hooked || !page->thread.is_disk_sound)) {
+        return UNKNOWN;
+    }
+    hint->position += (int64_t)size;
     hint->room_bytes -= (uint32_t)size;
     note_output(page, hint);
     return (int64_t)size;
@@ -240,6 +244,19 @@ static int64_t predict_action(struct linux_page *page, const struct linux_record
     return 0;
 }
 
+static int64_t predict_nap(struct linux_page *page, const struct linux_record *record)
+{
+    uint64_t duration[2] = {0};
+    copy(duration, record->bytes, record->sizes[0]);
+    if (!page->thread.naps || duration[0] != 0 || duration[1] != LINUX_NAP_NS ||
+        page->clock_ns + page->call_cost_ns + LINUX_NAP_NS >= page->burst_end_ns) {
+        return UNKNOWN;
+    }
+    page->thread.naps = false;
+    page->clock_ns += LINUX_NAP_NS;
+    return 0;
+}
+
 static int64_t predict(struct linux_page *page, const struct linux_record *record)
 {
     const struct user_regs_struct *call = &record->registers;
@@ -250,6 +267,8 @@ static int64_t predict(struct linux_page *page, const struct linux_record *recor
         return predict_mask(&page->thread, record);
     case __NR_rt_sigaction:
         return predict_action(page, record);
+    case __NR_nanosleep:
+        return predict_nap(page, record);
     case __NR_getpid:
         return page->thread.pid;
     case __NR_gettid:
@@ -348,7 +367,7 @@ bool linux_stub_predict(struct linux_page *page)
         return false;
     }
     page->registers.rax = (unsigned long long)record->result;
-    page->clock_ns = after_ns;
+    page->clock_ns += page->call_cost_ns;
     page->predicted_count++;
     return true;
 }

@@ -27,7 +27,7 @@ struct operation {
 
 struct kept {
     struct kept *next;
-    struct sim_event event; /* Its text is the whole line. */
+    struct sim_event event; /* Its text is the whole line, unless is_printed_later. */
     struct base_bytes context;
     struct operation *operations;
     struct base_bytes fault; /* Its name, which unlike the line is part of the digest. */
@@ -128,6 +128,12 @@ static void keep_request(struct script_evidence *evidence, struct kept *kept,
     }
 }
 
+/* Most events are messages, and their fields say everything. Their lines are made only if a finding needs them. */
+static bool is_printed_later(enum sim_event_kind kind)
+{
+    return kind == SIM_EVENT_SEND || kind == SIM_EVENT_RECEIVE;
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct script_evidence *evidence = context;
@@ -144,7 +150,7 @@ static void take(void *context, const struct sim_event *event)
     if (event->kind == SIM_EVENT_RECEIVE_STREAM && source->port != 0 && source->client == event->machine) {
         kept->event.fields[0] = 0; /* A proxy does not show which member has answered. */
     }
-    if (event->kind == SIM_EVENT_LOG) {
+    if (event->kind == SIM_EVENT_LOG || is_printed_later(event->kind)) {
         kept->event.text = keep(evidence, event->text, TEXT_BYTES);
     } else {
         (void)sim_event_print(recorder, event, line, sizeof line);
@@ -253,7 +259,14 @@ static void push_event(lua_State *lua, const struct sim_recorder *recorder, cons
     lua_createtable(lua, 0, (int)info->field_count + 4);
     script_field_seconds(lua, "time", (int64_t)event->time_ns);
     script_field_bytes(lua, "kind", base_bytes_of(info->text));
-    script_field_bytes(lua, "text", event->text);
+    if (is_printed_later(event->kind)) {
+        static const struct sim_recorder no_details;
+        char line[TEXT_BYTES];
+        (void)sim_event_print(&no_details, event, line, sizeof line);
+        script_field_text(lua, "text", line);
+    } else {
+        script_field_bytes(lua, "text", event->text);
+    }
     script_field_machine(lua, "machine", event->machine);
     for (uint32_t i = 0; i < info->field_count; i++) {
         if (info->types[i] == SIM_FIELD_MEMBER) {

@@ -107,7 +107,7 @@ static void count_options(const struct script_run *run)
     count_option(run, "auth_ttl",
                  !own->cluster.auth && own->cluster.auth_ttl_ns != usual.cluster.auth_ttl_ns);
     if (sim_target_can(own->target, SIM_CAN_PROCESSES)) {
-        /* A server's work takes no time, so a cost of 0 is what it gets. */
+        /* Without a speed, a server's work takes no time, so a cost of 0 is what it gets. */
         count_option(run, "cpu", own->cpu.message_ns != 0 && own->cpu.message_ns != usual.cpu.message_ns);
         count_option(run, "cpu", own->cpu.entry_ns != 0 && own->cpu.entry_ns != usual.cpu.entry_ns);
         count_option(run, "cpu", own->cpu.request_ns != 0 && own->cpu.request_ns != usual.cpu.request_ns);

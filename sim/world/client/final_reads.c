@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/client/final_reads.h"
 
+#include "core/client/modes.h"
 #include "sim/check/client/final_reads.h"
 #include "sim/check/workloads/operations.h"
 #include "sim/world/client/operation.h"
@@ -42,6 +43,7 @@ static void create_client(struct sim_world *world)
         }
     }
     world->final_reads.client = sim_client_new(world, &options);
+    client_back_off_retries(sim_machine_at(world, world->final_reads.client)->as_client.client);
 }
 
 static void send_read(void *context, uint32_t client, uint32_t member, const struct wire_request *request)
