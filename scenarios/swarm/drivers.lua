@@ -15,6 +15,9 @@ local sequences = require "programs.sequences"
 local shared = require "programs.faults"
 local subset = require "subset"
 
+-- Through small socket buffers, the data of --cluster would take longer than any deadline here.
+local has_data = (cluster_description() or {}).data
+
 -- Each is one step of a client. `value` is unique.
 ---@type table<string, fun(client: faultline.client, value: string)>
 local workloads = {}
@@ -198,7 +201,7 @@ local world = {
     snapshot_entries = evenly("snapshot_entries", { 20, 10000 }),
     thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
     tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
-    socket_buffer = evenly("socket_buffer", { smallest_buffer, 64*KiB, 1*MiB }),
+    socket_buffer = evenly("socket_buffer", has_data and { 1*MiB } or { smallest_buffer, 64*KiB, 1*MiB }),
     ordered_names = evenly("ordered_names", { false, false, false, true }),
   },
   network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },

@@ -26,6 +26,9 @@ local subset = require "subset"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
 
+-- Through small socket buffers, the data of --cluster would take longer than any deadline here.
+local has_data = (cluster_description() or {}).data
+
 local POINTS = {
   { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },
   { "after:syscall write /wal/", 10 }, { "after:syscall pwrite64", 20 }, { "before:syscall fsync", 2 },
@@ -63,7 +66,7 @@ local world = {
     snapshot_entries = evenly("snapshot_entries", { 5, 20, 10000 }),
     thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
     tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
-    socket_buffer = evenly("socket_buffer", { 4*KiB, 64*KiB, 1*MiB }),
+    socket_buffer = evenly("socket_buffer", has_data and { 1*MiB } or { 4*KiB, 64*KiB, 1*MiB }),
     ordered_names = evenly("ordered_names", { false, true }),
     compaction_batch = batch > 0 and batch or nil,
   },

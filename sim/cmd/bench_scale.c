@@ -6,6 +6,7 @@
 #include "sim/script/script.h"
 #include "sim/server/server.h"
 
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -144,5 +145,6 @@ bool cmd_bench_scale(const struct sim_target *target, enum bench_scale kind, uin
     }
     script_outcome_release(&outcome);
     script_close(file);
+    (void)malloc_trim(0); /* The next measurement must not count what this one has freed. */
     return outcome.verdict == SCRIPT_HELD;
 }

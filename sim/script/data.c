@@ -59,7 +59,8 @@ static const struct sim_snapshot_file *open_file(lua_State *lua, const struct sc
     return file;
 }
 
-void script_data_read(lua_State *lua, const struct script_path *path, struct sim_options *out)
+void script_data_read(lua_State *lua, const struct script_path *path, bool has_own_quota,
+                      struct sim_options *out)
 {
     static const struct script_key size = {.name = "data", .type = SCRIPT_BYTES, .max = UINT64_C(1) << 40};
     struct sim_data_options *data = &out->data;
@@ -73,7 +74,13 @@ void script_data_read(lua_State *lua, const struct script_path *path, struct sim
 
     enum method method = method_of(script_target(lua));
     uint64_t quota_bytes = out->cluster.quota_bytes;
-    if (method == MODELLED && quota_bytes != 0 && data->size_bytes >= quota_bytes) {
+    bool is_over_quota = quota_bytes != 0 && data->size_bytes >= quota_bytes;
+    if (is_over_quota && lua_isnil(lua, -1) && has_own_quota) {
+        *data =
+            (struct sim_data_options){0}; /* A scenario's own small quota overrides the data of --cluster. */
+        return;
+    }
+    if (method == MODELLED && is_over_quota) {
         script_path_error(lua, path,
                           "found %" PRIu64 " MiB, expected less than cluster.quota, which is %" PRIu64 " MiB",
                           data->size_bytes / MIB, quota_bytes / MIB);
@@ -94,7 +101,7 @@ uint64_t script_data_memory_bytes(const struct sim_target *target, const struct 
     if (size_bytes == 0 || method_of(target) == MODELLED) {
         return 0;
     }
-    uint64_t member_bytes = method_of(target) == INSTALLED ? size_bytes + size_bytes / 2 : 3 * size_bytes;
+    uint64_t member_bytes = method_of(target) == INSTALLED ? size_bytes / 4 * 7 : 3 * size_bytes;
     return (options->cluster.members + options->cluster.learners + 1) * (EMPTY_MEMBER_BYTES + member_bytes);
 }
 

@@ -294,6 +294,7 @@ static void read_members_and_sites(lua_State *lua, int index, int point, const s
 static void read_world(lua_State *lua, int index, int point, const struct script_path *path, struct sim_options *out)
 {
     int top = lua_gettop(lua);
+    uint64_t quota_bytes = out->cluster.quota_bytes;
     read_members_and_sites(lua, index, point, path, out);
     struct script_path inner = push_table(lua, index, point, path, "network");
     read_link(lua, -1, &inner, &out->network);
@@ -305,7 +306,7 @@ static void read_world(lua_State *lua, int index, int point, const struct script
     inner = push_table(lua, index, point, path, "cpu");
     read_cpu(lua, &inner, &out->cpu);
     inner = push_table(lua, index, point, path, "data");
-    script_data_read(lua, &inner, out);
+    script_data_read(lua, &inner, out->cluster.quota_bytes != quota_bytes, out);
     lua_settop(lua, top);
 }
 

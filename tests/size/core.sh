@@ -20,6 +20,11 @@ runs 2 'cpu: found 0, expected a speed' '' 'cpu = 0,'
 runs 2 'data: found -1' '' 'data = -1,'
 runs 2 'less than cluster.quota' '' 'data = 3*GiB,'
 
+test_case "a scenario's quota overrides the data of --cluster"
+echo 'return { data = 100*MiB }' >cluster.lua
+runs 0 held 'expect(c:client():put("k", "v"))' 'cluster = { quota = 1*MiB },'
+ends 0 run case.lua --cluster cluster.lua --seeds 1
+
 test_case "files that are no snapshots"
 : >empty.db
 runs 2 'data: missing.db: No such file' '' 'data = "missing.db",'

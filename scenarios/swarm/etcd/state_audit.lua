@@ -65,7 +65,8 @@ end
 
 -- The hash covers the other keys. After a complaint, the checkers get all of them, and can then name the wrong one.
 function views.keys(audit, voter)
-  local records = voter.cli:range("\0", "\0", { limit = not audit.is_repeated and SAMPLED_KEYS or nil })
+  local reads_all = audit.is_repeated and not (cluster_description() or {}).data -- That is too much for one reply.
+  local records = voter.cli:range("\0", "\0", { limit = not reads_all and SAMPLED_KEYS or nil })
   if not records then return nil end
   audit.revision = records.revision
   return ("%d keys at revision %d"):format(records.count, records.revision)

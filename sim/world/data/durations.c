@@ -8,7 +8,6 @@
 
 enum {
     INDEX_BYTES_PER_SECOND = 500 << 20, /* etcd rebuilds its index of keys from the whole database. */
-    TCP_WINDOW_BYTES = 1 << 20,         /* As for real servers, whose socket buffers have this size. */
     DEFRAGMENT_STEP_BYTES = 64 * 1024,  /* See core/member/database.c. */
     ALLOWED_TRANSFERS =
         4, /* A cold start, a snapshot, and a second one if the log has moved on; and a margin. */
@@ -109,7 +108,7 @@ static uint64_t transfer_ns(const struct sim_machine *from, const struct sim_mac
 
     uint64_t round_ns =
         sim_dist_at(&there->latency, UINT64_MAX / 2) + sim_dist_at(&back->latency, UINT64_MAX / 2);
-    uint64_t duration_ns = size_bytes / TCP_WINDOW_BYTES * round_ns;
+    uint64_t duration_ns = size_bytes / world->options.cluster.socket_buffer_bytes * round_ns;
     duration_ns = greater(duration_ns, sim_transfer_ns(size_bytes, there->bandwidth_bytes));
     duration_ns = greater(duration_ns, sim_transfer_ns(size_bytes, world->options.disk.bandwidth_bytes));
     return duration_ns + indexing_ns(to);
