@@ -11,6 +11,7 @@
 
 enum {
     PIECE_BYTES = 1 << 15,
+    MOVED_PIECES = 1024,
     SPARE_MAX = 64 /* So many pieces of each disk go from seed to seed. */
 };
 
@@ -97,7 +98,8 @@ uint8_t *sim_disk_byte(const struct disk_inode *inode, uint64_t offset)
     return *piece + offset % PIECE_BYTES;
 }
 
-void sim_disk_set_storage(struct sim_disk *disk, disk_file file, uint8_t *storage)
+void sim_disk_set_storage(struct sim_disk *disk, disk_file file, uint8_t *storage,
+                          void (*moved)(void *old_storage, uint64_t size))
 {
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     assert(inode->is_sparse);
@@ -112,6 +114,9 @@ void sim_disk_set_storage(struct sim_disk *disk, disk_file file, uint8_t *storag
         }
         if (storage) {
             free(old);
+        }
+        if (moved && ((slot + 1) % MOVED_PIECES == 0 || slot + 1 == inode->piece_count)) {
+            moved(inode->storage, offset + PIECE_BYTES);
         }
     }
     inode->storage = storage;

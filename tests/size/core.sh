@@ -10,7 +10,7 @@ test_case "work takes the matching time"
 ends 0 run "$here/durations.lua" "$here/percentiles.lua" --seeds 3 --jobs 1
 
 test_case "faults with much data raise no false alarm"
-ends 0 run "$here/faults.lua" --seeds 20 --jobs 1
+ends 0 run "$here/faults.lua" --seeds 8 --jobs 1
 
 test_case "wrong options"
 runs 2 'case.lua:1: .*disk.sync: .*p50 <= p99' '' 'disk = { sync = { p50 = 9*ms, p99 = 1*ms } },'

@@ -33,6 +33,15 @@ static void clear(struct linux_inode *inode, uint64_t from, uint64_t end)
                              (off_t)(inode->window + from), (off_t)(end - from)) == 0);
 }
 
+static void release_moved(void *old_storage, uint64_t size)
+{
+    if (old_storage) {
+        (void)madvise(old_storage, size, MADV_REMOVE);
+    } else {
+        (void)malloc_trim(0); /* The disk's pieces are too small for free to return them to the host. */
+    }
+}
+
 static void maybe_unite(struct linux_inode *inode)
 {
     struct sim_disk *disk = inode->volume->disk;
@@ -44,18 +53,22 @@ static void maybe_unite(struct linux_inode *inode)
                          arena_fd(inode), (off_t)inode->window);
     if (storage != MAP_FAILED) {
         inode->storage = storage;
-        sim_disk_set_storage(disk, inode->file, storage);
-        (void)malloc_trim(0); /* The disk's pieces are too small for free to return them to the host. */
+        sim_disk_set_storage(disk, inode->file, storage, release_moved);
+    }
+}
+
+static void separate(struct linux_inode *inode, bool is_closing)
+{
+    if (inode->storage) {
+        sim_disk_set_storage(inode->volume->disk, inode->file, NULL, is_closing ? release_moved : NULL);
+        (void)munmap(inode->storage, LINUX_FILE_BYTES_MAX);
+        inode->storage = NULL;
     }
 }
 
 void linux_mirror_separate(struct linux_inode *inode)
 {
-    if (inode->storage) {
-        sim_disk_set_storage(inode->volume->disk, inode->file, NULL);
-        (void)munmap(inode->storage, LINUX_FILE_BYTES_MAX);
-        inode->storage = NULL;
-    }
+    separate(inode, false);
 }
 
 static void refresh_own(struct linux_inode *inode, uint64_t from, uint64_t end)
@@ -150,7 +163,7 @@ void linux_mirror_close(struct linux_inode *inode)
 {
     if (inode->window != 0) {
         linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
-        linux_mirror_separate(inode);
+        separate(inode, true);
         clear(inode, 0, LINUX_WINDOW_BYTES);
     }
 }

@@ -86,7 +86,7 @@ static struct subtree add_branch(struct bolt_writer *writer, const struct subtre
     return branch;
 }
 
-static struct subtree add_generated_keys(struct bolt_writer *writer, uint32_t key_count)
+static void add_generated_keys(struct bolt_writer *writer, uint32_t key_count, uint8_t *reference)
 {
     uint64_t count = key_count / LEAF_KEYS;
     struct subtree *level = sim_allocate(count * sizeof *level);
@@ -104,9 +104,8 @@ static struct subtree add_generated_keys(struct bolt_writer *writer, uint32_t ke
         count = parent_count;
     }
 
-    struct subtree top = level[0];
+    memcpy(reference, level[0].reference, BOLT_BUCKET_BYTES);
     free(level);
-    return top;
 }
 
 /* --- the database --- */
@@ -167,11 +166,11 @@ static void add_meta(struct bolt_writer *writer, const struct sim_snapshot_file 
 static struct base_buffer encode_database(const struct sim_data_options *data,
                                           const struct etcd_founders *founders)
 {
-    struct subtree keys;
+    uint8_t keys[BOLT_BUCKET_BYTES];
     uint8_t leases[BOLT_BUCKET_BYTES];
     uint8_t members[BOLT_BUCKET_BYTES];
     uint8_t meta[BOLT_BUCKET_BYTES];
-    struct bolt_pair buckets[] = {{base_bytes_of("key"), {keys.reference, BOLT_BUCKET_BYTES}},
+    struct bolt_pair buckets[] = {{base_bytes_of("key"), {keys, BOLT_BUCKET_BYTES}},
                                   {base_bytes_of("lease"), {leases, BOLT_BUCKET_BYTES}},
                                   {base_bytes_of("members"), {members, BOLT_BUCKET_BYTES}},
                                   {base_bytes_of("meta"), {meta, BOLT_BUCKET_BYTES}}};
@@ -184,7 +183,7 @@ static struct base_buffer encode_database(const struct sim_data_options *data,
         buckets[1].value = sim_bolt_bucket(&data->file->database, "lease");
     } else {
         (void)base_buffer_extend(&writer.bytes, 2 * writer.page_bytes);
-        keys = add_generated_keys(&writer, generated_count(data));
+        add_generated_keys(&writer, generated_count(data), keys);
         sim_bolt_add_page(&writer, BOLT_LEAF, NULL, 0, leases);
     }
 
