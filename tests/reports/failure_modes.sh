@@ -192,6 +192,11 @@ reports "[(mode['name'], mode['claims'], mode['write_gap_s']) for mode in modes]
 has 'failure timeline' page.html
 ends 1 merge old.db -o upgraded.db
 
+test_case "a measurement of version 0.6.0 has no lease holders"
+cp "$root/tests/reports/old/results-30f22bc2.db" old.db
+ends 0 report old.db -o page.html
+has 'writes stop for">1.1 s<.*gave up">-<' page.html
+
 test_case "a cluster that is out of space still has its writes read back"
 measures 0 'cluster = { quota = 256*KiB }, tolerance = "exceeded",' '
     c:followers()[1]:slow(2)
