@@ -17,8 +17,9 @@
 
 #include <assert.h>
 
-/* Of the period. A round number could fall in step with a member that flaps. */
-enum { INTERVAL_THOUSANDTHS = 171 };
+/* In thousandths of the period. A round interval could fall in step with a member that flaps. */
+enum { INTERVAL_THOUSANDTHS = 171, RETRY_THOUSANDTHS = 10 };
+enum { HARMLESS_DELAYS_PER_ELECTION = 20 };
 
 static void take_reply(struct sim_machine *member, enum sim_access access, enum base_status status)
 {
@@ -26,11 +27,17 @@ static void take_reply(struct sim_machine *member, enum sim_access access, enum 
     struct sim_recovery *recovery = world->served->recovery;
     assert(recovery->final.in_flight > 0);
 
+    /* A short lapse would meet only one of the regular probes. */
+    uint32_t slot = recovery->final.slots[access][member->number];
+    if (status != BASE_OK && slot > 0 &&
+        recovery->streams[access][member->number].probes[slot - 1].status == BASE_OK) {
+        recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * RETRY_THOUSANDTHS;
+    }
+
     recovery->final.in_flight--;
     recovery->final.has_failed |= status != BASE_OK;
     world->is_out_of_space |= status == BASE_NO_SPACE;
-    sim_recovery_returned(world, member->number, access, recovery->final.slots[access][member->number],
-                          status);
+    sim_recovery_returned(world, member->number, access, slot, status);
 }
 
 static void on_read(void *context, const struct wire_response *response, bool is_unknown)
@@ -130,6 +137,23 @@ static void begin(struct sim_world *world, uint64_t converged)
     sim_client_disable_retries(world, world->prober); /* Retries would hide a lapse. */
 }
 
+static bool is_fast(const struct sim_world *world, const struct sim_link_options *link)
+{
+    uint64_t harmless_ns = world->options.cluster.election_ns / HARMLESS_DELAYS_PER_ELECTION;
+    return link->bandwidth_bytes == 0 && sim_reach_longest(&link->latency) <= harmless_ns;
+}
+
+static bool are_links_fast(const struct sim_world *world)
+{
+    bool are_fast = is_fast(world, &world->options.network);
+    for (uint32_t from = 1; from <= world->member_count; from++) {
+        for (uint32_t to = 1; to <= world->member_count; to++) {
+            are_fast &= is_fast(world, sim_options_of(world, sim_link_of(world, from, to)));
+        }
+    }
+    return are_fast;
+}
+
 /* Healing leaves slow disks, slow links and wrong clocks as they are. Those of the leader hinder every member. */
 static uint64_t hindered_members(struct sim_world *world)
 {
@@ -138,6 +162,10 @@ static uint64_t hindered_members(struct sim_world *world)
     uint64_t hindered = 0;
     for (uint32_t slot = 0; slot < count; slot++) {
         enum sim_fault_undo undo = sim_fault_row(spans[slot].kind)->undo;
+        bool is_delay = spans[slot].kind == SIM_KIND_LATE || spans[slot].kind == SIM_KIND_STORM;
+        if (is_delay && are_links_fast(world)) {
+            continue;
+        }
         if (spans[slot].to_ns > world->now_ns && (undo == SIM_UNDO_SETTING || undo == SIM_UNDO_TIME)) {
             bool is_whole_network = sim_machine_set_count(&spans[slot].machines) == 0;
             hindered |=

@@ -190,9 +190,12 @@ static struct demand demand_of(const struct sim_world *world, struct sim_recover
         return demand;
     }
 
-    /* If a single member served, it may have done so as the primary, and a failover passes that role on. */
+    /* If a single member served, it may have done so as the primary, and a failover passes that role on. If
+     * several others serve at the end of the run, no role is needed. */
     uint64_t served = own.served != 0 ? own.served : world->served->recovery->served_before[access];
-    if (__builtin_popcountll(served) > 1) {
+    uint64_t others = baseline_of(world, access, UINT64_MAX).served & ~served;
+    bool needs_no_role = question.failed_ns == 0 && __builtin_popcountll(others) > 1;
+    if (__builtin_popcountll(served) > 1 || needs_no_role) {
         demand.each = question.members & served;
     }
     return demand;

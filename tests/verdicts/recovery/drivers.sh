@@ -35,7 +35,7 @@ for kind in dead no-reads flaps late-relapse unreliable-then-dead; do
     measured 1 "$unrecovered" $kind follower
 done
 
-for kind in dead relapse flaps; do
+for kind in dead relapse flaps brief-lapses no-writes; do
     test_case "a follower at the end of a run: $kind"
     relay 1 "$unrecovered: m3" $kind restart-follower.lua
 done
@@ -56,7 +56,7 @@ relay 1 "$unrecovered: m3" dead slow-disk-stays.lua
 
 test_case "loss and latency excuse a member only while they explain its failures"
 for hindrance in loss latency; do
-    relay 1 "$unrecovered: m3 .* writes" no-writes hindered.lua --param hindrance=$hindrance
+    relay 1 "$unrecovered: m3 .* writes" silent-writes hindered.lua --param hindrance=$hindrance
     relay 0 '1 held' sound hindered.lua --param hindrance=$hindrance
 done
 

@@ -10,6 +10,7 @@ os.write(log, b"\n")
 os.fsync(log)
 os.fsync(os.open("/data", os.O_RDONLY))
 store = dict(line.split()[:2] for line in open("/data/log", "rb") if line.endswith(b" ;\n") and len(line.split()) == 3)
+unanswered = []
 requests, writes = itertools.count(), itertools.count()
 
 
@@ -23,12 +24,16 @@ def answer(line):
         "flaps": age % 4 > 2.5,
         "no-reads": verb == b"GET",
         "no-writes": verb == b"PUT",
+        "brief-lapses": age % 7 > 5.3,
         "dead": True,
         "warms-up": age < 20,
         "stumbles": 2 < age < 6,
         "one-failure": count == 20,
         "unreliable-then-dead": True,
     }
+    if restarted and defect == "silent-writes" and verb == b"PUT":
+        unanswered.append(client.dup())
+        return b""
     always = {
         "read-only": name != "m1" and verb == b"PUT",
         "unreliable": name != "m1" and verb == b"PUT" and next(writes) % 3 == 2,
