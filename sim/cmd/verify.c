@@ -53,6 +53,8 @@ static const struct campaign_argument known[] = {
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs, "a positive number"},
     {"--server", "NAME", "the server to run; required if the bundle was made with --server",
      cmd_plan_set_server, "a server's name"},
+    {"--cluster", "FILE", "the bundle's description, beside the files that it names", cmd_plan_set_cluster,
+     "one file"},
     CMD_PLAN_IMAGE,
     CMD_PLAN_SERVER_CONFIG,
     {"--server-binary", "[NAME=]PATH", "the server's binary", cmd_plan_set_server_binary,

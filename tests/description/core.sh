@@ -52,6 +52,12 @@ test_case "a scenario of the user"
 describe 'cluster = { members = 5, election = 0.5*s }, objectives = { write_gap = param("gap", 9*s) }'
 table 0 '1 held' own.lua
 table 1 'the objective write_gap of 1 is met' own.lua --param gap=1s
+describe 'cluster = { members = 5 }, objectives = { write_latency = 1*ms }'
+table 1 'the objective write_latency' own.lua
+
+test_case "a load that fills the store"
+describe 'cluster = { quota = 1*MiB }, load = { rate = 10, value = 8*KiB }'
+table 1 'last error: no space' --filter 'no fault'
 
 test_case "a replacement takes the time of its snapshot"
 describe 'data = 1*GiB, disk = { bandwidth = 100*MiB }'
@@ -79,10 +85,15 @@ describe 'objectives = { write_gap = 2.5*s }'
 gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --seeds 2 --jobs 1 -o figures --tables
 ! grep -q 'election 5000 ms' out || fail "a slow failover meets the objective"
 has 'run --cluster d.lua --server etcd --param heartbeat=[0-9]*ms --param election=[0-9]*ms$'
+ends 0 bundle figures -o figures.tar.gz
+ends 0 verify figures.tar.gz --cluster d.lua --sample 1/14
+describe 'objectives = { write_latency = 1*ms }'
+gives 1 'missed write_latency' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
 describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
 gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
 
 head -n 4 metrics.txt >cut.txt
+grep -v fsync metrics.txt >no-fsync.txt
 while read -r line; do
     test_case "${line% | *}"
     describe "${line% | *}"

@@ -60,10 +60,14 @@ end
 
 ---@type fun(figures: table<string, number>): boolean
 local function misses_objective(figures)
+  local is_missed = figures.members_not_serving > 0
   for name, limit in pairs(next(topology.objectives) and topology.objectives or { needless_elections = 0 }) do
-    if figures[name] > limit then return true end
+    if figures[name] > limit then
+      record("missed_" .. name, figures[name])
+      is_missed = true
+    end
   end
-  return figures.members_not_serving > 0
+  return is_missed
 end
 
 experiment "timeouts" {
@@ -98,6 +102,6 @@ experiment "timeouts" {
     record("quorum_lost", is_doomed and 1 or 0)
     record("failover_time", figures.write_gap)
     record("elections_per_minute", figures.needless_elections * min / QUIET)
-    record("objectives_missed", (is_doomed or misses_objective(figures)) and 1 or 0)
+    record("objectives_missed", (misses_objective(figures) or is_doomed) and 1 or 0)
   end,
 }

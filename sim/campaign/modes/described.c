@@ -122,6 +122,23 @@ static void print_confirmation(FILE *out, const struct campaign_plan_options *pl
             1000 * worst_of(chosen, "heartbeat_time"), 1000 * worst_of(chosen, "election_time"));
 }
 
+static void print_misses(FILE *out, const struct campaign *campaign)
+{
+    static const char prefix[] = "missed_";
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        const struct campaign_tally *tally = &campaign->tallies[slot];
+        for (size_t i = 0; i < tally->metric_count; i++) {
+            const char *name = tally->metrics[i].name;
+            if (strncmp(name, prefix, strlen(prefix)) == 0) {
+                fprintf(out, "  election %.0f ms missed %s, with %.3g\n",
+                        1000 * worst_of(tally, "election_time"), name + strlen(prefix),
+                        worst_of(tally, name));
+            }
+        }
+    }
+    fputc('\n', out);
+}
+
 void campaign_print_timeouts(FILE *out, const struct campaign *campaign)
 {
     if (campaign->tally_count == 0 || !is_setting(&campaign->tallies[0])) {
@@ -131,8 +148,9 @@ void campaign_print_timeouts(FILE *out, const struct campaign *campaign)
     const struct campaign_tally *chosen = choose_setting(campaign);
     if (!chosen) {
         bool is_quorum_lost = worst_of(&campaign->tallies[0], "quorum_lost") > 0;
-        fprintf(out, "\nNo setting met the objectives in all of its runs%s.\n\n",
+        fprintf(out, "\nNo setting met the objectives in all of its runs%s.\n",
                 is_quorum_lost ? ": a single failure takes the quorum" : "");
+        print_misses(out, campaign);
         return;
     }
 

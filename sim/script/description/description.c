@@ -168,6 +168,11 @@ void script_description_open(lua_State *lua)
 
     const char *metrics = NULL;
     script_read_table(lua, table, &path, keys, sizeof keys / sizeof keys[0], (void *)&metrics);
+    if (lua_getfield(lua, table, "data") == LUA_TNUMBER && lua_tonumber(lua, -1) > 0 &&
+        lua_tonumber(lua, -1) < 1024) {
+        struct script_path inner = script_path_in(&path, "data");
+        script_path_error(lua, &inner, "found %g bytes, expected a unit such as *MiB", lua_tonumber(lua, -1));
+    }
     if (metrics) {
         apply_metrics(lua, table, &path, metrics);
     }

@@ -112,5 +112,8 @@ end
 
 described.disk, described.network = described.disk or {}, described.network or {}
 described.disk.sync = described.disk.sync or sync
+if not described.disk.sync then
+  return 1, "found no sample of " .. FSYNC .. "; save the whole page, or give disk.sync"
+end
 described.data = described.data or size
 if not described.network.rtt then described.network.latency = described.network.latency or latency end

@@ -100,7 +100,7 @@ function figures.record_quiet(probe, from, to)
 
   table.sort(latencies)
   probes.record(probe, "median_write_latency", latencies[math.ceil(0.5 * #latencies)])
-  probes.record(probe, "write_latency", latencies[math.ceil(0.99 * #latencies)])
+  probes.record(probe, "write_latency", math.max(latencies[math.ceil(0.99 * #latencies)], probe.load_latency or 0))
   probes.record(probe, "needless_elections", elections)
 end
 

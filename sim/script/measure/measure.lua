@@ -132,7 +132,7 @@ local function find_hindrance(probe, members, called, repaired)
   local _, _, is_lossy, is_congested = native.conditions()
   if is_lossy then return "the network was losing packets" end
   if is_congested then return "a link between members was saturated" end
-  if probe.is_out_of_space then return "the store was out of space" end
+  if probe.is_out_of_space and not probe.load then return "the store was out of space" end
   return nil
 end
 
@@ -195,7 +195,7 @@ return function(c, fault)
   local _, mode, is_experiment = native.fault_spans()
   local is_running = start(probe, members)
   local measures_quiet = mode == "none" or (cluster_description() and not mode)
-  if measures_quiet then probes.watch_elections(probe) end
+  if measures_quiet then probes.watch_quiet(probe) end
 
   local called = now()
   fault()
@@ -241,7 +241,7 @@ return function(c, fault)
   probes.drain(probe)
   if probe.controllers_lost then applications.record(probe) end
   if cluster_description() then figures.record_repaired_gaps(probe, repaired, ended) end
-  if measures_quiet then figures.record_quiet(probe, called, found.from or ended) end
+  if measures_quiet then figures.record_quiet(probe, called - BASELINE * probe.unit, found.from or ended) end
   figures.record_losses(probe, members, ended)
   probes.record(probe, "faults_lasting", find_fault(called, returned, is_running, members).is_lasting == true)
   probes.record(probe, "faults_of_other_mode", found.from ~= nil and not found.fits_mode)

@@ -37,6 +37,7 @@ local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes sha
 ---@field started table<faultline.member, number> when the client of each began
 ---@field site? string of the clients with all endpoints
 ---@field load? faultline.load
+---@field load_latency? number its 99th percentile before the fault
 ---@field controllers_lost? integer
 
 ---@type fun(c: faultline.cluster): faultline.probe
@@ -155,8 +156,11 @@ function probes.start_client(probe, member)
   repeat_until_stopped(probe, 2 * probe.interval, function() read(probe, member, reader) end)
 end
 
+---Notes new leaders, and the latency of the load until a fault begins.
 ---@param probe faultline.probe
-function probes.watch_elections(probe)
+function probes.watch_quiet(probe)
+  local earlier_faults = #native.fault_spans()
+  probe.load_latency = probe.load and probe.load.p99
   spawn(function()
     local last
     while not probe.is_stopped do
@@ -164,6 +168,7 @@ function probes.watch_elections(probe)
       local reign = leader and ("%s %s"):format(leader.name, offers("revisions") and leader.term) or last
       if last and reign ~= last then table.insert(probe.elections, now()) end
       last = reign
+      if probe.load and #native.fault_spans() == earlier_faults then probe.load_latency = probe.load.p99 end
       sleep(probe.interval)
     end
   end)

@@ -59,6 +59,16 @@ static bool is_true_value(struct base_bytes value)
            script_token_is(&first, "true") || script_token_is(&first, "{") || is_computed(value);
 }
 
+static bool is_whole_above_one(struct base_bytes value)
+{
+    for (size_t i = 0; i < value.size; i++) {
+        if (!isdigit(value.data[i])) {
+            return false;
+        }
+    }
+    return value.size > 1 || (value.size == 1 && value.data[0] > '1');
+}
+
 static bool is_true_comparison(struct base_bytes left, const struct script_token *mark,
                                struct base_bytes right)
 {
@@ -68,6 +78,12 @@ static bool is_true_comparison(struct base_bytes left, const struct script_token
     bool is_variable = suffix.field.kind == SCRIPT_TOKEN_NAME || token_at(left, 0).end == left.size;
     if (is_variable && !memchr(left.data, '(', left.size) && base_bytes_equal(left, right)) {
         return script_token_is_among(mark, reflexive);
+    }
+
+    static const char *const shares[] = {"balanced_failed_share", "pinned_failed_share",
+                                         "holders_gave_up_share", "controllers_lost_share", NULL};
+    if (script_token_is_among(&suffix.field, shares) && mark->text.data[0] == '<') {
+        return is_whole_above_one(right);
     }
 
     bool is_length = left.data[0] == '#' && !is_computed((struct base_bytes){left.data + 1, left.size - 1});
@@ -244,8 +260,8 @@ static void lint_limit(struct script_lint *lint, const char *path, uint32_t line
     }
 }
 
-/* Lua keeps only the last of two equal keys. The scanner stands after `expect =`. */
-static bool repeats_bounds(struct script_scanner scanner)
+/* Lua keeps only the last of two equal keys. The scanner stands after `key =`. */
+static bool is_repeated_table(const struct script_token *key, struct script_scanner scanner)
 {
     struct script_token token = script_scan(&scanner);
     if (!script_token_is(&token, "{")) {
@@ -253,9 +269,12 @@ static bool repeats_bounds(struct script_scanner scanner)
     }
 
     for (int depth = 1; depth >= 0 && token.kind != SCRIPT_TOKEN_END; depth += script_token_nests(&token)) {
+        if (depth == 0 && script_token_is(&token, "local")) {
+            return false; /* These are statements, and no fields. */
+        }
         bool starts_field = depth == 0 && (script_token_is(&token, ",") || script_token_is(&token, ";"));
         token = script_scan(&scanner);
-        if (starts_field && script_token_is(&token, "expect")) {
+        if (starts_field && base_bytes_equal(token.text, key->text)) {
             struct script_token next = token_at(scanner.text, token.end);
             return script_token_is(&next, "=");
         }
@@ -265,6 +284,7 @@ static bool repeats_bounds(struct script_scanner scanner)
 
 void script_lint_assertions(struct script_lint *lint, const struct script_source *source)
 {
+    static const char *const tables[] = {"expect", "objectives", "cluster", "sites", "network", "disk", NULL};
     struct script_scanner scanner;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     script_scanner_init(&scanner, base_buffer_view(&source->text));
@@ -291,10 +311,11 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
             script_lint_report(lint, source->path, token.line,
                                "the assertion cannot fail: write expect(condition), or expect = { {…} } "
                                "beside run for a bound");
-        } else if (script_token_is(&before, "expect") && script_token_is(&token, "=") &&
-                   repeats_bounds(scanner)) {
+        } else if (script_token_is(&token, "=") && script_token_is_among(&before, tables) &&
+                   is_repeated_table(&before, scanner)) {
             script_lint_report(lint, source->path, token.line,
-                               "a later expect replaces these bounds; put all of them in one list");
+                               "a later %.*s replaces this table; put all of them in one list",
+                               (int)before.text.size, (const char *)before.text.data);
         }
     }
 }
