@@ -14,7 +14,7 @@ local function measure(c, unit, count, action)
   action()
   local after = c:cost()
   record("syncs_per_" .. unit, (after.syncs - before.syncs) / count)
-  record("disk_bytes_per_" .. unit, (after.disk_bytes - before.disk_bytes) / count)
+  if not offers("native") then record("disk_bytes_per_" .. unit, (after.disk_bytes - before.disk_bytes) / count) end
   record("sent_bytes_per_" .. unit, (after.bytes - before.bytes) / count)
 end
 

@@ -62,6 +62,10 @@ bool cmd_native_begin(struct cmd_plan *plan, const char *command)
     char error[SERVER_ERROR_MAX];
     plan->checked_target = *plan->options.target;
     plan->options.target = &plan->checked_target;
+    if (plan->checked_target.checks.named & CHECK_BIT(PERSISTED)) {
+        return refuse(command, "",
+                      "the checker persisted needs the simulation, which observes writes to files");
+    }
     if (!server_make_native(&plan->checked_target, error)) {
         return refuse(command, "", error);
     }

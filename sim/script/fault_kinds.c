@@ -100,6 +100,8 @@ int script_call_fault_kinds(lua_State *lua)
             lua_pushcclosure(lua, inject, 1);
             lua_setfield(lua, -2, "inject");
         }
+        lua_pushboolean(lua, row->is_native);
+        lua_setfield(lua, -2, "native");
         lua_pushboolean(lua, row->damages);
         lua_setfield(lua, -2, "damages");
         lua_pushinteger(lua, row->members_min);

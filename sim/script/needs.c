@@ -111,8 +111,8 @@ static bool needs_members(const char *class, const char *method)
 /* These look into the emulated kernel or the simulated disk. */
 static void check_emulated(lua_State *lua, const char *method)
 {
-    static const char *const emulated[] = {"descriptors", "disk_used", "goroutines", "hold_at",
-                                           "image",       "move",      "reset",      "threads"};
+    static const char *const emulated[] = {"descriptors", "disk_used", "goroutines", "hold_at", "image",
+                                           "lock_sites",  "move",      "reset",      "threads"};
     const struct script_run *run = script_state_of(lua)->run;
     for (size_t i = 0; run && i < sizeof emulated / sizeof emulated[0]; i++) {
         if (strcmp(emulated[i], method) == 0 && !sim_use_simulation(run->world, "", method)) {

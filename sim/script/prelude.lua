@@ -497,6 +497,11 @@ end
 
 function cluster.nemesis(c, options)
   local kinds = native.check_nemesis(options)
+  if offers("native") and not options.kinds then
+    for i = #kinds, 1, -1 do
+      if not fault_kinds()[kinds[i]].native then table.remove(kinds, i) end
+    end
+  end
   local stop = now() + options.during
   local function pool() return native.machines(options.on or c) end
   pool() -- Reports a wrong `on` at the caller's line.

@@ -20,6 +20,9 @@ bool sim_use_simulation(struct sim_world *world, const char *what, const char *n
 void sim_check_native_options(struct sim_world *world)
 {
     const struct sim_cluster_options *options = &world->options.cluster;
+    if (sim_dist_at(&world->options.disk.write, UINT64_MAX) > 0) {
+        (void)sim_use_simulation(world, "the option ", "disk.write");
+    }
     if (options->has_strict_names) {
         (void)sim_use_simulation(world, "the option ", "strict_names");
     }

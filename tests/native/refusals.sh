@@ -21,6 +21,8 @@ on_etcd 2 'exact replay' replay cases.lua --seed 1 --native --until 1s
 on_etcd 2 'exact replay' replay cases.lua --seed 1 --native --without 1
 on_etcd 2 'needs one scenario' replay cases.lua --seed 1 --native
 
+on_etcd 2 'persisted needs the simulation' run cases.lua --native --checks +persisted
+
 test_case 'a simulated failure offers the command only where it applies'
 on_etcd 1 '^confirm it on real Linux with: .* replay .* --native$' run cases.lua --scenario fails
 on_etcd 1 'the key is absent' run cases.lua --scenario 'fails after a clock jump'

@@ -28,6 +28,7 @@ end
 ---@param m faultline.member
 ---@param count integer
 function interleavings.hold_some(m, count)
+  if offers("native") then return end
   local sites, changed = m:lock_sites() or {}, {}
   for _, site in ipairs(sites) do
     sightings[site.name] = (sightings[site.name] or 0) + 1

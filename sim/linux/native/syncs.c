@@ -1,4 +1,4 @@
-/* Holds fsync and fdatasync in a seccomp notification, for as long as the machine's simulated disk says.
+/* Holds fsync, fdatasync and syncfs in a seccomp notification, for as long as the machine's simulated disk says.
  *
  *     ASKED ──the hook before──▶ ON_DISK ──linux_kernel_disk_done──▶ DONE ──the hook after──▶ RELEASED
  *
@@ -30,6 +30,7 @@ int native_syncs_intercept(void)
 {
     struct sock_filter steps[] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_syncfs, 3, 0),
         BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_fsync, 2, 0),
         BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_fdatasync, 1, 0),
         BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
@@ -43,6 +44,14 @@ int native_syncs_intercept(void)
     return (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &filter);
 }
 
+static const char *name_of(int call)
+{
+    if (call == SYS_syncfs) {
+        return "syncfs";
+    }
+    return call == SYS_fsync ? "fsync" : "fdatasync";
+}
+
 void native_syncs_begin(struct native_machine *machine, struct native_process *process)
 {
     struct seccomp_notif asked = {0};
@@ -54,7 +63,7 @@ void native_syncs_begin(struct native_machine *machine, struct native_process *p
     sync->process = process;
     sync->notification = asked.id;
     sync->token = ++machine->sync_count;
-    sync->call = (struct linux_call){.name = asked.data.nr == SYS_fsync ? "fsync" : "fdatasync",
+    sync->call = (struct linux_call){.name = name_of(asked.data.nr),
                                      .path = sync->path,
                                      .pid = process->pid,
                                      .tid = (int)asked.pid};

@@ -197,6 +197,10 @@ int script_cluster_cost(lua_State *lua)
         lua_pushinteger(lua, (lua_Integer)counts[i].value);
         lua_setfield(lua, -2, counts[i].name);
     }
+    if (sim_target_can(script_target(lua), SIM_CAN_NATIVE)) { /* Writes to files are not observed. */
+        lua_pushnil(lua);
+        lua_setfield(lua, -2, "disk_bytes");
+    }
     script_push_ns(lua, cost.time_ns);
     lua_setfield(lua, -2, "time");
     return 1;

@@ -4,6 +4,7 @@
 
 #include "sim/script/inputs.h"
 #include "sim/world/deployment.h"
+#include "sim/world/native.h"
 
 static const char image_name[] = "image of a directory";
 
@@ -108,6 +109,9 @@ void script_disk(lua_State *lua, sim_machine_number member)
     script_count_settings(lua, 2, call);
     read_errors(lua, &path, &reading);
     read_file(lua, &path, &reading);
+    if (sim_dist_at(&reading.behaviour.write, UINT64_MAX) > 0) {
+        (void)sim_use_simulation(world, "a latency of writes", "");
+    }
     sim_member_set_disk(world, member, &reading.behaviour);
     damage_files(lua, member, &reading);
     if (reading.stall_ns > 0) {

@@ -218,6 +218,8 @@ function cluster.tolerates(c, name, options)
   check_options("c:tolerates", options, {}, { "on", "bootstrap", "requested" })
   local victim = options.on and native.machine(options.on, "c:tolerates: on")
 
+  if offers("native") and not row.native and not options.requested then return false, "it needs the simulation" end
+
   local excluded = find_excluded(victim and { victim } or c:members(), row.exclusion)
   if excluded then return false, "a label excludes " .. excluded end
 

@@ -78,6 +78,8 @@ void server_native_begin_run(struct sim_world *world)
 
 static void note_omissions(struct sim_world *world)
 {
+    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                "a native run does not check that data is synced (persisted)");
     if (sim_has_fault_kind(world, SIM_KIND_POWER_OFF)) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(DURABILITY),
                     "a native power loss keeps unsynced data");
