@@ -102,8 +102,10 @@ static void serve(int client)
 {
     char line[LINE_BYTES] = "";
     char value[LINE_BYTES];
-    if (read(client, line, sizeof line - 1) <= 0) {
-        return;
+    for (size_t size = 0; !strchr(line, '\n'); size = strlen(line)) {
+        if (read(client, line + size, sizeof line - 1 - size) <= 0) {
+            return;
+        }
     }
     line[strcspn(line, "\n")] = '\0';
     char *space = strchr(line, ' ');

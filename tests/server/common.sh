@@ -22,5 +22,5 @@ write_case() { echo "scenario 'case' { seeds = 1, cluster = { members = 1, ${2:-
 # claim_verdict JSON-REPORT CLAIM
 claim_verdict() {
     python3 -c 'import json, sys
-print(*(claim["verdict"] for claim in json.load(open(sys.argv[1]))["claims"] if claim["id"] == sys.argv[2]))' "$@"
+print(*(claim["verdict"] for claim in json.load(open(sys.argv[1]))["claims"] if claim["claim"] == sys.argv[2]))' "$@"
 }

@@ -43,7 +43,7 @@ def answer(line):
     if name != "m1":
         with socket.create_connection(("m1", 7000), 0.2) as primary:
             primary.sendall(line)
-            return primary.recv(999)
+            return primary.makefile("rb").readline()
     if verb == b"GET":
         return b"OK " + store[key] + b"\n" if key in store else b"OK\n"
     os.write(log, b"%s %s ;\n" % (key, value[0]))
