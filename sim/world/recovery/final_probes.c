@@ -14,6 +14,7 @@
 #include "sim/world/client/operation.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/member_options.h"
+#include "sim/world/steps/steps.h"
 
 #include <assert.h>
 
@@ -246,8 +247,10 @@ bool sim_final_probes_done(struct sim_world *world, uint64_t members)
         return false;
     }
 
-    /* Each refusal of etcd has needed a reason throughout the run, so only a failed probe makes it serve a period. */
-    if (sim_world_can(world, SIM_CAN_REVISIONS) && recovery->final.has_read && !recovery->final.has_failed) {
+    /* Each refusal of etcd has needed a reason throughout the run, and --exhaust makes thousands of runs. There, only a
+     * failed probe makes the members serve a whole period. */
+    bool is_round_enough = sim_world_can(world, SIM_CAN_REVISIONS) || sim_steps_have_fault(world);
+    if (is_round_enough && recovery->final.has_read && !recovery->final.has_failed) {
         recovery->final.is_decided = true;
         return true;
     }
