@@ -100,7 +100,7 @@
 ---@field over? table<string, any> `over = {}`: baseline point for a ratio: where = { x = 5 }, over = { x = 1 }, max = 0.5
 ---@field curve? faultline.curve_options `curve = nil`: published distribution; max bounds the Kolmogorov-Smirnov distance
 ---@field published? boolean `published = false`: near is a published value
----@field parts? string `parts = nil`: reason for a known deviation; the row is then violated only if the values agree
+---@field parts? string `parts = nil`: why the value is known to miss this bound. The verdict is then `known`, or `violated` if the value meets the bound after all
 
 ---@class faultline.cluster_options
 ---@field members? integer `members = 3`: initial voters
@@ -288,7 +288,7 @@
 ---@field learner? boolean `learner = false`: add as a learner
 ---@field on? faultline.any_member `on = nil`: a stopped, wiped machine to reuse; nil: a new one
 ---@field start? boolean `start = true`: false: add without starting
----@field within? faultline.duration `within = 30*E`: deadline for the member to serve; if it is given and missed, the call returns "timeout"
+---@field within? faultline.duration `within = 30*E`: deadline for the member to serve; if it is given and missed, the call returns false and an error with the code "timeout"
 
 ---@class faultline.change_members_options
 ---@field add? integer `add = 0`: number of voters to add
@@ -369,12 +369,12 @@
 ---@class faultline.elect_options
 ---@field value? string `value = ""`: value to publish as leader
 ---@field lease? faultline.lease|integer `lease = nil`: lease that holds leadership; nil: a new one
----@field within? faultline.duration `within = nil`: deadline, after which it returns "timeout"; nil: none
+---@field within? faultline.duration `within = nil`: deadline, after which it returns false and an error with the code "timeout"; nil: none
 
 ---@class faultline.lock_options
 ---@field lease? faultline.lease|integer `lease = nil`: lease that holds the lock; nil: a new one
 ---@field ttl? faultline.duration `ttl = 60*s`: of the new lease, in whole seconds
----@field within? faultline.duration `within = nil`: deadline, after which it returns "timeout"; nil: none
+---@field within? faultline.duration `within = nil`: deadline, after which it returns false and an error with the code "timeout"; nil: none
 
 ---@class faultline.lease_ttl_options
 ---@field keys? boolean `keys = false`: also return the attached keys
