@@ -97,9 +97,8 @@ void script_description_prevail(lua_State *lua, int index, const char *key)
 }
 
 /* A relative name starts in the description's folder. */
-static const char *push_file_name(lua_State *lua, const char *name)
+static const char *push_file_name(lua_State *lua, const char *own, const char *name)
 {
-    const char *own = source_of(lua)->path;
     const char *slash = name[0] == '/' ? NULL : strrchr(own, '/');
     (void)lua_pushlstring(lua, own, slash ? (size_t)(slash - own) + 1 : 0);
     (void)lua_pushstring(lua, name);
@@ -113,7 +112,8 @@ static void apply_metrics(lua_State *lua, int table, const struct script_path *p
     static struct base_buffer code;
     char error[SCRIPT_TEXT_MAX];
     const struct script_source *page =
-        script_source_add_table(script_state_of(lua)->sources, push_file_name(lua, name), error);
+        script_source_add_table(script_state_of(lua)->sources, push_file_name(lua, path->source->path, name),
+                                error);
     if (!page) {
         struct script_path inner = script_path_in(path, "metrics");
         script_path_error(lua, &inner, "%s", error);
@@ -150,12 +150,12 @@ void script_description_open(lua_State *lua)
         {.name = "data", .type = SCRIPT_ANY},         {.name = "load", .type = SCRIPT_TABLE},
         {.name = "objectives", .type = SCRIPT_TABLE}, {.name = "metrics", .type = SCRIPT_TEXT},
     };
-    if (!source_of(lua)) {
+    struct script_path path = script_description_path(lua);
+    if (!path.source) {
         return;
     }
 
     struct script_state *state = script_state_of(lua);
-    struct script_path path = script_description_path(lua);
     uint32_t declared = state->reading->seen;
     script_source_load(lua, source_of(lua));
     lua_call(lua, 0, 1);
