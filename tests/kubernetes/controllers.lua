@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Draws events for one StatefulSet, and prints each with what the model makes of it. controllers.py replays them
--- against the real controllers. It copies sim/script/kubernetes/controller.lua beside this file, and writes manifests.lua.
+-- against the real controllers. It copies the model, controller.lua, beside this file, and writes manifests.lua.
 local controller = require "controller"
 local manifests = require "manifests"
 

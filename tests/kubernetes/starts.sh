@@ -29,6 +29,16 @@ test_case "a script that loops is named, with its command"
 manifest namespace-file "$alone; s|space=.cat.*|until /bin/cat /absent; do :; done|"
 one_seed 1 '^likely cause: .*the script of store-0 has run ./bin/cat /absent. [0-9]* times' 1
 
+test_case "etcd is deleted before it handles SIGTERM"
+manifest sound
+gives 0 held replay "$here/early_stop.lua" --deployment "$file" --server etcd --images images --seed 1
+! grep 'excused exit' out || fail "the exit was taken for its own"
+
+test_case "etcdctl on a peer port blinds no checker"
+manifest sound "s/livenessProbe: .*/startupProbe: {exec: {command: [sh, -c, 'sleep 2; etcdctl --endpoints store-0.peers:2380 member list; true']}, timeoutSeconds: 20}/"
+one_seed 0 held 1
+! grep unreadable out || fail "its connection was taken for Raft's"
+
 test_case "a claim that only root could write is noted"
 manifest no-group "$alone"
 one_seed 0 'set securityContext.fsGroup' 1

@@ -26,6 +26,7 @@ struct etcd_tap {
     uint32_t peer;
     struct rafthttp *decoder;
     struct tls_tap *decrypter; /* NULL without cluster.peer_tls. */
+    bool is_grpc;
 };
 
 static bool is_from_leader(const struct raft_message *message)
@@ -260,6 +261,13 @@ static bool may_open_stream(const struct server_node *node, const struct server_
            (is_handshake && acceptor && acceptor != node && event->peer_port != ETCD_CLIENT_PORT);
 }
 
+/* Entry scripts point etcdctl at the peer port. Raft itself uses only HTTP/1.1. */
+static bool starts_grpc(struct base_bytes bytes)
+{
+    static const char preface[] = "PRI * HTTP/2.0";
+    return bytes.size >= sizeof preface - 1 && memcmp(bytes.data, preface, sizeof preface - 1) == 0;
+}
+
 void etcd_traffic(struct server_node *node, const struct linux_tap *event)
 {
     struct etcd_tap **at = &((struct etcd_member *)node->driver_state)->taps;
@@ -288,13 +296,14 @@ void etcd_traffic(struct server_node *node, const struct linux_tap *event)
         **at = (struct etcd_tap){.node = node,
                                  .connection = event->connection,
                                  .peer = peer,
+                                 .is_grpc = starts_grpc(event->bytes),
                                  .decoder = rafthttp_new()};
         if (sim_has_peer_tls(&node->world->options.cluster) || (settings && settings->has_peer_tls)) {
             (*at)->decrypter =
                 tls_tap_new(&((struct etcd_member *)node->driver_state)->draws, event->is_initiator);
         }
     }
-    if (*at && node->pid != 0) {
+    if (*at && !(*at)->is_grpc && node->pid != 0) {
         decode(*at, event);
     }
 }

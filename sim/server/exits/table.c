@@ -34,6 +34,8 @@
 /* A declared status is usually also that of a fatal error, so it counts only this soon after a request to stop. */
 #define SHUTDOWN_NS (60 * SERVER_SECOND)
 
+enum { GO_QUIT_STATUS = 2 };
+
 static struct server_exit_ledger *ledger_of(const struct sim_world *world)
 {
     return &((struct server_run *)world->target_state)->exits;
@@ -50,6 +52,13 @@ static void check_ledger(const struct sim_world *world)
     assert(ledger_of(world)->decided + open_count == ledger_of(world)->seen);
 }
 
+/* Without a handler, Go raises a stop signal again. A pod's process 1 survives that, and Go then exits by itself. */
+static bool has_go_stop_status(const struct server_node *node)
+{
+    return server_pod_of(node->machine) && node->exit_signal == 0 && node->exit_status == GO_QUIT_STATUS &&
+           !server_crash_is_recent(&node->crash, node->world->now_ns);
+}
+
 static void check_exit(const struct server_exit *exit)
 {
     bool is_member = sim_is_member(exit->node->machine);
@@ -57,7 +66,8 @@ static void check_exit(const struct server_exit *exit)
     assert(exit->text[0] != '\0');
     if (exit->is_requested && exit->signal == 0 && exit->status > 0 && exit->status <= 128) {
         bool is_declared = server_declared_exits(exit->node)->is_stop_status[exit->status];
-        assert((is_declared && !exit->is_crash) || exit->node->evidence.has_quit);
+        assert((is_declared && !exit->is_crash) || exit->node->evidence.has_quit ||
+               has_go_stop_status(exit->node));
     }
     assert(is_member || exit->is_requested ||
            exit->end == MEMBER_END_OTHER); /* Only a driver knows classes. */
@@ -241,10 +251,9 @@ static bool has_declared_stop_status(const struct server_node *node)
  * signal into the status 128 + its number. */
 static bool obeys(const struct server_node *node, uint64_t signals)
 {
-    enum { GO_QUIT_STATUS = 2 };
     const uint64_t stops = UINT64_C(1) << SIGTERM | UINT64_C(1) << SIGINT;
     if ((node->exit_signal == 0 && node->exit_status == 0) ||
-        ((signals & stops) && has_declared_stop_status(node))) {
+        ((signals & stops) && (has_declared_stop_status(node) || has_go_stop_status(node)))) {
         return (signals & stops) != 0;
     }
     int signal = node->exit_signal != 0 ? node->exit_signal : node->exit_status - 128;

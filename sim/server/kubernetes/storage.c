@@ -32,6 +32,7 @@ static const struct service_mount *mount_of(const struct server_service *contain
 static struct usage measure(const struct sim_machine *machine, const struct service_mount *mount)
 {
     struct usage usage = {0};
+    const char *top = mount->settings.path + 1;
     const char *name;
     for (uint32_t slot = 0; (name = sim_disk_name_at(machine->disk, slot)); slot++) {
         if (mount_of(server_service_of(machine), name) != mount) {
@@ -39,7 +40,7 @@ static struct usage measure(const struct sim_machine *machine, const struct serv
         }
         disk_file file = sim_disk_find(machine->disk, name);
         const struct sim_disk_attributes *attributes = sim_disk_attributes(machine->disk, file);
-        if (strcmp(name, mount->settings.path + 1) == 0) {
+        if (strcmp(name, top) == 0) {
             usage.has_new_root = attributes->user == 0 && attributes->group == 0;
         } else {
             usage.file_count++;
