@@ -26,8 +26,8 @@ edit '/^      containers:/i\      automountServiceAccountToken: false'
 one_seed 1 '^expect: the bootstrap never ends.*namespace.*No such file' 1
 
 test_case "a script that loops is named, with its command"
-manifest namespace-file "$alone; s|space=.cat.*|until /bin/cat /absent; do :; done|"
-one_seed 1 '^likely cause: .*the script of store-0 has run ./bin/cat /absent. [0-9]* times' 1
+manifest namespace-file "$alone; s|space=.cat.*|until /bin/cat /$(printf %0150d 0) /absent; do :; done|"
+one_seed 1 '^likely cause: .*the script of store-0 has run ./bin/cat /0*\.\.\.0* /absent. [0-9]* times' 1
 
 test_case "etcd is deleted before it handles SIGTERM"
 manifest sound

@@ -13,6 +13,7 @@
 #include "sim/linux/control.h"
 #include "sim/server/containers/inside.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define BUSY_NS (2 * SERVER_SECOND)
@@ -21,13 +22,22 @@
 #define DELAY_NS (2 * SERVER_SECOND)
 #define RECENT_NS (60 * SERVER_SECOND)
 
-enum { COMMAND_BYTES_MAX = 120, REPEATS_MIN = 3, FREE_REPEATS_MAX = 300 };
+enum { HEAD_BYTES = 80, TAIL_BYTES = 32, REPEATS_MIN = 3, FREE_REPEATS_MAX = 300 };
 
-/* Values are hidden before the text is cut. */
+/* Values are hidden before the text is cut. The end stays, since a subcommand may follow long flags. */
 static void write_command(struct base_bytes text, char out[SIM_POD_TEXT_MAX])
 {
     char *hidden = sim_environment_hide(&text, SIM_HIDE_ALL);
-    (void)server_printable(text, out, COMMAND_BYTES_MAX);
+    if (text.size < HEAD_BYTES + TAIL_BYTES) {
+        (void)server_printable(text, out, HEAD_BYTES + TAIL_BYTES);
+    } else {
+        char head[HEAD_BYTES + 1];
+        char tail[TAIL_BYTES + 1];
+        (void)server_printable(text, head, sizeof head);
+        (void)server_printable((struct base_bytes){text.data + text.size - TAIL_BYTES, TAIL_BYTES}, tail,
+                               sizeof tail);
+        (void)snprintf(out, SIM_POD_TEXT_MAX, "%s...%s", head, tail);
+    }
     free(hidden);
 }
 
