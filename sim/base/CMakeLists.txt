@@ -18,6 +18,7 @@ faultline_sources(sim
         private_values.c
         random.c
         tcp_congestion.c
+        trim.c
     HEADERS
         affinity.h
         dist.h

@@ -2,11 +2,11 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/bench_scale.h"
 
+#include "sim/base/trim.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/script.h"
 #include "sim/server/server.h"
 
-#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -145,6 +145,6 @@ bool cmd_bench_scale(const struct sim_target *target, enum bench_scale kind, uin
     }
     script_outcome_release(&outcome);
     script_close(file);
-    (void)malloc_trim(0); /* The next measurement must not count what this one has freed. */
+    sim_memory_trim(); /* The next measurement must not count what this one has freed. */
     return outcome.verdict == SCRIPT_HELD;
 }

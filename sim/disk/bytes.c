@@ -4,6 +4,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/trim.h"
 #include "sim/disk/posix.h"
 
 #include <assert.h>
@@ -113,7 +114,7 @@ void sim_disk_set_storage(struct sim_disk *disk, disk_file file, uint8_t *storag
             inode->pieces[slot] = memcpy(piece, old, disk_least(PIECE_BYTES, inode->size - offset));
         }
         if (storage) {
-            free(old);
+            sim_free_to_host(old, PIECE_BYTES);
         }
         if (moved && ((slot + 1) % MOVED_PIECES == 0 || slot + 1 == inode->piece_count)) {
             moved(inode->storage, offset + PIECE_BYTES);

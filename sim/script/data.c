@@ -101,7 +101,7 @@ uint64_t script_data_memory_bytes(const struct sim_target *target, const struct 
     if (size_bytes == 0 || method_of(target) == MODELLED) {
         return 0;
     }
-    uint64_t member_bytes = method_of(target) == INSTALLED ? size_bytes / 4 * 7 : 3 * size_bytes;
+    uint64_t member_bytes = method_of(target) == INSTALLED ? size_bytes / 4 * 5 : 3 * size_bytes;
     return (options->cluster.members + options->cluster.learners + 1) * (EMPTY_MEMBER_BYTES + member_bytes);
 }
 

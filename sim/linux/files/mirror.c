@@ -5,11 +5,11 @@
  * A large file that is only read through its mappings, as bbolt's is, needs no comparison. The disk then keeps its
  * bytes in the window itself. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/trim.h"
 #include "sim/disk/bandwidth.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
-#include <malloc.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -38,7 +38,7 @@ static void release_moved(void *old_storage, uint64_t size)
     if (old_storage) {
         (void)madvise(old_storage, size, MADV_REMOVE);
     } else {
-        (void)malloc_trim(0); /* The disk's pieces are too small for free to return them to the host. */
+        sim_memory_trim();
     }
 }
 

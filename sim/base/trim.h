@@ -1,0 +1,12 @@
+/* Returns freed memory to the host. An allocator keeps that of small blocks otherwise. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_BASE_TRIM_H
+#define SIM_BASE_TRIM_H
+
+#include <stddef.h>
+
+void sim_memory_trim(void);
+/* Like free, but the host gets the pages within the block back at once, even if its neighbours stay in use. */
+void sim_free_to_host(void *block, size_t size);
+
+#endif
