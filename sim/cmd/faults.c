@@ -40,8 +40,7 @@ static void print_for_manual(const char *text, FILE *out)
 
 static void print_calls(FILE *out)
 {
-    (void)fputs("| Call | Effect | Ends with | Targets | Native |\n|---|---|---|---|---|\n",
-                out);
+    (void)fputs("| Call | Effect | Ends with | Targets | Native |\n|---|---|---|---|---|\n", out);
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
         const char *undo = sim_fault_undo_method(row->undo);
