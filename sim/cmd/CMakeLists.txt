@@ -3,6 +3,7 @@ target_sources(faultline PRIVATE
     bench.c
     bench_compare.c
     bench_scale.c
+    bench_description.c
     bench_server.c
     branch.c
     bundle.c

@@ -11,6 +11,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/bench_compare.h"
+#include "sim/cmd/bench_description.h"
 #include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
@@ -383,6 +384,16 @@ static bool run_server_1gb(const struct printer *printer)
            run_scale(printer, "server-1gb.written", BENCH_WRITTEN_MB, 1000);
 }
 
+static bool run_description(const struct printer *printer)
+{
+    double cpu_s = 0;
+    bool is_measured = cmd_bench_description(&cpu_s);
+    if (is_measured) {
+        print_figure(printer, "description.cpu", cpu_s, "s", 5, true);
+    }
+    return is_measured;
+}
+
 static const struct bench benches[] = {
     {"raft-idle", "Raft only, 5 idle nodes", run_raft_idle},
     {"raft-load", "Raft only, 5 nodes, 1,000 proposals/s", run_raft_load},
@@ -404,6 +415,7 @@ static const struct bench benches[] = {
      run_history_impossible},
     {"recovery", "recover a log of 100,000 entries of 64 B after a crash", run_recovery},
     {"startup", "program start-up and exit", run_startup},
+    {"description", "run --cluster for 5 members at 500 writes/s; runs only when named", run_description},
     {"server", "3 real etcd members, idle and at 50 writes/s; runs only when named", run_server},
     {"server-rate", "likewise for 10 s at 500 and at 5,000 writes/s", run_server_rate},
     {"server-clients", "likewise with 1,000 and with 4,000 clients", run_server_clients},
@@ -471,8 +483,8 @@ static int run_named(const struct campaign_arguments *arguments, const struct pr
         status = own == CMD_HELD ? status : own;
     }
     for (int i = 0; arguments->word_count == 0 && i < BENCHES; i++) {
-        bool needs_etcd = strncmp(benches[i].name, "server", strlen("server")) == 0;
-        int own = needs_etcd ? CMD_HELD : run_apart(&benches[i], printer);
+        bool must_be_named = strncmp(benches[i].name, "server", strlen("server")) == 0 || benches[i].run == run_description;
+        int own = must_be_named ? CMD_HELD : run_apart(&benches[i], printer);
         status = own == CMD_HELD ? status : own;
     }
     return status;
