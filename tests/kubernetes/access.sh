@@ -21,6 +21,17 @@ one_seed 1 'a client Service leads to no member' 1
 cause targetPort 'on which no pod listens; set targetPort: 2379'
 remedy 's/targetPort: 2397/targetPort: 2379/'
 
+test_case "a named target has another protocol"
+manifest sound "$alone; s/ports: .{name: probes/ports: [{name: api, containerPort: 2379, protocol: UDP}, {name: probes/"
+add client
+edit 's/targetPort: 2379/targetPort: api/'
+one_seed 1 'a client Service leads to no member' 1
+remedy 's/protocol: UDP/protocol: TCP/'
+
+test_case "an alias of a name that the manifest lacks is noted"
+edit 's/^spec: {selector.*targetPort.*/spec: {type: ExternalName, externalName: peer.default.svc.cluster.local}/'
+one_seed 0 'the Service client leads to peer.default' 1
+
 test_case "a client Service selects no pod"
 manifest sound "$alone"
 add client-selector

@@ -159,14 +159,29 @@ void kubernetes_read_services(struct kubernetes_manifest *manifest)
 
 /* --- endpoints --- */
 
-/* A pod is no endpoint of a port whose target it does not name. */
+static bool declares_port(const struct kubernetes_pod *pod, const char *name, const char *protocol)
+{
+    static const char *const lists[] = {"containers", "initContainers"};
+    bool is_declared = false;
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        for (const struct yaml_item *item = yaml_list(pod->spec, lists[i]); item; item = item->next) {
+            for (const struct yaml_item *port = yaml_list(item->value, "ports"); port; port = port->next) {
+                is_declared |= strcmp(kubernetes_text(port->value, "name", ""), name) == 0 &&
+                               strcmp(kubernetes_text(port->value, "protocol", "TCP"), protocol) == 0;
+            }
+        }
+    }
+    return is_declared;
+}
+
+/* A pod is no endpoint of a port whose target it does not name with the same protocol. */
 static void add_port(const struct kubernetes_pod *pod, const struct yaml_node *node, json_t *ports)
 {
     json_t *out = read_port(pod->manifest->reader, node);
     const char *name = json_string_value(json_object_get(out, "target_name"));
     const json_t *target =
         name ? json_object_get(json_object_get(pod->out, "ports"), name) : json_object_get(out, "target");
-    if (!target) {
+    if (!target || (name && !declares_port(pod, name, kubernetes_text(node, "protocol", "TCP")))) {
         compose_note(pod->manifest->reader, node->line, "ports of Services whose targetPort no container has",
                      name);
         return;

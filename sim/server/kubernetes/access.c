@@ -157,9 +157,10 @@ static void check_port(const struct sim_machine *pod, const struct deployment_se
                "the Service %s has port %u only for %s; set protocol: TCP", service->name, port->port,
                port->protocol);
     } else if (reach < REACH_UNKNOWN && !own) {
-        report(pod, out, &port->place, "targetPort",
-               "the Service %s sends port %u to a port named %s, which no container has; set targetPort: %u",
-               service->name, port->port, port->target_name, settings->client_port);
+        report(
+            pod, out, &port->place, "targetPort",
+            "the Service %s sends port %u to a TCP port named %s, which no container has; set targetPort: %u",
+            service->name, port->port, port->target_name, settings->client_port);
     } else if (reach < REACH_UNKNOWN) {
         report(pod, out, &port->place, "targetPort",
                "the Service %s sends port %u to port %u, %s; set targetPort: %u", service->name, port->port,
@@ -212,6 +213,12 @@ void pod_check_services(struct sim_world *world, struct sim_pod_obstacles *out)
         const struct sim_machine *pod = first_selected(world, service);
         if (!pod && !service->is_api && !service->external_name) {
             check_empty_service(server_next_service(world, NULL), service, out);
+        }
+        if (service->external_name &&
+            pod_resolve(server_next_service(world, NULL), service->external_name) == 0) {
+            report(server_next_service(world, NULL), NULL, &service->place, "externalName",
+                   "the Service %s leads to %.100s, which is not in the manifest", service->name,
+                   service->external_name);
         }
         for (uint32_t i = 0; pod && service->address != 0 && i < service->port_count; i++) {
             check_port(pod, service, &service->ports[i], out);

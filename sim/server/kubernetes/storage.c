@@ -69,7 +69,7 @@ void pod_note_volumes(const struct sim_machine *machine)
         if (needs_group && usage.has_new_root && usage.file_count > 0) {
             check_limit(machine->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                         "%s: user %" PRIu32 " wrote to the claim at %s, which only root can on a new block "
-                        "volume; set securityContext.fsGroup",
+                        "volume; set securityContext.fsGroup, unless root makes its folder",
                         place, container->user.id, source->target);
         }
     }

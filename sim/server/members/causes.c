@@ -203,9 +203,10 @@ static struct server_hazard describe_read_only(const struct server_node *node)
                                         : "remove :ro or read_only");
         } else if (!mount && service->spec->is_read_only) {
             cause.key = "read_only";
-            (void)snprintf(cause.text, sizeof cause.text,
-                           "its data folder %.100s is on no volume, and %s forbids writing there; mount one",
-                           stores[i].folder, service->pod ? "readOnlyRootFilesystem" : "read_only");
+            (void)snprintf(
+                cause.text, sizeof cause.text,
+                "its data folder %.100s is on no volume, and %s forbids writing there; mount one above it",
+                stores[i].folder, service->pod ? "readOnlyRootFilesystem" : "read_only");
         }
     }
     return cause;
