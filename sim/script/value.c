@@ -130,7 +130,16 @@ static uint64_t read_whole(lua_State *lua, int index, const struct script_path *
 {
     int64_t value = 0;
     uint64_t max = key->max > 0 ? key->max : type_max;
-    if (!to_whole(lua, index, &value) || value < 0 || (uint64_t)value < key->min || (uint64_t)value > max) {
+    bool is_whole = to_whole(lua, index, &value);
+
+    /* A size such as 0.1*GiB need not be a whole number of bytes. */
+    double number = lua_type(lua, index) == LUA_TNUMBER ? lua_tonumber(lua, index) : 0;
+    if (!is_whole && key->type == SCRIPT_BYTES && number > 1024 && number < 1e15) {
+        value = (int64_t)number;
+        is_whole = true;
+    }
+
+    if (!is_whole || value < 0 || (uint64_t)value < key->min || (uint64_t)value > max) {
         char expected[128];
         (void)snprintf(expected, sizeof expected, "an integer from %llu to %llu",
                        (unsigned long long)key->min, (unsigned long long)max);

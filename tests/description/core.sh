@@ -60,7 +60,7 @@ describe 'cluster = { quota = 1*MiB }, load = { rate = 10, value = 8*KiB }'
 table 1 'last error: no space' --filter 'no fault'
 
 test_case "a replacement takes the time of its snapshot"
-describe 'data = 1*GiB, disk = { bandwidth = 100*MiB }'
+describe 'data = 1.1*GiB, disk = { bandwidth = 100*MiB }'
 table 0 'The new member served after [12][0-9]\.[0-9] s' --filter replaced
 
 test_case "etcd's settings"
