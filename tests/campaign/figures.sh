@@ -27,7 +27,7 @@ is_drawn=$(sed -n '/^.q0 <</,/EOD$/p' out/lags.gp | sed -n 4p)
 [ "$is_drawn" = "100 130" ] || fail "found $is_drawn, expected the published point in the figure's units"
 cp out/lags.pdf before.pdf
 sleep 1 # So that a creation date would differ.
-ends_saying 0 "met" sweep curves.lua -o out
+ends_saying 0 "held: expect" sweep curves.lua -o out
 cmp out/lags.pdf before.pdf || fail "the files differ"
 ends_saying 1 "violated: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01
 # The verdict of a results file is that of the run.
