@@ -91,3 +91,9 @@ ends_saying() {
     ends "$wanted" "$@"
     says "$text"
 }
+
+# claim_verdict JSON-REPORT CLAIM
+claim_verdict() {
+    python3 -c 'import json, sys
+print(*(claim["verdict"] for claim in json.load(open(sys.argv[1]))["claims"] if claim["claim"] == sys.argv[2]))' "$@"
+}

@@ -18,9 +18,3 @@ on_etcd() { gives "$@" --server etcd --server-binary "$etcd"; }
 
 # write_case BODY [OPTIONS]: a scenario with one member, in case.lua.
 write_case() { echo "scenario 'case' { seeds = 1, cluster = { members = 1, ${2:-} }, run = function(c) $1 end }" >case.lua; }
-
-# claim_verdict JSON-REPORT CLAIM
-claim_verdict() {
-    python3 -c 'import json, sys
-print(*(claim["verdict"] for claim in json.load(open(sys.argv[1]))["claims"] if claim["claim"] == sys.argv[2]))' "$@"
-}
