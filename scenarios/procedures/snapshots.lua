@@ -23,12 +23,11 @@ scenario "a follower receives a snapshot" {
     c:isolate(follower)
     common.write(client, "missed", 3 * ENTRIES)
     sleep(E / 4)
-    -- A server may keep old entries in memory for slow followers, but not across a restart.
+    -- A server may keep old entries in memory for slow followers, but not across a restart. The follower restarts too,
+    -- or TCP would deliver the missed entries on its old connections.
     for _, m in ipairs(c:members()) do
-      if m ~= follower then
-        m:crash()
-        m:restart()
-      end
+      m:crash()
+      m:restart()
     end
     c:await_leader()
     c:explore(follower)
