@@ -14,11 +14,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char replacement[] = CHECK_UTF8_REPLACEMENT;
-
 char *report_text_clean(const char *text)
 {
-    char *clean = campaign_alloc(strlen(text) * (sizeof replacement - 1) + 1);
+    char *clean = campaign_alloc(strlen(text) * (sizeof CHECK_UTF8_REPLACEMENT - 1) + 1);
     char *to = clean;
     for (size_t left = strlen(text); left > 0;) {
         const char *written = NULL;
