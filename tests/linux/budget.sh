@@ -67,7 +67,7 @@ FAULTLINE_COMPUTE_MS=600 gives 0 '^held: 1\.' "$@"
 is 'the result on a host of another speed' "$digest" "$(tail -n 1 out)"
 
 test_case 'time passes for a server that spins on the clock'
-gives 0 'a thread of m1 kept computing' replay case.lua --seed 1 --server d.lua --server-args clock --seed-time 60s
+gives 0 'a thread of m1 kept computing' replay case.lua --seed 1 --server d.lua --server-args clock --seed-time 10s
 
 test_case 'a spin that never ends is the likely cause of what fails'
 echo 'scenario "serves" { seeds = 1, run = function(c) c:await_healthy { within = 2 } end }' >case.lua
