@@ -68,6 +68,7 @@ faultline_sources(sim
         processes.c
         queue.c
         recovery/final_probes.c
+        recovery/hindrances.c
         recovery/recovery.c
         registry.c
         retransmission.c

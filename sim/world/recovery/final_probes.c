@@ -14,13 +14,12 @@
 #include "sim/world/client/operation.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/member_options.h"
-#include "sim/world/steps/steps.h"
 
 #include <assert.h>
 
 /* In thousandths of the period. A round interval could fall in step with a member that flaps. */
 enum { INTERVAL_THOUSANDTHS = 171, RETRY_THOUSANDTHS = 10 };
-enum { HARMLESS_DELAYS_PER_ELECTION = 20 };
+enum { TIMEOUT_UNITS = 3 };
 
 static void take_reply(struct sim_machine *member, enum sim_access access, enum base_status status)
 {
@@ -28,15 +27,21 @@ static void take_reply(struct sim_machine *member, enum sim_access access, enum 
     struct sim_recovery *recovery = world->served->recovery;
     assert(recovery->final.in_flight > 0);
 
-    /* A short lapse would meet only one of the regular probes. */
     uint32_t slot = recovery->final.slots[access][member->number];
-    if (status != BASE_OK && slot > 0 &&
-        recovery->streams[access][member->number].probes[slot - 1].status == BASE_OK) {
+    const struct recovery_probe *probes = recovery->streams[access][member->number].probes;
+
+    /* The clients of a measurement would have given up. These wait, since some servers are always that slow. */
+    bool is_late = world->now_ns - probes[slot].sent_ns > TIMEOUT_UNITS * recovery_unit_ns(world);
+    if (status == BASE_OK && is_late && recovery->has_prompt_reply[access]) {
+        status = BASE_TIMEOUT;
+    }
+
+    /* A short lapse would meet only one of the regular probes. */
+    if (status != BASE_OK && slot > 0 && probes[slot - 1].status == BASE_OK) {
         recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * RETRY_THOUSANDTHS;
     }
 
     recovery->final.in_flight--;
-    recovery->final.has_failed |= status != BASE_OK;
     world->is_out_of_space |= status == BASE_NO_SPACE;
     sim_recovery_returned(world, member->number, access, slot, status);
 }
@@ -131,52 +136,9 @@ static void begin(struct sim_world *world, uint64_t converged)
     recovery->final.question = (struct sim_recovery_question){.members = members,
                                                               .failed_ns = recovery->failed_ns,
                                                               .repaired_ns = world->now_ns};
-    recovery->final.deadline_ns = world->now_ns +
-                                  RECOVERY_PATIENCE_ELECTIONS * sim_longest_election_ns(world) +
-                                  sim_recovery_period_ns(world);
+    recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
     sim_client_endpoints(world, world->prober, members);
     sim_client_disable_retries(world, world->prober); /* Retries would hide a lapse. */
-}
-
-static bool is_fast(const struct sim_world *world, const struct sim_link_options *link)
-{
-    uint64_t harmless_ns = world->options.cluster.election_ns / HARMLESS_DELAYS_PER_ELECTION;
-    return link->bandwidth_bytes == 0 && sim_reach_longest(&link->latency) <= harmless_ns;
-}
-
-static bool are_links_fast(const struct sim_world *world)
-{
-    bool are_fast = is_fast(world, &world->options.network);
-    for (uint32_t from = 1; from <= world->member_count; from++) {
-        for (uint32_t to = 1; to <= world->member_count; to++) {
-            are_fast &= is_fast(world, sim_options_of(world, sim_link_of(world, from, to)));
-        }
-    }
-    return are_fast;
-}
-
-/* Healing leaves slow disks, slow links and wrong clocks as they are. Those of the leader hinder every member. */
-static uint64_t hindered_members(struct sim_world *world)
-{
-    uint32_t count = 0;
-    const struct sim_fault_span *spans = sim_fault_spans(world, &count);
-    uint64_t hindered = 0;
-    for (uint32_t slot = 0; slot < count; slot++) {
-        enum sim_fault_undo undo = sim_fault_row(spans[slot].kind)->undo;
-        bool is_delay = spans[slot].kind == SIM_KIND_LATE || spans[slot].kind == SIM_KIND_STORM;
-        if (is_delay && are_links_fast(world)) {
-            continue;
-        }
-        if (spans[slot].to_ns > world->now_ns && (undo == SIM_UNDO_SETTING || undo == SIM_UNDO_TIME)) {
-            bool is_whole_network = sim_machine_set_count(&spans[slot].machines) == 0;
-            hindered |=
-                is_whole_network ? UINT64_MAX : spans[slot].machines.members | spans[slot].peers.members;
-        }
-    }
-
-    uint32_t leader = sim_leader(world);
-    bool hinders_quorum = 2 * (uint32_t)__builtin_popcountll(hindered) >= world->member_count;
-    return hinders_quorum || (leader != 0 && (hindered & recovery_bit(leader))) ? UINT64_MAX : hindered;
 }
 
 /* Slowness explains a late answer or an election, but not a refusal that comes at once. */
@@ -200,14 +162,34 @@ static uint64_t members_with_slow_probes(const struct sim_world *world)
     return slow;
 }
 
+/* A goroutine's hold cannot be ended. That of a leader hinders every member. */
+static uint64_t held_members(struct sim_world *world)
+{
+    uint64_t held = recovery_members_under(world, SIM_KIND_LOCK_HOLD);
+    uint32_t leader = sim_leader(world);
+    return leader != 0 && (held & recovery_bit(leader)) ? UINT64_MAX : held;
+}
+
 static void decide(struct sim_world *world, struct sim_recovery_answer answer)
 {
     struct sim_recovery *recovery = world->served->recovery;
-    uint64_t excused = answer.unrecovered & hindered_members(world) & members_with_slow_probes(world);
+    uint64_t slow = answer.unrecovered & members_with_slow_probes(world);
+    if (slow != 0 && !recovery->final.was_hindered && recovery_remove_hindrances(world)) {
+        recovery->final.was_hindered = true;
+        recovery->final.question.repaired_ns = world->now_ns;
+        recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
+        return;
+    }
+
+    if (recovery->final.was_hindered && answer.unrecovered == 0) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a member served steadily only after the removal of a slow disk, link or clock that the "
+                    "scenario had left in place");
+    }
+    uint64_t excused = slow & held_members(world);
     if (excused != 0) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
-                    "a member did not serve steadily under a slow disk, link or clock that the scenario left "
-                    "in place");
+                    "a member did not answer in time while the scenario was still holding a goroutine");
     }
 
     sim_recovery_decide(world, recovery->final.question, ~excused);
@@ -245,14 +227,6 @@ bool sim_final_probes_done(struct sim_world *world, uint64_t members)
     }
     if (recovery->final.is_reading || !is_idle) {
         return false;
-    }
-
-    /* Each refusal of etcd has needed a reason throughout the run, and --exhaust makes thousands of runs. There, only a
-     * failed probe makes the members serve a whole period. */
-    bool is_round_enough = sim_world_can(world, SIM_CAN_REVISIONS) || sim_steps_have_fault(world);
-    if (is_round_enough && recovery->final.has_read && !recovery->final.has_failed) {
-        recovery->final.is_decided = true;
-        return true;
     }
 
     if (answer.unrecovered == 0 || world->now_ns >= recovery->final.deadline_ns) {

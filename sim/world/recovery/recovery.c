@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define UNIT_MIN_NS UINT64_C(1000000000)
 #define PERIOD_MIN_NS UINT64_C(10000000000)
 
 enum {
@@ -62,12 +63,24 @@ uint64_t sim_recovery_period_ns(const struct sim_world *world)
     return period_ns > PERIOD_MIN_NS ? period_ns : PERIOD_MIN_NS;
 }
 
+uint64_t recovery_unit_ns(const struct sim_world *world)
+{
+    uint64_t election_ns = sim_longest_election_ns(world);
+    return election_ns > UNIT_MIN_NS ? election_ns : UNIT_MIN_NS;
+}
+
+uint64_t recovery_patience_ns(const struct sim_world *world)
+{
+    return RECOVERY_PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world);
+}
+
 uint64_t sim_recovery_allowance_ns(const struct sim_world *world)
 {
-    if (!world->served->recovery->has_probes) {
+    const struct sim_recovery *recovery = world->served->recovery;
+    if (!recovery->has_probes) {
         return 0;
     }
-    return 2 * (RECOVERY_PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world));
+    return (recovery->final.was_hindered ? 4 : 2) * recovery_patience_ns(world);
 }
 
 bool sim_recovery_is_lossy(const struct sim_world *world)
@@ -106,6 +119,15 @@ uint32_t sim_recovery_sent(struct sim_world *world, uint32_t member, enum sim_ac
     return stream->count++;
 }
 
+static void note_latency(struct sim_world *world, enum sim_access access, uint64_t sent_ns,
+                         enum base_status status)
+{
+    bool *has_prompt_reply = &world->served->recovery->has_prompt_reply[access];
+    if (!*has_prompt_reply && status == BASE_OK) {
+        *has_prompt_reply = world->now_ns - sent_ns < recovery_unit_ns(world);
+    }
+}
+
 void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_access access, uint32_t slot,
                            enum base_status status)
 {
@@ -115,12 +137,18 @@ void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_ac
 
     stream->probes[slot].ended_ns = world->now_ns;
     stream->probes[slot].status = status;
+    note_latency(world, access, stream->probes[slot].sent_ns, status);
 }
 
 void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call call,
                              const struct wire_response *response)
 {
-    if (sim_world_can(world, SIM_CAN_REVISIONS) || sim_fault_total(world) > 0) {
+    if (sim_fault_total(world) > 0) {
+        return;
+    }
+
+    note_latency(world, call.access, call.sent_ns, response->status);
+    if (sim_world_can(world, SIM_CAN_REVISIONS)) {
         return;
     }
 
@@ -314,6 +342,25 @@ static void report(struct sim_world *world, uint32_t member, enum sim_access acc
     check_report(world->check, finding);
 }
 
+/* Where several members serve, one that does not may be broken, or a witness. Only a request before the fault can tell. */
+static void note_unknown_baselines(struct sim_world *world, struct sim_recovery_question question,
+                                   enum sim_access access)
+{
+    struct service services[SIM_MEMBERS_MAX + 1] = {0};
+    uint64_t counted = assess(world, question, access, services);
+    uint64_t serving = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        serving |= services[member].is_serving ? recovery_bit(member) : 0;
+    }
+
+    bool has_unchecked_member = (question.members & ~serving & ~counted) != 0;
+    if (question.failed_ns == 0 && __builtin_popcountll(serving) > 1 && has_unchecked_member) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a member refused %s at the end, but no client had seen it serve them before the fault",
+                    access == SIM_ACCESS_READ ? "reads" : "writes");
+    }
+}
+
 void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question question, uint64_t liable)
 {
     struct sim_recovery *recovery = world->served->recovery;
@@ -331,6 +378,8 @@ void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question q
     }
 
     for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+        note_unknown_baselines(world, question, access);
+
         struct service services[SIM_MEMBERS_MAX + 1] = {0};
         uint64_t counted = assess(world, question, access, services) & liable;
         for (uint32_t member = 1; member <= world->member_count; member++) {

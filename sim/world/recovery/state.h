@@ -4,6 +4,7 @@
 #define SIM_WORLD_RECOVERY_STATE_H
 
 #include "sim/world/evidence/state.h"
+#include "sim/world/fault_table.h"
 #include "sim/world/recovery/recovery.h"
 
 enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1, RECOVERY_PATIENCE_ELECTIONS = 30 };
@@ -25,6 +26,8 @@ struct sim_recovery {
     /* The members that served any client before the first fault, and whether one of them then failed a request. */
     uint64_t served_before[RECOVERY_ACCESS_COUNT];
     bool was_unreliable;
+    bool has_prompt_reply
+        [RECOVERY_ACCESS_COUNT]; /* A probe, or a request before the first fault, took under a unit. */
 
     uint64_t failed_ns;        /* Of the scenario's measurement; 0 without one. */
     uint64_t confirmed;        /* Members whose recovery it has shown, */
@@ -35,7 +38,8 @@ struct sim_recovery {
         uint64_t next_ns, deadline_ns;
         uint32_t in_flight;
         uint32_t slots[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
-        bool has_begun, has_failed, is_decided;
+        bool has_begun, is_decided;
+        bool was_hindered;         /* The probes began again after recovery_remove_hindrances. */
         bool is_reading, has_read; /* The final reads. */
     } final;
 };
@@ -44,5 +48,17 @@ static inline uint64_t recovery_bit(uint32_t member)
 {
     return UINT64_C(1) << (member - 1);
 }
+
+/* The election timeout, or a second if that is longer. */
+uint64_t recovery_unit_ns(const struct sim_world *world);
+/* The time in which the final probes must see a whole period of service. */
+uint64_t recovery_patience_ns(const struct sim_world *world);
+
+/* --- hindrances.c --- */
+
+/* The members that a fault of this kind still affects. */
+uint64_t recovery_members_under(const struct sim_world *world, enum sim_fault_kind kind);
+/* Ends the slow disks, slow links and wrong clock rates that outlast healing. Returns false if there were none. */
+bool recovery_remove_hindrances(struct sim_world *world);
 
 #endif

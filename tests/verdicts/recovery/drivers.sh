@@ -35,7 +35,7 @@ for kind in dead no-reads flaps late-relapse unreliable-then-dead; do
     measured 1 "$unrecovered" $kind follower
 done
 
-for kind in dead relapse flaps brief-lapses no-writes; do
+for kind in dead relapse flaps brief-lapses no-writes slow-writes; do
     test_case "a follower at the end of a run: $kind"
     relay 1 "$unrecovered: m3" $kind restart-follower.lua
 done
@@ -53,6 +53,17 @@ has 'requests failed before the fault too' page.html
 
 test_case "a fault that stays excuses no prompt refusal"
 relay 1 "$unrecovered: m3" dead slow-disk-stays.lua
+
+test_case "a slow disk excuses a member only if it recovers without that disk"
+relay 1 "$unrecovered: m3 .* writes" silent-writes slow-disk-stays.lua
+relay 0 'served steadily only after the removal of a slow disk' sound slow-primary.lua
+
+test_case "a member that no client had tried is listed"
+sed 's/ { endpoints = c.3. }/ { endpoints = c[1] }/' restart-follower.lua >untried.lua
+relay 0 'a member refused writes at the end' no-writes untried.lua
+
+test_case "--exhaust demands the whole period"
+gives 1 'did not return to service' run one-write.lua --server relay_driver.lua --server-args relapse --exhaust crash
 
 test_case "loss and latency excuse a member only while they explain its failures"
 for hindrance in loss latency; do

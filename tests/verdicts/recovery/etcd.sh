@@ -8,6 +8,14 @@ set -eu
 test_case "a follower that refuses writes has not recovered"
 on_etcd 1 '^progress: a member did not return to service: .* writes' run "$here/follower-refuses-writes.lua" --seeds 1
 
+test_case "the final probes last for the whole period"
+on_etcd 0 '^held: .*\b1[0-9]\.[0-9]* *s' replay "$here/left-in-place.lua" --seed 1
+
+for fault in disk link; do
+    test_case "a follower recovers without its slow $fault"
+    on_etcd 0 'served steadily only after the removal' run "$here/left-in-place.lua" --seeds 1 --param fault=$fault
+done
+
 test_case "healthy members do not extend the deadline of a stuck one"
 on_etcd 1 '^progress: .* is behind' run "$here/stuck-follower.lua" --seeds 1
 

@@ -34,6 +34,8 @@ def answer(line):
     if restarted and defect == "silent-writes" and verb == b"PUT":
         unanswered.append(client.dup())
         return b""
+    if restarted and defect == "slow-writes" and verb == b"PUT":
+        time.sleep(4)
     always = {
         "read-only": name != "m1" and verb == b"PUT",
         "unreliable": name != "m1" and verb == b"PUT" and next(writes) % 3 == 2,
