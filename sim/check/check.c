@@ -80,6 +80,7 @@ void check_reset(struct check *check, const struct check_options *options)
     reset_black_box(check, check->plan.black_box);
     check->is_violated = false;
     check->muted = 0;
+    check->answered = NULL;
     check_ledger_reset(check);
     check->limit_count = 0;
     check_facts_reset(check);
@@ -188,11 +189,9 @@ uint64_t check_room(enum check_judge judge)
     return 0;
 }
 
-void check_set_identifier(struct check *check, uint64_t (*identify)(void *context, struct check_finding *finding),
-                          void *context)
+void check_set_continuation(struct check *check, const struct check_continuation *continuation)
 {
-    check->identify = identify;
-    check->identify_context = context;
+    check->continuation = continuation;
 }
 
 static bool accepts_catalogue(const struct check *check)
@@ -204,6 +203,16 @@ static bool accepts_catalogue(const struct check *check)
         }
     }
     return false;
+}
+
+/* The findings about a core have no operands, but what they excuse depends on their key. */
+static void add_answered_key(const struct check *check, struct check_finding *finding)
+{
+    const struct wire_request *request = check->answered;
+    if (request && request->kind == WIRE_KV && request->op.key.size > 0) {
+        check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, request->op.key);
+        check_finding_bytes(finding, "range_end", CHECK_OPERAND_TEXT, request->op.range_end);
+    }
 }
 
 /* The checkers without which the run continues past its finding; UINT64_MAX if it ends. */
@@ -219,11 +228,15 @@ static uint64_t consequences_if_known(struct check *check)
         if (finding->checker == CHECK_EXPECT && finding->machine == 0) {
             return CHECK_BIT(EXPECT) | CHECK_BIT(PROGRESS);
         }
+        if (check->continuation) {
+            add_answered_key(check, finding);
+            return check->continuation->accept(check->continuation->context, finding);
+        }
         bool is_harmless = finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;
         return is_harmless ? CHECK_BIT(EXPECT) : check_consequences(finding->checker);
     }
-    if (check->identify && accepts_catalogue(check)) {
-        return check->identify(check->identify_context, finding);
+    if (check->continuation) {
+        return check->continuation->identify(check->continuation->context, finding, accepts_catalogue(check));
     }
     return UINT64_MAX;
 }

@@ -61,11 +61,22 @@ enum check_match check_known_accepts(const struct check_known *known, const stru
                                      const struct check_subject *subject);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
-/* A bit beside the checkers that `identify` returns: it still sees failed expectations, and decides about each. */
+/* A bit beside the checkers that a continuation returns: it still sees failed expectations, and decides about each. */
 #define CHECK_ASKS_AGAIN (UINT64_C(1) << CHECK_COUNT)
-/* If the run accepts CHECK_KNOWN_SHIPPED, `identify` sees each finding that no signature accepts. It sets the finding's
- * bug and returns the checkers to continue without, or returns UINT64_MAX to end the run. NULL removes it. */
-void check_set_identifier(struct check *check,
-                          uint64_t (*identify)(void *context, struct check_finding *finding), void *context);
+
+/* Decides how a run continues after a known finding. The first two return the checkers to continue without, or
+ * UINT64_MAX to end the run. */
+struct check_continuation {
+    void *context;
+    /* A signature accepts the finding. */
+    uint64_t (*accept)(void *context, const struct check_finding *finding);
+    /* None does, but it may follow from an accepted one, or be a bug of the catalogue, which this then sets. */
+    uint64_t (*identify)(void *context, struct check_finding *finding, bool accepts_catalogue);
+    /* An application or a tool sends a request. */
+    void (*observe)(void *context, const struct wire_request *request);
+};
+
+/* It must outlive its use. NULL removes it. */
+void check_set_continuation(struct check *check, const struct check_continuation *continuation);
 
 #endif

@@ -215,8 +215,8 @@ struct check {
     struct check_workloads *workloads; /* NULL until the first general operation that they know. */
     struct check_finding *finding;       /* The record of `violation`, */
     struct check_finding *known_finding; /* and that of `known`. */
-    uint64_t (*identify)(void *context, struct check_finding *finding); /* May be NULL. */
-    void *identify_context;
+    const struct check_continuation *continuation; /* May be NULL. */
+    const struct wire_request *answered; /* While the history checker of a core examines its reply. */
     struct check_facts *facts;
     struct check_ledger *ledger;
     struct check_rules *rules;      /* NULL until a server's driver reports to them. */

@@ -33,12 +33,17 @@ void script_request_used(lua_State *lua, const struct wire_request *request)
     script_reliance_use(lua, request);
 }
 
-void script_keys_used(lua_State *lua, struct base_bytes key, struct base_bytes range_end, int64_t lease)
+void script_results_used(lua_State *lua)
 {
     const struct script_run *run = script_state_of(lua)->run;
     if (run && run->current) {
         run->current->known_workloads = UINT32_MAX;
     }
+}
+
+void script_keys_used(lua_State *lua, struct base_bytes key, struct base_bytes range_end, int64_t lease)
+{
+    script_results_used(lua);
     const struct kv_op operation = {.kind = KV_RANGE, .key = key, .range_end = range_end, .lease = lease};
     script_reliance_use(lua, &(struct wire_request){.kind = WIRE_KV, .op = operation});
 }

@@ -15,5 +15,7 @@ uint64_t script_known_losses(const struct script_run *run);
 void script_request_used(lua_State *lua, const struct wire_request *request);
 /* The same for requests of any kind that concern only these keys, which may be none, and this lease, unless it is 0. */
 void script_keys_used(lua_State *lua, struct base_bytes key, struct base_bytes range_end, int64_t lease);
+/* The script waits for the results of earlier requests, of any kind. */
+void script_results_used(lua_State *lua);
 
 #endif

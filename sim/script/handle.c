@@ -3,6 +3,7 @@
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/catalogue/reliance.h"
 
 #include <stdio.h>
 
@@ -10,7 +11,7 @@
 struct handle_object {
     int results;
     bool is_done;
-    struct base_bytes key; /* Of a put or get, in the run's arena; otherwise empty. */
+    struct script_reliance_span requests;
 };
 
 enum handle_field {
@@ -34,6 +35,8 @@ static int end_call(lua_State *lua, int status, lua_KContext context)
     (void)lua_setiuservalue(lua, 1, 1);
     handle->results = count;
     handle->is_done = true;
+    handle->requests.task = script_state_of(lua)->run->current;
+    handle->requests.end = script_reliance_position(script_state_of(lua)->run);
     script_state_of(lua)->run->has_changed = true;
     return 0;
 }
@@ -53,17 +56,12 @@ int script_client_async(lua_State *lua)
     if (!script_class_method(lua, &script_client_class, name)) {
         script_class_refuse(lua, &script_client_class, name);
     }
-    bool is_get = strcmp(name, "get") == 0 && lua_gettop(lua) == 4;
-    struct base_bytes key = {0};
-    if (run->reliance && (is_get || strcmp(name, "put") == 0) && lua_type(lua, 3) == LUA_TSTRING) {
-        key = base_arena_copy(run->arena, script_check_bytes(lua, 3, "cli:async"));
-    }
     lua_replace(lua, 2); /* client, method, arguments */
     lua_pushvalue(lua, 2);
     lua_insert(lua, 1);
     lua_remove(lua, 3); /* method, client, arguments */
     struct handle_object *handle = script_object_new(lua, &script_handle_class, sizeof *handle);
-    handle->key = key;
+    handle->requests.first = script_reliance_position(run);
     lua_insert(lua, 1);
     int count = lua_gettop(lua);
     lua_pushvalue(lua, 1);
@@ -86,6 +84,7 @@ static int end_await(lua_State *lua, int status, lua_KContext context)
     const struct handle_object *handle = script_object_at(lua, 1, &script_handle_class);
     (void)status;
     (void)context;
+    script_reliance_reuse(lua, handle->requests);
     luaL_checkstack(lua, handle->results + 1, "too many results");
     (void)lua_getiuservalue(lua, 1, 1);
     int list = lua_gettop(lua);
@@ -99,11 +98,7 @@ static int call_await(lua_State *lua)
 {
     const struct handle_object *handle = script_object_self(lua, &script_handle_class, "await");
     struct script_wait *wait = script_wait_begin(lua, "handle:await");
-    if (handle->key.size > 0) {
-        script_keys_used(lua, handle->key, (struct base_bytes){0}, 0);
-    } else {
-        script_request_used(lua, NULL);
-    }
+    script_results_used(lua);
     wait->is_true = is_done;
     wait->object = handle;
     return script_wait(lua, wait, UINT64_MAX, end_await);

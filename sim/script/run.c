@@ -663,7 +663,9 @@ static int set_up(lua_State *lua)
     }
     if (setup->evidence) {
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
-        run->reliance = script_reliance_new();
+    }
+    if (script_target(lua)->checks.known) {
+        run->reliance = script_reliance_new(run->arena);
         setup->continuation = script_continuation_new(run->world, setup->evidence,
                                                       script_catalogue_bugs(script_target(lua)), run->reliance);
     }

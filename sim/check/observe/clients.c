@@ -28,7 +28,9 @@ void check_return(struct check *check, uint64_t now, uint32_t client, uint64_t c
         if ((request->kind == WIRE_KV || check_ledger_checker(request->kind) != CHECK_COUNT) && !is_unknown) {
             check_ledger_record(check, CHECK_ACCOUNT_APPLIED);
         }
+        check->answered = request;
         check_history_return(check, now, client, call, request, response, is_unknown);
+        check->answered = NULL;
     }
 }
 

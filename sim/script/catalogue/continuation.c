@@ -1,8 +1,9 @@
 /* A bug that harms one lease, one watch or one reply leaves its checker enabled. Later findings about that lease or
- * watch belong to the bug. So does a failed expectation that relied on
- * them (reliance.c), unless the catalogue lists it as independent. Other bugs disable what a --known
- * signature would, for every checker that their entry names.
- * If one of those findings would end the run, so does the bug. */
+ * watch belong to the bug. So does a failed expectation that relied on them (reliance.c), unless the catalogue lists it
+ * as independent. A wrong history of one key stops that checker, and explains other checkers' findings about the key.
+ *
+ * A bug of the catalogue counts as a finding of every checker that its entry names. If one of those would end the run,
+ * so does the bug. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/continuation.h"
 
@@ -14,6 +15,7 @@
 #include <string.h>
 
 struct script_continuation {
+    struct check_continuation calls;
     struct sim_world *world;
     struct check *check;
     const struct script_evidence *evidence;
@@ -54,7 +56,9 @@ static bool follows_from(const struct sim_world *world, const struct check_findi
         return lease && lock_involves(world, finding, lease->number);
     }
     if (finding->checker != earlier->checker) {
-        return false;
+        bool can_follow = earlier->checker == CHECK_HISTORY && !omits_lease(earlier) &&
+                          (check_consequences(CHECK_HISTORY) >> finding->checker & 1);
+        return can_follow && share(finding, earlier, "key");
     }
     if (finding->checker == CHECK_LEASE) {
         return share(finding, earlier, "lease");
@@ -67,35 +71,36 @@ static bool follows_from(const struct sim_world *world, const struct check_findi
 
 static uint64_t disabled_by(const struct check_finding *finding, enum check_judge checker)
 {
-    if (checker == CHECK_LEASE || checker == CHECK_LOCK) {
-        return CHECK_ASKS_AGAIN;
-    }
+    const uint64_t expectations = CHECK_BIT(EXPECT) | CHECK_ASKS_AGAIN;
     /* A waiter for a lock reads the queue again after each event, so no watch can make it a second holder. */
-    if (checker == CHECK_WATCH || checker == CHECK_PERMISSION || omits_lease(finding)) {
-        return CHECK_ASKS_AGAIN;
+    bool harms_one = checker == CHECK_LEASE || checker == CHECK_LOCK || checker == CHECK_WATCH ||
+                     checker == CHECK_PERMISSION || omits_lease(finding);
+    bool can_resume =
+        finding->rule || finding->bug.id; /* The checkers of cores would repeat their finding. */
+    if (harms_one && can_resume) {
+        return expectations;
     }
-    return check_consequences(checker);
+    if (checker == CHECK_HISTORY && check_finding_operand(finding, "key")) {
+        return CHECK_BIT(HISTORY) | expectations;
+    }
+    return check_consequences(checker) | expectations;
 }
 
-static uint64_t disabled_by_bug(const struct script_bugs *bugs, const struct check_finding *identified)
+static uint64_t disabled_by_bug(const struct script_bugs *bugs, const struct check_finding *accepted)
 {
-    uint64_t disabled = disabled_by(identified, identified->checker);
-    for (size_t slot = 0; slot < bugs->count; slot++) {
+    uint64_t disabled = disabled_by(accepted, accepted->checker);
+    for (size_t slot = 0; accepted->bug.id && slot < bugs->count; slot++) {
         const struct script_listed_bug *bug = &bugs->items[slot];
         for (enum check_judge checker = 0; checker < CHECK_COUNT; checker++) {
-            if ((bug->checkers >> checker & 1) && strcmp(bug->id, identified->bug.id) == 0) {
-                disabled |= disabled_by(identified, checker);
+            if ((bug->checkers >> checker & 1) && strcmp(bug->id, accepted->bug.id) == 0) {
+                disabled |= disabled_by(accepted, checker);
             }
         }
     }
-    if (disabled == UINT64_MAX) {
-        return disabled;
-    }
-    return disabled & CHECK_BIT(EXPECT) ? disabled & ~CHECK_ASKS_AGAIN : disabled | CHECK_BIT(EXPECT);
+    return disabled;
 }
 
-/* Returns an identified finding that is this one or its origin, or NULL. */
-static const struct check_finding *find_origin(struct script_continuation *continuation,
+static const struct check_finding *find_origin(const struct script_continuation *continuation,
                                                const struct check_finding *finding)
 {
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
@@ -103,50 +108,86 @@ static const struct check_finding *find_origin(struct script_continuation *conti
             return continuation->accepted[slot];
         }
     }
-    /* On a copy: a finding that ends the run is identified then, with the remaining events of its instant. */
+    return NULL;
+}
+
+static void keep(struct script_continuation *continuation, struct check_finding *take_finding)
+{
+    continuation->accepted = sim_resize(continuation->accepted,
+                                        (continuation->accepted_count + 1) * sizeof(struct check_finding *));
+    continuation->accepted[continuation->accepted_count++] = take_finding;
+}
+
+/* Returns an identified copy, or NULL if the run must end. It is then identified with the remaining events of its
+ * instant. */
+static const struct check_finding *find_in_catalogue(struct script_continuation *continuation,
+                                                     const struct check_finding *finding)
+{
+    if (!continuation->evidence || disabled_by(finding, finding->checker) == UINT64_MAX) {
+        return NULL;
+    }
+
     struct check_finding *copy = check_finding_copy(finding);
     script_catalogue_identify(continuation->evidence, copy);
     if (!copy->bug.id || disabled_by_bug(continuation->bugs, copy) == UINT64_MAX) {
         check_finding_free(copy);
         return NULL;
     }
-    continuation->accepted = sim_resize(continuation->accepted,
-                                        (continuation->accepted_count + 1) * sizeof(struct check_finding *));
-    continuation->accepted[continuation->accepted_count++] = copy;
+    keep(continuation, copy);
     return copy;
 }
 
-static bool relied_on_accepted(const struct script_continuation *continuation,
-                               const struct check_finding *failure)
+static bool is_excused(const struct script_continuation *continuation, struct check_finding *failure)
 {
+    bool is_in_program = failure->machine != 0;
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
-        /* The requests behind a program's own assertion are unknown. */
-        if (failure->machine != 0 ||
-            script_reliance_includes(continuation->reliance, continuation->accepted[slot])) {
-            return true;
+        const struct check_finding *accepted = continuation->accepted[slot];
+        bool has_relied = is_in_program ? script_reliance_reaches_program(continuation->reliance, accepted)
+                                        : script_reliance_includes(continuation->reliance, accepted);
+        if (has_relied) {
+            return !continuation->evidence || !script_catalogue_is_independent(failure);
         }
     }
     return false;
 }
 
-static uint64_t identify(void *context, struct check_finding *finding)
+static uint64_t accept_finding(void *context, const struct check_finding *finding)
 {
     struct script_continuation *continuation = context;
-    if (finding->checker == CHECK_EXPECT && relied_on_accepted(continuation, finding) &&
-        !script_catalogue_is_independent(finding)) {
-        return CHECK_ASKS_AGAIN;
+    if (!find_origin(continuation, finding)) {
+        keep(continuation, check_finding_copy(finding));
     }
-    if (disabled_by(finding, finding->checker) == UINT64_MAX) {
-        return UINT64_MAX;
+    return disabled_by(finding, finding->checker);
+}
+
+static uint64_t identify(void *context, struct check_finding *finding, bool accepts_catalogue)
+{
+    struct script_continuation *continuation = context;
+    if (finding->checker == CHECK_EXPECT) {
+        return is_excused(continuation, finding) ? CHECK_ASKS_AGAIN : UINT64_MAX;
     }
+
     const struct check_finding *origin = find_origin(continuation, finding);
+    if (!origin && accepts_catalogue) {
+        origin = find_in_catalogue(continuation, finding);
+    }
     if (!origin) {
         return UINT64_MAX;
     }
-    finding->bug.id = check_finding_text(finding, "%s", origin->bug.id);
-    finding->bug.title = check_finding_text(finding, "%s", origin->bug.title);
-    finding->bug.fix = check_finding_text(finding, "%s", origin->bug.fix);
-    return disabled_by_bug(continuation->bugs, origin);
+
+    if (origin->bug.id) {
+        finding->bug.id = check_finding_text(finding, "%s", origin->bug.id);
+        finding->bug.title = check_finding_text(finding, "%s", origin->bug.title);
+        finding->bug.fix = check_finding_text(finding, "%s", origin->bug.fix);
+    }
+    bool can_resume = disabled_by(finding, finding->checker) != UINT64_MAX;
+    return disabled_by_bug(continuation->bugs, origin) | (can_resume ? 0 : UINT64_C(1) << finding->checker);
+}
+
+static void observe(void *context, const struct wire_request *request)
+{
+    struct script_continuation *continuation = context;
+    script_reliance_observe(continuation->reliance, request);
 }
 
 struct script_continuation *script_continuation_new(struct sim_world *world,
@@ -158,7 +199,11 @@ struct script_continuation *script_continuation_new(struct sim_world *world,
     struct script_continuation *continuation = sim_allocate(sizeof *continuation);
     *continuation = (struct script_continuation){
         .world = world, .check = check, .evidence = evidence, .bugs = bugs, .reliance = take_reliance};
-    check_set_identifier(check, identify, continuation);
+    continuation->calls = (struct check_continuation){.context = continuation,
+                                                      .accept = accept_finding,
+                                                      .identify = identify,
+                                                      .observe = observe};
+    check_set_continuation(check, &continuation->calls);
     return continuation;
 }
 
@@ -167,7 +212,7 @@ void script_continuation_free(struct script_continuation *continuation)
     if (!continuation) {
         return;
     }
-    check_set_identifier(continuation->check, NULL, NULL);
+    check_set_continuation(continuation->check, NULL);
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
         check_finding_free(continuation->accepted[slot]);
     }

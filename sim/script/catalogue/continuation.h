@@ -1,4 +1,4 @@
-/* Lets a run continue past a catalogued bug that --known accepts, so that the bug hides no later failure. */
+/* Lets a run continue past a finding that --known accepts, so that it hides no later failure. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_CATALOGUE_CONTINUATION_H
 #define SIM_SCRIPT_CATALOGUE_CONTINUATION_H
@@ -8,7 +8,7 @@
 
 struct script_continuation;
 
-/* Applies until it is freed. The other arguments must outlive it. */
+/* Applies until it is freed. The other arguments must outlive it. Without a catalogue, `evidence` is NULL. */
 struct script_continuation *script_continuation_new(struct sim_world *world,
                                                     const struct script_evidence *evidence,
                                                     const struct script_bugs *bugs,

@@ -5,16 +5,30 @@
 
 #include "sim/script/run.h"
 
+/* The requests of one task between two positions. */
+struct script_reliance_span {
+    const struct script_task *task;
+    size_t first, end;
+};
+
 /* Nothing is recorded unless the run has one of these. */
-struct script_reliance *script_reliance_new(void);
+struct script_reliance *script_reliance_new(struct base_arena *arena);
 /* NULL is ignored. */
 void script_reliance_free(struct script_reliance *reliance);
 
-/* The script makes this request, or looks at its results. NULL stands for one that can concern any key or lease. */
+/* The script makes this request, or looks at its results. NULL stands for a look at a program's output. */
 void script_reliance_use(lua_State *lua, const struct wire_request *request);
+size_t script_reliance_position(const struct script_run *run);
+/* The script looks at the results of earlier requests. */
+void script_reliance_reuse(lua_State *lua, struct script_reliance_span span);
+/* An application or a tool makes this request. */
+void script_reliance_observe(struct script_reliance *reliance, const struct wire_request *request);
 void script_reliance_failed(lua_State *lua);
 
 /* Whether the latest failure relied on the watch, lease or key of an earlier finding. */
 bool script_reliance_includes(const struct script_reliance *reliance, const struct check_finding *finding);
+/* Whether an application or a tool has used them. */
+bool script_reliance_reaches_program(const struct script_reliance *reliance,
+                                     const struct check_finding *finding);
 
 #endif

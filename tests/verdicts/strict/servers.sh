@@ -21,6 +21,25 @@ one_seed 1 'expected load.ok' run known-then-load.lua --known shipped
 one_seed 1 'lock: two holders' run known-then-two-holders.lua --known shipped
 one_seed 0 'excused this failure' run known-then-key.lua --known shipped -q
 
+test_case "so does a finding that a signature accepts"
+echo 'lease: *' >leases.txt
+one_seed 1 'expected load.ok' run known-then-load.lua --known leases.txt
+one_seed 1 'lock: two holders' run known-then-two-holders.lua --known leases.txt
+one_seed 0 'excused this failure' run known-then-key.lua --known leases.txt -q
+
+# after_known STATUS PATTERN STATEMENT: the statement replaces the last expectation.
+after_known() {
+    sed "s/expect(client:get(.k.) == .v.)/$3/" known-then-key.lua >later.lua
+    one_seed "$1" "$2" run later.lua --known shipped --program sleep
+}
+
+test_case "an awaited request concerns its own keys"
+after_known 0 'excused this failure' 'local h = client:async("range", "k", "l") sleep(1)\n expect(#h:await() == 1)'
+after_known 1 'expected #h:await' 'local h = client:async("range", "x", "y") sleep(1)\n expect(#h:await() == 1)'
+
+test_case "an application that never used the lease is not excused"
+after_known 1 'a:await' 'c:app { "sleep", "100" }:await("ready", { within = 1*s })'
+
 test_case "the size of the user's cluster"
 one_seed 3 'describes one' run holds.lua --server-config one-member.yaml
 one_seed 0 held run holds.lua --server-config one-member.yaml --param members=3
