@@ -204,7 +204,7 @@ end
 -- Ask for changes, a letter of `kinds` for each of `members`: a(dd), l(earner), r(emove),
 -- p(romote), d(emote). Joint: all in one change. What may have been made is asked for
 -- longer: who was let in holds a seat in the quorum, and is to be started.
-local function change(c, call, kinds, members, joint, within)
+local function change(c, call, kinds, members, joint, within, joining)
   local began, open = now(), false
   local deadline = within and began + within
   while true do
@@ -212,6 +212,7 @@ local function change(c, call, kinds, members, joint, within)
     if done then return true end
     -- What became of a call without an answer, the list of members tells.
     open = open or err.unknown
+    if joining then joining.was_unanswered = open end
     if open and until_deadline(deadline, native.listed, c, call, kinds, members) then return true end
     local is_late = now() - began >= (within and within - 0.5 or open and 120 or 10)
     if not (open or passing[err.code]) or is_late then
@@ -246,14 +247,19 @@ local function retry_hook(c, call, hook, m, limit)
   end
 end
 
----@alias faultline.joining { call: string, start: boolean, within: number, deadline: number? }
+---@class faultline.joining
+---@field call string
+---@field start boolean
+---@field within number
+---@field deadline? number
+---@field was_unanswered? boolean
 
 ---Waits for members that were added. They stay members even if they are late.
----Released scenarios count `within` from the moment at which the cluster accepts the change.
+---Released scenarios rely on `within` starting again if the cluster failed while it had the request.
 ---@type fun(c: faultline.cluster, members: faultline.member[], joining: faultline.joining, result: any): any, table?
 local function await_joined(c, members, joining, result)
   local deadline, is_done = joining.deadline, true
-  if deadline and not native.is_strict() then deadline = now() + joining.within end
+  if deadline and joining.was_unanswered and not native.is_strict() then deadline = now() + joining.within end
   if joining.start and #members > 0 then
     is_done = native.arrived(c, joining.call, members, time_left(deadline, joining.within))
   end
@@ -325,7 +331,7 @@ function cluster.add_member(c, options)
   local joining = { call = call, start = start, within = within, deadline = deadline_of(options) }
   local m = machine(c, call, on)
   if native.hooks(c) and not learner then return add_by_hook(c, m, joining) end
-  local done, err = change(c, call, learner and "l" or "a", { m }, false)
+  local done, err = change(c, call, learner and "l" or "a", { m }, false, nil, joining)
   if not done then
     if on == nil and not err.unknown then idle[#idle + 1] = m end
     return false, err

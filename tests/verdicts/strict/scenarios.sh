@@ -90,6 +90,8 @@ sed -n 's/^API_OPTION(\([a-z_]*\), within, "duration".*/\1/p' "$here/../../../si
     sed 's/^member_/m:/; s/^application_/a:/' | while read -r call; do has "^case(\".*$call\"" deadlines.lua; done
 ends_saying 1 ' 0 held, 12 did not' run deadlines.lua --seeds 1
 is "violations" 12 "$(grep -c '^  violated' said)"
+sed 's/strict = true, //' deadlines.lua >lenient.lua
+ends_saying 1 ' 0 held, 12 did not' run lenient.lua --seeds 1
 ends_saying 0 ' 12 held' run deadlines.lua --seeds 1 --param within=60
 
 test_case "a first guess runs after one message"
