@@ -10,6 +10,7 @@ faultline_sources(sim
         environment.c
         error_line.c
         exhaustion.c
+        file_copy.c
         file_guard.c
         memory.c
         nearest.c

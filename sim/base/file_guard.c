@@ -135,6 +135,9 @@ static uint32_t formats_of(const char *path)
                    {SIM_FORMAT_ARCHIVE, "\x1f\x8b", ""},
                    {SIM_FORMAT_CAPTURE, "\x0a\x0d\x0d\x0a", ""},
                    {SIM_FORMAT_CAPTURE, "\x4d\x3c\xb2\xa1", ""},
+                   {SIM_FORMAT_KEY_LOG, "CLIENT_RANDOM ", ""},
+                   {SIM_FORMAT_KEY_LOG, "CLIENT_", "_TRAFFIC_SECRET"},
+                   {SIM_FORMAT_KEY_LOG, "SERVER_", "_TRAFFIC_SECRET"},
                    {SIM_FORMAT_EXPORT, "<svg ", " class=\"activity\" "},
                    {SIM_FORMAT_EXPORT, "number,time_s,machine,", ""},
                    {SIM_FORMAT_EXPORT, "{:index 0, ", ""},
@@ -161,7 +164,8 @@ static uint32_t formats_of(const char *path)
 /* Other programs write the remaining formats too. */
 bool sim_guard_is_foreign(const char *path)
 {
-    return (formats_of(path) & ~(uint32_t)(SIM_FORMAT_ARCHIVE | SIM_FORMAT_CAPTURE | SIM_FORMAT_CORE)) == 0;
+    return (formats_of(path) &
+            ~(uint32_t)(SIM_FORMAT_ARCHIVE | SIM_FORMAT_CAPTURE | SIM_FORMAT_CORE | SIM_FORMAT_KEY_LOG)) == 0;
 }
 
 /* --- outputs --- */
@@ -239,8 +243,7 @@ void sim_guard_output(const char *option, const char *path, enum sim_output_kind
     }
 }
 
-/* The user's shell has opened such a file, perhaps in order to append to it. */
-static bool is_stream(const char *path)
+bool sim_guard_is_stream(const char *path)
 {
     return starts_with(path, "/dev/std") || starts_with(path, "/dev/fd/") ||
            starts_with(path, "/proc/self/fd/");
@@ -250,7 +253,7 @@ void sim_guard_format(const char *path, uint32_t formats)
 {
     for (uint32_t slot = 0; slot < guard.output_count; slot++) {
         struct output *output = &guard.outputs[slot];
-        if (!output->exists || strcmp(output->path, path) != 0 || is_stream(path)) {
+        if (!output->exists || strcmp(output->path, path) != 0 || sim_guard_is_stream(path)) {
             continue;
         }
         uint32_t found = formats_of(path) & formats;

@@ -30,6 +30,7 @@ enum sim_format {
     SIM_FORMAT_CAPTURE = 1 << 8,
     SIM_FORMAT_CORE = 1 << 9,
     SIM_FORMAT_EXPORT = 1 << 10,
+    SIM_FORMAT_KEY_LOG = 1 << 11,
     SIM_FORMATS_OF_VERDICT = SIM_FORMAT_JSON | SIM_FORMAT_HTML | SIM_FORMAT_JUNIT,
 };
 
@@ -51,6 +52,8 @@ const char *sim_guard_conflict(void);
 bool sim_guard_may_write(const char *path);
 /* fopen for an output. */
 FILE *sim_guard_open(const char *path, const char *mode);
+/* The user's shell has opened such a file, perhaps in order to append to it. */
+bool sim_guard_is_stream(const char *path);
 /* Does the file have content that no command wrote? */
 bool sim_guard_is_foreign(const char *path);
 

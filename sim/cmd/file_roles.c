@@ -249,6 +249,11 @@ bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count,
         if (uses[i].formats != 0) {
             sim_guard_format(uses[i].value, uses[i].formats);
         }
+        if (uses[i].role == ROLE_CAPTURE) {
+            char keys[PATH_MAX];
+            (void)snprintf(keys, sizeof keys, "%s.keys", uses[i].value);
+            sim_guard_format(keys, SIM_FORMAT_KEY_LOG);
+        }
     }
     free(uses);
     const char *conflict = sim_guard_conflict();

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/machines.h"
 
-#include "sim/base/file_guard.h"
+#include "sim/base/file_copy.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -85,20 +85,23 @@ static bool complain(const struct copy *copy, bool is_on_machine, const char *pa
 {
     fprintf(copy->subject->errors, "faultline: cannot copy: %s%s%s: %s\n",
             is_on_machine ? copy->subject->node->machine->name : "", is_on_machine ? ":" : "", path,
-            error == ENOTSUP ? "not a regular file or directory" : strerror(error));
+            error == ENOTSUP ? "not a regular file or directory" : sim_copy_error_text(error));
     return false;
 }
 
 static bool copy_file(struct copy *copy, const char *path, const char *host_path, uint32_t depth)
 {
+    struct sim_copy_source source = {.path = path, .head_size = sizeof source.head};
+    int error = linux_inspect_read(copy->subject->node->kernel, path, 0, source.head, &source.head_size);
+    if (error != 0) {
+        return complain(copy, true, path, error);
+    }
+
     /* Below the top, names are the machine's choice, and must not lead through a link on the host. */
-    int flags = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | (depth > 0 ? O_NOFOLLOW : 0);
-    int fd = sim_guard_may_write(host_path) ? open(host_path, flags, 0666) : -1;
-    FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
+    FILE *file = sim_copy_open(host_path, &source, depth > 0 ? O_NOFOLLOW : 0);
     if (!file) {
         return complain(copy, false, host_path, errno);
     }
-    int error = 0;
     uint64_t offset = 0;
     for (size_t size = CHUNK_BYTES; size == CHUNK_BYTES && error == 0 && !ferror(file); offset += size) {
         uint8_t bytes[CHUNK_BYTES];
@@ -107,8 +110,7 @@ static bool copy_file(struct copy *copy, const char *path, const char *host_path
     }
     copy->file_count++;
     copy->size += offset;
-    bool is_written = !ferror(file);
-    if (fclose(file) != 0 || !is_written) {
+    if (!sim_copy_close(file)) {
         return complain(copy, false, host_path, errno);
     }
     return error == 0 || complain(copy, true, path, error);

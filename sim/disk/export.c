@@ -4,7 +4,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/disk/state.h"
 
-#include "sim/base/file_guard.h"
+#include "sim/base/file_copy.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -27,7 +27,10 @@ static bool make_parents(char *path, size_t from)
 
 static bool write_file(const struct disk_inode *inode, const char *path)
 {
-    FILE *out = sim_guard_open(path, "wb");
+    struct sim_copy_source source = {.path = path,
+                                     .head_size = (size_t)disk_least(sizeof source.head, inode->size)};
+    sim_disk_bytes_read(inode, 0, source.head, source.head_size);
+    FILE *out = sim_copy_open(path, &source, 0);
     if (!out) {
         return false;
     }
@@ -40,7 +43,7 @@ static bool write_file(const struct disk_inode *inode, const char *path)
         is_good = fwrite(bytes, 1, size, out) == size;
     }
     is_good = is_good && fflush(out) == 0 && ftruncate(fileno(out), (off_t)inode->size) == 0;
-    return fclose(out) == 0 && is_good;
+    return sim_copy_close(out) && is_good;
 }
 
 bool sim_disk_export(const struct sim_disk *disk, const char *folder, char *failed, size_t failed_size)

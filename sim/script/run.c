@@ -2,6 +2,7 @@
 #include "sim/script/run.h"
 
 #include "sim/base/budget.h"
+#include "sim/base/file_copy.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
 #include "sim/check/verdict.h"
@@ -55,6 +56,7 @@
 #include "sim/world/trap.h"
 #include "sim/check/finding/prose.h"
 
+#include <errno.h>
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -866,8 +868,11 @@ static void run_protected(const struct setup *setup, struct script_outcome *out)
     const char *unwritten =
         setup->options->disks ? sim_world_export(run->world, setup->options->disks) : NULL;
     if (unwritten) {
-        out->verdict = SCRIPT_UNJUDGED;
-        (void)snprintf(out->error, sizeof out->error, "--disks: %.700s: cannot be written", unwritten);
+        bool is_refused = errno == EEXIST;
+        out->verdict = is_refused ? SCRIPT_WRONG : SCRIPT_UNJUDGED;
+        (void)snprintf(out->error, sizeof out->error, "%s--disks: %.700s: cannot be written: %s",
+                       is_refused ? CHECK_INPUT_ERROR : "", unwritten,
+                       sim_copy_error_text(errno));
     }
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/export.h"
 
-#include "sim/base/file_guard.h"
+#include "sim/base/file_copy.h"
 #include "sim/world/inside.h"
 
 #include <errno.h>
@@ -21,14 +21,17 @@ static bool make_folder(const char *path)
     return mkdir(path, 0777) == 0 || errno == EEXIST;
 }
 
-static bool copy_file(struct sim_disk *disk, const char *name, FILE *out)
+static bool copy_file(struct sim_disk *disk, const char *name, const char *path)
 {
     disk_file file;
     uint64_t size = 0;
     if (sim_disk_open(disk, name, &file, &size) != DISK_OK) {
         return false;
     }
-    bool is_good = true;
+    struct sim_copy_source source = {.path = name};
+    (void)sim_disk_read(disk, file, 0, source.head, sizeof source.head, &source.head_size);
+    FILE *out = sim_copy_open(path, &source, 0);
+    bool is_good = out != NULL;
     for (uint64_t at = 0; at < size && is_good;) {
         unsigned char bytes[16384];
         size_t got = 0;
@@ -37,7 +40,7 @@ static bool copy_file(struct sim_disk *disk, const char *name, FILE *out)
         at += got;
     }
     sim_disk_close(disk, file);
-    return is_good;
+    return out && sim_copy_close(out) && is_good;
 }
 
 static void visit(void *visitor, const char *name)
@@ -48,12 +51,7 @@ static void visit(void *visitor, const char *name)
     snprintf(path, sizeof path, "%s/m%u/%s/%s", export->folder, export->machine->number, export->directory,
              name);
     snprintf(inner, sizeof inner, "%s/%s", export->directory, name);
-    FILE *out = sim_guard_open(path, "wb");
-    bool is_good = out && copy_file(export->machine->disk, inner, out);
-    if (out && fclose(out) != 0) {
-        is_good = false;
-    }
-    if (!is_good && export->failed[0] == '\0') {
+    if (export->failed[0] == '\0' && !copy_file(export->machine->disk, inner, path)) {
         snprintf(export->failed, export->failed_size, "%s", path);
     }
 }
@@ -82,6 +80,9 @@ const char *sim_world_export(struct sim_world *world, const char *folder)
             snprintf(path, sizeof path, "%s/m%u/%s", folder, number, directories[i]);
             is_made = make_folder(path);
             (void)sim_disk_list(world->machines[number]->disk, directories[i], visit, &export);
+            if (world->text[0] != '\0') {
+                return world->text; /* With its errno. */
+            }
         }
     }
     for (uint32_t i = 1; i <= world->apps.count && is_made; i++) {

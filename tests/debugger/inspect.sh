@@ -38,6 +38,9 @@ on_subject 2 'found m7, expected a machine that has started by then: m1 m2' --at
 on_subject 2 'found m1:999, expected one of the processes' --at m1:999@1s --stacks
 on_subject 2 'found the time 3600.000000000s, but the run ends at' --at m1@1hour --stacks
 on_subject 2 'm1:/data/none: No such file' --at m1@1s --copy /data/none=x
+echo 'my notes' >notes
+on_subject 2 'notes: would replace a file of another kind' --at m1@1s --copy /data/store=notes
+is "the user's file" "$(cat notes)" 'my notes'
 on_subject 2 'no/x: No such file' --at m1@1s --copy /data/store=no/x
 on_subject 2 'cannot write no/core' --at m1@1s --core-file no/core
 on_subject 2 'expected /PATH=FILE' --copy store

@@ -36,6 +36,16 @@ for command in run fuzz sweep replay explain shrink; do
 done
 keeps failing.lua replay failing.lua --seed 1 --copy /etc/hosts=failing.lua
 
+test_case "--disks replaces its own files, and no others"
+ends 0 replay held.lua --seed 1 --disks disks
+ends 0 replay held.lua --seed 2 --disks disks
+for segment in disks/m1/wal/*; do echo 'my notes' >"$segment"; done
+keeps "$segment" replay held.lua --seed 1 --disks disks
+
+test_case "the key log of a capture replaces no other file"
+echo 'my keys' >run.pcap.keys
+keeps run.pcap.keys replay held.lua --seed 1 --pcap run.pcap
+
 test_case "every name of a file is that file"
 mkdir folder
 ln -s ../held.lua folder/symbolic
