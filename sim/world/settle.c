@@ -580,7 +580,9 @@ static void look(struct sim_world *world)
         world->settle_deadline_ns =
             deadline_ns > world->settle_deadline_ns ? deadline_ns : world->settle_deadline_ns;
     } else if (world->now_ns >= world->settle_deadline_ns) {
-        if (must_elect(world, lagging)) {
+        if (sim_final_probes_retry(world)) {
+            world->settle_deadline_ns = world->now_ns + bound_ns(world);
+        } else if (must_elect(world, lagging)) {
             no_progress(world, lagging);
         } else {
             settled(world, views, count);

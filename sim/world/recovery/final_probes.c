@@ -170,14 +170,25 @@ static uint64_t held_members(struct sim_world *world)
     return leader != 0 && (held & recovery_bit(leader)) ? UINT64_MAX : held;
 }
 
+bool sim_final_probes_retry(struct sim_world *world)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    bool is_probing = recovery->final.has_begun && !recovery->final.is_decided;
+    if (!is_probing || recovery->final.was_hindered || !recovery_remove_hindrances(world)) {
+        return false;
+    }
+
+    recovery->final.was_hindered = true;
+    recovery->final.question.repaired_ns = world->now_ns;
+    recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
+    return true;
+}
+
 static void decide(struct sim_world *world, struct sim_recovery_answer answer)
 {
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t slow = answer.unrecovered & members_with_slow_probes(world);
-    if (slow != 0 && !recovery->final.was_hindered && recovery_remove_hindrances(world)) {
-        recovery->final.was_hindered = true;
-        recovery->final.question.repaired_ns = world->now_ns;
-        recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
+    if (slow != 0 && sim_final_probes_retry(world)) {
         return;
     }
 

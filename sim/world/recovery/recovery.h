@@ -63,5 +63,8 @@ void sim_client_poll_leases(struct sim_world *world, uint32_t client);
 /* Poll this after healing, while `members` have converged, until it returns true. It makes the final reads, and probes
  * the members of a real server that have not shown their recovery since the last fault. */
 bool sim_final_probes_done(struct sim_world *world, uint64_t members);
+/* The probed members have failed. Once in a run, this removes the slow disks, links and clocks that outlast healing, and
+ * returns true if there were any. The probes then begin again. */
+bool sim_final_probes_retry(struct sim_world *world);
 
 #endif
