@@ -260,31 +260,54 @@ static void lint_limit(struct script_lint *lint, const char *path, uint32_t line
     }
 }
 
-/* Lua keeps only the last of two equal keys. The scanner stands after `key =`. */
-static bool is_repeated_table(const struct script_token *key, struct script_scanner scanner)
+/* Reads `name =` or `["name"] =` at the start of a field. */
+static bool read_key(struct script_scanner scanner, struct script_token *key)
 {
-    struct script_token token = script_scan(&scanner);
-    if (!script_token_is(&token, "{")) {
-        return false;
+    *key = script_scan(&scanner);
+    bool is_literal = key->kind == SCRIPT_TOKEN_NAME;
+    if (script_token_is(key, "[")) {
+        *key = script_scan(&scanner);
+        struct script_token closing = script_scan(&scanner);
+        is_literal = key->kind == SCRIPT_TOKEN_STRING && script_token_is(&closing, "]");
     }
 
-    for (int depth = 1; depth >= 0 && token.kind != SCRIPT_TOKEN_END; depth += script_token_nests(&token)) {
-        if (depth == 0 && script_token_is(&token, "local")) {
-            return false; /* These are statements, and no fields. */
+    struct script_token next = script_scan(&scanner);
+    return is_literal && script_token_is(&next, "=");
+}
+
+/* Lua keeps only the last of two equal keys. The scanner stands after a table's opening brace. */
+static void lint_keys(struct script_lint *lint, const char *path, struct script_scanner scanner)
+{
+    enum { KEYS_MAX = 64 }; /* No table of options has more. */
+    struct script_token keys[KEYS_MAX];
+    size_t count = 0;
+    bool starts_field = true;
+    for (int depth = 0; depth >= 0 && count < KEYS_MAX;) {
+        if (starts_field && read_key(scanner, &keys[count])) {
+            count++;
         }
-        bool starts_field = depth == 0 && (script_token_is(&token, ",") || script_token_is(&token, ";"));
-        token = script_scan(&scanner);
-        if (starts_field && base_bytes_equal(token.text, key->text)) {
-            struct script_token next = token_at(scanner.text, token.end);
-            return script_token_is(&next, "=");
+
+        struct script_token token = script_scan(&scanner);
+        depth = token.kind == SCRIPT_TOKEN_END ? -1 : depth + script_token_nests(&token);
+        starts_field = depth == 0 && (script_token_is(&token, ",") || script_token_is(&token, ";"));
+    }
+
+    for (size_t first = 0; first < count; first++) {
+        for (size_t later = first + 1; later < count; later++) {
+            if (base_bytes_equal(keys[first].text, keys[later].text)) {
+                script_lint_report(
+                    lint, path, keys[first].line,
+                    "the key %.*s appears again on line %u, which replaces this value; give it once",
+                    (int)keys[first].text.size, (const char *)keys[first].text.data,
+                    (unsigned)keys[later].line);
+                return;
+            }
         }
     }
-    return false;
 }
 
 void script_lint_assertions(struct script_lint *lint, const struct script_source *source)
 {
-    static const char *const tables[] = {"expect", "objectives", "cluster", "sites", "network", "disk", NULL};
     struct script_scanner scanner;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     script_scanner_init(&scanner, base_buffer_view(&source->text));
@@ -311,11 +334,8 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
             script_lint_report(lint, source->path, token.line,
                                "the assertion cannot fail: write expect(condition), or expect = { {…} } "
                                "beside run for a bound");
-        } else if (script_token_is(&token, "=") && script_token_is_among(&before, tables) &&
-                   is_repeated_table(&before, scanner)) {
-            script_lint_report(lint, source->path, token.line,
-                               "a later %.*s replaces this table; put all of them in one list",
-                               (int)before.text.size, (const char *)before.text.data);
+        } else if (script_token_is(&token, "{")) {
+            lint_keys(lint, source->path, scanner);
         }
     }
 }
