@@ -1,5 +1,6 @@
 /* Checks at the end of a run that each member of a real server has recovered. Such a member can report a leader and a
- * current log, and yet refuse its clients. On a core, the checkers see each refusal's cause, and need no probes.
+ * current log, and yet refuse its clients. On a core, the checkers see each refusal's cause, so its members
+ * are probed only if a measurement has left their recovery open.
  *
  *     probe until all serve ──▶ final reads ──▶ probe until the period is over
  *
@@ -19,7 +20,22 @@
 
 /* In thousandths of the period. A round interval could fall in step with a member that flaps. */
 enum { INTERVAL_THOUSANDTHS = 171, RETRY_THOUSANDTHS = 10 };
-enum { TIMEOUT_UNITS = 3 };
+enum { TIMEOUT_UNITS = 3, SLOWDOWN_MAX = 3 };
+
+/* The clients of a measurement would have given up. These wait, since some members are always that slow. */
+static bool is_late(const struct sim_world *world, uint32_t member, enum sim_access access,
+                    uint64_t latency_ns)
+{
+    const struct sim_recovery *recovery = world->served->recovery;
+    if (latency_ns <= TIMEOUT_UNITS * recovery_unit_ns(world) ||
+        (recovery_slow_before(world, access, recovery->failed_ns) & recovery_bit(member))) {
+        return false;
+    }
+
+    uint64_t own_ns = recovery->streams[access][member].fastest_before_ns;
+    uint64_t usual_ns = own_ns != 0 ? own_ns : recovery->fastest_ns[access];
+    return usual_ns != 0 && latency_ns > SLOWDOWN_MAX * usual_ns;
+}
 
 static void take_reply(struct sim_machine *member, enum sim_access access, enum base_status status)
 {
@@ -30,9 +46,7 @@ static void take_reply(struct sim_machine *member, enum sim_access access, enum 
     uint32_t slot = recovery->final.slots[access][member->number];
     const struct recovery_probe *probes = recovery->streams[access][member->number].probes;
 
-    /* The clients of a measurement would have given up. These wait, since some servers are always that slow. */
-    bool is_late = world->now_ns - probes[slot].sent_ns > TIMEOUT_UNITS * recovery_unit_ns(world);
-    if (status == BASE_OK && is_late && recovery->has_prompt_reply[access]) {
+    if (status == BASE_OK && is_late(world, member->number, access, world->now_ns - probes[slot].sent_ns)) {
         status = BASE_TIMEOUT;
     }
 
@@ -100,8 +114,9 @@ static uint64_t members_to_probe(const struct sim_world *world, uint64_t converg
 {
     const struct sim_recovery *recovery = world->served->recovery;
     bool is_checked = (check_plan_of(world->check).running & CHECK_BIT(PROGRESS)) != 0;
-    if (!sim_world_can(world, SIM_CAN_PROCESSES) || !sim_has_registers(world) || !is_checked ||
-        !world->has_probed_write || sim_fault_total(world) == 0) {
+    bool needs_probes = sim_world_can(world, SIM_CAN_PROCESSES) || recovery->has_probes;
+    if (!needs_probes || !sim_has_registers(world) || !is_checked || !world->has_probed_write ||
+        sim_fault_total(world) == 0) {
         return 0;
     }
 
@@ -196,6 +211,10 @@ static void decide(struct sim_world *world, struct sim_recovery_answer answer)
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member served steadily only after the removal of a slow disk, link or clock that the "
                     "scenario had left in place");
+    }
+    if (world->is_out_of_space) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "the store was out of space, so the final probes deleted a key instead of writing one");
     }
     uint64_t excused = slow & held_members(world);
     if (excused != 0) {

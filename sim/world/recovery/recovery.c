@@ -119,12 +119,25 @@ uint32_t sim_recovery_sent(struct sim_world *world, uint32_t member, enum sim_ac
     return stream->count++;
 }
 
-static void note_latency(struct sim_world *world, enum sim_access access, uint64_t sent_ns,
-                         enum base_status status)
+static void keep_shortest(uint64_t *shortest_ns, uint64_t latency_ns)
 {
-    bool *has_prompt_reply = &world->served->recovery->has_prompt_reply[access];
-    if (!*has_prompt_reply && status == BASE_OK) {
-        *has_prompt_reply = world->now_ns - sent_ns < recovery_unit_ns(world);
+    if (*shortest_ns == 0 || latency_ns < *shortest_ns) {
+        *shortest_ns = latency_ns;
+    }
+}
+
+/* `member` is 0 if it is unknown. */
+static void note_success(struct sim_world *world, uint32_t member, enum sim_access access, uint64_t sent_ns)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    keep_shortest(&recovery->fastest_ns[access], world->now_ns - sent_ns);
+    if (member == 0) {
+        return;
+    }
+
+    recovery->served_ever[access] |= recovery_bit(member);
+    if (sim_fault_total(world) == 0) {
+        keep_shortest(&recovery->streams[access][member].fastest_before_ns, world->now_ns - sent_ns);
     }
 }
 
@@ -137,27 +150,32 @@ void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_ac
 
     stream->probes[slot].ended_ns = world->now_ns;
     stream->probes[slot].status = status;
-    note_latency(world, access, stream->probes[slot].sent_ns, status);
+    if (status == BASE_OK) {
+        note_success(world, member, access, stream->probes[slot].sent_ns);
+    }
 }
 
 void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call call,
                              const struct wire_response *response)
 {
-    if (sim_fault_total(world) > 0) {
-        return;
-    }
-
-    note_latency(world, call.access, call.sent_ns, response->status);
-    if (sim_world_can(world, SIM_CAN_REVISIONS)) {
+    if (!sim_world_can(world, SIM_CAN_PROCESSES)) {
         return;
     }
 
     const struct sim_machine *client = world->machines[call.client];
     bool is_pinned = client->role == SIM_ROLE_CLIENT && client->as_client.endpoint_count == 1;
     uint32_t member = is_pinned ? client->as_client.endpoints[0] : sim_member_of(world, response->member_id);
+    if (response->status == BASE_OK) {
+        note_success(world, member, call.access, call.sent_ns);
+    }
+    if (sim_world_can(world, SIM_CAN_REVISIONS) || sim_fault_total(world) > 0) {
+        return;
+    }
+
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t *served = &recovery->served_before[call.access];
     if (response->status == BASE_OK) {
+        recovery->successes_before++;
         *served |= member != 0 ? recovery_bit(member) : 0;
     } else {
         recovery->was_unreliable |= member != 0 ? (*served & recovery_bit(member)) != 0 : *served != 0;
@@ -195,6 +213,40 @@ static bool is_every_member_unreliable(const struct sim_world *world, uint64_t m
     return (all.served & members) != 0 && (all.served & members & ~all.unreliable) == 0;
 }
 
+uint64_t recovery_slow_before(const struct sim_world *world, enum sim_access access, uint64_t failed_ns)
+{
+    uint64_t unit_ns = recovery_unit_ns(world);
+    uint64_t slow = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        const struct recovery_stream *stream = stream_of(world, member, access);
+        for (uint32_t slot = 0; slot < stream->count && stream->probes[slot].sent_ns + unit_ns < failed_ns;
+             slot++) {
+            slow |= stream->probes[slot].ended_ns >= failed_ns ? recovery_bit(member) : 0;
+        }
+    }
+    return slow;
+}
+
+/* The members whose latest answer came after the repair, and was a success. */
+static uint64_t serving_now(const struct sim_world *world, struct sim_recovery_question question,
+                            enum sim_access access)
+{
+    uint64_t serving = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        const struct recovery_stream *stream = stream_of(world, member, access);
+        uint32_t count = stream->count;
+        while (count > 0 && stream->probes[count - 1].ended_ns == UINT64_MAX) {
+            count--;
+        }
+
+        const struct recovery_probe *last = count > 0 ? &stream->probes[count - 1] : NULL;
+        if (last && last->status == BASE_OK && last->ended_ns >= question.repaired_ns) {
+            serving |= recovery_bit(member);
+        }
+    }
+    return serving & question.members;
+}
+
 static struct demand demand_of(const struct sim_world *world, struct sim_recovery_question question,
                                enum sim_access access)
 {
@@ -203,27 +255,29 @@ static struct demand demand_of(const struct sim_world *world, struct sim_recover
     struct baseline own = access == SIM_ACCESS_READ ? reads : writes;
     bool is_unreliable = (reads.unreliable | writes.unreliable) != 0;
     if (question.failed_ns == 0) { /* No probe preceded the fault. */
+        bool has_baseline = world->served->recovery->successes_before >= LAPSE_WINDOW;
         is_unreliable = world->served->recovery->was_unreliable ||
-                        is_every_member_unreliable(world, question.members, access);
+                        (!has_baseline && is_every_member_unreliable(world, question.members, access));
     }
     struct demand demand = {.failures_of_lapse = is_unreliable ? LAPSE_WINDOW : LAPSE_FAILURES};
+    uint64_t served_ever = world->served->recovery->served_ever[access];
 
     /* Each voter of etcd serves everything, and the final reads need reads from each member of any store. A member that
      * refused both kinds was probably still starting. */
     bool has_final_reads =
         (check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))) != 0;
     if (sim_world_can(world, SIM_CAN_REVISIONS) || (access == SIM_ACCESS_READ && has_final_reads)) {
-        uint64_t excused = own.refused & (reads.served | writes.served);
+        uint64_t excused = own.refused & (reads.served | writes.served) & ~served_ever;
         demand.each = question.members & ~excused;
         return demand;
     }
 
     /* If a single member served, it may have done so as the primary, and a failover passes that role on. If
-     * several others serve at the end of the run, no role is needed. */
+     * several serve now, no role is needed. */
     uint64_t served = own.served != 0 ? own.served : world->served->recovery->served_before[access];
-    uint64_t others = baseline_of(world, access, UINT64_MAX).served & ~served;
-    bool needs_no_role = question.failed_ns == 0 && __builtin_popcountll(others) > 1;
-    if (__builtin_popcountll(served) > 1 || needs_no_role) {
+    if (__builtin_popcountll(serving_now(world, question, access)) > 1) {
+        demand.each = question.members & served_ever;
+    } else if (__builtin_popcountll(served) > 1) {
         demand.each = question.members & served;
     }
     return demand;
@@ -312,6 +366,9 @@ struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,
         }
     }
 
+    answer.had_served &= ~(recovery_slow_before(world, SIM_ACCESS_READ, question.failed_ns) |
+                           recovery_slow_before(world, SIM_ACCESS_WRITE, question.failed_ns));
+
     assert((answer.failing & ~answer.unrecovered) == 0);
     return answer;
 }
@@ -342,21 +399,18 @@ static void report(struct sim_world *world, uint32_t member, enum sim_access acc
     check_report(world->check, finding);
 }
 
-/* Where several members serve, one that does not may be broken, or a witness. Only a request before the fault can tell. */
+/* Where several members serve, one that does not may be broken, or a witness. Only an earlier request can tell. */
 static void note_unknown_baselines(struct sim_world *world, struct sim_recovery_question question,
                                    enum sim_access access)
 {
     struct service services[SIM_MEMBERS_MAX + 1] = {0};
     uint64_t counted = assess(world, question, access, services);
-    uint64_t serving = 0;
-    for (uint32_t member = 1; member <= world->member_count; member++) {
-        serving |= services[member].is_serving ? recovery_bit(member) : 0;
-    }
+    uint64_t serving = serving_now(world, question, access);
 
     bool has_unchecked_member = (question.members & ~serving & ~counted) != 0;
-    if (question.failed_ns == 0 && __builtin_popcountll(serving) > 1 && has_unchecked_member) {
+    if (__builtin_popcountll(serving) > 1 && has_unchecked_member) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
-                    "a member refused %s at the end, but no client had seen it serve them before the fault",
+                    "a member refused %s at the end, but no client had seen it serve them",
                     access == SIM_ACCESS_READ ? "reads" : "writes");
     }
 }

@@ -19,6 +19,7 @@ struct recovery_probe {
 struct recovery_stream {
     struct recovery_probe *probes;
     uint32_t count, capacity;
+    uint64_t fastest_before_ns; /* Of any client, before the first fault; 0 without one. */
 };
 
 struct sim_recovery {
@@ -26,8 +27,11 @@ struct sim_recovery {
     /* The members that served any client before the first fault, and whether one of them then failed a request. */
     uint64_t served_before[RECOVERY_ACCESS_COUNT];
     bool was_unreliable;
-    bool has_prompt_reply
-        [RECOVERY_ACCESS_COUNT]; /* A probe, or a request before the first fault, took under a unit. */
+    uint64_t successes_before;
+
+    /* Of all clients and probes so far. */
+    uint64_t served_ever[RECOVERY_ACCESS_COUNT];
+    uint64_t fastest_ns[RECOVERY_ACCESS_COUNT];
 
     uint64_t failed_ns;        /* Of the scenario's measurement; 0 without one. */
     uint64_t confirmed;        /* Members whose recovery it has shown, */
@@ -53,6 +57,8 @@ static inline uint64_t recovery_bit(uint32_t member)
 uint64_t recovery_unit_ns(const struct sim_world *world);
 /* The time in which the final probes must see a whole period of service. */
 uint64_t recovery_patience_ns(const struct sim_world *world);
+/* The members that had kept a probe waiting for over a unit when the fault began. */
+uint64_t recovery_slow_before(const struct sim_world *world, enum sim_access access, uint64_t failed_ns);
 
 /* --- hindrances.c --- */
 

@@ -62,6 +62,20 @@ test_case "a member that no client had tried is listed"
 sed 's/ { endpoints = c.3. }/ { endpoints = c[1] }/' restart-follower.lua >untried.lua
 relay 0 'a member refused writes at the end' no-writes untried.lua
 
+test_case "other faults do not hide what a member has served"
+relay 1 "$unrecovered: m3 .* writes" no-writes earlier-faults.lua
+relay 0 '1 held' sound earlier-faults.lua
+
+test_case "a member that was always slow may stay so"
+relay 0 '1 held' distant restart-follower.lua
+
+test_case "a server that was reliable must be so again"
+relay 1 "$unrecovered" mostly-dead restart-alone.lua
+
+test_case "the end of the run decides what a measurement left open, also on a core"
+gives 1 "$unrecovered" run drift-stays.lua --seeds 1 --param max_request=10
+gives 0 '1 held' run drift-stays.lua --seeds 3
+
 test_case "--exhaust demands the whole period"
 gives 1 'did not return to service' run one-write.lua --server relay_driver.lua --server-args relapse --exhaust crash
 

@@ -26,6 +26,7 @@ def answer(line):
         "no-writes": verb == b"PUT",
         "brief-lapses": age % 7 > 5.3,
         "dead": True,
+        "mostly-dead": count % 3 != 0,
         "warms-up": age < 20,
         "stumbles": 2 < age < 6,
         "one-failure": count == 20,
@@ -34,7 +35,7 @@ def answer(line):
     if restarted and defect == "silent-writes" and verb == b"PUT":
         unanswered.append(client.dup())
         return b""
-    if restarted and defect == "slow-writes" and verb == b"PUT":
+    if verb == b"PUT" and ((restarted and defect == "slow-writes") or (name == "m3" and defect == "distant")):
         time.sleep(4)
     always = {
         "read-only": name != "m1" and verb == b"PUT",
