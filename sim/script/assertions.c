@@ -52,7 +52,7 @@ void script_assertion_begun(struct script_run *run)
 {
     struct script_task *task = run->current;
     if (task) {
-        task->uses.has_asserted = true;
+        script_reliance_assert(run);
         bool is_in_control = task->known_losses == UINT64_MAX || is_injecting(run);
         sim_used_asserted(run->world, is_in_control ? UINT32_MAX : task->known_workloads);
     }

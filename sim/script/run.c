@@ -313,6 +313,14 @@ static struct check_finding *finding_of_text(const struct script_run *run, const
     return finding;
 }
 
+static void note_excused(const struct script_run *run, const char *failure)
+{
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "a known finding excused this failure: %.200s", failure);
+    check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
+    script_warn_at(&run->start, text);
+}
+
 static void violate(struct script_run *run, struct check_finding *take_finding)
 {
     struct check *check = sim_world_check(run->world);
@@ -322,10 +330,7 @@ static void violate(struct script_run *run, struct check_finding *take_finding)
     check_finding_signature(take_finding, signature);
     check_report(check, take_finding);
     if (follows_known && !check_first(check)) {
-        char text[CHECK_LIMIT_TEXT_MAX];
-        (void)snprintf(text, sizeof text, "a known finding excused this failure: %.200s", signature);
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
-        script_warn_at(&run->start, text);
+        note_excused(run, signature);
     }
     if (!(check_plan_of(sim_world_check(run->world)).running & CHECK_BIT(EXPECT))) {
         check_facts_waived(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
@@ -406,6 +411,7 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         return may_continue;
     }
     script_error_text(task->thread, &task->place, run->failure);
+    run->is_error_explained = script_continuation_explains_error(run->continuation, task->thread);
     run->current = NULL;
     return take_failure(run, out);
 }
@@ -600,7 +606,6 @@ static void loop(struct script_run *run, const struct script_run_options *option
 
 struct setup {
     struct script_evidence *evidence; /* NULL unless the target has a catalogue of known bugs. */
-    struct script_continuation *continuation; /* Likewise. */
     struct script_reading *reading;
     const struct script_run_options *options;
     struct script_worlds *worlds;
@@ -668,7 +673,7 @@ static int set_up(lua_State *lua)
     }
     if (script_target(lua)->checks.known) {
         run->reliance = script_reliance_new(run->arena);
-        setup->continuation = script_continuation_new(run->world, setup->evidence,
+        run->continuation = script_continuation_new(run->world, setup->evidence,
                                                       script_catalogue_bugs(script_target(lua)), run->reliance);
     }
     const struct script_scenario *scenario = run->scenario;
@@ -786,8 +791,12 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     script_inputs_conclude(run);
     take_halt(run, out);
     const struct check_violation *violation = check_first(check);
-    if (!violation && check_first_known(check)) {
-        /* Without --known the run would have ended there, so later script errors do not count. */
+    bool is_own_error = out->verdict == SCRIPT_WRONG && !run->is_error_explained;
+    if (!violation && check_first_known(check) && !is_own_error) {
+        if (out->verdict != SCRIPT_HELD) {
+            check_generalize(out->error + strcspn(out->error, " "), false); /* One note for all seeds. */
+            note_excused(run, out->error);
+        }
         violation = check_first_known(check);
         out->verdict = SCRIPT_HELD;
         out->error[0] = '\0';
@@ -1010,7 +1019,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     }
     script_unmask(&run, setup.evidence, out);
     complete_measurement(&run, out);
-    script_continuation_free(setup.continuation);
+    script_continuation_free(run.continuation);
     script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {
         options->observer->at_end(options->observer->context, run.world, out);

@@ -104,6 +104,8 @@ struct script_run {
     struct script_log_tail *log_tail; /* NULL unless the target has processes. */
     struct check_finding *failed_expectation; /* The record of the latest failure, if `expect` raised it. */
     struct script_task *abandoned;
+    struct script_continuation *continuation; /* NULL without --known. */
+    bool is_error_explained; /* By a known finding. */
     bool is_failure_final; /* A check of Faultline's own has raised it, so no fault of a trial excuses it. */
     bool is_trial;
     bool is_measuring; /* c:measure_failure has not recorded its figures yet. */

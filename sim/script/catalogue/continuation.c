@@ -137,18 +137,32 @@ static const struct check_finding *find_in_catalogue(struct script_continuation 
     return copy;
 }
 
-static bool is_excused(const struct script_continuation *continuation, struct check_finding *failure)
+static bool has_relied(const struct script_continuation *continuation, bool is_in_program)
 {
-    bool is_in_program = failure->machine != 0;
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
         const struct check_finding *accepted = continuation->accepted[slot];
-        bool has_relied = is_in_program ? script_reliance_reaches_program(continuation->reliance, accepted)
-                                        : script_reliance_includes(continuation->reliance, accepted);
-        if (has_relied) {
-            return !continuation->evidence || !script_catalogue_is_independent(failure);
+        if (is_in_program ? script_reliance_reaches_program(continuation->reliance, accepted)
+                          : script_reliance_includes(continuation->reliance, accepted)) {
+            return true;
         }
     }
     return false;
+}
+
+static bool is_excused(const struct script_continuation *continuation, struct check_finding *failure)
+{
+    return has_relied(continuation, failure->machine != 0) &&
+           (!continuation->evidence || !script_catalogue_is_independent(failure));
+}
+
+bool script_continuation_explains_error(const struct script_continuation *continuation, lua_State *thread)
+{
+    if (!continuation || script_state_of(thread)->is_doomed) {
+        return false;
+    }
+
+    script_reliance_failed(thread);
+    return has_relied(continuation, false);
 }
 
 static uint64_t accept_finding(void *context, const struct check_finding *finding)

@@ -13,6 +13,9 @@ struct script_continuation *script_continuation_new(struct sim_world *world,
                                                     const struct script_evidence *evidence,
                                                     const struct script_bugs *bugs,
                                                     struct script_reliance *take_reliance);
+/* Whether the current task's Lua error, such as indexing a record that is missing, concerns a known finding. The
+ * continuation may be NULL. */
+bool script_continuation_explains_error(const struct script_continuation *continuation, lua_State *thread);
 /* NULL is ignored. */
 void script_continuation_free(struct script_continuation *continuation);
 

@@ -172,6 +172,26 @@ void script_reliance_observe(struct script_reliance *reliance, const struct wire
     add_request(&reliance->programs, request);
 }
 
+void script_reliance_assert(const struct script_run *run)
+{
+    struct script_task *task = run->current;
+    struct script_place place;
+    task->uses.has_asserted = true;
+    if (run->reliance && script_where(task->thread, &place, NULL) &&
+        place.source == task->uses.place.source && place.line == task->uses.place.line) {
+        task->uses.first = task->uses.first_of_line;
+    }
+}
+
+void script_reliance_use_none(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    if (run->reliance && run->current) {
+        run->current->uses.has_asserted = true;
+        begin_use(lua, run);
+    }
+}
+
 void script_reliance_failed(lua_State *lua)
 {
     struct script_run *run = script_state_of(lua)->run;

@@ -23,6 +23,10 @@ size_t script_reliance_position(const struct script_run *run);
 void script_reliance_reuse(lua_State *lua, struct script_reliance_span span);
 /* An application or a tool makes this request. */
 void script_reliance_observe(struct script_reliance *reliance, const struct wire_request *request);
+/* The current task begins an assertion. */
+void script_reliance_assert(const struct script_run *run);
+/* The failure that follows concerns the members, and no key or lease. */
+void script_reliance_use_none(lua_State *lua);
 void script_reliance_failed(lua_State *lua);
 
 /* Whether the latest failure relied on the watch, lease or key of an earlier finding. */

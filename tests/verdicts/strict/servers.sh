@@ -37,6 +37,14 @@ test_case "an awaited request concerns its own keys"
 after_known 0 'excused this failure' 'local h = client:async("range", "k", "l") sleep(1)\n expect(#h:await() == 1)'
 after_known 1 'expected #h:await' 'local h = client:async("range", "x", "y") sleep(1)\n expect(#h:await() == 1)'
 
+test_case "a check without a key is not excused"
+after_known 1 'expected #c == 5' 'expect(#c == 5)'
+after_known 1 'c:await_leader' 'client:get("k") c:leader():crash() c:await_leader { within = 10*ms }'
+
+test_case "a script error is excused only if it concerns the key"
+after_known 2 'gett' 'client:gett("other")'
+after_known 0 'excused this failure: .*nil' 'expect(#client:get("k") == 1)'
+
 test_case "an application that never used the lease is not excused"
 after_known 1 'a:await' 'c:app { "sleep", "100" }:await("ready", { within = 1*s })'
 
