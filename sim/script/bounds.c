@@ -57,6 +57,14 @@ static double ranked(const struct script_expect *row, double *values, size_t cou
     return values[rank >= 1 ? (size_t)rank - 1 : 0];
 }
 
+bool script_bound_lacks_recovery(const struct script_expect *row, const struct script_metric *metrics,
+                                 uint32_t count)
+{
+    const struct script_expect missing = {.of = "members_not_serving", .stat = "max"};
+    return strcmp(row->of, "recovery_time") == 0 && !is_stat(row, "count") &&
+           script_bound_value(&missing, metrics, count) > 0;
+}
+
 double script_bound_value(const struct script_expect *row, const struct script_metric *metrics,
                           uint32_t count)
 {

@@ -16,5 +16,8 @@ bool script_bound_binds(const struct script_scenario *scenario, const struct scr
 double script_bound_value(const struct script_expect *row, const struct script_metric *metrics,
                           uint32_t count);
 const char *script_figure_metric(const struct script_figure *figure);
+/* Whether the row bounds recovery_time, which a measurement did not record because a member never recovered. */
+bool script_bound_lacks_recovery(const struct script_expect *row, const struct script_metric *metrics,
+                                 uint32_t count);
 
 #endif

@@ -57,6 +57,7 @@
 #include "sim/check/finding/prose.h"
 
 #include <errno.h>
+#include <math.h>
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -736,13 +737,19 @@ static void take_halt(const struct script_run *run, struct script_outcome *out)
     }
 }
 
-/* A campaign checks the bounds over all of its runs. A replay is a campaign of one. */
+/* A campaign checks the bounds over all of its runs. A replay is a campaign of one, and a recovery that never
+ * ended would be missing from the campaign's values. */
 static void check_bounds(const struct script_run *run)
 {
     const struct script_scenario *scenario = run->scenario;
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct script_expect *row = &scenario->expects[i];
-        double value = script_bound_value(row, run->metrics, run->metric_count);
+        bool is_endless = script_bound_lacks_recovery(row, run->metrics, run->metric_count);
+        if (!is_endless && !sim_world_options(run->world)->target->is_single_run) {
+            continue;
+        }
+
+        double value = is_endless ? (double)INFINITY : script_bound_value(row, run->metrics, run->metric_count);
         if (!script_bound_binds(scenario, row, !sim_intent_is_inferred(run->world)) ||
             !script_bound_is_broken(row, value) ||
             !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
@@ -756,7 +763,8 @@ static void check_bounds(const struct script_run *run)
         finding->location = check_finding_text(finding, "%s:%u", scenario->file, (unsigned)row->line);
         finding->rule = check_finding_text(finding, "expected %s of %.100s to be at %s %.12g", row->stat, row->of,
                                            value > high ? "most" : "least", value > high ? high : low);
-        finding->detail = check_finding_text(finding, " (found %.12g)", value);
+        finding->detail = is_endless ? " (found a member that never recovered)"
+                                     : check_finding_text(finding, " (found %.12g)", value);
         check_report(sim_world_check(run->world), finding);
         return;
     }
@@ -769,7 +777,7 @@ static void take_verdict(const struct script_run *run, struct script_outcome *ou
     if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns && !check_first(check)) {
         check_facts_waived(check, "the run was asked to stop early");
         check_tally(check, SCRIPT_STOPPED_EARLY, 1);
-    } else if (sim_world_options(run->world)->target->is_single_run && !run->is_trial && !check_first(check)) {
+    } else if (!run->is_trial && !check_first(check)) {
         check_bounds(run);
     }
     struct check_decision verdict = check_verdict_give(check);

@@ -40,7 +40,7 @@ static bool is_comparison(struct base_bytes expression)
 static bool discards_condition(const struct script_token *name, struct script_scanner scanner)
 {
     bool is_spawn = script_token_is(name, "spawn");
-    if (!is_spawn && !script_token_is(name, "pcall")) {
+    if (!is_spawn && !script_token_is(name, "pcall") && !script_token_is(name, "xpcall")) {
         return false;
     }
     (void)script_scan(&scanner);

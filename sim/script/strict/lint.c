@@ -229,9 +229,11 @@ static bool names_duration(const struct script_token *token)
 static void lint_limit(struct script_lint *lint, const char *path, uint32_t line, struct base_bytes text)
 {
     enum { SUSPICIOUS_DIGITS = 3 };
-    static const char *const resets[] = {"and", "or", "*", "/", "//", NULL};
+    static const char *const factors[] = {"*", "/", "//", NULL};
+    static const char *const resets[] = {"and", "or", NULL};
     static const char *const ends[] = {",", "}", "and", "or", NULL};
     bool is_duration = false;
+    bool is_scaled = false;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     for (struct script_token token = token_at(text, 0);
          token.kind != SCRIPT_TOKEN_END && !script_token_is(&token, "}");
@@ -239,9 +241,11 @@ static void lint_limit(struct script_lint *lint, const char *path, uint32_t line
         bool is_count = base_bytes_equal(token.text, base_bytes_of("count"));
         is_duration =
             (is_duration || names_duration(&token)) && !script_token_is_among(&token, resets) && !is_count;
+        is_scaled =
+            (is_scaled || script_token_is_among(&token, factors)) && !script_token_is_among(&token, ends);
         bool is_limit = script_token_is(&token, "<") || script_token_is(&token, "<=") ||
                         (script_token_is(&before, "max") && script_token_is(&token, "="));
-        if (!is_duration || !is_limit) {
+        if (!is_duration || is_scaled || !is_limit) {
             continue;
         }
 

@@ -81,6 +81,10 @@ ends 0 sweep tuning.lua --trials 1 --tables -o figures --strict
 sed s/write_gap/write_gaps/ tuning.lua >misspelt.lua
 ends_saying 2 'did you mean "write_gap"' sweep misspelt.lua --trials 1
 
+test_case "a strict ratio is no estimate"
+ends_saying 1 'relative to' sweep "$here/cases/ratio.lua" --strict
+ends 0 sweep "$here/cases/ratio.lua" --strict --param max=100
+
 test_case "every call with within has a deadline"
 cp "$here/deadlines.lua" .
 sed -nE 's/^[A-Z_]+\([a-z_]+, "([a-z_:]+)[({][^"]*within=.*/\1/p' "$here/../../../sim/script/api.def" >calls
