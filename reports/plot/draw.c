@@ -97,12 +97,26 @@ static void name_of(const struct report_experiment *experiment, uint32_t slot, c
     (void)snprintf(out, NAME_MAX_BYTES, "%.90s%s%s", experiment->slug, own[0] == '\0' ? "" : "_", own);
 }
 
+/* Any program can have made a picture, so only one with its script beside it counts as an earlier figure. */
+static bool may_draw(const char *script, const char *folder, const char *name)
+{
+    static const char *const endings[] = {"svg", "pdf"};
+    bool may_replace = sim_guard_may_replace("-o", script, SIM_FORMAT_SWEEP);
+    for (size_t i = 0; may_replace && access(script, F_OK) != 0 && i < sizeof endings / sizeof endings[0];
+         i++) {
+        char path[PATH_MAX_BYTES];
+        (void)snprintf(path, sizeof path, "%s/%s.%s", folder, name, endings[i]);
+        may_replace = sim_guard_may_replace("-o", path, SIM_FORMAT_SWEEP);
+    }
+    return may_replace;
+}
+
 static bool draw_one(const struct report_experiment *experiment, uint32_t slot, const char *folder,
                      const char *name, const char *origin, char why[REPORT_WHY_MAX])
 {
     char path[PATH_MAX_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s.gp", folder, name);
-    FILE *script = sim_guard_open(path, "wb");
+    FILE *script = may_draw(path, folder, name) ? sim_guard_open(path, "wb") : NULL;
     if (!script) {
         (void)snprintf(why, REPORT_WHY_MAX, "cannot be written");
         return false;

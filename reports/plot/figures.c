@@ -104,7 +104,7 @@ static FILE *open_file(struct report_figures *figures, const char *slug, const c
 {
     char path[PATH_MAX_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s.%s", figures->folder, slug, ending);
-    FILE *file = sim_guard_open(path, "wb");
+    FILE *file = sim_guard_may_replace("-o", path, SIM_FORMAT_SWEEP) ? sim_guard_open(path, "wb") : NULL;
     if (!file) {
         fail(figures, path);
     }

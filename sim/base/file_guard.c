@@ -138,6 +138,13 @@ static uint32_t formats_of(const char *path)
                    {SIM_FORMAT_KEY_LOG, "CLIENT_RANDOM ", ""},
                    {SIM_FORMAT_KEY_LOG, "CLIENT_", "_TRAFFIC_SECRET"},
                    {SIM_FORMAT_KEY_LOG, "SERVER_", "_TRAFFIC_SECRET"},
+                   {SIM_FORMAT_DATABASE, "SQLite format 3", ""},
+                   {SIM_FORMAT_SWEEP, "", "seed,metric,value"},
+                   {SIM_FORMAT_SWEEP, "", "metric,count,min,median,"},
+                   {SIM_FORMAT_SWEEP, "", "metric,stat,count,"},
+                   {SIM_FORMAT_SWEEP, "", "stat,metric,found,"},
+                   {SIM_FORMAT_SWEEP, "{", "\"made\": "},
+                   {SIM_FORMAT_SWEEP, "set encoding utf8\n", ""},
                    {SIM_FORMAT_EXPORT, "<svg ", " class=\"activity\" "},
                    {SIM_FORMAT_EXPORT, "number,time_s,machine,", ""},
                    {SIM_FORMAT_EXPORT, "{:index 0, ", ""},
@@ -164,8 +171,8 @@ static uint32_t formats_of(const char *path)
 /* Other programs write the remaining formats too. */
 bool sim_guard_is_foreign(const char *path)
 {
-    return (formats_of(path) &
-            ~(uint32_t)(SIM_FORMAT_ARCHIVE | SIM_FORMAT_CAPTURE | SIM_FORMAT_CORE | SIM_FORMAT_KEY_LOG)) == 0;
+    return (formats_of(path) & ~(uint32_t)(SIM_FORMAT_ARCHIVE | SIM_FORMAT_CAPTURE | SIM_FORMAT_CORE |
+                                           SIM_FORMAT_KEY_LOG | SIM_FORMAT_DATABASE)) == 0;
 }
 
 /* --- outputs --- */
@@ -345,6 +352,14 @@ bool sim_guard_may_write(const char *path)
         return false;
     }
     return true;
+}
+
+bool sim_guard_may_replace(const char *option, const char *path, uint32_t formats)
+{
+    sim_guard_output(option, path, SIM_OUTPUT_COPY);
+    sim_guard_format(path, formats);
+    errno = SIM_GUARD_ERRNO;
+    return !sim_guard_conflict();
 }
 
 FILE *sim_guard_open(const char *path, const char *mode)

@@ -31,6 +31,8 @@ enum sim_format {
     SIM_FORMAT_CORE = 1 << 9,
     SIM_FORMAT_EXPORT = 1 << 10,
     SIM_FORMAT_KEY_LOG = 1 << 11,
+    SIM_FORMAT_DATABASE = 1 << 12,
+    SIM_FORMAT_SWEEP = 1 << 13, /* A table, its origin, or a script for gnuplot. */
     SIM_FORMATS_OF_VERDICT = SIM_FORMAT_JSON | SIM_FORMAT_HTML | SIM_FORMAT_JUNIT,
 };
 
@@ -50,6 +52,8 @@ void sim_guard_folder_entry(const char *path);
 const char *sim_guard_conflict(void);
 /* Returns false, with SIM_GUARD_ERRNO, if the file is an input. */
 bool sim_guard_may_write(const char *path);
+/* For an output whose name is made up later: announces it, and returns false if it is a conflict. */
+bool sim_guard_may_replace(const char *option, const char *path, uint32_t formats);
 /* fopen for an output. */
 FILE *sim_guard_open(const char *path, const char *mode);
 /* The user's shell has opened such a file, perhaps in order to append to it. */

@@ -225,6 +225,13 @@ static void warn_of_repetitions(const char *command, const struct use *uses, siz
     }
 }
 
+static void check_companion(const struct use *use, const char *suffix, uint32_t formats)
+{
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s%s", use->value, suffix);
+    sim_guard_format(path, formats);
+}
+
 bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count, char *const *given)
 {
     struct use *uses = campaign_alloc(((size_t)count + 1) * sizeof *uses);
@@ -250,9 +257,10 @@ bool cmd_file_roles_check(const struct campaign_arguments *arguments, int count,
             sim_guard_format(uses[i].value, uses[i].formats);
         }
         if (uses[i].role == ROLE_CAPTURE) {
-            char keys[PATH_MAX];
-            (void)snprintf(keys, sizeof keys, "%s.keys", uses[i].value);
-            sim_guard_format(keys, SIM_FORMAT_KEY_LOG);
+            check_companion(&uses[i], ".keys", SIM_FORMAT_KEY_LOG);
+        } else if (uses[i].role == ROLE_RESULTS) {
+            check_companion(&uses[i], ".new", SIM_FORMAT_DATABASE);
+            check_companion(&uses[i], ".copy", SIM_FORMAT_DATABASE);
         }
     }
     free(uses);

@@ -46,6 +46,19 @@ test_case "the key log of a capture replaces no other file"
 echo 'my keys' >run.pcap.keys
 keeps run.pcap.keys replay held.lua --seed 1 --pcap run.pcap
 
+test_case "a sweep replaces its own tables and figures, and no others"
+sed 's/trials = 2/&, figure = { kind = "cdf", x = "t" }/' sweep.lua >figure.lua
+for ending in csv points.csv origin.json gp pdf; do
+    mkdir "with-$ending"
+    echo 'my notes' >"with-$ending/e.$ending"
+    keeps "with-$ending/e.$ending" sweep figure.lua -o "with-$ending"
+done
+for _ in first again; do ends 0 sweep figure.lua -o drawn; done
+
+test_case "a new results file replaces no other file while it is written"
+echo 'my notes' >merged.db.new
+keeps merged.db.new merge held.db -o merged.db
+
 test_case "every name of a file is that file"
 mkdir folder
 ln -s ../held.lua folder/symbolic
