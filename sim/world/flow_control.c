@@ -72,11 +72,79 @@ enum sim_departure sim_flow_depart(const struct sim_world *world, struct sim_lin
     }
     if (bandwidth != 0 && !frame->is_reset) {
         uint64_t duration_ns = transmission_ns(frame, bandwidth);
+        link->rate_bytes = bandwidth;
         link->free_ns = greater(link->free_ns, now_ns) + duration_ns;
         *left_ns = passes ? greater(link->control_free_ns, now_ns) + duration_ns : link->free_ns;
         *(is_bulk ? &link->bulk_free_ns : &link->control_free_ns) = *left_ns;
     }
     return passes ? SIM_DEPARTS_AHEAD : SIM_DEPARTS_IN_ORDER;
+}
+
+struct speedup {
+    uint32_t from, to;
+    uint64_t old_rate_bytes, new_rate_bytes; /* The new one is 0 without a limit. */
+    uint64_t horizon_ns;                     /* A frame that arrives by then has left the sender. */
+};
+
+static uint64_t hastened(const struct speedup *speedup, uint64_t start_ns, uint64_t time_ns)
+{
+    __extension__ typedef unsigned __int128 wide;
+    if (time_ns <= start_ns) {
+        return time_ns;
+    }
+    if (speedup->new_rate_bytes == 0) {
+        return start_ns;
+    }
+    return start_ns +
+           (uint64_t)((wide)(time_ns - start_ns) * speedup->old_rate_bytes / speedup->new_rate_bytes);
+}
+
+static uint64_t new_arrival_ns(void *context, const struct sim_item *item)
+{
+    const struct speedup *speedup = context;
+    const struct sim_frame *frame = item->kind == SIM_ITEM_FRAME ? item->data : NULL;
+    bool is_on_link = frame && frame->from == speedup->from && frame->to == speedup->to;
+    return is_on_link ? hastened(speedup, speedup->horizon_ns, item->time_ns) : item->time_ns;
+}
+
+static void follow_bandwidth(struct sim_world *world, uint32_t from, uint32_t to)
+{
+    struct sim_link *link = sim_link_of(world, from, to);
+    const struct sim_link_options *options = sim_options_of(world, link);
+    bool is_faster = options->bandwidth_bytes == 0 || options->bandwidth_bytes > link->rate_bytes;
+    if (link->free_ns <= world->now_ns || !is_faster) {
+        return;
+    }
+
+    struct speedup speedup = {.from = from,
+                              .to = to,
+                              .old_rate_bytes = link->rate_bytes,
+                              .new_rate_bytes = options->bandwidth_bytes,
+                              .horizon_ns = world->now_ns + sim_dist_at(&options->latency, UINT64_MAX / 2)};
+    sim_queue_retime(world->queue, new_arrival_ns, &speedup);
+
+    link->rate_bytes = options->bandwidth_bytes;
+    link->free_ns = hastened(&speedup, world->now_ns, link->free_ns);
+    link->bulk_free_ns = hastened(&speedup, world->now_ns, link->bulk_free_ns);
+    link->control_free_ns = hastened(&speedup, world->now_ns, link->control_free_ns);
+    link->last_arrival_ns = hastened(&speedup, speedup.horizon_ns, link->last_arrival_ns);
+    link->control_arrival_ns = hastened(&speedup, speedup.horizon_ns, link->control_arrival_ns);
+}
+
+void sim_flow_follow_bandwidth(struct sim_world *world)
+{
+    /* The plain links of cores stay as they were released. */
+    if (!world->options.network.is_tcp && !sim_world_can(world, SIM_CAN_PROCESSES)) {
+        return;
+    }
+
+    for (struct sim_machine *from = NULL; (from = sim_machine_next(world, from));) {
+        for (struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
+            if (from != to && sim_has_link(world, from->number, to->number)) {
+                follow_bandwidth(world, from->number, to->number);
+            }
+        }
+    }
 }
 
 static bool is_read(const struct sim_link *link, const struct sim_machine *receiver)

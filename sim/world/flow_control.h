@@ -19,5 +19,7 @@ bool sim_flow_is_bulk(const struct sim_link *link, const struct sim_frame *frame
 /* Whether a frame that finds the link's queue full waits instead of being dropped. */
 bool sim_flow_has_backpressure(const struct sim_world *world, const struct sim_link *link,
                                const struct sim_frame *frame);
+/* Call it after a bandwidth has changed. A TCP link that has become faster sends its backlog at the new rate. */
+void sim_flow_follow_bandwidth(struct sim_world *world);
 
 #endif

@@ -68,6 +68,7 @@ struct sim_link {
     uint64_t control_arrival_ns; /* last_arrival_ns without entries and snapshots. */
     uint64_t control_free_ns;    /* free_ns without them, */
     uint64_t bulk_free_ns;       /* and for them alone. */
+    uint64_t rate_bytes;         /* The bandwidth from which these times were computed. */
     raft_term append_term;       /* Of the last append that took bandwidth. */
     raft_index append_index;
     uint64_t bulk_flow; /* Of the last large packet. */

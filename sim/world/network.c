@@ -567,6 +567,7 @@ void sim_link(struct sim_world *world, sim_machine_number a, sim_machine_number 
     struct sim_link *link = sim_link_of(world, a, b);
     char words[SIM_FAULT_WORDS];
     sim_link_words(sim_options_of(world, link), options, words);
+    bool changes_rate = sim_options_of(world, link)->bandwidth_bytes != options->bandwidth_bytes;
     if (link->options == 0) {
         if (world->link_count == sizeof world->links / sizeof world->links[0]) {
             return; /* More single links than a world of this size has. */
@@ -574,6 +575,9 @@ void sim_link(struct sim_world *world, sim_machine_number a, sim_machine_number 
         link->options = (uint8_t)++world->link_count;
     }
     world->links[link->options - 1] = *options;
+    if (changes_rate) {
+        sim_flow_follow_bandwidth(world);
+    }
     sim_fault_note_link(world, a, b);
     sim_disturb(sim_machine_at(world, a), world->now_ns);
     sim_disturb(sim_machine_at(world, b), world->now_ns);
@@ -587,7 +591,11 @@ void sim_network(struct sim_world *world, const struct sim_link_options *options
 {
     char words[SIM_FAULT_WORDS];
     sim_link_words(&world->options.network, options, words);
+    bool changes_rate = world->options.network.bandwidth_bytes != options->bandwidth_bytes;
     world->options.network = *options;
+    if (changes_rate) {
+        sim_flow_follow_bandwidth(world);
+    }
     sim_fault_note_link(world, 0, 0);
     world->disturbed_ns = world->now_ns;
     check_disturbed(world->check);

@@ -422,6 +422,24 @@ bool sim_queue_pop(struct sim_queue *queue, struct sim_item *out)
     return true;
 }
 
+void sim_queue_retime(struct sim_queue *queue,
+                      uint64_t (*time_of)(void *context, const struct sim_item *item), void *context)
+{
+    uint64_t popped_ns = queue->popped_ns;
+    struct sim_item *items = sim_allocate(((size_t)queue->count + 1) * sizeof *items);
+    size_t count = 0;
+    while (sim_queue_pop(queue, &items[count])) {
+        count++;
+    }
+
+    queue->popped_ns = popped_ns;
+    for (size_t i = 0; i < count; i++) {
+        items[i].time_ns = time_of(context, &items[i]);
+        sim_queue_push(queue, &items[i]);
+    }
+    free(items);
+}
+
 uint64_t sim_queue_next_ns(struct sim_queue *queue)
 {
     if (queue->full == 0) {

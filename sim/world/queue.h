@@ -29,6 +29,10 @@ void sim_queue_reset(struct sim_queue *queue, uint64_t bucket_ns);
 /* `time_ns` must not be before the last item popped. */
 void sim_queue_push(struct sim_queue *queue, const struct sim_item *item);
 bool sim_queue_pop(struct sim_queue *queue, struct sim_item *out);
+/* Gives each item the time that `time_of` returns, which must not be before the last item popped. Items keep their
+ * order where their new times are equal. */
+void sim_queue_retime(struct sim_queue *queue,
+                      uint64_t (*time_of)(void *context, const struct sim_item *item), void *context);
 /* The time of the next item; UINT64_MAX when empty. */
 uint64_t sim_queue_next_ns(struct sim_queue *queue);
 size_t sim_queue_count(const struct sim_queue *queue);

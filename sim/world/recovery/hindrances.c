@@ -5,6 +5,7 @@
 
 #include "sim/world/fault_record.h"
 #include "sim/world/fault_spans.h"
+#include "sim/world/flow_control.h"
 
 enum { HARMLESS_DELAYS_PER_ELECTION = 20 };
 
@@ -31,6 +32,8 @@ static bool restore_links(struct sim_world *world)
     for (uint32_t slot = 0; slot < world->link_count; slot++) {
         has_restored |= restore_link(world, &world->links[slot]);
     }
+
+    sim_flow_follow_bandwidth(world);
     return has_restored;
 }
 

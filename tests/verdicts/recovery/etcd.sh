@@ -16,6 +16,10 @@ for fault in disk link; do
     on_etcd 0 'served steadily only after the removal' run "$here/left-in-place.lua" --seeds 1 --param fault=$fault
 done
 
+test_case "a backlog leaves at the restored bandwidth"
+gives 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 5
+on_etcd 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 1
+
 test_case "healthy members do not extend the deadline of a stuck one"
 on_etcd 1 '^progress: .* is behind' run "$here/stuck-follower.lua" --seeds 1
 
