@@ -118,7 +118,8 @@ static bool draw_one(const struct report_experiment *experiment, uint32_t slot, 
     (void)snprintf(path, sizeof path, "%s/%s.gp", folder, name);
     FILE *script = may_draw(path, folder, name) ? sim_guard_open(path, "wb") : NULL;
     if (!script) {
-        (void)snprintf(why, REPORT_WHY_MAX, "cannot be written");
+        (void)snprintf(why, REPORT_WHY_MAX, "%.190s",
+                       sim_guard_conflict() ? sim_guard_conflict() : "cannot be written");
         return false;
     }
     bool is_good = report_plot(experiment, &experiment->whole->figures[slot], name, script, why);

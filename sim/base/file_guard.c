@@ -356,6 +356,10 @@ bool sim_guard_may_write(const char *path)
 
 bool sim_guard_may_replace(const char *option, const char *path, uint32_t formats)
 {
+    if (!sim_guard_may_write(path)) {
+        return false;
+    }
+
     sim_guard_output(option, path, SIM_OUTPUT_COPY);
     sim_guard_format(path, formats);
     errno = SIM_GUARD_ERRNO;

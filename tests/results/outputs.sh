@@ -51,7 +51,8 @@ sed 's/trials = 2/&, figure = { kind = "cdf", x = "t" }/' sweep.lua >figure.lua
 for ending in csv points.csv origin.json gp pdf; do
     mkdir "with-$ending"
     echo 'my notes' >"with-$ending/e.$ending"
-    keeps "with-$ending/e.$ending" sweep figure.lua -o "with-$ending"
+    ends_saying 3 "e.$ending: would replace a file of another kind" sweep figure.lua -o "with-$ending"
+    is "the user's file" 'my notes' "$(cat "with-$ending/e.$ending")"
 done
 for _ in first again; do ends 0 sweep figure.lua -o drawn; done
 
