@@ -116,7 +116,8 @@ static void count_mode(const struct script_run *run)
     if (!run->scenario->failure_mode || run->is_trial) {
         return;
     }
-    bool is_measured = false;
+    /* A measurement that finds a violation is completed afterwards. */
+    bool is_measured = run->is_measuring && check_first(sim_world_check(run->world)) != NULL;
     for (uint32_t i = 0; i < run->metric_count; i++) {
         is_measured |= strcmp(run->metrics[i].name, "faults_missing") == 0;
     }

@@ -22,6 +22,9 @@ void script_lint_report(struct script_lint *lint, const char *path, uint32_t lin
     }
 }
 
+static const char *const shares[] = {"balanced_failed_share", "pinned_failed_share", "holders_gave_up_share",
+                                     "controllers_lost_share", NULL};
+
 static struct script_token token_at(struct base_bytes text, size_t at)
 {
     return script_scan(&(struct script_scanner){.text = text, .at = at, .line = 1});
@@ -80,8 +83,6 @@ static bool is_true_comparison(struct base_bytes left, const struct script_token
         return script_token_is_among(mark, reflexive);
     }
 
-    static const char *const shares[] = {"balanced_failed_share", "pinned_failed_share",
-                                         "holders_gave_up_share", "controllers_lost_share", NULL};
     if (script_token_is_among(&suffix.field, shares) && mark->text.data[0] == '<') {
         return is_whole_above_one(right);
     }
@@ -264,6 +265,28 @@ static void lint_limit(struct script_lint *lint, const char *path, uint32_t line
     }
 }
 
+/* For `of = "balanced_failed_share", max = 5`. The scanner stands after `of =`. */
+static void lint_share(struct script_lint *lint, const char *path, struct script_scanner scanner)
+{
+    static const char *const ends[] = {",", "}", NULL};
+    struct script_token metric = script_scan(&scanner);
+    metric.kind = SCRIPT_TOKEN_NAME;
+    if (!script_token_is_among(&metric, shares)) {
+        return;
+    }
+
+    for (struct script_token token = script_scan(&scanner);
+         token.kind != SCRIPT_TOKEN_END && !script_token_is(&token, "}"); token = script_scan(&scanner)) {
+        struct script_token limit = token_at(scanner.text, token_at(scanner.text, token.end).end);
+        struct script_token next = token_at(scanner.text, limit.end);
+        if (script_token_is(&token, "max") && is_whole_above_one(limit.text) &&
+            script_token_is_among(&next, ends)) {
+            script_lint_report(lint, path, token.line,
+                               "the bound cannot fail: a share is at most 1, so write 0.05 for 5 %%");
+        }
+    }
+}
+
 /* Reads `name =` or `["name"] =` at the start of a field. */
 static bool read_key(struct script_scanner scanner, struct script_token *key)
 {
@@ -325,6 +348,7 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
         } else if (script_token_is(&before, "of") && script_token_is(&token, "=")) {
             lint_limit(lint, source->path, token.line,
                        (struct base_bytes){scanner.text.data + token.end, scanner.text.size - token.end});
+            lint_share(lint, source->path, scanner);
         }
 
         if (is_assertion && (cannot_fail(call.condition) || differs_from_either(call.condition))) {

@@ -26,6 +26,7 @@ measured 1 "$unrecovered" relapse 'loses power'
 has '^The leader fails  *over [0-9]* s .* not back$'
 [ "$(grep -n '^The leader fails  ' out | cut -d: -f1)" -lt "$(grep -n "$unrecovered" out | cut -d: -f1)" ] ||
     fail "the failure precedes the table"
+! grep "unused input" out || fail "the measurement counts as missing"
 
 test_case "members that accepted writes no longer do"
 measured 1 "$unrecovered: m[23] served 0 of [0-9]* writes" no-writes 'most members'
