@@ -142,7 +142,7 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
     static const char *const around_name[SCRIPT_INPUT_COUNT][2] = {
         [SCRIPT_INPUT_PARAM] = {"--param: no script uses the parameter \"", "\" in these runs"},
         [SCRIPT_INPUT_COMPOSE] =
-            {"--compose: no run started a service of the Compose file. A scenario does that with "
+            {"--deployment: no run started a service of the Compose file. A scenario does that with "
              "c:compose()",
              ""},
         [SCRIPT_INPUT_SERVER] =

@@ -303,7 +303,7 @@ static _Noreturn void request_file(lua_State *lua, const char *name)
         script_input_wanted(lua, SCRIPT_WANTS_COMPOSE, name);
     }
     script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or "
-                      "--compose FILE");
+                      "--deployment FILE");
 }
 
 /* The scenario must name the file that the command has read, whose description is on top of the stack. */

@@ -502,7 +502,7 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
         slot++;
     }
     if (!project || slot == project->count) {
-        return sim_refuse(world, "found \"%.60s\", expected a service of the --compose file", name);
+        return sim_refuse(world, "found \"%.60s\", expected a service of the --deployment file", name);
     }
     const struct server_service *service = &project->services[slot];
     for (const struct sim_machine *other = NULL; (other = sim_machine_next(world, other));) {

@@ -281,8 +281,9 @@ static bool unwrap_shell(struct unit *unit, uint32_t line, struct server_argumen
     server_arguments_release(&inner);
     return is_good &&
            (is_simple ||
-            etcd_file_fail(unit->file, line,
-                           "ExecStart: expected one simple command in the shell; a script needs --compose"));
+            etcd_file_fail(
+                unit->file, line,
+                "ExecStart: expected one simple command in the shell; a script needs --deployment"));
 }
 
 /* A variable that only supplies words to the command line is no setting of its own. */
@@ -313,7 +314,7 @@ static bool read_command(struct unit *unit, const json_t *item)
     if (is_good && (written.count == 0 || !etcd_name_matches(written.items[0], programs))) {
         is_good = etcd_file_fail(unit->file, line,
                                  "ExecStart: expected etcd itself as the program; a script or a container "
-                                 "needs --compose");
+                                 "needs --deployment");
     }
     bool has_own_name = memchr(text_of(item), '@', prefix_size) != NULL;
     for (uint32_t i = 1 + has_own_name; is_good && i < written.count; i++) {

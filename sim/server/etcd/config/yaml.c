@@ -137,7 +137,7 @@ static bool read_document(struct etcd_file *file, const struct yaml_node *top)
                               "expected etcd's YAML file, an environment file or a static pod");
     }
     if (yaml_get(top, "services")) {
-        return etcd_file_fail(file, top->line, "found a Compose file; pass it with --compose");
+        return etcd_file_fail(file, top->line, "found a Compose file; pass it with --deployment");
     }
     return kind ? read_manifest(file, top, kind) : etcd_document_read(file, top);
 }
