@@ -709,6 +709,7 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
         record_attempt(machine, message);
         if (message->kind == WIRE_RESPONSE) {
             sim_activity_received(machine->world, machine->number, &message->response);
+            sim_recovery_note_attempt(machine->world, message->response.status);
         }
         check_client_received(machine->world->check, machine->world->now_ns, machine->number, message);
         client_receive(machine->as_client.client, local_ns, endpoint, frame->connection, message);

@@ -155,6 +155,22 @@ void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_ac
     }
 }
 
+/* After a planned switchover, two members have served, but possibly each as the only primary. */
+static void follow_leader(struct sim_world *world)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    uint32_t leader = sim_leader(world);
+    if (leader == 0 || leader == recovery->leader_before) {
+        return;
+    }
+
+    if (recovery->leader_before != 0) {
+        recovery->served_before[SIM_ACCESS_READ] &= ~recovery_bit(recovery->leader_before);
+        recovery->served_before[SIM_ACCESS_WRITE] &= ~recovery_bit(recovery->leader_before);
+    }
+    recovery->leader_before = leader;
+}
+
 void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call call,
                              const struct wire_response *response)
 {
@@ -172,6 +188,7 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
         return;
     }
 
+    follow_leader(world);
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t *served = &recovery->served_before[call.access];
     if (response->status == BASE_OK) {
@@ -179,6 +196,14 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
         *served |= member != 0 ? recovery_bit(member) : 0;
     } else {
         recovery->was_unreliable |= member != 0 ? (*served & recovery_bit(member)) != 0 : *served != 0;
+    }
+}
+
+void sim_recovery_note_attempt(struct sim_world *world, enum base_status status)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    if (status != BASE_OK && recovery->successes_before > 0 && sim_fault_total(world) == 0) {
+        recovery->has_retried_before = true;
     }
 }
 
@@ -255,7 +280,8 @@ static struct demand demand_of(const struct sim_world *world, struct sim_recover
     struct baseline own = access == SIM_ACCESS_READ ? reads : writes;
     bool is_unreliable = (reads.unreliable | writes.unreliable) != 0;
     if (question.failed_ns == 0) { /* No probe preceded the fault. */
-        bool has_baseline = world->served->recovery->successes_before >= LAPSE_WINDOW;
+        bool has_baseline = world->served->recovery->successes_before >= LAPSE_WINDOW &&
+                            !world->served->recovery->has_retried_before;
         is_unreliable = world->served->recovery->was_unreliable ||
                         (!has_baseline && is_every_member_unreliable(world, question.members, access));
     }

@@ -46,6 +46,8 @@ void sim_recovery_returned(struct sim_world *world, uint32_t member, enum sim_ac
 /* Any client's request has ended. Without probes, these show what the members served before the first fault. */
 void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call call,
                              const struct wire_response *response);
+/* A client has received an answer, after which it may retry. */
+void sim_recovery_note_attempt(struct sim_world *world, enum base_status status);
 
 struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,
                                             struct sim_recovery_question question);

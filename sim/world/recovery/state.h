@@ -28,6 +28,8 @@ struct sim_recovery {
     uint64_t served_before[RECOVERY_ACCESS_COUNT];
     bool was_unreliable;
     uint64_t successes_before;
+    bool has_retried_before; /* An attempt failed after the first of those. */
+    uint32_t leader_before;
 
     /* Of all clients and probes so far. */
     uint64_t served_ever[RECOVERY_ACCESS_COUNT];

@@ -73,6 +73,13 @@ relay 0 '1 held' distant restart-follower.lua
 test_case "a server that was reliable must be so again"
 relay 1 "$unrecovered" mostly-dead restart-alone.lua
 
+test_case "a server that needed retries was not reliable"
+sed 's/fail(reply)/reject(reply)/' relay_driver.lua >retrying_driver.lua
+gives 0 'failed at every member' run restart-alone.lua --server retrying_driver.lua --server-args every-third --seeds 1
+
+test_case "a primary that has handed over need not write again"
+gives 0 '1 held' run switchover.lua --server primary_driver.lua --seeds 1
+
 test_case "the end of the run decides what a measurement left open, also on a core"
 gives 1 "$unrecovered" run drift-stays.lua --seeds 1 --param max_request=10
 gives 0 '1 held' run drift-stays.lua --seeds 3

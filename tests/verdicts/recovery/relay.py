@@ -38,6 +38,7 @@ def answer(line):
     if verb == b"PUT" and ((restarted and defect == "slow-writes") or (name == "m3" and defect == "distant")):
         time.sleep(4)
     always = {
+        "every-third": count % 3 == 2,
         "read-only": name != "m1" and verb == b"PUT",
         "unreliable": name != "m1" and verb == b"PUT" and next(writes) % 3 == 2,
     }
