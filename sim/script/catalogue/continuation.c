@@ -161,7 +161,14 @@ bool script_continuation_explains_error(const struct script_continuation *contin
         return false;
     }
 
+    /* A call of the API, or of `error`, raises it in C. The cause is then mostly the call itself. */
+    lua_Debug frame;
+    bool is_from_call =
+        lua_getstack(thread, 0, &frame) && lua_getinfo(thread, "S", &frame) && strcmp(frame.what, "C") == 0;
     script_reliance_failed(thread);
+    if (is_from_call && !script_reliance_has_request_in_line(continuation->reliance)) {
+        return false;
+    }
     return has_relied(continuation, false);
 }
 

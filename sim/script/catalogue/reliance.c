@@ -203,6 +203,11 @@ void script_reliance_failed(lua_State *lua)
     }
 }
 
+bool script_reliance_has_request_in_line(const struct script_reliance *reliance)
+{
+    return reliance->has_request_in_line;
+}
+
 /* --- comparing with a finding --- */
 
 static bool overlaps(const struct use *use, const struct use *subject)

@@ -29,6 +29,8 @@ void script_reliance_assert(const struct script_run *run);
 void script_reliance_use_none(lua_State *lua);
 void script_reliance_failed(lua_State *lua);
 
+/* Whether the line of the latest failure made a request. */
+bool script_reliance_has_request_in_line(const struct script_reliance *reliance);
 /* Whether the latest failure relied on the watch, lease or key of an earlier finding. */
 bool script_reliance_includes(const struct script_reliance *reliance, const struct check_finding *finding);
 /* Whether an application or a tool has used them. */

@@ -42,7 +42,7 @@ after_known 1 'expected #c == 5' 'expect(#c == 5)'
 after_known 1 'c:await_leader' 'client:get("k") c:leader():crash() c:await_leader { within = 10*ms }'
 
 test_case "a script error is excused only if it concerns the key"
-after_known 2 'gett' 'client:gett("other")'
+after_known 2 'gett' 'client:get("k")\n client:gett("other")'
 after_known 0 'excused this failure: later.lua:17: attempt' 'expect(#client:get("k") == 1)'
 
 test_case "an application that never used the lease is not excused"
