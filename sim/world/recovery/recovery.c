@@ -196,6 +196,7 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
         *served |= member != 0 ? recovery_bit(member) : 0;
     } else {
         recovery->was_unreliable |= member != 0 ? (*served & recovery_bit(member)) != 0 : *served != 0;
+        *served &= member != 0 ? ~recovery_bit(member) : UINT64_MAX; /* It may have given up a role. */
     }
 }
 

@@ -1,6 +1,7 @@
 scenario "a reliable member restarts" { cluster = { members = 1 }, run = function(c)
   c:await_healthy()
-  for _ = 1, 4 do expect(c:client():put("k", "v")) end
+  expect(c:client():put("k", "v"))
+  for _ = 1, 4 do expect(c:client():get("k") == "v") end
   c[1]:crash()
   c[1]:restart()
 end }
