@@ -16,6 +16,7 @@
 
 #include "sim/linux/control.h"
 
+#include <assert.h>
 #include <seccomp.h>
 
 enum subject { SUBJECT_NONE, SUBJECT_FD, SUBJECT_SOCKET, SUBJECT_AT, SUBJECT_PATH };
@@ -58,6 +59,7 @@ bool linux_is_call_name(const char *name)
 
 void linux_emulated_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
 {
+    assert(kernel);
     memset(&kernel->hooked, is_on ? 0xff : 0, sizeof kernel->hooked);
     kernel->hooked_except_on_sockets = (struct linux_call_set){0};
 }

@@ -36,7 +36,6 @@
 #include "sim/world/date.h"
 #include "sim/world/retransmission.h"
 
-#include <assert.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -227,7 +226,6 @@ static void create_kernel(struct server_node *node)
     struct linux_native_run *native = server_native_run(node->world);
     node->kernel =
         native ? linux_native_kernel_new(native, &host, &options) : linux_kernel_new(&host, &options);
-    assert(node->kernel);
     server_node_behave(node);
     if (sim_is_member(machine)) {
         linux_kernel_observe_files(node->kernel, (struct linux_file_observer){node, server_syncs_see_file});
