@@ -48,6 +48,7 @@ print("none")' >result
 is_new() {
     case $kind:$checker in
     new:durability | new:monotone | new:history | new:lease | new:completeness | new:election | new:vote) ;;
+    new:configuration) has 'member survived a forced restart' ;; # The stale disk has undone that restart.
     new:expect) has 'the unrelated write survives' ;;
     *) fail "$file: a loss $1 its symptom gave: $kind $checker" ;;
     esac

@@ -17,6 +17,9 @@ function causes.learner_in_forced_snapshot(run)
   local lines = run:select("log", "switched to configuration", finding.member)
   local forced = last(run:select("log", "forcing restart", finding.member))
   local restored = forced and evidence.first(lines, forced.time)
+  local stale_disk = last(run:select("fault", { fault = "directory put back" }, finding.member))
+  if forced and stale_disk and stale_disk.time >= forced.time then return false end -- It has the old members too.
+
   local id = tonumber(finding.listed_id, 16)
   local tens = (id >> 1) // 5
   return restored and restored.text:find(("learners=%%([%%d ]*%d%d"):format(tens, id - tens * 10))
