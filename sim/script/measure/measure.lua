@@ -224,7 +224,8 @@ return function(c, fault)
   local hindrance = find_hindrance(probe, members, called, repaired)
   local liable = (recovery.had_served | ~recovery.unrecovered) & live_bits(members)
   if hindrance then liable = 0 end
-  native.decide(bits_of(members), failed, repaired, liable, hindrance or "it was down, or had not served promptly before")
+  local reason = hindrance or "it was down, or had not served promptly before"
+  native.decide(bits_of(members), failed, repaired, liable, reason)
 
   figures.record_gaps(probe, members, failed, ended, recovery.unrecovered == 0)
   if mode ~= "none" then
