@@ -74,7 +74,8 @@ faultline_label(extended server_bugs server_rules browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
 faultline_label(extended "faults_(digests|fuzzers)" calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
     "models_(published|stores)" debugger_walks_etcd "verdicts_(exit_matrix|plants|served)" "linux_(endless|marks|mistakes|preemption)"
-    clients_others "server_(applications|bootstrap|config|hooks|operations)" verdicts_strict_servers verdicts_brief)
+    clients_others "server_(applications|bootstrap|config|hooks|operations|size)" verdicts_strict_servers verdicts_brief
+    description_core)
 
 get_directory_property(labels FAULTLINE_LABELS)
 list(JOIN labels "\n" labels)
