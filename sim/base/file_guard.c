@@ -164,6 +164,12 @@ static uint32_t formats_of(const char *path)
             found |= (uint32_t)formats[i].format;
         }
     }
+
+    /* SQLite writes the first page last, so a command that was killed can leave it blank. */
+    static const char blank_page[512] = {0};
+    if (memcmp(head, blank_page, sizeof blank_page) == 0) {
+        found |= SIM_FORMAT_DATABASE;
+    }
     free(head);
     return found;
 }
