@@ -59,8 +59,9 @@ for _ in first again; do ends 0 sweep figure.lua -o drawn; done
 test_case "a new results file replaces no other file while it is written"
 echo 'my notes' >merged.db.new
 keeps merged.db.new merge held.db -o merged.db
-head -c 8192 /dev/zero >merged.db.new # As a killed command leaves it.
-ends 0 merge held.db -o merged.db
+head -c 8192 /dev/zero >blank.db.new # As a killed command leaves it.
+ends 0 merge held.db -o blank.db
+rm blank.db*
 
 test_case "every name of a file is that file"
 mkdir folder
