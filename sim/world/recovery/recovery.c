@@ -192,7 +192,7 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t *served = &recovery->served_before[call.access];
     if (response->status == BASE_OK) {
-        recovery->successes_before++;
+        recovery->successes_before[call.access]++;
         *served |= member != 0 ? recovery_bit(member) : 0;
     } else {
         recovery->was_unreliable |= member != 0 ? (*served & recovery_bit(member)) != 0 : *served != 0;
@@ -203,7 +203,9 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
 void sim_recovery_note_attempt(struct sim_world *world, enum base_status status)
 {
     struct sim_recovery *recovery = world->served->recovery;
-    if (status != BASE_OK && recovery->successes_before > 0 && sim_fault_total(world) == 0) {
+    bool has_served =
+        recovery->successes_before[SIM_ACCESS_READ] + recovery->successes_before[SIM_ACCESS_WRITE] > 0;
+    if (status != BASE_OK && has_served && sim_fault_total(world) == 0) {
         recovery->has_retried_before = true;
     }
 }
@@ -273,6 +275,30 @@ static uint64_t serving_now(const struct sim_world *world, struct sim_recovery_q
     return serving & question.members;
 }
 
+/* Whether the requests before the fault can hardly all have succeeded, if they had failed as often as the probes. */
+static bool has_got_worse(const struct sim_world *world, enum sim_access access)
+{
+    static const double chance_max = 0.001;
+    const struct sim_recovery *recovery = world->served->recovery;
+    double answers = 0;
+    double successes = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        const struct recovery_stream *stream = stream_of(world, member, access);
+        bool has_served = false;
+        for (uint32_t slot = 0; slot < stream->count && stream->probes[slot].ended_ns != UINT64_MAX; slot++) {
+            has_served |= stream->probes[slot].status == BASE_OK;
+            successes += stream->probes[slot].status == BASE_OK;
+            answers += has_served;
+        }
+    }
+
+    double chance = 1;
+    for (uint64_t i = 0; answers > 0 && i < recovery->successes_before[access] && chance >= chance_max; i++) {
+        chance *= successes / answers;
+    }
+    return chance < chance_max && !recovery->has_retried_before;
+}
+
 static struct demand demand_of(const struct sim_world *world, struct sim_recovery_question question,
                                enum sim_access access)
 {
@@ -281,10 +307,9 @@ static struct demand demand_of(const struct sim_world *world, struct sim_recover
     struct baseline own = access == SIM_ACCESS_READ ? reads : writes;
     bool is_unreliable = (reads.unreliable | writes.unreliable) != 0;
     if (question.failed_ns == 0) { /* No probe preceded the fault. */
-        bool has_baseline = world->served->recovery->successes_before >= LAPSE_WINDOW &&
-                            !world->served->recovery->has_retried_before;
-        is_unreliable = world->served->recovery->was_unreliable ||
-                        (!has_baseline && is_every_member_unreliable(world, question.members, access));
+        is_unreliable =
+            world->served->recovery->was_unreliable ||
+            (is_every_member_unreliable(world, question.members, access) && !has_got_worse(world, access));
     }
     struct demand demand = {.failures_of_lapse = is_unreliable ? LAPSE_WINDOW : LAPSE_FAILURES};
     uint64_t served_ever = world->served->recovery->served_ever[access];

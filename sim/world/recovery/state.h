@@ -27,7 +27,7 @@ struct sim_recovery {
     /* The members that served any client before the first fault, and whether one of them then failed a request. */
     uint64_t served_before[RECOVERY_ACCESS_COUNT];
     bool was_unreliable;
-    uint64_t successes_before;
+    uint64_t successes_before[RECOVERY_ACCESS_COUNT];
     bool has_retried_before; /* An attempt failed after the first of those. */
     uint32_t leader_before;
 
