@@ -188,6 +188,7 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
         return;
     }
 
+    sim_recovery_note_attempt(world, response->status); /* A request can also fail without an answer. */
     follow_leader(world);
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t *served = &recovery->served_before[call.access];
