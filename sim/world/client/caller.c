@@ -205,11 +205,14 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
                        call.began_ns);
     }
     sim_used_returned(world, machine->number, &call.request->request, response);
+    const struct wire_request *asked = &call.request->request;
+    bool is_like_probe = asked->kind == WIRE_KV && (asked->op.kind == KV_RANGE || asked->op.kind == KV_PUT);
     sim_served_returned(world,
                         (struct sim_served_call){.client = machine->number,
                                                  .access = sim_access_of(&call.request->request),
                                                  .sent_ns = call.began_ns,
-                                                 .is_for_one = call.is_for_one},
+                                                 .is_for_one = call.is_for_one,
+                                                 .is_like_probe = is_like_probe},
                         response);
     if (is_operation) {
         sim_operation_returned(machine, call.number, response, completion->is_unknown);

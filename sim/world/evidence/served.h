@@ -15,7 +15,8 @@ struct sim_served_call {
     uint32_t client; /* Its machine; 0 for a tool, since each run of one has endpoints of its own. */
     enum sim_access access;
     uint64_t sent_ns;
-    bool is_for_one; /* The caller chose the member. */
+    bool is_for_one;    /* The caller chose the member. */
+    bool is_like_probe; /* A get or a put. */
 };
 
 /* For one run. */

@@ -193,7 +193,7 @@ void sim_recovery_note_reply(struct sim_world *world, struct sim_served_call cal
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t *served = &recovery->served_before[call.access];
     if (response->status == BASE_OK) {
-        recovery->successes_before[call.access]++;
+        recovery->successes_before[call.access] += call.is_like_probe;
         *served |= member != 0 ? recovery_bit(member) : 0;
     } else {
         recovery->was_unreliable |= member != 0 ? (*served & recovery_bit(member)) != 0 : *served != 0;
