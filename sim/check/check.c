@@ -189,6 +189,13 @@ uint64_t check_room(enum check_judge judge)
     return 0;
 }
 
+void check_program_requests(struct check *check, uint32_t machine, const struct wire_request *request)
+{
+    if (check->continuation) {
+        check->continuation->observe(check->continuation->context, machine, request);
+    }
+}
+
 void check_set_continuation(struct check *check, const struct check_continuation *continuation)
 {
     check->continuation = continuation;

@@ -72,10 +72,12 @@ struct check_continuation {
     uint64_t (*accept)(void *context, const struct check_finding *finding);
     /* None does, but it may follow from an accepted one, or be a bug of the catalogue, which this then sets. */
     uint64_t (*identify)(void *context, struct check_finding *finding, bool accepts_catalogue);
-    /* An application or a tool sends a request. */
-    void (*observe)(void *context, const struct wire_request *request);
+    /* See check_program_requests. */
+    void (*observe)(void *context, uint32_t machine, const struct wire_request *request);
 };
 
+/* An application or a tool on this machine sends a request. */
+void check_program_requests(struct check *check, uint32_t machine, const struct wire_request *request);
 /* It must outlive its use. NULL removes it. */
 void check_set_continuation(struct check *check, const struct check_continuation *continuation);
 

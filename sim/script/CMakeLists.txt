@@ -85,6 +85,9 @@ faultline_sources(sim
         search.c
         shared_boot.c
         state.c
+        slicing/dependencies.c
+        slicing/execution.c
+        slicing/slice.c
         strict/calls.c
         strict/conditions.c
         strict/discarded.c

@@ -28,7 +28,7 @@ void script_request_used(lua_State *lua, const struct wire_request *request)
 {
     const struct script_run *run = script_state_of(lua)->run;
     if (run && run->current) {
-        run->current->known_workloads |= request ? sim_used_workload_bit(request) : UINT32_MAX;
+        run->current->known_workloads |= sim_used_workload_bit(request);
     }
     script_reliance_use(lua, request);
 }
@@ -48,11 +48,24 @@ void script_keys_used(lua_State *lua, struct base_bytes key, struct base_bytes r
     script_reliance_use(lua, &(struct wire_request){.kind = WIRE_KV, .op = operation});
 }
 
+static struct base_bytes followed_by(lua_State *lua, struct base_bytes name, uint8_t last)
+{
+    uint8_t *key = base_arena_alloc(script_state_of(lua)->run->arena, name.size + 1);
+    memcpy(key, name.data, name.size);
+    key[name.size] = last;
+    return (struct base_bytes){key, name.size + 1};
+}
+
+/* The lock's keys are "NAME/LEASE". */
+void script_lock_used(lua_State *lua, struct base_bytes name, int64_t lease)
+{
+    script_keys_used(lua, followed_by(lua, name, '/'), followed_by(lua, name, '/' + 1), lease);
+}
+
 void script_assertion_begun(struct script_run *run)
 {
     struct script_task *task = run->current;
     if (task) {
-        script_reliance_assert(run);
         bool is_in_control = task->known_losses == UINT64_MAX || is_injecting(run);
         sim_used_asserted(run->world, is_in_control ? UINT32_MAX : task->known_workloads);
     }

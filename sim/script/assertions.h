@@ -11,10 +11,11 @@ void script_assertion_begun(struct script_run *run);
 void script_assertion_fulfilled(const struct script_run *run);
 /* The lost members to which an assertion made now can refer, as bits by number. */
 uint64_t script_known_losses(const struct script_run *run);
-/* The script makes this request, or looks at its results. NULL stands for any requests. */
+/* The script makes this request, or looks at its results. */
 void script_request_used(lua_State *lua, const struct wire_request *request);
-/* The same for requests of any kind that concern only these keys, which may be none, and this lease, unless it is 0. */
+/* The same for requests of any kind that concern only these keys and this lease, unless it is 0. */
 void script_keys_used(lua_State *lua, struct base_bytes key, struct base_bytes range_end, int64_t lease);
+void script_lock_used(lua_State *lua, struct base_bytes name, int64_t lease);
 /* The script waits for the results of earlier requests, of any kind. */
 void script_results_used(lua_State *lua);
 

@@ -64,7 +64,7 @@ static _Noreturn void fail_expectation(lua_State *lua, const char *condition, co
     if (script_where(lua, &place, NULL)) {
         finding->location = check_finding_text(finding, "%s:%u", place.source->path, (unsigned)place.line);
     }
-    script_reliance_failed(lua);
+    script_reliance_failed(lua, SCRIPT_FAILED_CONDITION);
     script_doom(lua, SCRIPT_VIOLATED, "%s", unplaced.sentence);
 }
 

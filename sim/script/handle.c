@@ -11,7 +11,6 @@
 struct handle_object {
     int results;
     bool is_done;
-    struct script_reliance_span requests;
 };
 
 enum handle_field {
@@ -35,8 +34,6 @@ static int end_call(lua_State *lua, int status, lua_KContext context)
     (void)lua_setiuservalue(lua, 1, 1);
     handle->results = count;
     handle->is_done = true;
-    handle->requests.task = script_state_of(lua)->run->current;
-    handle->requests.end = script_reliance_position(script_state_of(lua)->run);
     script_state_of(lua)->run->has_changed = true;
     return 0;
 }
@@ -61,14 +58,13 @@ int script_client_async(lua_State *lua)
     lua_insert(lua, 1);
     lua_remove(lua, 3); /* method, client, arguments */
     struct handle_object *handle = script_object_new(lua, &script_handle_class, sizeof *handle);
-    handle->requests.first = script_reliance_position(run);
     lua_insert(lua, 1);
     int count = lua_gettop(lua);
     lua_pushvalue(lua, 1);
     lua_insert(lua, 1); /* One to answer. */
     lua_pushcfunction(lua, begin_call);
     lua_insert(lua, 2);
-    (void)script_run_spawn(lua, run, count);
+    script_reliance_use_task(lua, script_run_spawn(lua, run, count));
     return 1;
 }
 
@@ -84,7 +80,6 @@ static int end_await(lua_State *lua, int status, lua_KContext context)
     const struct handle_object *handle = script_object_at(lua, 1, &script_handle_class);
     (void)status;
     (void)context;
-    script_reliance_reuse(lua, handle->requests);
     luaL_checkstack(lua, handle->results + 1, "too many results");
     (void)lua_getiuservalue(lua, 1, 1);
     int list = lua_gettop(lua);

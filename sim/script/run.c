@@ -252,10 +252,7 @@ int script_wait_lock(lua_State *lua, const char *what, sim_machine_number client
 {
     struct script_wait *wait = script_wait_begin(lua, what);
     wait->is_waiting = true;
-    uint8_t *end = base_arena_alloc(script_state_of(lua)->run->arena, name.size + 1);
-    memcpy(end, name.data, name.size);
-    end[name.size] = '/' + 1; /* The lock's keys are "NAME/LEASE". */
-    script_keys_used(lua, name, (struct base_bytes){end, name.size + 1}, lease);
+    script_lock_used(lua, name, lease);
     (void)sim_client_lock(script_state_of(lua)->run->world, client, name, lease, within_ns, on_locked, wait);
     script_state_of(lua)->has_waited = true;
     return lua_yieldk(lua, 0, (lua_KContext)wait, then);
@@ -303,7 +300,7 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
         check_finding_free(run->failed_expectation);
         run->failed_expectation = NULL;
     }
-    script_reliance_failed(lua);
+    script_reliance_failed(lua, SCRIPT_FAILED_WAIT);
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
 
@@ -330,6 +327,7 @@ static void violate(struct script_run *run, struct check_finding *take_finding)
     check_finding_hide_environment(take_finding);
     check_finding_signature(take_finding, signature);
     check_report(check, take_finding);
+    script_reliance_forget_failure(run->reliance);
     if (follows_known && !check_first(check)) {
         note_excused(run, signature);
     }
@@ -510,6 +508,9 @@ static void give_up(struct script_run *run, const char *why)
     tell_waits(run, why, text);
     struct check_finding *finding = finding_of_text(run, text);
     finding->is_hang = true;
+    for (run->current = run->tasks; run->current; run->current = run->current->next) {
+        script_reliance_failed(run->current->thread, SCRIPT_FAILED_HANG);
+    }
     violate(run, finding);
 }
 
@@ -673,7 +674,7 @@ static int set_up(lua_State *lua)
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
     }
     if (script_target(lua)->checks.known) {
-        run->reliance = script_reliance_new(run->arena);
+        run->reliance = script_reliance_new(run);
         run->continuation = script_continuation_new(run->world, setup->evidence,
                                                       script_catalogue_bugs(script_target(lua)), run->reliance);
     }
@@ -799,7 +800,7 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     script_inputs_conclude(run);
     take_halt(run, out);
     const struct check_violation *violation = check_first(check);
-    bool is_own_error = out->verdict == SCRIPT_WRONG && !run->is_error_explained;
+    bool is_own_error = out->verdict != SCRIPT_HELD && !run->is_error_explained;
     if (!violation && check_first_known(check) && !is_own_error) {
         if (out->verdict != SCRIPT_HELD) {
             check_generalize(out->error + strcspn(out->error, " "), false); /* One note for all seeds. */
@@ -1028,6 +1029,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     script_unmask(&run, setup.evidence, out);
     complete_measurement(&run, out);
     script_continuation_free(run.continuation);
+    run.reliance = NULL;
     script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {
         options->observer->at_end(options->observer->context, run.world, out);

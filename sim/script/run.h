@@ -51,11 +51,6 @@ struct script_task {
     bool has_only_output; /* A callback for a line of output, which has not waited for anything else yet. */
     uint64_t known_losses; /* See assertions.c. */
     uint32_t known_workloads; /* Likewise. */
-    struct {
-        size_t first, first_of_line;
-        struct script_place place;
-        bool has_asserted;
-    } uses; /* See catalogue/reliance.c. */
 };
 
 enum { SCRIPT_REFUSALS = 8 };
@@ -114,7 +109,7 @@ struct script_run {
     uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
     struct script_claim_block *claim_blocks; /* The newest first. */
     uint64_t faults_before_task;             /* Their total when the current task was resumed. */
-    struct script_reliance *reliance;        /* NULL unless the target has a catalogue. */
+    struct script_reliance *reliance;        /* NULL without --known. */
     uint64_t resumed_ns;                     /* When a task last ran. */
     struct script_evaluated *evaluated;      /* NULL unless its assertions are inputs. */
 };

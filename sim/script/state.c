@@ -162,6 +162,17 @@ static void on_count(lua_State *lua, lua_Debug *record)
     }
 }
 
+static void on_any_event(lua_State *lua, lua_Debug *record)
+{
+    (record->event == LUA_HOOKCOUNT ? on_count : script_state_of(lua)->trace)(lua, record);
+}
+
+void script_state_trace(struct script_state *state, lua_Hook trace)
+{
+    state->trace = trace;
+    lua_sethook(state->lua, on_any_event, LUA_MASKCOUNT | LUA_MASKLINE | LUA_MASKCALL, SCRIPT_HOOK_INSTRUCTIONS);
+}
+
 void script_state_begin_step(struct script_state *state)
 {
     state->budget = SCRIPT_STEP_INSTRUCTIONS;

@@ -70,6 +70,7 @@ struct script_state {
     enum script_verdict doom;
     char doom_text[SCRIPT_TEXT_MAX];
     size_t doom_place_size; /* Of the file and line with which doom_text begins. */
+    lua_Hook trace;         /* See script_state_trace. */
     bool has_firm_expectations; /* checks = { expect = true }: they count after the fault of a trial too. */
 };
 
@@ -78,6 +79,8 @@ struct script_state *script_state_new(struct script_sources *sources, const stru
                                       uint32_t param_count, uint64_t seed);
 void script_state_free(struct script_state *state);
 struct script_state *script_state_of(lua_State *lua);
+/* Coroutines that are created from now on report their lines and calls to `trace`. */
+void script_state_trace(struct script_state *state, lua_Hook trace);
 /* A step begins: it has its whole budget. */
 void script_state_begin_step(struct script_state *state);
 /* Collects garbage if enough has accumulated. Call it between steps. */

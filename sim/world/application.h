@@ -73,6 +73,7 @@ struct sim_http_request {
     uint64_t timeout_ns;
     void (*done)(void *context, const struct sim_http_response *response);
     void *context;
+    sim_machine_number server; /* The host sets it to the machine that the URL names, if there is one. */
 };
 
 /* What a target with SIM_CAN_PROCESSES does for applications. Texts are refusals; NULL is none. */
@@ -84,7 +85,7 @@ struct sim_app_host {
     uint32_t (*address)(const struct sim_machine *machine);
     /* Where an application reaches this member. */
     void (*endpoint)(struct sim_world *world, sim_machine_number member, char out[64]);
-    const char *(*request)(struct sim_world *world, const struct sim_http_request *request);
+    const char *(*request)(struct sim_world *world, struct sim_http_request *request);
     const struct sim_process_host *processes;
     const struct sim_service_host *services;
     /* With SIM_CAN_DISCOVERY: describes the discovery service, and returns the version of its protocol. */

@@ -40,7 +40,7 @@ after_bug() {
 print([f["checker"] for f in json.load(open("later.json"))["findings"] if not f["known"]])')
 }
 test_case "a known bug excuses an expectation that relies on its watch"
-for code in 'expect(false)' "expect(cli:get('k') == 'x')" "local v = cli:get('k')\n cli:get('a')\n expect(v == 'x')"; do
+for code in "expect(cli:get('k') == 'x')" "local v = cli:get('k')\n cli:get('a')\n expect(v == 'x')"; do
     after_bug "$code"
     is "new findings of $code" "$found" "[]"
 done
@@ -51,7 +51,7 @@ for code in "expect(cli:get('a'))" "expect(cli)\n local v = cli:get('a')\n expec
     is "new findings of $code" "$found" "['expect']"
 done
 test_case "it excuses no expectation that the catalogue lists as independent"
-after_bug "expect(false, 'a member recovers the alarms')"
+after_bug "expect(cli:get('k') == 'x', 'a member recovers the alarms')"
 is "new findings" "$found" "['expect']"
 
 test_case "a lease's bug excuses expectations about that lease and its keys, and no others"

@@ -6,6 +6,8 @@
 #include "sim/base/random.h"
 #include "sim/script/diagnostics/warnings.h"
 #include "sim/script/script.h"
+#include "sim/script/slicing/dependencies.h"
+#include "sim/script/state.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -118,6 +120,18 @@ static void damage(char *script, struct sim_random *random)
     }
 }
 
+/* A slice finds the terms of an expression by their offsets, so they must be in order, whatever the text. */
+static void read_dependencies(const char *script)
+{
+    struct base_arena arena;
+    base_arena_init(&arena, &script_memory);
+    const struct script_term *term = script_dependencies_read(base_bytes_of(script), &arena)->terms;
+    for (; term; term = term->next) {
+        assert(term->offset <= (term->next ? term->next->offset : strlen(script)));
+    }
+    base_arena_release(&arena);
+}
+
 static void run_script(const char *script, struct script_worlds **worlds)
 {
     char error[SCRIPT_TEXT_MAX];
@@ -196,6 +210,7 @@ int main(int argc, char **argv)
         if (argc > 4) {
             run_program(argv[4], script, seed);
         } else {
+            read_dependencies(script);
             run_script(script, &worlds);
         }
     }

@@ -11,7 +11,6 @@
  * waited, so that may be either of them. It also compares the key with the call, at the revision of its reply. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/operands.h"
-#include "sim/check/signature.h"
 
 #include <inttypes.h>
 
@@ -115,10 +114,6 @@ uint64_t check_service_called(struct check *check, uint64_t now, const struct ch
     }
     const struct kv_op put = {.kind = KV_PUT, .key = call->key, .value = call->value, .lease = call->lease};
     const struct kv_op removal = {.kind = KV_DELETE_RANGE, .key = call->key};
-    if (check->continuation) {
-        check->continuation->observe(check->continuation->context,
-                                     &(struct wire_request){.kind = WIRE_KV, .op = put});
-    }
 
     struct seen_service_call seen = {
         .stamp = clients->stamp,

@@ -4,7 +4,6 @@
 #include "sim/check/client/operands.h"
 #include "sim/check/client/permissions.h"
 #include "sim/check/client/refusals.h"
-#include "sim/check/signature.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -148,9 +147,6 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     }
     if (check_client_is_observed(client) && sent->kind == WIRE_KV && sent->op.kind == KV_RANGE) {
         check_seen_key(clients, sent->op.key)->forwarded_stamp = clients->stamp;
-    }
-    if (check_client_is_observed(client) && check->continuation) {
-        check->continuation->observe(check->continuation->context, sent);
     }
     if (!is_proxied) {
         check_members_sent(clients, request);

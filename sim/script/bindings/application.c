@@ -4,6 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/processes.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/kubernetes/pods.h"
@@ -205,12 +206,16 @@ static int script_app_image(lua_State *lua)
 
 static int script_app_read_file(lua_State *lua)
 {
-    return script_read_file(lua, script_app_self(lua, "read_file"), "a:read_file(path)");
+    sim_machine_number app = script_app_self(lua, "read_file");
+    script_reliance_use_program(lua, app);
+    return script_read_file(lua, app, "a:read_file(path)");
 }
 
 static int script_app_list_files(lua_State *lua)
 {
-    return script_list_files(lua, script_app_self(lua, "list_files"), "a:list_files(path)");
+    sim_machine_number app = script_app_self(lua, "list_files");
+    script_reliance_use_program(lua, app);
+    return script_list_files(lua, app, "a:list_files(path)");
 }
 
 static int script_app_slow(lua_State *lua)
@@ -241,6 +246,9 @@ static void get_app(lua_State *lua, const void *object, size_t field)
     sim_machine_number app = (sim_machine_number)((const struct script_numbered *)object)->number;
     struct sim_app_view view;
     sim_app_view(world_of(lua), app, &view);
+    if (field == FIELD_alive || field == FIELD_exit || field == FIELD_status) {
+        script_reliance_use_program(lua, app);
+    }
     switch ((enum app_field)field) {
     case FIELD_name:
         (void)lua_pushstring(lua, view.name);

@@ -7,6 +7,7 @@
 
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/needs.h"
 #include "sim/script/text.h"
 #include "sim/world/member_options.h"
@@ -153,6 +154,7 @@ static void listen_to(lua_State *lua, sim_machine_number machine, const char *ca
     struct script_run *run = script_run_check(lua, call);
     script_need(lua, SIM_CAN_PROCESSES);
     script_app_listen(run);
+    script_reliance_use_program(lua, machine);
     if (!sim_is_app_number(machine) && sim_app_hear_member(run->world, machine)) {
         lua_newtable(lua);
         (void)lua_setiuservalue(lua, 1, 1);
@@ -214,7 +216,7 @@ int script_output_await(lua_State *lua, sim_machine_number machine)
     wait->object = pattern;
     wait->number = machine;
     wait->within_ns = within_ns;
-    script_request_used(lua, NULL);
+    script_results_used(lua);
     script_assertion_begun(run);
     return script_wait(lua, wait, sim_world_now(run->world) + within_ns, end_await);
 }

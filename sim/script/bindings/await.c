@@ -2,7 +2,6 @@
  * given up, with the scenario, at their deadline. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/cluster.h"
-#include "sim/script/catalogue/reliance.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
@@ -53,7 +52,6 @@ static _Noreturn void fail_late(lua_State *lua, const struct script_wait *wait, 
     char within[32];
     script_cluster_print(run->world, members);
     script_text_duration(wait->within_ns, within);
-    script_reliance_use_none(lua);
     script_fail(lua, "%s: found %s, expected %s within %s", wait->what, members, expected, within);
 }
 
@@ -207,7 +205,6 @@ static _Noreturn void fail_diverged(lua_State *lua, const struct script_wait *wa
     }
     script_cluster_print(world, members);
     script_text_duration(wait->within_ns, within);
-    script_reliance_use_none(lua);
     script_fail(lua, "%s: found %s, expected the same applied index and store hash on all live members within %s%s",
                 wait->what, members, within, states);
 }

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
@@ -153,10 +154,13 @@ int script_cluster_http(lua_State *lua)
         request.headers = read_headers(lua, is_json);
     }
     struct script_wait *wait = script_wait_begin(lua, path.call);
-    script_keys_used(lua, (struct base_bytes){0}, (struct base_bytes){0}, 0);
+    script_results_used(lua);
     request.context = wait;
     wait->sent_ns = sim_world_now(run->world);
     wait->is_write = strcmp(request.method, "GET") != 0 && strcmp(request.method, "HEAD") != 0;
     script_check_done(lua, path.call, script_target(lua)->apps->request(run->world, &request));
+    if (request.server != 0) {
+        script_reliance_use_program(lua, request.server);
+    }
     return script_wait(lua, wait, UINT64_MAX, push_response);
 }

@@ -137,12 +137,13 @@ static const struct check_finding *find_in_catalogue(struct script_continuation 
     return copy;
 }
 
-static bool has_relied(const struct script_continuation *continuation, bool is_in_program)
+/* `machine` is that of the program whose assertion has failed, or 0 for the script. */
+static bool has_relied(const struct script_continuation *continuation, sim_machine_number machine)
 {
     for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
         const struct check_finding *accepted = continuation->accepted[slot];
-        if (is_in_program ? script_reliance_reaches_program(continuation->reliance, accepted)
-                          : script_reliance_includes(continuation->reliance, accepted)) {
+        if (machine != 0 ? script_reliance_reaches_program(continuation->reliance, machine, accepted)
+                         : script_reliance_includes(continuation->reliance, accepted)) {
             return true;
         }
     }
@@ -151,7 +152,7 @@ static bool has_relied(const struct script_continuation *continuation, bool is_i
 
 static bool is_excused(const struct script_continuation *continuation, struct check_finding *failure)
 {
-    return has_relied(continuation, failure->machine != 0) &&
+    return has_relied(continuation, failure->machine) &&
            (!continuation->evidence || !script_catalogue_is_independent(failure));
 }
 
@@ -161,15 +162,10 @@ bool script_continuation_explains_error(const struct script_continuation *contin
         return false;
     }
 
-    /* A call of the API, or of `error`, raises it in C. The cause is then mostly the call itself. */
-    lua_Debug frame;
-    bool is_from_call =
-        lua_getstack(thread, 0, &frame) && lua_getinfo(thread, "S", &frame) && strcmp(frame.what, "C") == 0;
-    script_reliance_failed(thread);
-    if (is_from_call && !script_reliance_has_request_in_line(continuation->reliance)) {
-        return false;
-    }
-    return has_relied(continuation, false);
+    script_reliance_failed(thread, SCRIPT_FAILED_ERROR);
+    bool is_explained = has_relied(continuation, 0);
+    script_reliance_forget_failure(continuation->reliance);
+    return is_explained;
 }
 
 static uint64_t accept_finding(void *context, const struct check_finding *finding)
@@ -205,10 +201,10 @@ static uint64_t identify(void *context, struct check_finding *finding, bool acce
     return disabled_by_bug(continuation->bugs, origin) | (can_resume ? 0 : UINT64_C(1) << finding->checker);
 }
 
-static void observe(void *context, const struct wire_request *request)
+static void observe(void *context, uint32_t machine, const struct wire_request *request)
 {
     struct script_continuation *continuation = context;
-    script_reliance_observe(continuation->reliance, request);
+    script_reliance_observe(continuation->reliance, machine, request);
 }
 
 struct script_continuation *script_continuation_new(struct sim_world *world,

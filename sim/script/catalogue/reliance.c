@@ -1,28 +1,30 @@
-/* Lua does not say where a value came from, so the order of calls decides. An expectation that makes a request in
- * its own line relies on that. Any other relies on the requests since the task's previous assertion, or, if there
- * are none, on the same as that assertion. Requests of other tasks in that time count too, as tasks share variables. */
+/* Each use of a key, lease or program is an input of the scenario, and a failure depends on those in its slice. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/reliance.h"
 
 #include "core/kv/store.h"
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
+#include "sim/world/processes.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 enum use_kind {
-    USE_KEYS, /* A range of keys, a lease or both. Neither, for a request that Faultline cannot decode. */
+    USE_KEYS,       /* A range of keys, a lease or both. */
     USE_ALL_LEASES, /* Their list. */
     USE_OPERATION,  /* Of a workload or a driver. */
-    USE_OUTPUT,     /* Of a program. */
+    USE_PROGRAM,    /* Its output, state or files. */
+    USE_TASK,       /* The uses of another task. */
 };
 
 struct use {
     enum use_kind kind;
     struct base_bytes key, range_end;
     int64_t lease;
-    const struct script_task *task;
+    uint64_t user;   /* The number of a task, or of a program's machine. */
+    uint64_t object; /* Likewise, for USE_TASK and USE_PROGRAM. */
+    bool is_in_slice;
 };
 
 struct uses {
@@ -32,23 +34,41 @@ struct uses {
 };
 
 struct script_reliance {
+    const struct sim_world *world;
+    struct script_execution execution;
     struct uses script;
     struct uses programs;
-    size_t first_of_failure;
-    bool has_request_in_line; /* Of the failure. */
 };
 
-struct script_reliance *script_reliance_new(struct base_arena *arena)
+static struct script_reliance *reliance_of(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    return run ? run->reliance : NULL;
+}
+
+static void trace(lua_State *lua, lua_Debug *record)
+{
+    struct script_reliance *reliance = reliance_of(lua);
+    if (reliance) {
+        script_execution_enter(&reliance->execution, lua, record);
+    }
+}
+
+struct script_reliance *script_reliance_new(const struct script_run *run)
 {
     struct script_reliance *reliance = sim_allocate(sizeof *reliance);
-    reliance->script.arena = arena;
-    reliance->programs.arena = arena;
+    reliance->world = run->world;
+    reliance->script.arena = run->arena;
+    reliance->programs.arena = run->arena;
+    script_execution_init(&reliance->execution, run->arena);
+    script_state_trace(run->state, trace);
     return reliance;
 }
 
 void script_reliance_free(struct script_reliance *reliance)
 {
     if (reliance) {
+        script_execution_release(&reliance->execution);
         free(reliance->script.items);
         free(reliance->programs.items);
         free(reliance);
@@ -90,9 +110,7 @@ static void add_operation(struct uses *uses, const struct kv_op *operation)
 
 static void add_request(struct uses *uses, const struct wire_request *request)
 {
-    if (!request) {
-        add(uses, (struct use){.kind = USE_OUTPUT});
-    } else if (request->kind == WIRE_LEASE_LEASES) {
+    if (request->kind == WIRE_LEASE_LEASES) {
         add(uses, (struct use){.kind = USE_ALL_LEASES});
     } else if (request->kind == WIRE_OPERATION) {
         add(uses, (struct use){.kind = USE_OPERATION});
@@ -103,109 +121,93 @@ static void add_request(struct uses *uses, const struct wire_request *request)
     }
 }
 
-/* Returns whether the task's last request was made in another line. */
-static bool enter_line(lua_State *lua, struct script_task *task)
+static void set_user(struct uses *uses, size_t first, uint64_t user)
 {
-    struct script_place last = task->uses.place;
-    (void)script_where(lua, &task->uses.place, NULL);
-    return last.source != task->uses.place.source || last.line != task->uses.place.line;
+    for (size_t i = first; i < uses->count; i++) {
+        uses->items[i].user = user;
+    }
 }
 
-static void begin_use(lua_State *lua, const struct script_run *run)
+/* For the script's uses from `first` on. */
+static void attribute(lua_State *lua, struct script_reliance *reliance, size_t first)
 {
-    struct script_task *task = run->current;
-    if (!task) {
-        return;
-    }
-
-    if (enter_line(lua, task) || task->uses.has_asserted) {
-        task->uses.first_of_line = run->reliance->script.count;
-    }
-    if (task->uses.has_asserted) {
-        task->uses.first = run->reliance->script.count;
-    }
-    task->uses.has_asserted = false;
+    const struct script_task *task = script_state_of(lua)->run->current;
+    set_user(&reliance->script, first, task ? task->number : 0);
+    script_execution_input(&reliance->execution, lua,
+                           (struct script_inputs_range){first, reliance->script.count});
 }
 
 void script_reliance_use(lua_State *lua, const struct wire_request *request)
 {
-    struct script_run *run = script_state_of(lua)->run;
-    if (!run || !run->reliance) {
-        return;
-    }
-
-    struct uses *uses = &run->reliance->script;
-    size_t first = uses->count;
-    begin_use(lua, run);
-    add_request(uses, request);
-    for (size_t i = first; i < uses->count; i++) {
-        uses->items[i].task = run->current;
+    struct script_reliance *reliance = reliance_of(lua);
+    if (reliance) {
+        size_t first = reliance->script.count;
+        add_request(&reliance->script, request);
+        attribute(lua, reliance, first);
     }
 }
 
-size_t script_reliance_position(const struct script_run *run)
+static void use_object(lua_State *lua, struct use use)
 {
-    return run->reliance ? run->reliance->script.count : 0;
-}
-
-void script_reliance_reuse(lua_State *lua, struct script_reliance_span span)
-{
-    struct script_run *run = script_state_of(lua)->run;
-    if (!run->reliance) {
-        return;
-    }
-
-    struct uses *uses = &run->reliance->script;
-    assert(span.first <= span.end && span.end <= uses->count);
-    begin_use(lua, run);
-    for (size_t i = span.first; i < span.end; i++) {
-        struct use use = uses->items[i];
-        if (use.task == span.task) {
-            use.task = run->current;
-            add(uses, use);
-        }
+    struct script_reliance *reliance = reliance_of(lua);
+    if (reliance) {
+        add(&reliance->script, use);
+        attribute(lua, reliance, reliance->script.count - 1);
     }
 }
 
-void script_reliance_observe(struct script_reliance *reliance, const struct wire_request *request)
+void script_reliance_use_program(lua_State *lua, sim_machine_number machine)
 {
+    use_object(lua, (struct use){.kind = USE_PROGRAM, .object = machine});
+}
+
+void script_reliance_use_task(lua_State *lua, const struct script_task *task)
+{
+    use_object(lua, (struct use){.kind = USE_TASK, .object = task->number});
+}
+
+void script_reliance_observe(struct script_reliance *reliance, sim_machine_number machine,
+                             const struct wire_request *request)
+{
+    size_t first = reliance->programs.count;
     add_request(&reliance->programs, request);
+    set_user(&reliance->programs, first, machine);
 }
 
-void script_reliance_assert(const struct script_run *run)
+/* --- failures --- */
+
+static void add_to_slice(void *context, struct script_inputs_range inputs)
 {
-    struct script_task *task = run->current;
-    struct script_place place;
-    task->uses.has_asserted = true;
-    if (run->reliance && script_where(task->thread, &place, NULL) &&
-        place.source == task->uses.place.source && place.line == task->uses.place.line) {
-        task->uses.first = task->uses.first_of_line;
+    struct uses *uses = context;
+    assert(inputs.end <= uses->count);
+    for (size_t i = inputs.first; i < inputs.end; i++) {
+        struct use *use = &uses->items[i];
+        for (size_t later = i + 1; use->kind == USE_TASK && !use->is_in_slice && later < uses->count;
+             later++) {
+            uses->items[later].is_in_slice |= uses->items[later].user == use->object;
+        }
+        use->is_in_slice = true;
     }
 }
 
-void script_reliance_use_none(lua_State *lua)
+void script_reliance_failed(lua_State *lua, enum script_failure failure)
 {
-    const struct script_run *run = script_state_of(lua)->run;
-    if (run->reliance && run->current) {
-        run->current->uses.has_asserted = true;
-        begin_use(lua, run);
+    struct script_reliance *reliance = reliance_of(lua);
+    if (reliance && check_first_known(sim_world_check(script_state_of(lua)->run->world))) {
+        script_slice(&reliance->execution, lua, failure, add_to_slice, &reliance->script);
     }
 }
 
-void script_reliance_failed(lua_State *lua)
+void script_reliance_program_failed(lua_State *lua, sim_machine_number machine)
 {
-    struct script_run *run = script_state_of(lua)->run;
-    if (run && run->reliance && run->current) {
-        struct script_task *task = run->current;
-        bool has_request = !enter_line(lua, task);
-        run->reliance->has_request_in_line = has_request;
-        run->reliance->first_of_failure = has_request ? task->uses.first_of_line : task->uses.first;
-    }
+    use_object(lua, (struct use){.kind = USE_PROGRAM, .object = machine, .is_in_slice = true});
 }
 
-bool script_reliance_has_request_in_line(const struct script_reliance *reliance)
+void script_reliance_forget_failure(struct script_reliance *reliance)
 {
-    return reliance->has_request_in_line;
+    for (size_t i = 0; reliance && i < reliance->script.count; i++) {
+        reliance->script.items[i].is_in_slice = false;
+    }
 }
 
 /* --- comparing with a finding --- */
@@ -219,36 +221,33 @@ static bool overlaps(const struct use *use, const struct use *subject)
     return has_lease || has_key || (use->kind == USE_OPERATION && subject->kind == USE_OPERATION);
 }
 
-static bool contains(const struct uses *uses, size_t first, const struct use *subject)
-{
-    for (size_t i = first; i < uses->count; i++) {
-        if (overlaps(&uses->items[i], subject)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether `uses` has a key that one of `writes` attached to the lease. */
-static bool contains_attached(const struct uses *uses, size_t first, const struct uses *writes, int64_t lease)
-{
-    for (size_t i = 0; lease != 0 && i < writes->count; i++) {
-        const struct use *write = &writes->items[i];
-        if (write->lease == lease && write->key.size > 0 && contains(uses, first, write)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static struct check_operand operand_of(const struct check_finding *finding, const char *name)
 {
     const struct check_operand *operand = check_finding_operand(finding, name);
     return operand ? *operand : (struct check_operand){0};
 }
 
-static bool concerns(const struct script_reliance *reliance, const struct check_finding *finding,
-                     const struct uses *uses, size_t first)
+static bool concerns(const struct uses *subjects, const struct use *use)
+{
+    for (size_t i = 0; i < subjects->count; i++) {
+        if (overlaps(use, &subjects->items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_attached_keys(struct uses *subjects, const struct uses *writes, int64_t lease)
+{
+    for (size_t i = 0; lease != 0 && i < writes->count; i++) {
+        if (writes->items[i].lease == lease && writes->items[i].key.size > 0) {
+            add(subjects, writes->items[i]);
+        }
+    }
+}
+
+/* What the finding is about. The caller frees the items. */
+static struct uses subjects_of(const struct script_reliance *reliance, const struct check_finding *finding)
 {
     bool is_of_workload = finding->checker == CHECK_ISOLATION || finding->checker == CHECK_LOG;
     const struct use subject = {
@@ -257,33 +256,47 @@ static bool concerns(const struct script_reliance *reliance, const struct check_
         .range_end = operand_of(finding, "range_end").bytes,
         .lease = operand_of(finding, "lease").number};
 
-    return contains(uses, first, &subject) ||
-           contains_attached(uses, first, &reliance->script, subject.lease) ||
-           contains_attached(uses, first, &reliance->programs, subject.lease);
+    struct uses subjects = {.arena = reliance->script.arena};
+    add(&subjects, subject);
+    add_attached_keys(&subjects, &reliance->script, subject.lease);
+    add_attached_keys(&subjects, &reliance->programs, subject.lease);
+    return subjects;
 }
 
-bool script_reliance_reaches_program(const struct script_reliance *reliance,
-                                     const struct check_finding *finding)
+static bool has_program_used(const struct script_reliance *reliance, sim_machine_number machine,
+                             const struct uses *subjects)
 {
-    bool is_client_a_program = operand_of(finding, "client").bytes.size > 0; /* Others have only a number. */
-    return is_client_a_program || concerns(reliance, finding, &reliance->programs, 0);
-}
-
-/* A program passes damage on to whatever it prints, answers or writes. Its exit status, its files and the variables
- * that a:on sets are read without a request. */
-static bool has_relied_on_programs(const struct script_reliance *reliance)
-{
-    for (size_t i = reliance->first_of_failure; i < reliance->script.count; i++) {
-        const struct use *use = &reliance->script.items[i];
-        if ((use->key.size == 0 && use->lease == 0) || contains(&reliance->programs, 0, use)) {
+    sim_machine_number host = sim_host_of(reliance->world, machine);
+    for (size_t i = 0; i < reliance->programs.count; i++) {
+        const struct use *use = &reliance->programs.items[i];
+        if ((use->user == machine || use->user == host) && concerns(subjects, use)) {
             return true;
         }
     }
-    return !reliance->has_request_in_line;
+    return false;
+}
+
+bool script_reliance_reaches_program(const struct script_reliance *reliance, sim_machine_number machine,
+                                     const struct check_finding *finding)
+{
+    struct uses subjects = subjects_of(reliance, finding);
+    bool is_reached = has_program_used(reliance, machine, &subjects);
+    free(subjects.items);
+    return is_reached;
 }
 
 bool script_reliance_includes(const struct script_reliance *reliance, const struct check_finding *finding)
 {
-    return concerns(reliance, finding, &reliance->script, reliance->first_of_failure) ||
-           (script_reliance_reaches_program(reliance, finding) && has_relied_on_programs(reliance));
+    struct uses subjects = subjects_of(reliance, finding);
+    bool is_included = false;
+    for (size_t i = 0; !is_included && i < reliance->script.count; i++) {
+        const struct use *use = &reliance->script.items[i];
+        if (use->is_in_slice) {
+            is_included = use->kind == USE_PROGRAM
+                              ? has_program_used(reliance, (sim_machine_number)use->object, &subjects)
+                              : concerns(&subjects, use);
+        }
+    }
+    free(subjects.items);
+    return is_included;
 }

@@ -13,6 +13,7 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/member.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/inputs.h"
 #include "sim/script/json.h"
@@ -234,6 +235,9 @@ static int count_pattern(lua_State *lua)
 static int fail(lua_State *lua)
 {
     script_state_of(lua)->run->is_failure_final = true;
+    if (!lua_isnoneornil(lua, 2)) { /* The service that has failed. */
+        script_reliance_program_failed(lua, script_check_machine(lua, 2, "fail"));
+    }
     script_fail(lua, "%s", luaL_checkstring(lua, 1));
 }
 

@@ -303,7 +303,8 @@ end
 ---@param service faultline.compose_service?
 ---@param why string?
 local function fail_if_late(service, why)
-  if service then native.fail(format("the service %s %s 2 minutes after the last fault", service.name, why)) end
+  if not service then return end
+  native.fail(format("the service %s %s 2 minutes after the last fault", service.name, why), service.app)
 end
 
 ---Also gives a service that a fault has restarted the time to fail, and `linger` to workloads that run as services.

@@ -363,6 +363,17 @@ int script_found_keep(lua_State *lua)
     return top - 1;
 }
 
+size_t script_found_last(lua_State *lua)
+{
+    if (!push_kept(lua, false)) {
+        return SIZE_MAX;
+    }
+    bool has_any = lua_rawgeti(lua, -1, kept_count(lua, -1) * 3 - 2) == LUA_TNUMBER;
+    size_t offset = has_any ? (size_t)lua_tointeger(lua, -1) : SIZE_MAX;
+    lua_pop(lua, 2);
+    return offset;
+}
+
 void script_found_forget(lua_State *lua)
 {
     luaL_checkstack(lua, 8, NULL);

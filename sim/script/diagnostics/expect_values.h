@@ -8,6 +8,8 @@
 /* The Lua-callable watcher for script_operands_watch. Stores the arguments after the first for this
  * coroutine, and returns them. */
 int script_found_keep(lua_State *lua);
+/* The offset of the operand that this coroutine has evaluated last, or SIZE_MAX. */
+size_t script_found_last(lua_State *lua);
 /* Discard the captured values after a condition has passed. */
 void script_found_forget(lua_State *lua);
 

@@ -152,6 +152,30 @@ size_t script_operands(struct base_bytes text, size_t start, size_t end,
     return operands.count;
 }
 
+void script_operands_conjunct(struct base_bytes text, size_t offset, size_t *start, size_t *end)
+{
+    struct script_scanner scanner = scanner_at(text, *start, *end);
+    size_t from = *start;
+    size_t to = *end;
+    int depth = 0;
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        if (depth == 0 && script_token_is(&token, "or")) {
+            return;
+        }
+        if (depth == 0 && script_token_is(&token, "and")) {
+            from = token.end <= offset ? token.end : from;
+            to = token.end > offset && token.start < to ? token.start : to;
+        }
+        depth += script_token_nests(&token);
+    }
+
+    if (*start <= offset && offset < *end) {
+        *start = from;
+        *end = to;
+    }
+}
+
 /* --- watching --- */
 
 /* Text to insert at an offset. */
@@ -159,6 +183,7 @@ struct insertion {
     size_t at;
     size_t operand; /* The operand's offset to open "watcher(offset, ", or SIZE_MAX to close it. */
     char probe[32]; /* If not empty, this is inserted instead. */
+    bool is_marker; /* "watcher(offset, true) and " instead. */
     size_t number;
 };
 
@@ -187,6 +212,34 @@ static void insert_probe(void *context, size_t at, bool is_opening, const char *
     (void)snprintf(last->probe, sizeof last->probe, "%s", text);
 }
 
+static bool has_value(const struct script_operand *operands, size_t count, size_t start, size_t end)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (operands[i].kind == SCRIPT_OPERAND_VALUE && operands[i].start >= start &&
+            operands[i].end <= end) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void mark_conjuncts(struct insertions *insertions, struct base_bytes text, size_t start, size_t end)
+{
+    struct script_operand operands[SCRIPT_OPERANDS_MAX];
+    size_t count = script_operands(text, start, end, operands);
+    for (size_t at = start; at < end;) {
+        size_t from = start;
+        size_t to = end;
+        script_operands_conjunct(text, at, &from, &to);
+        if (!has_value(operands, count, from, to)) {
+            struct script_scanner scanner = scanner_at(text, from, to);
+            insert(insertions, script_scan(&scanner).start, SIZE_MAX);
+            insertions->items[insertions->count - 1].is_marker = true;
+        }
+        at = to + strlen("and");
+    }
+}
+
 static void watch(struct insertions *insertions, struct base_bytes text, size_t start, size_t end)
 {
     struct script_operand operands[SCRIPT_OPERANDS_MAX];
@@ -197,6 +250,7 @@ static void watch(struct insertions *insertions, struct base_bytes text, size_t 
             insert(insertions, operands[i].end, SIZE_MAX);
         }
     }
+    mark_conjuncts(insertions, text, start, end);
 }
 
 /* Find the expression after "return"; false unless there is exactly one. */
@@ -300,13 +354,16 @@ static bool instrument(struct base_bytes text, size_t from, const char *watcher,
     struct insertions insertions = {0};
     struct script_scanner scanner = scanner_at(text, from, text.size);
     bool is_taken = false;
+    bool is_definition = false; /* From "function" to its parameters. */
     for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
          token = script_scan(&scanner)) {
         struct script_scanner ahead = scanner;
         struct script_token next = script_scan(&ahead);
         struct script_scanner argument = ahead;
         is_taken = is_taken || script_token_is(&token, watcher);
-        if (token.kind != SCRIPT_TOKEN_NAME || !script_token_is(&next, "(")) {
+        is_definition =
+            script_token_is(&token, "function") || (is_definition && !script_token_is(&token, "("));
+        if (is_definition || token.kind != SCRIPT_TOKEN_NAME || !script_token_is(&next, "(")) {
             continue;
         }
         if (script_token_is(&token, "expect") || script_token_is(&token, "assert")) {
@@ -328,9 +385,11 @@ static bool instrument(struct base_bytes text, size_t from, const char *watcher,
     }
     for (size_t i = 0; !is_taken && i < insertions.count; i++) {
         const struct insertion *insertion = &insertions.items[i];
-        char call[64] = ")";
+        char call[80] = ")";
         if (insertion->probe[0] != '\0') {
             memcpy(call, insertion->probe, sizeof insertion->probe);
+        } else if (insertion->is_marker) {
+            (void)snprintf(call, sizeof call, " %.32s(%zu, true) and ", watcher, insertion->at);
         } else if (insertion->operand != SIZE_MAX) {
             (void)snprintf(call, sizeof call, "%.32s(%zu, ", watcher, insertion->operand);
         }

@@ -27,7 +27,7 @@ void server_programs_mount(struct server_node *node);
 void server_programs_add_path(const struct server *server, struct server_arguments *environment);
 
 /* http.c */
-const char *server_http_request(struct sim_world *world, const struct sim_http_request *request);
+const char *server_http_request(struct sim_world *world, struct sim_http_request *request);
 /* The machine's kernel is about to be freed. `tells` is false when the run is over. */
 void server_http_end(struct server_node *node, bool tells);
 

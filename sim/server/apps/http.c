@@ -181,7 +181,7 @@ static void send_request(struct linux_connection *connection, const struct sim_h
     base_buffer_release(&text);
 }
 
-const char *server_http_request(struct sim_world *world, const struct sim_http_request *request)
+const char *server_http_request(struct sim_world *world, struct sim_http_request *request)
 {
     struct location location;
     if (!locate(world, request->url, &location)) {
@@ -195,6 +195,8 @@ const char *server_http_request(struct sim_world *world, const struct sim_http_r
         return sim_refuse(world, "%s is powered off", machine->name);
     }
     struct server_node *node = server_node_of(machine);
+    request->server = server_is_local(node, location.address) ? machine->number
+                                                              : server_machine_at(world, location.address);
     struct server_exchange *exchange = sim_allocate(sizeof *exchange);
     bool is_head = strcmp(request->method, "HEAD") == 0;
     *exchange = (struct server_exchange){.next = node->exchanges,

@@ -12,6 +12,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
+#include "sim/check/signature.h"
 #include "sim/server/etcd/codec.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/protocols/grpc.h"
@@ -54,6 +55,7 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
     sim_served_sent(world, call->latest.client, call->latest.access);
     sim_activity_sent(world, observer->client, request);
     server_saw_request(observer->flow->other->node, request);
+    check_program_requests(world->check, machine->number, request);
     check_client_sent(world->check, world->now_ns, observer->client, observer->member->machine->number,
                       observer->flow->connection,
                       &(struct wire_message){.kind = WIRE_REQUEST, .request = *request});
@@ -158,6 +160,9 @@ static bool follow_service(struct etcd_observed_call *call, struct base_bytes by
         return false;
     }
     if (service.lease != 0 || call->method->effect == ETCD_UNLOCKS) {
+        const struct kv_op put = {.kind = KV_PUT, .key = service.key, .lease = service.lease};
+        check_program_requests(world->check, observer->flow->other->node->machine->number,
+                               &(struct wire_request){.kind = WIRE_KV, .op = put});
         service.client = check_observed_client(world->check, observer->flow->other->name);
         service.member = observer->member->machine->number;
         call->service_call = check_service_called(world->check, world->now_ns, &service);

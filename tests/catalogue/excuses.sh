@@ -1,0 +1,28 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# excuses.sh PROGRAM: a known bug excuses the failures that depend on its key, and no others.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+
+awk '/^== / { file = sprintf("%02d.case", ++count) } file { print >file }' "$here/excuses.txt"
+for file in *.case; do
+    read -r _ wanted name <"$file"
+    test_case "$name: $wanted"
+    cat >case.lua <<END
+scenario "case" { seeds = 1, limit = 30*s, cluster = { members = 1 }, run = function(c)
+local cli = c:client()
+local revision = cli:txn { success = { { "put", "k", 1 }, { "delete", "k", "\0" } } }.revision
+cli:put("k", 2); cli:compact(revision); sleep(300*ms)
+local w = cli:watch("k", { rev = revision }); sleep(1*s)
+$(sed 1d "$file")
+end }
+END
+    case $wanted in
+    0) pattern='excused this failure' ;;
+    1) pattern='this follows a known finding' ;;
+    *) pattern='script error: case.lua' ;;
+    esac
+    ends_saying "$wanted" "$pattern" run case.lua --known shipped --server etcd --server-binary "$etcd"
+done
+finish
