@@ -138,13 +138,7 @@ void sim_flow_follow_bandwidth(struct sim_world *world)
         return;
     }
 
-    for (struct sim_machine *from = NULL; (from = sim_machine_next(world, from));) {
-        for (struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
-            if (from != to && sim_has_link(world, from->number, to->number)) {
-                follow_bandwidth(world, from->number, to->number);
-            }
-        }
-    }
+    sim_each_link(world, follow_bandwidth);
 }
 
 static bool is_read(const struct sim_link *link, const struct sim_machine *receiver)

@@ -578,6 +578,8 @@ bool sim_stream_is_whole(const struct sim_world *world, uint32_t client, uint32_
  * gets it: as it is, or as the news that the stream is broken. */
 bool sim_stream_arrive(struct sim_world *world, struct sim_frame *frame);
 void sim_network_heal(struct sim_world *world);
+/* Calls `visit` for every directed link. */
+void sim_each_link(struct sim_world *world, void (*visit)(struct sim_world *world, uint32_t a, uint32_t b));
 /* When the last of what members have under way to each other arrives: a link keeps its
  * order, so all that is sent before waits for it. */
 uint64_t sim_network_backlog_ns(const struct sim_world *world);

@@ -462,8 +462,7 @@ bool sim_has_link(const struct sim_world *world, sim_machine_number a, sim_machi
                       sim_is_app_number(b));
 }
 
-/* Call `visit` for every directed link there is. */
-static void each_link(struct sim_world *world, void (*visit)(struct sim_world *world, uint32_t a, uint32_t b))
+void sim_each_link(struct sim_world *world, void (*visit)(struct sim_world *world, uint32_t a, uint32_t b))
 {
     for (const struct sim_machine *a = NULL; (a = sim_machine_next(world, a));) {
         for (const struct sim_machine *b = NULL; (b = sim_machine_next(world, b));) {
@@ -491,9 +490,9 @@ uint64_t sim_network_backlog_ns(const struct sim_world *world)
 
 void sim_network_heal(struct sim_world *world)
 {
-    each_link(world, heal_one);
+    sim_each_link(world, heal_one);
     sim_fault_undo(world, SIM_UNDO_HEAL, 0);
-    each_link(world, sim_release_link);
+    sim_each_link(world, sim_release_link);
 }
 
 void sim_heal(struct sim_world *world)
