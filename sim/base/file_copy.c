@@ -32,7 +32,8 @@ static bool is_unchanged_copy(const char *path, const struct stat *facts)
            memcmp(&found, &expected, sizeof found) == 0;
 }
 
-/* Texts of different kinds often begin alike, with a licence for example, so their whole heads must agree. */
+/* Texts of different kinds often begin alike, with a licence for example, so their whole heads must agree. A
+ * checksum can follow the first byte of a binary file, which therefore suffices if the names are equal. */
 static bool resembles(const char *path, const struct sim_copy_source *source)
 {
     uint8_t head[sizeof source->head];
@@ -44,7 +45,7 @@ static bool resembles(const char *path, const struct sim_copy_source *source)
     (void)fclose(file);
 
     bool are_binary = memchr(head, 0, size) && memchr(source->head, 0, source->head_size);
-    if (are_binary && strcmp(basename(path), basename(source->path)) == 0) {
+    if (are_binary && head[0] == source->head[0] && strcmp(basename(path), basename(source->path)) == 0) {
         return true;
     }
     size_t compared = are_binary && size > MAGIC_BYTES ? MAGIC_BYTES : size;

@@ -41,6 +41,9 @@ on_subject 2 'm1:/data/none: No such file' --at m1@1s --copy /data/none=x
 echo 'my notes' >notes
 on_subject 2 'notes: would replace a file of another kind' --at m1@1s --copy /data/store=notes
 is "the user's file" "$(cat notes)" 'my notes'
+printf 'SQLite format 3\0' >store
+on_subject 2 'store: would replace a file of another kind' --at m1@1s --copy /data/store=store
+rm store
 on_subject 2 'no/x: No such file' --at m1@1s --copy /data/store=no/x
 on_subject 2 'cannot write no/core' --at m1@1s --core-file no/core
 on_subject 2 'expected /PATH=FILE' --copy store
