@@ -3,6 +3,7 @@
 
 #include "sim/campaign/counts.h"
 #include "sim/script/inputs.h"
+#include "sim/script/progress.h"
 
 #include <assert.h>
 
@@ -52,11 +53,12 @@ const char *campaign_unused_input(const struct campaign_tally *tallies, size_t t
 /* A failure ends a run early, possibly before its use of an input. The campaign does not hold anyway. */
 static bool is_cut_short(const struct campaign *campaign)
 {
-    uint64_t held = 0;
+    uint64_t finished =
+        campaign_count(campaign->tallies, campaign->tally_count, SCRIPT_FINISHED_AFTER_KNOWN, NULL);
     for (size_t i = 0; i < campaign->tally_count; i++) {
-        held += campaign->tallies[i].held + campaign->tallies[i].shown;
+        finished += campaign->tallies[i].held + campaign->tallies[i].shown;
     }
-    return campaign->failures > 0 || campaign->gap_count > 0 || held == 0;
+    return campaign->failures > 0 || campaign->gap_count > 0 || finished == 0;
 }
 
 /* Another shard may have the scenario or the seed that uses it. `faultline merge` then decides. */

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/verdict.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -47,6 +48,18 @@ void campaign_limits_add(struct campaign_tally *tally, uint64_t seed, const stru
               is_count ? &tally->count_count : &tally->limit_count,
               (struct campaign_limit){outcome->limits[i], 1, seed});
     }
+}
+
+void campaign_limits_add_stop(struct campaign_tally *tally, uint64_t seed,
+                              const struct script_outcome *outcome)
+{
+    const struct check_limit stop = {CHECK_LIMIT_NOTE, CHECK_ALL, 1, CHECK_STOPPED_AT_FINDING};
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        if (outcome->limits[i].kind == CHECK_LIMIT_KNOWN || strcmp(outcome->limits[i].text, stop.text) == 0) {
+            return;
+        }
+    }
+    merge(&tally->limits, &tally->limit_count, (struct campaign_limit){stop, 1, seed});
 }
 
 struct campaign_limit *campaign_limits(const struct campaign_tally *tallies, size_t tally_count,

@@ -8,6 +8,9 @@
 #include <stdio.h>
 
 void campaign_limits_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome);
+/* For a known finding. If `merge` or `report` accepts it only afterwards, the run has not continued past it. */
+void campaign_limits_add_stop(struct campaign_tally *tally, uint64_t seed,
+                              const struct script_outcome *outcome);
 /* The limits of all these scenarios, for free(): excused exits first. */
 struct campaign_limit *campaign_limits(const struct campaign_tally *tallies, size_t tally_count,
                                        size_t *count);

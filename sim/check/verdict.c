@@ -97,8 +97,7 @@ struct check_decision check_verdict_give(struct check *check)
     const struct check_facts *facts = check->facts;
     bool has_finding = check_first(check) || check_first_known(check);
     if (check->options.known && has_finding && facts->states[CHECK_FACT_OPERATIONS] == CHECK_FACT_UNKNOWN) {
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "checking stopped at a finding, before the final checks");
+        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, CHECK_STOPPED_AT_FINDING);
     }
     if (check_first(check)) {
         return (struct check_decision){.violation = check_first(check)};

@@ -13,6 +13,8 @@
 
 #include "sim/check/check.h"
 
+#define CHECK_STOPPED_AT_FINDING "checking stopped at a finding, before the final checks"
+
 /* If several are missing, the first is given as the reason, since it tends to cause the later ones. */
 enum check_fact {
     CHECK_FACT_SERVED,     /* The cluster served, and each client was served by one cluster. */

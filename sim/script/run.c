@@ -805,6 +805,8 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
         if (out->verdict != SCRIPT_HELD) {
             check_generalize(out->error + strcspn(out->error, " "), false); /* One note for all seeds. */
             note_excused(run, out->error);
+        } else if (!run->tasks && !run->abandoned) {
+            check_tally(check, SCRIPT_FINISHED_AFTER_KNOWN, 1);
         }
         violation = check_first_known(check);
         out->verdict = SCRIPT_HELD;

@@ -38,6 +38,7 @@ exits 0 faultline merge known.db -o merged.db
 contains "known findings"
 exits 1 faultline report all.db -o r.html --known frequent.txt
 exits 0 faultline report all.db -o r.html --known both.txt
+grep -q 'checking stopped at a finding' r.html || fail "the report hides that the runs ended early"
 contains "known finding" r.html
 
 printf '# accepted\r\n\r\nexpect: bugs.lua:*frequent*\r\n' | iconv -t UTF-16 >windows.txt

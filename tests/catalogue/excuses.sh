@@ -10,7 +10,7 @@ for file in *.case; do
     read -r _ wanted name <"$file"
     test_case "$name: $wanted"
     cat >case.lua <<END
-scenario "case" { seeds = 1, limit = 30*s, cluster = { members = 1 }, run = function(c)
+scenario "case" { strict = $wanted == 3, seeds = 1, limit = 30*s, cluster = { members = 1 }, run = function(c)
 local cli = c:client()
 local revision = cli:txn { success = { { "put", "k", 1 }, { "delete", "k", "\0" } } }.revision
 cli:put("k", 2); cli:compact(revision); sleep(300*ms)
@@ -21,7 +21,8 @@ END
     case $wanted in
     0) pattern='excused this failure' ;;
     1) pattern='this follows a known finding' ;;
-    *) pattern='script error: case.lua' ;;
+    2) pattern='script error: case.lua' ;;
+    *) pattern='unused input' ;;
     esac
     ends_saying "$wanted" "$pattern" run case.lua --known shipped --server etcd --server-binary "$etcd"
 done

@@ -329,6 +329,7 @@ static bool add_violation(struct campaign_tally *tally, uint64_t seed, const str
                                                 (size_t)(finding - tally->findings) + 1});
     if (finding->is_known) {
         tally->known++;
+        campaign_limits_add_stop(tally, exhaust_seed_of(tally->scenario, seed), outcome);
         return true;
     }
     tally->violated++;
