@@ -10,6 +10,7 @@
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/known.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
@@ -116,6 +117,19 @@ static const struct campaign_argument known_to_report[] = {
     {"--max-regression", "PERCENT", REPORT_LIMIT_HELP, set_max_regression, REPORT_LIMIT_EXPECTED},
 };
 
+/* The exemptions show what the findings have excused, or have kept from being checked. */
+static void print_known(const struct campaign *campaign)
+{
+    uint64_t known = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        known += campaign->tallies[i].known;
+    }
+    if (known > 0) {
+        campaign_limits_print(stderr, campaign->tallies, campaign->tally_count);
+    }
+    campaign_findings_print(stderr, campaign);
+}
+
 /* Prints the failures as `run` does, and returns the exit status. */
 static int print_verdict(const struct campaign *campaign)
 {
@@ -134,7 +148,7 @@ static int print_verdict(const struct campaign *campaign)
     if (status != CMD_HELD) {
         campaign_print_sum(&printer, campaign);
     } else {
-        campaign_findings_print(stderr, campaign);
+        print_known(campaign);
     }
     for (size_t i = 0; i < campaign->gap_count; i++) {
         fprintf(stderr, "not judged: %s\n", campaign->gaps[i]);
