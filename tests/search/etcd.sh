@@ -21,6 +21,9 @@ sequence 0 '1 run: a restarted voter was asked again' invalid_requests,invalid_c
 has '1 run: invalid reads, writes and compactions were refused'
 has '1 run: unsafe and invalid changes of membership were refused'
 
+test_case 'a learner does not keep the store full'
+sequence 0 '1 held' full_store --param features=quota --param members=2 --param learners=1
+
 # This copy overlooks the user's flags, which therefore act like regressions.
 cp -RL "$root/scenarios/swarm" blind
 sed -i 's/^function api.has_flag(c, flag)$/& do return false end/' blind/etcd/api.lua

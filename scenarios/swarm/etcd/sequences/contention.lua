@@ -1,6 +1,7 @@
 -- Requests and maintenance that overlap on a healthy cluster. The checkers see the replies, and the audit that follows
 -- each sequence sees what they have left behind.
 
+local administration = require "etcd.administration"
 local api = require "etcd.api"
 local faults = require "faults"
 local interleavings = require "programs.interleavings"
@@ -189,6 +190,9 @@ all.full_store = {
     local focus = { revision = 1, leases = {}, member = api.id(m) }
     prepare(cli, "key", focus)
     if not focus.leases[1] then return false end
+
+    -- etcd refuses to defragment a learner, which would then raise the alarm again and again.
+    administration.remove_learners(on.c)
 
     -- etcd compares the size of its last commit, so a burst of writes overshoots the quota.
     api.batch(cli, 8, function(i) return "put", "full/" .. i, ("x"):rep(on.swarm.world.cluster.quota // 6) end)
