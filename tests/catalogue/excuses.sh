@@ -26,4 +26,15 @@ END
     esac
     ends_saying "$wanted" "$pattern" run case.lua --known shipped --server etcd --server-binary "$etcd"
 done
+
+# after_stale_read STATUS PATTERN KEY
+after_stale_read() {
+    sed "s/reader:get(\"door\")/if & == 'open' then expect(reader:get('$3') == 'ajar') end/" \
+        "$root/scenarios/servers/etcd/20418-stale-read.lua" >stale.lua
+    on_etcd "$1" "$2" run stale.lua --known stale.txt --seeds 3
+}
+test_case "a stale read concerns its own key"
+printf 'history: stale read\nmonotone: *\n' >stale.txt
+after_stale_read 0 'excused this failure' door
+after_stale_read 1 'expected reader:get' window
 finish

@@ -16,6 +16,13 @@ for fault in disk link; do
     on_etcd 0 'served steadily only after the removal' run "$here/left-in-place.lua" --seeds 1 --param fault=$fault
 done
 
+test_case "a full store excuses refused puts, but not refused deletions"
+sed 's/failure_mode = "follower"/cluster = { quota = 100*KiB }/
+    s/c:measure_failure(/c:client():put("k", ("x"):rep(100*KiB)); spawn(/; s/=40/=10/' "$here/follower-refuses-writes.lua" >full.lua
+on_etcd 1 '^progress: a member did not return to service: .* writes' run full.lua --seeds 1
+sed -i 's/bytes=10/bytes=1000/' full.lua
+on_etcd 0 'the store was out of space' run full.lua --seeds 1
+
 test_case "a backlog leaves at the restored bandwidth"
 gives 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 5
 on_etcd 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 1
