@@ -3,6 +3,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/signature.h"
 #include "sim/check/verdict.h"
 
 #include <assert.h>
@@ -103,13 +104,17 @@ const char *campaign_limit_kind(enum check_limit_kind kind)
 
 const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX])
 {
-    char lead[CAMPAIGN_CHECKERS_TEXT_MAX + 48];
+    char lead[CAMPAIGN_CHECKERS_TEXT_MAX + 64];
     char names[CAMPAIGN_CHECKERS_TEXT_MAX];
     uint64_t count = limit->limit.count;
     if (limit->limit.kind == CHECK_LIMIT_EXIT) {
         (void)snprintf(lead, sizeof lead, "%" PRIu64 " excused exit%s", count, count == 1 ? "" : "s");
     } else if (limit->limit.kind == CHECK_LIMIT_NOTE) {
         (void)snprintf(lead, sizeof lead, "note");
+    } else if (limit->limit.kind == CHECK_LIMIT_KNOWN && (limit->limit.checkers & CHECK_ASKS_AGAIN)) {
+        uint64_t others = limit->limit.checkers & CHECK_ALL & ~CHECK_BIT(EXPECT);
+        (void)snprintf(lead, sizeof lead, "%s%sdependent expectations disabled after a known finding",
+                       others != 0 ? campaign_checkers_names(others, names) : "", others != 0 ? " and " : "");
     } else {
         (void)snprintf(lead, sizeof lead, "%s %s", campaign_checkers_names(limit->limit.checkers, names),
                        limit->limit.kind == CHECK_LIMIT_KNOWN ? "disabled after a known finding"

@@ -87,6 +87,7 @@ faultline_sources(sim
         state.c
         slicing/dependencies.c
         slicing/execution.c
+        slicing/failure.c
         slicing/slice.c
         strict/calls.c
         strict/conditions.c

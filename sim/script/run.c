@@ -410,8 +410,14 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         return may_continue;
     }
     script_error_text(task->thread, &task->place, run->failure);
-    run->is_error_explained = script_continuation_explains_error(run->continuation, task->thread);
+    bool is_excused = script_continuation_explains_error(run->continuation, task->thread);
     run->current = NULL;
+    if (is_excused) {
+        check_generalize(run->failure + strcspn(run->failure, " "), false); /* One note for all seeds. */
+        note_excused(run, run->failure);
+        script_end_after_known(run);
+        return true;
+    }
     return take_failure(run, out);
 }
 
@@ -800,17 +806,8 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     script_inputs_conclude(run);
     take_halt(run, out);
     const struct check_violation *violation = check_first(check);
-    bool is_own_error = out->verdict != SCRIPT_HELD && !run->is_error_explained;
-    if (!violation && check_first_known(check) && !is_own_error) {
-        if (out->verdict != SCRIPT_HELD) {
-            check_generalize(out->error + strcspn(out->error, " "), false); /* One note for all seeds. */
-            note_excused(run, out->error);
-        } else if (!run->tasks && !run->abandoned) {
-            check_tally(check, SCRIPT_FINISHED_AFTER_KNOWN, 1);
-        }
-        violation = check_first_known(check);
-        out->verdict = SCRIPT_HELD;
-        out->error[0] = '\0';
+    if (check_first_known(check) && !run->tasks && !run->abandoned) {
+        check_tally(check, SCRIPT_FINISHED_AFTER_KNOWN, 1);
     }
     if (out->verdict == SCRIPT_HELD) {
         take_verdict(run, out);

@@ -32,7 +32,8 @@ struct script_wait {
     size_t answer_bytes;
     bool is_unknown;
     bool is_write;    /* Of an HTTP request, for the activity plot. */
-    uint64_t sent_ns; /* Likewise. */
+    uint64_t sent_ns; /* Likewise, or of a tool. */
+    sim_machine_number machine; /* Of a tool. */
 };
 
 /* A coroutine of the scenario: run, what it spawned, calls made by async. */
@@ -100,7 +101,6 @@ struct script_run {
     struct check_finding *failed_expectation; /* The record of the latest failure, if `expect` raised it. */
     struct script_task *abandoned;
     struct script_continuation *continuation; /* NULL without --known. */
-    bool is_error_explained; /* By a known finding. */
     bool is_failure_final; /* A check of Faultline's own has raised it, so no fault of a trial excuses it. */
     bool is_trial;
     bool is_measuring; /* c:measure_failure has not recorded its figures yet. */

@@ -170,7 +170,7 @@ static void on_any_event(lua_State *lua, lua_Debug *record)
 void script_state_trace(struct script_state *state, lua_Hook trace)
 {
     state->trace = trace;
-    lua_sethook(state->lua, on_any_event, LUA_MASKCOUNT | LUA_MASKLINE | LUA_MASKCALL, SCRIPT_HOOK_INSTRUCTIONS);
+    lua_sethook(state->lua, on_any_event, LUA_MASKCOUNT | LUA_MASKLINE | LUA_MASKCALL | LUA_MASKRET, SCRIPT_HOOK_INSTRUCTIONS);
 }
 
 void script_state_begin_step(struct script_state *state)

@@ -79,7 +79,7 @@ struct script_state *script_state_new(struct script_sources *sources, const stru
                                       uint32_t param_count, uint64_t seed);
 void script_state_free(struct script_state *state);
 struct script_state *script_state_of(lua_State *lua);
-/* Coroutines that are created from now on report their lines and calls to `trace`. */
+/* Coroutines that are created from now on report their lines, calls and returns to `trace`. */
 void script_state_trace(struct script_state *state, lua_Hook trace);
 /* A step begins: it has its whole budget. */
 void script_state_begin_step(struct script_state *state);

@@ -125,7 +125,7 @@ static void read_dependencies(const char *script)
 {
     struct base_arena arena;
     base_arena_init(&arena, &script_memory);
-    const struct script_term *term = script_dependencies_read(base_bytes_of(script), &arena)->terms;
+    const struct script_term *term = script_dependencies_read(base_bytes_of(script), &arena);
     for (; term; term = term->next) {
         assert(term->offset <= (term->next ? term->next->offset : strlen(script)));
     }

@@ -2,10 +2,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
-
-#include <stdlib.h>
 
 enum { ARGUMENTS_MAX = 256 };
 
@@ -33,6 +32,7 @@ static int push_result(lua_State *lua, int status, lua_KContext context)
     static const char *const names[] = {"stdout", "stderr"};
     const struct script_wait *wait = (const struct script_wait *)context;
     (void)status;
+    script_reliance_use_tool(lua, wait->machine, wait->sent_ns);
     lua_createtable(lua, 0, 3);
     script_reply_mark(lua, SCRIPT_REPLY_EXEC);
     lua_pushinteger(lua, (lua_Integer)wait->number);
@@ -88,9 +88,9 @@ int script_cluster_exec(lua_State *lua)
     }
     read_arguments(lua, arguments);
     struct script_wait *wait = script_wait_begin(lua, path.call);
-    for (const char *const *word = arguments; *word; word++) { /* Any may be a key, or a lease in hex. */
-        script_keys_used(lua, base_bytes_of(*word), (struct base_bytes){0}, strtoll(*word, NULL, 16));
-    }
+    script_results_used(lua);
+    wait->sent_ns = sim_world_now(run->world);
+    wait->machine = command.machine;
     command.context = wait;
     script_check_done(lua, path.call, script_target(lua)->execute(run->world, &command));
     return script_wait(lua, wait, UINT64_MAX, push_result);

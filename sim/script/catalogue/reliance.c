@@ -22,8 +22,10 @@ struct use {
     enum use_kind kind;
     struct base_bytes key, range_end;
     int64_t lease;
-    uint64_t user;   /* The number of a task, or of a program's machine. */
-    uint64_t object; /* Likewise, for USE_TASK and USE_PROGRAM. */
+    uint64_t user;    /* The number of a task, or of a program's machine. */
+    uint64_t object;  /* Likewise, for USE_TASK and USE_PROGRAM. */
+    uint64_t time_ns; /* Of a program's request. */
+    bool is_detached; /* The key was put without a lease. */
     bool is_in_slice;
 };
 
@@ -50,7 +52,7 @@ static void trace(lua_State *lua, lua_Debug *record)
 {
     struct script_reliance *reliance = reliance_of(lua);
     if (reliance) {
-        script_execution_enter(&reliance->execution, lua, record);
+        script_execution_trace(&reliance->execution, lua, record);
     }
 }
 
@@ -116,15 +118,11 @@ static void add_request(struct uses *uses, const struct wire_request *request)
         add(uses, (struct use){.kind = USE_OPERATION});
     } else if (request->kind == WIRE_KV || request->kind == WIRE_WATCH_CREATE) {
         add_operation(uses, &request->op);
+        if (request->kind == WIRE_KV && request->op.kind == KV_PUT && request->op.lease == 0) {
+            uses->items[uses->count - 1].is_detached = !(request->op.flags & KV_IGNORE_LEASE);
+        }
     } else if (request->lease != 0) {
         add(uses, (struct use){.lease = request->lease});
-    }
-}
-
-static void set_user(struct uses *uses, size_t first, uint64_t user)
-{
-    for (size_t i = first; i < uses->count; i++) {
-        uses->items[i].user = user;
     }
 }
 
@@ -132,7 +130,9 @@ static void set_user(struct uses *uses, size_t first, uint64_t user)
 static void attribute(lua_State *lua, struct script_reliance *reliance, size_t first)
 {
     const struct script_task *task = script_state_of(lua)->run->current;
-    set_user(&reliance->script, first, task ? task->number : 0);
+    for (size_t i = first; i < reliance->script.count; i++) {
+        reliance->script.items[i].user = task ? task->number : 0;
+    }
     script_execution_input(&reliance->execution, lua,
                            (struct script_inputs_range){first, reliance->script.count});
 }
@@ -145,6 +145,25 @@ void script_reliance_use(lua_State *lua, const struct wire_request *request)
         add_request(&reliance->script, request);
         attribute(lua, reliance, first);
     }
+}
+
+void script_reliance_use_tool(lua_State *lua, sim_machine_number machine, uint64_t started_ns)
+{
+    struct script_reliance *reliance = reliance_of(lua);
+    if (!reliance) {
+        return;
+    }
+
+    size_t first = reliance->script.count;
+    for (size_t i = reliance->programs.count; i > 0 && reliance->programs.items[i - 1].time_ns >= started_ns;
+         i--) {
+        sim_machine_number user = (sim_machine_number)reliance->programs.items[i - 1].user;
+        bool is_operator = user > sim_member_count(reliance->world) && !sim_is_app_number(user);
+        if (machine == 0 ? is_operator : user == machine) {
+            add(&reliance->script, reliance->programs.items[i - 1]);
+        }
+    }
+    attribute(lua, reliance, first);
 }
 
 static void use_object(lua_State *lua, struct use use)
@@ -171,7 +190,10 @@ void script_reliance_observe(struct script_reliance *reliance, sim_machine_numbe
 {
     size_t first = reliance->programs.count;
     add_request(&reliance->programs, request);
-    set_user(&reliance->programs, first, machine);
+    for (size_t i = first; i < reliance->programs.count; i++) {
+        reliance->programs.items[i].user = machine;
+        reliance->programs.items[i].time_ns = sim_world_now(reliance->world);
+    }
 }
 
 /* --- failures --- */
@@ -215,7 +237,7 @@ void script_reliance_forget_failure(struct script_reliance *reliance)
 static bool overlaps(const struct use *use, const struct use *subject)
 {
     bool has_lease = subject->lease != 0 && (use->lease == subject->lease || use->kind == USE_ALL_LEASES);
-    bool has_key = use->key.size > 0 && subject->key.size > 0 &&
+    bool has_key = use->key.size > 0 && subject->key.size > 0 && !subject->is_detached &&
                    (kv_in_range(subject->key, use->key, use->range_end) ||
                     kv_in_range(use->key, subject->key, subject->range_end));
     return has_lease || has_key || (use->kind == USE_OPERATION && subject->kind == USE_OPERATION);
@@ -285,12 +307,25 @@ bool script_reliance_reaches_program(const struct script_reliance *reliance, sim
     return is_reached;
 }
 
+/* A key that is written without its lease no longer depends on it, until it is attached again. */
+static void follow_attachment(struct uses *subjects, const struct use *use)
+{
+    for (size_t i = 0; use->key.size > 0 && i < subjects->count; i++) {
+        struct use *subject = &subjects->items[i];
+        bool is_change = use->is_detached || use->lease == subject->lease;
+        if (subject->lease != 0 && is_change && base_bytes_equal(subject->key, use->key)) {
+            subject->is_detached = use->is_detached;
+        }
+    }
+}
+
 bool script_reliance_includes(const struct script_reliance *reliance, const struct check_finding *finding)
 {
     struct uses subjects = subjects_of(reliance, finding);
     bool is_included = false;
     for (size_t i = 0; !is_included && i < reliance->script.count; i++) {
         const struct use *use = &reliance->script.items[i];
+        follow_attachment(&subjects, use);
         if (use->is_in_slice) {
             is_included = use->kind == USE_PROGRAM
                               ? has_program_used(reliance, (sim_machine_number)use->object, &subjects)

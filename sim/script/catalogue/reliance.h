@@ -14,6 +14,8 @@ void script_reliance_free(struct script_reliance *reliance);
 void script_reliance_use(lua_State *lua, const struct wire_request *request);
 /* It looks at the output, state or files of a program on this machine. */
 void script_reliance_use_program(lua_State *lua, sim_machine_number machine);
+/* A tool has ended, on this machine or on the operator's if that is 0. */
+void script_reliance_use_tool(lua_State *lua, sim_machine_number machine, uint64_t started_ns);
 /* It gets the results of that task's requests. */
 void script_reliance_use_task(lua_State *lua, const struct script_task *task);
 /* An application or a tool makes this request. */

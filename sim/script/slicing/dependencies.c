@@ -13,7 +13,7 @@ struct scope {
     struct script_variable *loop; /* The guard of the innermost loop, or else of the function. */
     struct script_function *function;
     const struct script_term *call; /* Whose arguments are being read. */
-    struct base_bytes label;
+    struct script_label label;
     uint32_t condition_line; /* That this line has run does not show that the block has. */
 };
 
@@ -21,7 +21,6 @@ struct parser {
     struct base_arena *arena;
     struct script_scanner scanner;
     struct script_token token, previous;
-    struct script_dependencies *out;
     struct script_term **terms_end;
     struct script_variable *globals;
     struct scope scope;
@@ -83,7 +82,7 @@ static struct script_variable *new_variable(const struct parser *parser, struct 
 {
     struct script_variable *variable = allocate(parser, sizeof *variable);
     *variable = (struct script_variable){.name = name,
-                                         .offset = parser->previous.start,
+
                                          .function = parser->scope.function,
                                          .guard = parser->scope.guard};
     return variable;
@@ -196,38 +195,43 @@ static struct script_expression *read_list(struct parser *parser)
 static void begin_function(struct parser *parser, uint32_t line)
 {
     struct script_function *function = allocate(parser, sizeof *function);
-    *function = (struct script_function){.line = line,
-                                         .receiver = parser->scope.call,
-                                         .next = parser->out->functions};
-    parser->out->functions = function;
+    *function = (struct script_function){.line = line, .receiver = parser->scope.call};
 
-    parser->scope = (struct scope){.variables = parser->scope.variables,
-                                   .guard = parser->scope.guard,
-                                   .function = function};
+    parser->scope = (struct scope){.variables = parser->scope.variables, .function = function};
+    begin_guard(parser);
+    function->entry = parser->scope.guard;
     begin_guard(parser);
     function->guard = parser->scope.guard;
     function->result = new_variable(parser, (struct base_bytes){0});
     parser->scope.loop = function->guard;
 }
 
+static void declare_parameter(struct parser *parser, struct base_bytes name, uint32_t position)
+{
+    declare(parser, new_variable(parser, name));
+    parser->scope.variables->is_parameter = true;
+    parser->scope.variables->position = position;
+}
+
 /* From the parameters on. */
-static struct script_expression read_function(struct parser *parser, struct base_bytes name)
+static struct script_expression read_function(struct parser *parser, struct base_bytes name, bool is_method)
 {
     const struct scope outer = parser->scope;
     const struct script_expression whole = begin_expression(parser);
     begin_function(parser, parser->token.line);
     parser->scope.function->name = name;
 
+    if (is_method) {
+        declare_parameter(parser, base_bytes_of("self"), 0);
+    }
     (void)accept(parser, "(");
-    for (uint32_t position = 1; !accept(parser, ")") && !is_at_block_end(parser); position++) {
-        declare(parser, new_variable(parser, read_name(parser)));
-        parser->scope.variables->parameter = position;
+    for (uint32_t position = is_method; !accept(parser, ")") && !is_at_block_end(parser); position++) {
+        declare_parameter(parser, read_name(parser), position);
         (void)accept(parser, ",");
     }
     read_statements(parser);
     (void)accept(parser, "end");
 
-    parser->scope.function->last_line = parser->previous.line;
     parser->scope = outer;
     return end_expression(parser, whole);
 }
@@ -235,18 +239,20 @@ static struct script_expression read_function(struct parser *parser, struct base
 /* After the opening brace. */
 static void read_table(struct parser *parser)
 {
-    const struct base_bytes outer_label = parser->scope.label;
-    bool is_outermost = outer_label.size == 0 && !parser->scope.call;
+    const struct script_label outer_label = parser->scope.label;
+    const size_t table = parser->previous.start;
     while (!accept(parser, "}") && !is_at_block_end(parser)) {
         struct script_scanner ahead = parser->scanner;
         struct script_token next = script_scan(&ahead);
+        struct base_bytes name = {0};
         if (accept(parser, "[")) {
             (void)read_expression(parser);
             (void)accept(parser, "]");
         } else if (script_token_is(&next, "=")) {
-            struct base_bytes name = read_name(parser);
-            parser->scope.label = is_outermost ? name : outer_label;
+            name = read_name(parser);
         }
+
+        parser->scope.label = outer_label.table > 0 ? outer_label : (struct script_label){table, name};
         (void)accept(parser, "=");
         (void)read_expression(parser);
         parser->scope.label = outer_label;
@@ -272,6 +278,10 @@ static void read_call(struct parser *parser, struct script_expression object, ui
 {
     const struct script_term *outer_call = parser->scope.call;
     struct script_term *call = new_term(parser, SCRIPT_TERM_CALL, line);
+    bool is_method = accept(parser, ":");
+    if (is_method) {
+        advance(parser);
+    }
     call->last_line = parser->token.line;
     call->object = object;
     if (parser->previous.kind == SCRIPT_TOKEN_NAME) {
@@ -289,13 +299,17 @@ static void read_call(struct parser *parser, struct script_expression object, ui
         *call->arguments = end_expression(parser, argument);
     }
     parser->scope.call = outer_call;
+    if (is_method) {
+        call->object.next = call->arguments;
+        call->arguments = &call->object;
+    }
 
     append(parser, call);
     note_insertion(parser, call);
 }
 
 /* Returns the name of the field, unless it is computed. */
-static struct base_bytes read_index(struct parser *parser)
+static struct base_bytes read_index(struct parser *parser, struct script_expression object)
 {
     struct base_bytes field = {0};
     if (accept(parser, "[")) {
@@ -309,7 +323,11 @@ static struct base_bytes read_index(struct parser *parser)
         advance(parser);
         field = read_name(parser);
     }
-    append(parser, new_term(parser, SCRIPT_TERM_INDEX, parser->previous.line));
+
+    struct script_term *index = new_term(parser, SCRIPT_TERM_INDEX, parser->previous.line);
+    index->object = object;
+    index->field = field;
+    append(parser, index);
     return field;
 }
 
@@ -331,13 +349,12 @@ static struct target read_suffixed(struct parser *parser)
     for (bool is_first = true;; is_first = false) {
         target.written = end_expression(parser, target.written);
         if (is_at(parser, ".") || is_at(parser, "[")) {
-            struct base_bytes field = read_index(parser);
+            struct base_bytes field = read_index(parser, target.written);
             read->field = is_first ? field : read->field;
             target.field = read->field;
             target.is_part = !is_first || field.size == 0;
-        } else if (accept(parser, ":")) {
-            advance(parser);
-        } else if (is_at(parser, "(") || is_at(parser, "{") || parser->token.kind == SCRIPT_TOKEN_STRING) {
+        } else if (is_at(parser, ":") || is_at(parser, "(") || is_at(parser, "{") ||
+                   parser->token.kind == SCRIPT_TOKEN_STRING) {
             read_call(parser, target.written, line);
         } else {
             return target;
@@ -354,7 +371,7 @@ static void read_operand(struct parser *parser)
 
     bool is_name = parser->token.kind == SCRIPT_TOKEN_NAME && !script_token_is_keyword(&parser->token);
     if (accept(parser, "function")) {
-        (void)read_function(parser, (struct base_bytes){0});
+        (void)read_function(parser, (struct base_bytes){0}, false);
     } else if (accept(parser, "{")) {
         read_table(parser);
     } else if (is_name || is_at(parser, "(") || is_at(parser, "...")) {
@@ -412,8 +429,11 @@ static void read_assignment(struct parser *parser, uint32_t line)
     }
 
     const struct script_expression *value = read_list(parser);
+    uint32_t result = 0;
     for (const struct target *target = &first; target && target->variable; target = target->next) {
-        assign_to(parser, target, *value, line)->replaces =
+        struct script_assignment *assignment = assign_to(parser, target, *value, line);
+        assignment->result = value->next ? 0 : result++;
+        assignment->replaces =
             !target->is_part && line != parser->scope.condition_line && !reads(value, target->variable);
         if (target->is_part) { /* seen[key] = true depends on the key. */
             (void)assign_to(parser, target, target->written, line);
@@ -442,13 +462,18 @@ static struct script_expression read_declarations(struct parser *parser, uint32_
     struct script_expression all = begin_expression(parser);
     const struct script_expression *value = has_values ? read_list(parser) : &all;
     if (is_iteration) {
-        append(parser, new_term(parser, SCRIPT_TERM_CALL, line));
+        struct script_term *iterator = new_term(parser, SCRIPT_TERM_CALL, line);
+        iterator->callee = base_bytes_of("for iterator"); /* As Lua calls it. */
+        iterator->object = begin_expression(parser);
+        append(parser, iterator);
         value = &all;
     }
     all = has_values ? end_expression(parser, all) : all;
 
+    uint32_t result = 0;
     for (const struct target *target = first; target; target = target->next) {
         initialize(parser, target->variable, *value, line);
+        target->variable->assignments->result = value->next ? 0 : result++;
         declare(parser, target->variable);
         value = value->next ? value->next : value;
     }
@@ -463,11 +488,13 @@ static void read_named_function(struct parser *parser, bool is_local, uint32_t l
     }
 
     struct target target = {.variable = resolve(parser, name)};
+    bool is_method = false;
     while (accept(parser, ".") || accept(parser, ":")) {
+        is_method = script_token_is(&parser->previous, ":");
         name = read_name(parser);
         target.field = target.field.size > 0 ? target.field : name;
     }
-    (void)assign_to(parser, &target, read_function(parser, name), line);
+    (void)assign_to(parser, &target, read_function(parser, name, is_method), line);
 }
 
 /* Each branch has a guard of its own, which also depends on the conditions before it. */
@@ -525,9 +552,10 @@ static void read_jump(struct parser *parser, uint32_t line)
     bool is_return = is_at(parser, "return");
     (void)accept(parser, "goto");
     advance(parser);
-    (void)assign(parser, is_return ? function->guard : parser->scope.loop, value, line);
+    (void)assign(parser, parser->scope.loop, value, line);
 
     if (is_return) {
+        (void)assign(parser, function->guard, value, line);
         value = is_at_block_end(parser) || is_at(parser, ";") ? value : *read_list(parser);
         (void)assign(parser, function->result, value, line);
     }
@@ -568,16 +596,16 @@ static void read_statements(struct parser *parser)
     parser->depth--;
 }
 
-const struct script_dependencies *script_dependencies_read(struct base_bytes text, struct base_arena *arena)
+const struct script_term *script_dependencies_read(struct base_bytes text, struct base_arena *arena)
 {
     struct parser parser = {.arena = arena};
-    parser.out = allocate(&parser, sizeof *parser.out);
-    parser.terms_end = &parser.out->terms;
+    struct script_term **terms = allocate(&parser, sizeof(struct script_term *));
+    parser.terms_end = terms;
     script_scanner_init(&parser.scanner, text);
     begin_function(&parser, 0);
     do {
         advance(&parser);
         read_statements(&parser);
     } while (parser.token.kind != SCRIPT_TOKEN_END);
-    return parser.out;
+    return *terms;
 }

@@ -19,26 +19,27 @@ struct script_expression {
 
 struct script_variable {
     struct base_bytes name;                 /* Empty for a guard or a result. */
-    size_t offset;                          /* Of its declaration. */
     const struct script_function *function; /* NULL for a global. */
     struct script_variable *guard;          /* Of the block that declares it. */
-    uint32_t parameter;                     /* Its position from 1, or 0. */
-    struct script_assignment *assignments;  /* The last in the text comes first. */
-    struct script_variable *outer;          /* The previous variable in scope. */
+    bool is_parameter;
+    uint32_t position;                     /* Among the parameters, from 0. */
+    struct script_assignment *assignments; /* The last in the text comes first. */
+    struct script_variable *outer;         /* The previous variable in scope. */
 };
 
 struct script_function {
-    struct base_bytes name;   /* May be empty. */
-    uint32_t line, last_line; /* The file's top level begins at 0. */
-    struct script_variable *guard;
+    struct base_bytes name;        /* May be empty. */
+    uint32_t line;                 /* The file's top level begins at 0. */
+    struct script_variable *entry; /* The guard of its being called. */
+    struct script_variable *guard; /* Of its body, which `return` ends. */
     struct script_variable *result;
     const struct script_term *receiver; /* The call that it is an argument of, or NULL. */
-    struct script_function *next;
 };
 
 struct script_assignment {
     struct script_expression value;
     struct base_bytes field; /* "b" for a.b = 1 and a.b.c = 1. */
+    uint32_t result;         /* Which result of the value, from 0. */
     uint32_t line, last_line;
     struct script_variable *guard;
     bool is_to_table; /* Rather than to the variable itself. */
@@ -52,6 +53,12 @@ enum script_term_kind {
     SCRIPT_TERM_INDEX, /* It calls C if the value is one of the API's objects. */
 };
 
+/* Where a term stands in the outermost table constructor around it. */
+struct script_label {
+    size_t table;           /* Its offset, or 0. */
+    struct base_bytes name; /* "a" inside { a = … }. */
+};
+
 /* They are listed in the order of evaluation. */
 struct script_term {
     enum script_term_kind kind;
@@ -59,23 +66,18 @@ struct script_term {
     uint32_t line, last_line; /* Versions of Lua differ in which of them they report for a call. */
     const struct script_function *function;
     struct script_variable *guard;
-    struct base_bytes label; /* "a" inside { a = … }. */
+    struct script_label label;
     struct script_term *next;
 
-    struct script_variable *variable; /* Of a read, */
-    struct base_bytes field;          /* and "b" if that is a.b. */
+    struct script_variable *variable; /* Of a read. */
+    struct base_bytes field;          /* "b" for the read and the index in a.b. */
 
     struct base_bytes callee;            /* Of a call; empty if it is computed. */
-    struct script_expression *arguments; /* The object of a method is not among them. */
-    struct script_expression object;     /* What precedes the arguments. */
+    struct script_expression *arguments; /* They begin with the object of a method. */
+    struct script_expression object;     /* What precedes the arguments or the index. */
 };
 
-struct script_dependencies {
-    struct script_term *terms;
-    struct script_function *functions;
-};
-
-/* The result borrows from `text`. Invalid Lua gives an incomplete result. */
-const struct script_dependencies *script_dependencies_read(struct base_bytes text, struct base_arena *arena);
+/* Returns the first term, or NULL. The result borrows from `text`. Invalid Lua gives an incomplete result. */
+const struct script_term *script_dependencies_read(struct base_bytes text, struct base_arena *arena);
 
 #endif

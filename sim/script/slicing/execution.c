@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/slicing/execution.h"
 
+/* Bounds the memory for long computations. From here on, a line keeps only its inputs and its latest other events. */
+enum { TICKS_KEPT = 1000000 };
+
 void script_execution_init(struct script_execution *execution, struct base_arena *arena)
 {
     *execution = (struct script_execution){.arena = arena, .tick = 1};
@@ -44,8 +47,8 @@ bool script_frame_find(lua_State *lua, int level, struct script_frame *out)
         }
 
         if (lua_getstack(lua, level - 1, &record) == 1 && lua_getinfo(lua, "n", &record) && record.name) {
-            out->call.callee = base_bytes_of(record.name);
-            out->call.is_index = strcmp(record.namewhat, "metamethod") == 0;
+            out->callee = base_bytes_of(record.name);
+            out->is_index = strcmp(record.namewhat, "metamethod") == 0;
         }
         return true;
     }
@@ -57,72 +60,116 @@ static struct script_executed_line *line_at(struct script_execution *execution, 
     struct script_executed_line *line = base_map_get(&execution->lines, key_of(&at));
     if (!line) {
         line = base_arena_alloc(execution->arena, sizeof *line);
-        *line = (struct script_executed_line){.at = at,
-                                              .first_tick = execution->tick,
-                                              .last_tick = execution->tick};
+        *line = (struct script_executed_line){.at = at};
         base_map_insert(&execution->lines, key_of(&line->at), line);
     }
     return line;
 }
 
-void script_execution_enter(struct script_execution *execution, lua_State *lua, lua_Debug *record)
-{
-    struct script_line at;
-    lua_Debug caller;
-    if (record->event == LUA_HOOKLINE && locate(lua, record, &at)) {
-        execution->tick++;
-        line_at(execution, at)->last_tick = execution->tick;
-    } else if (record->event == LUA_HOOKCALL && lua_getstack(lua, 1, &caller) == 1 &&
-               locate(lua, &caller, &at)) {
-        line_at(execution, at)->call_count++;
-    }
-}
-
 static uint32_t next_ordinal(const struct script_executed_line *line, struct base_bytes callee)
 {
-    for (const struct script_executed_call *call = line->calls; call && call->tick == line->last_tick;
-         call = call->earlier) {
-        if (base_bytes_equal(call->callee, callee)) {
-            return call->ordinal + (call->number != line->call_count);
+    for (const struct script_call_event *event = line->events; event && event->tick > line->entered.tick;
+         event = event->earlier) {
+        if (base_bytes_equal(event->caller.callee, callee)) {
+            return event->caller.ordinal + (event->call_tick != line->call_tick);
         }
     }
     return 0;
 }
 
-void script_execution_input(struct script_execution *execution, lua_State *lua,
-                            struct script_inputs_range inputs)
+/* Unlinks a recent event of the same call, unless it has inputs. Returns NULL if there is none. */
+static struct script_call_event *take_repeated(struct script_executed_line *line,
+                                               const struct script_frame *caller)
 {
-    struct script_frame frame = {.level = 0};
-    for (bool is_direct = true; script_frame_find(lua, frame.level + 1, &frame); is_direct = false) {
-        struct script_executed_line *line = line_at(execution, frame.at);
-        struct script_executed_call *call = base_arena_alloc(execution->arena, sizeof *call);
-        *call = (struct script_executed_call){.callee = base_arena_copy(execution->arena, frame.call.callee),
-                                              .is_index = frame.call.is_index,
-                                              .is_direct = is_direct,
-                                              .ordinal = next_ordinal(line, frame.call.callee),
-                                              .number = line->call_count,
-                                              .tick = line->last_tick,
-                                              .inputs = inputs,
-                                              .earlier = line->calls};
-        line->calls = call;
+    enum { SEARCHED_MAX = 16 };
+    struct script_call_event **link = &line->events;
+    for (int count = 0; *link && count < SEARCHED_MAX; count++, link = &(*link)->earlier) {
+        struct script_call_event *event = *link;
+        if (event->inputs.first == event->inputs.end && event->caller.ordinal == caller->ordinal &&
+            base_bytes_equal(event->caller.callee, caller->callee)) {
+            *link = event->earlier;
+            return event;
+        }
+    }
+    return NULL;
+}
+
+static struct script_call_event *add_event(struct script_execution *execution, struct script_line at,
+                                           struct script_frame caller)
+{
+    const struct script_executed_line *calling = line_at(execution, caller.at);
+    struct script_executed_line *line = line_at(execution, at);
+    caller.ordinal = next_ordinal(calling, caller.callee);
+
+    struct script_call_event *event = execution->tick > TICKS_KEPT ? take_repeated(line, &caller) : NULL;
+    caller.callee = event ? event->caller.callee : base_arena_copy(execution->arena, caller.callee);
+    event = event ? event : base_arena_alloc(execution->arena, sizeof *event);
+    *event = (struct script_call_event){.caller = caller,
+                                        .tick = ++execution->tick,
+                                        .call_tick = calling->call_tick,
+                                        .earlier = line->events};
+    line->events = event;
+    return event;
+}
+
+static void enter_line(struct script_execution *execution, struct script_line at)
+{
+    struct script_tick *entered = &line_at(execution, at)->entered;
+    if (entered->tick > 0 && entered->tick <= TICKS_KEPT) {
+        struct script_tick *earlier = base_arena_alloc(execution->arena, sizeof *earlier);
+        *earlier = *entered;
+        entered->earlier = earlier;
+    }
+    entered->tick = ++execution->tick;
+    execution->current = at;
+}
+
+void script_execution_trace(struct script_execution *execution, lua_State *lua, lua_Debug *record)
+{
+    struct script_line at;
+    lua_Debug outer;
+    if (record->event == LUA_HOOKCALL && lua_getstack(lua, 1, &outer) == 1 && locate(lua, &outer, &at)) {
+        line_at(execution, at)->call_tick = ++execution->tick;
+    }
+    if (!locate(lua, record, &at)) {
+        return;
+    }
+
+    struct script_frame caller = {.at = execution->current, .level = 1};
+    if (record->event == LUA_HOOKLINE) {
+        enter_line(execution, at);
+    } else if (record->event != LUA_HOOKTAILCALL && !script_frame_find(lua, 1, &caller)) {
+        return; /* The function of a task or a callback. */
+    } else if (record->event == LUA_HOOKRET) {
+        add_event(execution, caller.at, caller)->returned_at = at;
+        execution->current = caller.at;
+    } else {
+        at.line = 0;
+        (void)add_event(execution, at, caller);
     }
 }
 
-const struct script_executed_line *script_execution_find(const struct script_execution *execution,
-                                                         struct script_line at)
+void script_execution_input(struct script_execution *execution, lua_State *lua,
+                            struct script_inputs_range inputs)
 {
-    return base_map_get(&execution->lines, key_of(&at));
+    struct script_frame caller;
+    if (script_frame_find(lua, 1, &caller)) {
+        add_event(execution, caller.at, caller)->inputs = inputs;
+    }
 }
 
-struct base_map_cursor script_execution_seek(const struct script_execution *execution, struct script_line at)
+struct script_executions script_executions_of(const struct script_execution *execution, struct script_line at)
 {
-    at.task = 0;
-    return base_map_seek(&execution->lines, key_of(&at));
+    bool has_own = base_map_get(&execution->lines, key_of(&at)) != NULL;
+    at.task = has_own ? at.task : 0;
+    return (struct script_executions){.at = at,
+                                      .cursor = base_map_seek(&execution->lines, key_of(&at)),
+                                      .compared_bytes =
+                                          has_own ? sizeof at : offsetof(struct script_line, task)};
 }
 
-const struct script_executed_line *script_execution_next(struct base_map_cursor *cursor,
-                                                         struct script_line at)
+const struct script_executed_line *script_executions_next(struct script_executions *executions)
 {
-    const struct script_executed_line *line = base_map_next(cursor);
-    return line && memcmp(&line->at, &at, offsetof(struct script_line, task)) == 0 ? line : NULL;
+    const struct script_executed_line *line = base_map_next(&executions->cursor);
+    return line && memcmp(&line->at, &executions->at, executions->compared_bytes) == 0 ? line : NULL;
 }

@@ -1,64 +1,52 @@
-/* An expression depends on the inputs of its calls and on the variables that it reads. A variable depends on the
- * assignment that last replaced it, on those that have run since, and on the conditions around them. A flow that the
- * dependencies do not show, such as one through a second name for a table, is left out. */
+/* An expression depends on the variables that it reads, and on the inputs or returned expressions of its calls. A
+ * variable depends on the assignment that last replaced it, on those that have run since, and on the conditions around
+ * them. A flow that the dependencies do not show, such as a write through a second name for a table, is left out. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/slicing/slice.h"
+#include "sim/script/slicing/state.h"
 
-#include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
-#include "sim/script/slicing/dependencies.h"
 
-/* A slice ends at these limits, so the failure can only be reported where it might have been excused. */
-enum { DEPTH_MAX = 1000, QUERIES_MAX = 20000 };
-
-struct slice {
-    const struct script_execution *execution;
-    lua_State *lua;
-    script_slice_visitor visit;
-    void *context;
-    uint32_t task;
-    struct base_arena arena;
-    const struct script_dependencies *files[SCRIPT_SOURCES_MAX];
-    struct base_map followed; /* Of struct query. */
-    unsigned depth;
-};
-
-/* Selects among the executions of a line: the last one up to `until`, and all others from `since` on. */
-struct period {
-    uint64_t since, until;
-    uint32_t source;
-    uint32_t task; /* Its executions count if it has any, and else those of all tasks. */
-};
+/* A slice ends at these limits, so a failure may be reported that a longer search would excuse. */
+enum { DEPTH_MAX = 500, STEPS_MAX = 50000 };
 
 /* It has no padding, as it is the key of a map. */
 struct query {
     const struct script_variable *variable;
     struct base_bytes field;
-    struct period period;
+    struct slice_period period;
 };
 
 static const uint32_t all_tasks = UINT32_MAX;
 static const struct base_bytes whole = {0};
 
 static void follow_variable(struct slice *slice, const struct script_variable *variable,
-                            struct base_bytes field, struct period period);
+                            struct base_bytes field, struct slice_period period);
 
 static struct base_bytes text_of(const struct slice *slice, uint32_t source)
 {
-    return base_buffer_view(&script_state_of(slice->lua)->sources->items[source].text);
+    return base_buffer_view(&slice->sources->items[source].text);
 }
 
-static const struct script_dependencies *file_of(struct slice *slice, uint32_t source)
+const struct script_term *slice_terms(struct slice *slice, uint32_t source)
 {
-    if (!slice->files[source]) {
-        slice->files[source] = script_dependencies_read(text_of(slice, source), &slice->arena);
+    if (!slice->terms[source]) {
+        slice->terms[source] = script_dependencies_read(text_of(slice, source), &slice->arena);
     }
-    return slice->files[source];
+    return slice->terms[source];
 }
 
-static struct period latest(const struct slice *slice, uint32_t source)
+struct slice_period slice_latest(struct script_line at, uint64_t until)
 {
-    return (struct period){.since = UINT64_MAX, .until = UINT64_MAX, .source = source, .task = slice->task};
+    return (struct slice_period){.since = UINT64_MAX, .until = until, .source = at.source, .task = at.task};
+}
+
+/* If it returns true, the caller decrements the depth afterwards. */
+static bool descend(struct slice *slice)
+{
+    bool may_descend = slice->depth < DEPTH_MAX && slice->steps < STEPS_MAX;
+    slice->depth += may_descend;
+    slice->steps += may_descend;
+    return may_descend;
 }
 
 /* An empty name stands for any. */
@@ -69,175 +57,291 @@ static bool names_agree(struct base_bytes a, struct base_bytes b)
 
 /* --- executions --- */
 
-struct executions {
-    struct script_line at;
-    struct base_map_cursor cursor;
-    bool has_own;
-};
-
-static struct executions executions_of(const struct slice *slice, const struct script_function *function,
-                                       uint32_t line, struct period period)
+static struct script_executions executions_of(const struct slice *slice,
+                                              const struct script_function *function, uint32_t line,
+                                              struct slice_period period)
 {
-    const struct script_line at = {period.source, function->line, line, period.task};
-    return (struct executions){.at = at,
-                               .cursor = script_execution_seek(slice->execution, at),
-                               .has_own = script_execution_find(slice->execution, at) != NULL};
+    return script_executions_of(slice->execution,
+                                (struct script_line){period.source, function->line, line, period.task});
 }
 
-static const struct script_executed_line *next_execution(struct executions *executions)
+static const struct script_call_event *last_event(const struct script_executed_line *line, uint64_t until)
 {
-    const struct script_executed_line *line;
-    do {
-        line = script_execution_next(&executions->cursor, executions->at);
-    } while (line && executions->has_own && line->at.task != executions->at.task);
-    return line;
+    const struct script_call_event *event = line->events;
+    while (event && event->tick > until) {
+        event = event->earlier;
+    }
+    return event;
+}
+
+static uint64_t last_tick(const struct script_executed_line *line, uint64_t until)
+{
+    const struct script_call_event *event = last_event(line, until);
+    const struct script_tick *entered = &line->entered;
+    while (entered && entered->tick > until) {
+        entered = entered->earlier;
+    }
+
+    uint64_t tick = entered ? entered->tick : 0;
+    return event && event->tick > tick ? event->tick : tick;
 }
 
 /* Returns 0 if it has not run. A file's top level runs before the recording begins. */
 static uint64_t tick_of(const struct slice *slice, const struct script_assignment *assignment,
-                        struct period period)
+                        struct slice_period period)
 {
     const struct script_function *function = assignment->value.function;
     uint64_t tick = function->line == 0 ? 1 : 0;
     for (uint32_t number = assignment->line; number <= assignment->last_line; number++) {
-        struct executions executions = executions_of(slice, function, number, period);
-        for (const struct script_executed_line *line; (line = next_execution(&executions)) != NULL;) {
-            if (line->first_tick <= period.until && line->last_tick > tick) {
-                tick = line->last_tick;
-            }
+        struct script_executions executions = executions_of(slice, function, number, period);
+        for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
+            uint64_t own_tick = last_tick(line, period.until);
+            tick = own_tick > tick ? own_tick : tick;
         }
     }
-    return tick < period.until ? tick : period.until;
+    return tick;
 }
 
 /* --- calls --- */
 
-static bool can_be(const struct script_term *term, const struct script_executed_call *call)
-{
-    return term->kind == (call->is_index ? SCRIPT_TERM_INDEX : SCRIPT_TERM_CALL) &&
-           names_agree(term->callee, call->callee);
-}
-
-static bool is_at(const struct script_term *term, struct script_line at)
+bool slice_is_at(const struct script_term *term, struct script_line at)
 {
     return term->function->line == at.function_line && (term->line == at.line || term->last_line == at.line);
 }
 
-/* The term's position among the calls of its name in its line, or UINT32_MAX if there is no other. */
-static uint32_t ordinal_of(const struct script_dependencies *file, const struct script_term *term)
+bool slice_can_be(const struct script_term *term, const struct script_frame *frame)
 {
-    uint32_t count = 0;
-    uint32_t ordinal = 0;
-    for (const struct script_term *other = file->terms; other; other = other->next) {
-        ordinal = other == term ? count : ordinal;
-        count += other->line == term->line && other->function == term->function &&
-                 base_bytes_equal(other->callee, term->callee);
-    }
-    return count > 1 && term->callee.size > 0 ? ordinal : UINT32_MAX;
+    return term->kind == (frame->is_index ? SCRIPT_TERM_INDEX : SCRIPT_TERM_CALL) &&
+           slice_is_at(term, frame->at) && names_agree(term->callee, frame->callee);
 }
 
-static void visit_call_in_line(struct slice *slice, const struct script_term *term, uint32_t number,
-                               struct period period, bool must_be_direct)
+/* Calls of one name in one line differ in their order. Lua forgets the name in a tail call. */
+static bool is_call_of(struct slice *slice, const struct script_term *term, const struct script_frame *caller)
 {
-    uint32_t ordinal = ordinal_of(file_of(slice, period.source), term);
-    struct executions executions = executions_of(slice, term->function, number, period);
-    for (const struct script_executed_line *line; (line = next_execution(&executions)) != NULL;) {
-        uint64_t last_tick = 0;
-        for (const struct script_executed_call *call = line->calls; call; call = call->earlier) {
-            bool is_this_call = can_be(term, call) && (ordinal == UINT32_MAX || ordinal == call->ordinal);
-            if (!is_this_call || call->tick > period.until || (must_be_direct && !call->is_direct)) {
-                continue;
-            }
-            if (call->tick < last_tick && call->tick < period.since) {
-                break;
-            }
-            last_tick = call->tick;
-            slice->visit(slice->context, call->inputs);
+    if (!slice_can_be(term, caller)) {
+        return false;
+    }
+
+    uint32_t count = 0;
+    uint32_t ordinal = 0;
+    for (const struct script_term *other = slice_terms(slice, caller->at.source); other;
+         other = other->next) {
+        ordinal = other == term ? count : ordinal;
+        count += slice_can_be(other, caller) && other->callee.size > 0;
+    }
+    return count == 1 || term->callee.size == 0 || caller->callee.size == 0 || ordinal == caller->ordinal;
+}
+
+/* The last expression of a list gives all remaining values. Reduces `position` to that among its results. */
+static const struct script_expression *value_at(const struct script_expression *value, uint32_t *position)
+{
+    for (; value->next && *position > 0; --*position) {
+        value = value->next;
+    }
+    return value;
+}
+
+/* A constant, as in `if lost then return false end`, depends on the condition that has selected it. */
+static void follow_returns(struct slice *slice, const struct script_function *function,
+                           const struct script_call_event *event, struct slice_part part)
+{
+    const struct slice_period period = slice_latest(event->returned_at, event->tick);
+    bool has_statement = false;
+    for (const struct script_assignment *each = function->result->assignments; each; each = each->next) {
+        if (each->line > event->returned_at.line || each->last_line < event->returned_at.line) {
+            continue;
+        }
+
+        struct slice_part own = part;
+        const struct script_expression *value = value_at(&each->value, &own.result);
+        has_statement = true;
+        if (!slice_follow_condition(slice, *value, own, period)) {
+            follow_variable(slice, each->guard, whole, period);
+        }
+    }
+    if (!has_statement) {
+        follow_variable(slice, function->guard, whole, period);
+    }
+}
+
+static void follow_result(struct slice *slice, const struct script_call_event *event, struct slice_part part)
+{
+    const struct script_function *followed = NULL;
+    if (!descend(slice)) {
+        return;
+    }
+
+    for (const struct script_term *term = slice_terms(slice, event->returned_at.source); term;
+         term = term->next) {
+        if (term->function->line == event->returned_at.function_line && term->function != followed) {
+            followed = term->function;
+            follow_returns(slice, followed, event, part);
+        }
+    }
+    slice->depth--;
+}
+
+/* A call such as `eventually` gets several results from a function, of which the last counts. */
+static void follow_events(struct slice *slice, const struct script_term *term,
+                          const struct script_executed_line *line, struct slice_part part,
+                          struct slice_period period)
+{
+    uint64_t call_tick = UINT64_MAX;
+    uint64_t returned_call_tick = UINT64_MAX;
+    for (const struct script_call_event *event = last_event(line, period.until); event;
+         event = event->earlier) {
+        if (call_tick != UINT64_MAX && event->call_tick != call_tick && event->tick < period.since) {
+            return;
+        }
+        if (!is_call_of(slice, term, &event->caller)) {
+            continue;
+        }
+
+        call_tick = event->call_tick;
+        if (event->returned_at.line == 0) {
+            slice->visit(slice->context, event->inputs);
+        } else if (returned_call_tick != call_tick) {
+            returned_call_tick = call_tick;
+            follow_result(slice, event, event->caller.level == 1 ? part : (struct slice_part){0});
         }
     }
 }
 
-static void visit_call(struct slice *slice, const struct script_term *term, struct period period,
-                       bool must_be_direct)
+void slice_follow_term(struct slice *slice, const struct script_term *term, struct slice_part part,
+                       struct slice_period period)
 {
-    visit_call_in_line(slice, term, term->line, period, must_be_direct);
-    if (term->last_line != term->line) {
-        visit_call_in_line(slice, term, term->last_line, period, must_be_direct);
+    if (term->kind == SCRIPT_TERM_READ) {
+        follow_variable(slice, term->variable, term->field.size > 0 ? term->field : part.field, period);
+        return;
+    }
+
+    for (uint32_t number = term->line; number <= term->last_line; number++) {
+        struct script_executions executions = executions_of(slice, term->function, number, period);
+        for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
+            follow_events(slice, term, line, part, period);
+        }
     }
 }
 
-/* --- expressions and variables --- */
+/* --- expressions --- */
 
-/* Returns false for a constant. Of a function that it defines, only the variables from outside count: the inputs
- * that the function produces belong to the calls of it. */
-static bool follow_expression(struct slice *slice, const struct script_expression *expression,
-                              struct base_bytes field, struct period period)
+static bool calls_own_function(const struct slice *slice, const struct script_term *call,
+                               struct slice_period period)
+{
+    struct script_executions executions = executions_of(slice, call->function, call->line, period);
+    const struct script_executed_line *line = script_executions_next(&executions);
+    for (const struct script_call_event *event = line ? line->events : NULL; event; event = event->earlier) {
+        if (call->callee.size > 0 && base_bytes_equal(call->callee, event->caller.callee)) {
+            return event->returned_at.line > 0 && event->caller.level == 1;
+        }
+    }
+    return false;
+}
+
+/* An argument of the scenario's own function counts only if the result leads back to it. */
+static bool is_left_to_callee(const struct slice *slice, const struct script_term *term, size_t end,
+                              struct slice_period period)
+{
+    for (const struct script_term *call = term->next; call && call->offset < end; call = call->next) {
+        if (call->kind == SCRIPT_TERM_CALL && call->object.start <= term->offset &&
+            calls_own_function(slice, call, period)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What is wanted of the term, if `part` is wanted of the expression. */
+static struct slice_part part_of(const struct script_term *term, const struct script_expression *expression,
+                                 struct slice_part part)
+{
+    const struct script_term *next = term->next;
+    if (next && next->offset < expression->end) {
+        bool is_indexed = next->kind == SCRIPT_TERM_INDEX && next->object.end == term->offset + 1;
+        return (struct slice_part){.field = is_indexed ? next->field : whole};
+    }
+    size_t start = term->kind == SCRIPT_TERM_READ ? term->offset : term->object.start;
+    return start == expression->start ? part : (struct slice_part){0};
+}
+
+bool slice_follow_expression(struct slice *slice, const struct script_expression *expression,
+                             struct slice_part part, struct slice_period period)
 {
     bool has_terms = false;
     for (const struct script_term *term = *expression->terms; term && term->offset < expression->end;
          term = term->next) {
-        if (term->offset < expression->start || !names_agree(term->label, field)) {
+        if (term->offset < expression->start || term->function != expression->function) {
             continue;
         }
 
-        bool is_nested = term->function != expression->function;
+        bool is_other_field =
+            term->label.table == expression->start && !names_agree(term->label.name, part.field);
         has_terms = true;
-        if (term->kind != SCRIPT_TERM_READ && !is_nested) {
-            visit_call(slice, term, period, false);
-        } else if (term->kind == SCRIPT_TERM_READ && term->variable->offset <= expression->start) {
-            follow_variable(slice, term->variable, term->field,
-                            is_nested ? latest(slice, period.source) : period);
+        if (!is_other_field && !is_left_to_callee(slice, term, expression->end, period)) {
+            slice_follow_term(slice, term, part_of(term, expression, part), period);
         }
     }
     return has_terms;
 }
 
-static void follow_argument(struct slice *slice, const struct script_term *call, uint32_t position,
-                            struct period period)
+bool slice_follow_condition(struct slice *slice, struct script_expression condition, struct slice_part part,
+                            struct slice_period period)
 {
-    const struct script_expression *argument = call->arguments;
-    for (; argument && argument->next && position > 1; position--) {
-        argument = argument->next;
-    }
-    if (argument) {
-        (void)follow_expression(slice, argument, whole, period);
+    script_operands_conjunct(text_of(slice, period.source), slice->last_operand, &condition.start,
+                             &condition.end);
+    return slice_follow_expression(slice, &condition, part, period);
+}
+
+/* --- a function's parameters and entry --- */
+
+void slice_follow_argument(struct slice *slice, const struct script_term *call, uint32_t position,
+                           struct base_bytes field, struct slice_period period)
+{
+    if (call->arguments) {
+        const struct script_expression *value = value_at(call->arguments, &position);
+        (void)slice_follow_expression(slice, value, (struct slice_part){field, position}, period);
     }
 }
 
-/* Of several calls of that name in the line, it is the one in which an operand was evaluated last, or else the last. */
-static const struct script_term *call_of(struct slice *slice, const struct script_frame *frame)
+void slice_follow_guard(struct slice *slice, const struct script_term *term, struct slice_period period)
 {
-    size_t operand = script_found_last(slice->lua);
-    const struct script_term *found = NULL;
-    for (const struct script_term *term = file_of(slice, frame->at.source)->terms; term; term = term->next) {
-        if (term->kind == SCRIPT_TERM_CALL && is_at(term, frame->at) && can_be(term, &frame->call)) {
-            found = term;
-            if (term->object.end <= operand && operand < term->offset) {
-                break;
-            }
-        }
+    follow_variable(slice, term->guard, whole, period);
+    if (term->guard == term->function->guard) {
+        follow_variable(slice, term->function->entry, whole, period);
     }
-    return found;
 }
 
-/* Returns false unless the function is running, and the scenario has called it by a name. */
-static bool follow_to_caller(struct slice *slice, const struct script_variable *parameter, uint32_t source)
+static void follow_caller(struct slice *slice, const struct query *query,
+                          const struct script_call_event *entry)
 {
-    struct script_frame frame = {.level = -1};
-    do {
-        if (!script_frame_find(slice->lua, frame.level + 1, &frame)) {
-            return false;
-        }
-    } while (frame.at.source != source || frame.at.function_line != parameter->function->line);
-
-    struct script_frame caller;
-    bool has_caller = script_frame_find(slice->lua, frame.level + 1, &caller) &&
-                      caller.level == frame.level + 1 && caller.call.callee.size > 0;
-    const struct script_term *call = has_caller ? call_of(slice, &caller) : NULL;
-    if (call) {
-        follow_argument(slice, call, parameter->parameter, latest(slice, caller.at.source));
+    const struct slice_period period = slice_latest(entry->caller.at, entry->tick);
+    const struct script_term *call = NULL;
+    for (const struct script_term *term = slice_terms(slice, period.source); term; term = term->next) {
+        call = is_call_of(slice, term, &entry->caller) ? term : call;
     }
-    return call != NULL;
+
+    if (call && query->variable->is_parameter) {
+        bool is_direct = entry->caller.level == 1; /* The arguments of pcall begin with the function. */
+        slice_follow_argument(slice, call, query->variable->position + !is_direct, query->field, period);
+    } else if (call) {
+        slice_follow_guard(slice, call, period);
+    }
+}
+
+/* Returns false if the scenario has not called the function. */
+static bool follow_callers(struct slice *slice, const struct query *query)
+{
+    bool has_caller = false;
+    struct script_executions executions = executions_of(slice, query->variable->function, 0, query->period);
+    for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
+        const struct script_call_event *last = last_event(line, query->period.until);
+        for (const struct script_call_event *entry = last;
+             entry && (entry == last || entry->tick >= query->period.since); entry = entry->earlier) {
+            follow_caller(slice, query, entry);
+            has_caller = true;
+        }
+    }
+    return has_caller;
 }
 
 static bool passes(struct base_bytes text, const struct script_term *call,
@@ -252,28 +356,31 @@ static bool passes(struct base_bytes text, const struct script_term *call,
     return call == function->receiver;
 }
 
-/* For a function's parameter or guard. Those of a callback depend on the call that registers it, such as a:on. */
-static void follow_entry(struct slice *slice, const struct script_variable *variable, struct period period)
+/* A callback depends on the call that has registered it, such as a:on. That a function has not run depends on the
+ * conditions around its calls. */
+static void follow_entry(struct slice *slice, const struct query *query)
 {
-    const struct script_function *function = variable->function;
-    if (variable->parameter > 0 && follow_to_caller(slice, variable, period.source)) {
+    const struct script_function *function = query->variable->function;
+    const struct slice_period ever = {0, UINT64_MAX, query->period.source, all_tasks};
+    if (follow_callers(slice, query)) {
         return;
     }
 
-    for (const struct script_term *call = file_of(slice, period.source)->terms; call; call = call->next) {
-        bool is_call_of_it = function->name.size > 0 && base_bytes_equal(call->callee, function->name);
-        if (passes(text_of(slice, period.source), call, function)) {
-            visit_call(slice, call, (struct period){0, UINT64_MAX, period.source, all_tasks}, true);
-        } else if (is_call_of_it && variable->parameter > 0) {
-            follow_argument(slice, call, variable->parameter, period);
+    for (const struct script_term *call = slice_terms(slice, ever.source); call; call = call->next) {
+        if (passes(text_of(slice, ever.source), call, function)) {
+            slice_follow_term(slice, call, (struct slice_part){0}, ever);
+        } else if (function->name.size > 0 && base_bytes_equal(call->callee, function->name)) {
+            slice_follow_guard(slice, call, query->period);
         }
     }
 }
 
+/* --- variables --- */
+
 /* Any task can run a function that assigns to a variable from outside. A table can change after it was read. */
-static struct period period_of(const struct query *query, const struct script_assignment *assignment)
+static struct slice_period period_of(const struct query *query, const struct script_assignment *assignment)
 {
-    struct period period = query->period;
+    struct slice_period period = query->period;
     if (assignment->value.function != query->variable->function) {
         period.task = all_tasks;
     }
@@ -298,14 +405,14 @@ static const struct script_assignment *last_replacement(const struct slice *slic
 }
 
 static bool has_run_since(const struct slice *slice, const struct script_variable *guard,
-                          struct period period)
+                          struct slice_period period)
 {
     for (const struct script_assignment *each = guard->assignments; each; each = each->next) {
         if (tick_of(slice, each, period) >= period.since) {
             return true;
         }
     }
-    return guard == guard->function->guard;
+    return guard == guard->function->entry;
 }
 
 static void follow_assignments(struct slice *slice, const struct query *query)
@@ -313,7 +420,7 @@ static void follow_assignments(struct slice *slice, const struct query *query)
     uint64_t replaced_tick = 0;
     const struct script_assignment *replacement = last_replacement(slice, query, &replaced_tick);
     for (const struct script_assignment *each = query->variable->assignments; each; each = each->next) {
-        struct period period = period_of(query, each);
+        struct slice_period period = period_of(query, each);
         if (!names_agree(each->field, query->field)) {
             continue;
         }
@@ -331,165 +438,25 @@ static void follow_assignments(struct slice *slice, const struct query *query)
 
         period.until = tick_of(slice, each, period);
         if (each == replacement || (period.until > 0 && period.until >= period.since)) {
-            (void)follow_expression(slice, &each->value, each->is_to_table ? whole : query->field, period);
+            const struct slice_part part = {each->is_to_table ? whole : query->field, each->result};
+            (void)slice_follow_expression(slice, &each->value, part, period);
         }
     }
 }
 
 static void follow_variable(struct slice *slice, const struct script_variable *variable,
-                            struct base_bytes field, struct period period)
+                            struct base_bytes field, struct slice_period period)
 {
     const struct query query = {variable, field, period};
     struct base_bytes key = {(const uint8_t *)&query, sizeof query};
-    if (slice->depth == DEPTH_MAX || slice->followed.count == QUERIES_MAX ||
-        base_map_get(&slice->followed, key)) {
+    if (base_map_get(&slice->followed, key) || !descend(slice)) {
         return;
     }
     base_map_insert(&slice->followed, base_arena_copy(&slice->arena, key), slice);
 
-    slice->depth++;
-    if (variable->parameter > 0 || (variable->function && variable == variable->function->guard)) {
-        follow_entry(slice, variable, period);
+    if (variable->is_parameter || (variable->function && variable == variable->function->entry)) {
+        follow_entry(slice, &query);
     }
     follow_assignments(slice, &query);
     slice->depth--;
-}
-
-/* --- failures --- */
-
-/* Only the false part of `a and b` counts. A constant, as in `if lost then expect(false) end`, leaves the decision to
- * its guard. */
-static void follow_condition(struct slice *slice, struct script_expression condition,
-                             const struct script_variable *guard, uint32_t source)
-{
-    script_operands_conjunct(text_of(slice, source), script_found_last(slice->lua), &condition.start,
-                             &condition.end);
-    if (!follow_expression(slice, &condition, whole, latest(slice, source))) {
-        follow_variable(slice, guard, whole, latest(slice, source));
-    }
-}
-
-static void follow_last_result(struct slice *slice, const struct script_function *function, uint32_t source)
-{
-    const struct script_assignment *last = NULL;
-    uint64_t last_tick = 0;
-    for (const struct script_assignment *each = function->result->assignments; each; each = each->next) {
-        uint64_t tick = tick_of(slice, each, latest(slice, source));
-        last = tick > last_tick ? each : last;
-        last_tick = tick > last_tick ? tick : last_tick;
-    }
-
-    if (last) {
-        follow_condition(slice, last->value, last->guard, source);
-    } else {
-        follow_variable(slice, function->guard, whole, latest(slice, source));
-    }
-}
-
-/* Returns false unless the first argument is a function of the scenario. */
-static bool follow_poll(struct slice *slice, const struct script_term *call)
-{
-    const struct script_sources *sources = script_state_of(slice->lua)->sources;
-    lua_Debug record;
-    if (!lua_isfunction(slice->lua, 1)) {
-        return false;
-    }
-    lua_pushvalue(slice->lua, 1);
-    (void)lua_getinfo(slice->lua, ">S", &record);
-    const struct script_source *file = script_source_named(sources, record.source);
-    if (!file) {
-        return false;
-    }
-
-    const uint32_t source = (uint32_t)(file - sources->items);
-    const struct script_function *polled = NULL;
-    for (const struct script_function *each = file_of(slice, source)->functions; each; each = each->next) {
-        bool has_lines =
-            each->line == (uint32_t)record.linedefined && each->last_line == (uint32_t)record.lastlinedefined;
-        if (has_lines && (!polled || each->receiver == call)) {
-            polled = each;
-        }
-    }
-    if (polled) {
-        follow_last_result(slice, polled, source);
-    }
-    return polled != NULL;
-}
-
-static bool is_undefined(lua_State *lua, const struct script_variable *variable)
-{
-    if (!variable || variable->function || variable->assignments) {
-        return false;
-    }
-    lua_pushglobaltable(lua);
-    bool is_found = false;
-    for (lua_pushnil(lua); lua_next(lua, -2) != 0; lua_pop(lua, 1)) { /* A new string could raise an error. */
-        is_found |= lua_type(lua, -2) == LUA_TSTRING &&
-                    base_bytes_equal(base_bytes_of(lua_tostring(lua, -2)), variable->name);
-    }
-    lua_pop(lua, 1);
-    return !is_found;
-}
-
-/* Lua names only the line of an error that an operator raises. A misspelt global there is cause enough. */
-static void follow_line(struct slice *slice, struct script_line at)
-{
-    const struct script_term *terms = file_of(slice, at.source)->terms;
-    for (const struct script_term *term = terms; term; term = term->next) {
-        if (is_at(term, at) && is_undefined(slice->lua, term->variable)) {
-            return;
-        }
-    }
-
-    for (const struct script_term *term = terms; term; term = term->next) {
-        if (is_at(term, at) && term->kind == SCRIPT_TERM_READ) {
-            follow_variable(slice, term->variable, term->field, latest(slice, at.source));
-        } else if (is_at(term, at)) {
-            visit_call(slice, term, latest(slice, at.source), false);
-        }
-    }
-}
-
-static void follow_failed_call(struct slice *slice, const struct script_term *call,
-                               enum script_failure failure, uint32_t source)
-{
-    const struct period period = latest(slice, source);
-    bool is_raised = base_bytes_equal(call->callee, base_bytes_of("error"));
-    if (failure == SCRIPT_FAILED_CONDITION && call->arguments) {
-        follow_condition(slice, *call->arguments, call->guard, source);
-    } else if (failure == SCRIPT_FAILED_ERROR && !is_raised) {
-        for (const struct script_expression *value = call->arguments; value; value = value->next) {
-            (void)follow_expression(slice, value, whole, period);
-        }
-    } else if (failure != SCRIPT_FAILED_WAIT || !follow_poll(slice, call)) {
-        visit_call(slice, call, period, false);
-    }
-
-    if (is_raised || failure == SCRIPT_FAILED_HANG) {
-        follow_variable(slice, call->guard, whole, period);
-    }
-}
-
-void script_slice(const struct script_execution *execution, lua_State *lua, enum script_failure failure,
-                  script_slice_visitor visit, void *context)
-{
-    struct script_frame frame;
-    if (!lua_checkstack(lua, LUA_MINSTACK) || !script_frame_find(lua, 0, &frame)) {
-        return;
-    }
-
-    struct slice slice = {
-        .execution = execution, .lua = lua, .visit = visit, .context = context, .task = frame.at.task};
-    base_arena_init(&slice.arena, &script_memory);
-    base_map_init(&slice.followed, &script_memory);
-
-    const struct script_term *call = call_of(&slice, &frame);
-    if (frame.level == 0) {
-        follow_line(&slice, frame.at);
-    } else if (call) {
-        follow_failed_call(&slice, call, failure, frame.at.source);
-    }
-
-    base_map_release(&slice.followed);
-    base_arena_release(&slice.arena);
 }

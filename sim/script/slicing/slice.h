@@ -8,9 +8,9 @@
 /* What has happened at the top of the stack. */
 enum script_failure {
     SCRIPT_FAILED_CONDITION, /* The first argument of the call is false. */
-    SCRIPT_FAILED_WAIT,  /* The call has timed out. If its first argument is a function, it polled that. */
-    SCRIPT_FAILED_HANG,  /* The call still waits at the end of the run. */
-    SCRIPT_FAILED_ERROR, /* A Lua error. */
+    SCRIPT_FAILED_WAIT,      /* The call has timed out. */
+    SCRIPT_FAILED_HANG,      /* The call still waits at the end of the run. */
+    SCRIPT_FAILED_ERROR,     /* A Lua error, whose text is the run's `failure`. */
 };
 
 /* It may be called several times with the same inputs. */
