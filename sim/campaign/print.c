@@ -241,7 +241,9 @@ static void print_worst(FILE *out, const struct campaign_plan_options *plan, con
         if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
             fprintf(out, "              replay the worst run with\n  ");
             campaign_print_replay(out, plan, tally->scenario, worst->seed);
-            fputc('\n', out);
+            /* Only a strict replay holds a single run to an estimate. */
+            bool is_strict = campaign_has_strict_bounds(tally) || (plan->target && plan->target->is_strict);
+            fputs(script_bound_binds(tally->scenario, row, is_strict) ? "\n" : " --strict\n", out);
             return;
         }
     }

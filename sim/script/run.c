@@ -757,7 +757,7 @@ static void check_bounds(const struct script_run *run)
         }
 
         double value = is_endless ? (double)INFINITY : script_bound_value(row, run->metrics, run->metric_count);
-        if (!script_bound_binds(scenario, row, !sim_intent_is_inferred(run->world)) ||
+        if (!script_bound_binds(scenario, row, script_is_strict(run->state)) ||
             !script_bound_is_broken(row, value) ||
             !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
             continue;

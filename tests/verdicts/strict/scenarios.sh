@@ -74,6 +74,7 @@ sed 's/max = 3/near = 3/' gate.lua >estimate.lua
 ends_saying 0 'not judged: ' run estimate.lua --seeds 1
 ends 1 run estimate.lua --seeds 1 --strict
 ends 1 run estimate.lua --seeds 10
+eval "ends_saying 1 'expected median of write_gap' $(sed -n 's/.* \(replay estimate.lua\)/\1/p' said)"
 
 test_case "the runs decide whether a metric is recorded"
 ends_saying 2 'did you mean "write_gap"' run gate.lua --seeds 1 --param of=write_gap_s -q
