@@ -405,11 +405,13 @@ static struct script_expression *read_expression(struct parser *parser)
 
 /* --- statements --- */
 
-static bool reads(const struct script_expression *value, const struct script_variable *variable)
+static bool reads(const struct script_expression *value, const struct target *target)
 {
     for (const struct script_term *term = *value->terms; term && term->offset < value->end;
          term = term->next) {
-        if (term->variable == variable) {
+        bool is_other_field =
+            term->field.size > 0 && target->field.size > 0 && !base_bytes_equal(term->field, target->field);
+        if (term->variable == target->variable && !is_other_field) {
             return true;
         }
     }
@@ -434,7 +436,7 @@ static void read_assignment(struct parser *parser, uint32_t line)
         struct script_assignment *assignment = assign_to(parser, target, *value, line);
         assignment->result = value->next ? 0 : result++;
         assignment->replaces =
-            !target->is_part && line != parser->scope.condition_line && !reads(value, target->variable);
+            !target->is_part && line != parser->scope.condition_line && !reads(value, target);
         if (target->is_part) { /* seen[key] = true depends on the key. */
             (void)assign_to(parser, target, target->written, line);
         }

@@ -415,10 +415,21 @@ static bool has_run_since(const struct slice *slice, const struct script_variabl
     return guard == guard->function->entry;
 }
 
+/* A local variable has no value from an earlier call of its function. */
+static uint64_t entry_tick(const struct slice *slice, const struct query *query)
+{
+    const struct script_assignment entry = {.value.function = query->variable->function};
+    return query->variable->function ? tick_of(slice, &entry, query->period) : 0;
+}
+
 static void follow_assignments(struct slice *slice, const struct query *query)
 {
     uint64_t replaced_tick = 0;
     const struct script_assignment *replacement = last_replacement(slice, query, &replaced_tick);
+    if (!replacement) {
+        replaced_tick = entry_tick(slice, query);
+    }
+
     for (const struct script_assignment *each = query->variable->assignments; each; each = each->next) {
         struct slice_period period = period_of(query, each);
         if (!names_agree(each->field, query->field)) {
