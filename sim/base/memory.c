@@ -36,3 +36,14 @@ void *sim_grow(void *array, uint32_t *capacity, uint32_t count, size_t size)
     *capacity = more;
     return array;
 }
+
+void *sim_allocator_resize(void *context, void *block, size_t old_size, size_t size)
+{
+    (void)context;
+    (void)old_size;
+    if (size == 0) {
+        free(block);
+        return NULL;
+    }
+    return sim_resize(block, size);
+}

@@ -5,20 +5,7 @@
 
 #include "sim/base/memory.h"
 
-#include <stdlib.h>
-
-static void *resize(void *context, void *block, size_t old_size, size_t size)
-{
-    (void)context;
-    (void)old_size;
-    if (size == 0) {
-        free(block);
-        return NULL;
-    }
-    return sim_resize(block, size);
-}
-
-const struct base_allocator server_memory = {.resize = resize};
+const struct base_allocator server_memory = {.resize = sim_allocator_resize};
 
 /* ECMA-48: a control sequence ends with a byte from '@' to '~'; a command string ends with BEL or ESC '\'. */
 static size_t escape_size(const uint8_t *at, size_t left)
