@@ -218,6 +218,7 @@ static struct script_expression read_function(struct parser *parser, struct base
 {
     const struct scope outer = parser->scope;
     const struct script_expression whole = begin_expression(parser);
+    outer.function->has_closure_in_line |= outer.function->line == parser->token.line;
     begin_function(parser, parser->token.line);
     parser->scope.function->name = name;
 

@@ -30,6 +30,7 @@ struct script_variable {
 struct script_function {
     struct base_bytes name;        /* May be empty. */
     uint32_t line;                 /* The file's top level begins at 0. */
+    bool has_closure_in_line;      /* Another function begins inside it, in that line. */
     struct script_variable *entry; /* The guard of its being called. */
     struct script_variable *guard; /* Of its body, which `return` ends. */
     struct script_variable *result;

@@ -7,7 +7,7 @@
 #include "sim/script/diagnostics/operand.h"
 
 /* A slice ends at these limits, so a failure may be reported that a longer search would excuse. */
-enum { DEPTH_MAX = 500, STEPS_MAX = 50000 };
+enum { DEPTH_MAX = 500, STEPS_MAX = 1000000, STEPS_PER_DESCENT = 20 };
 
 /* It has no padding, as it is the key of a map. */
 struct query {
@@ -45,7 +45,7 @@ static bool descend(struct slice *slice)
 {
     bool may_descend = slice->depth < DEPTH_MAX && slice->steps < STEPS_MAX;
     slice->depth += may_descend;
-    slice->steps += may_descend;
+    slice->steps += may_descend ? STEPS_PER_DESCENT : 0;
     return may_descend;
 }
 
@@ -145,7 +145,7 @@ static const struct script_expression *value_at(const struct script_expression *
 static void follow_returns(struct slice *slice, const struct script_function *function,
                            const struct script_call_event *event, struct slice_part part)
 {
-    const struct slice_period period = slice_latest(event->returned_at, event->tick);
+    const struct slice_period period = slice_latest(event->returned_at, event->tick - 1);
     bool has_statement = false;
     for (const struct script_assignment *each = function->result->assignments; each; each = each->next) {
         if (each->line > event->returned_at.line || each->last_line < event->returned_at.line) {
@@ -314,10 +314,11 @@ void slice_follow_guard(struct slice *slice, const struct script_term *term, str
 static void follow_caller(struct slice *slice, const struct query *query,
                           const struct script_call_event *entry)
 {
-    const struct slice_period period = slice_latest(entry->caller.at, entry->tick);
+    const struct slice_period period = slice_latest(entry->caller.at, entry->tick - 1);
     const struct script_term *call = NULL;
     for (const struct script_term *term = slice_terms(slice, period.source); term; term = term->next) {
-        call = is_call_of(slice, term, &entry->caller) ? term : call;
+        bool is_better = !call || term->callee.size > 0 || entry->caller.callee.size == 0;
+        call = is_better && is_call_of(slice, term, &entry->caller) ? term : call;
     }
 
     if (call && query->variable->is_parameter) {
@@ -328,13 +329,26 @@ static void follow_caller(struct slice *slice, const struct query *query,
     }
 }
 
+/* Functions that begin in one line share their entries. Only the name tells them apart. */
+static const struct script_call_event *last_entry(const struct script_executed_line *line,
+                                                  const struct query *query)
+{
+    const struct script_function *function = query->variable->function;
+    const struct script_call_event *entry = last_event(line, query->period.until);
+    while (entry && function->has_closure_in_line && function->name.size > 0 &&
+           !base_bytes_equal(entry->caller.callee, function->name)) {
+        entry = entry->earlier;
+    }
+    return entry;
+}
+
 /* Returns false if the scenario has not called the function. */
 static bool follow_callers(struct slice *slice, const struct query *query)
 {
     bool has_caller = false;
     struct script_executions executions = executions_of(slice, query->variable->function, 0, query->period);
     for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
-        const struct script_call_event *last = last_event(line, query->period.until);
+        const struct script_call_event *last = last_entry(line, query);
         for (const struct script_call_event *entry = last;
              entry && (entry == last || entry->tick >= query->period.since); entry = entry->earlier) {
             follow_caller(slice, query, entry);
@@ -432,6 +446,9 @@ static void follow_assignments(struct slice *slice, const struct query *query)
 
     for (const struct script_assignment *each = query->variable->assignments; each; each = each->next) {
         struct slice_period period = period_of(query, each);
+        if (++slice->steps > STEPS_MAX) {
+            return;
+        }
         if (!names_agree(each->field, query->field)) {
             continue;
         }
