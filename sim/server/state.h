@@ -127,7 +127,6 @@ struct server_node {
     struct server_exit_evidence evidence;
     struct server_exit_history history;
     struct server_dirty_files *dirty; /* NULL until needed. */
-    uint64_t held_until_ns;           /* The end of the last hold of a goroutine. */
 
     struct server_processor processor;
     const struct symbols_lock_sites *lock_sites; /* Those that its kernel watches, or NULL. */

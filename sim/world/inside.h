@@ -228,6 +228,7 @@ struct sim_machine {
 
     /* The processor. */
     uint64_t busy_until_ns;
+    uint64_t held_until_ns;    /* The end of the last hold of a goroutine in this process. */
     uint64_t cpu_event_ns;     /* UINT64_MAX: none under way. */
     uint32_t slow_thousandths; /* SIM_USUAL_PACE unless slowed. */
     struct sim_work *work;

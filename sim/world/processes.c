@@ -97,12 +97,21 @@ const char *sim_lock_site_hold(struct sim_world *world, sim_machine_number membe
     return host_of(world)->hold_lock_site(machine, name, hold_ns, times);
 }
 
+void sim_note_held_goroutine(struct sim_machine *machine, uint64_t hold_ns)
+{
+    uint64_t until_ns = machine->world->now_ns + hold_ns;
+    if (until_ns > machine->held_until_ns) {
+        machine->held_until_ns = until_ns;
+    }
+}
+
 void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const char *text)
 {
     struct sim_world *world = machine->world;
     sim_fault_begin_for(machine, SIM_KIND_LOCK_HOLD, hold_ns);
     sim_count_fault(world, sim_fault_kind_name(SIM_KIND_LOCK_HOLD));
     sim_disturb(machine, world->now_ns + hold_ns);
+    sim_note_held_goroutine(machine, hold_ns);
 
     world->recorder.span_ns = (int64_t)hold_ns;
     sim_emit_text(world, SIM_EVENT_FAULT, machine->number, NULL, base_bytes_of(text));

@@ -67,6 +67,8 @@ const char *sim_lock_site_hold(struct sim_world *world, sim_machine_number membe
                                uint64_t hold_ns, uint32_t times);
 /* The target reports that such a hold begins. */
 void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const char *text);
+/* The checkers must also know of a hold at a failpoint, which does not count as a fault. */
+void sim_note_held_goroutine(struct sim_machine *machine, uint64_t hold_ns);
 
 /* --- applications on a member's machine, which end and start with that member --- */
 

@@ -128,6 +128,7 @@ static void begin_incarnation(struct sim_machine *machine)
     machine->life++;
     sim_disturb(machine, world->now_ns);
     machine->is_alive = true;
+    machine->held_until_ns = 0;
     machine->is_paused = false;
     machine->is_powered = true;
     machine->is_stopping = false;

@@ -89,7 +89,7 @@ static void see_heartbeat(const struct server_node *node, const struct raft_mess
     if (timers.heartbeat_ns == 0 || timers.election_ns == 0) {
         check_limit(node->world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(ELECTION),
                     "a leader's timeouts were unknown, so it did not have to step down");
-    } else if (node->world->now_ns <= node->held_until_ns) {
+    } else if (node->world->now_ns <= node->machine->held_until_ns) {
         /* The held goroutine may be about to hand Raft a response that arrived long ago. */
         check_rules_timer_restarted(etcd_rules(node), node->machine->number);
     } else {

@@ -5,6 +5,7 @@
 #include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
 #include "sim/server/state.h"
+#include "sim/world/processes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -134,9 +135,7 @@ static bool entered(void *context, const char *name, uint64_t *hold_ns)
         char text[SERVER_LINE_MAX];
         (void)snprintf(text, sizeof text, "a goroutine is held for %.10g ms before %s",
                        (double)*hold_ns / 1e6, name);
-        if (node->world->now_ns + *hold_ns > node->held_until_ns) {
-            node->held_until_ns = node->world->now_ns + *hold_ns;
-        }
+        sim_note_held_goroutine(node->machine, *hold_ns);
         node->world->recorder.span_ns = (int64_t)*hold_ns;
         sim_emit_text(node->world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(text));
         node->world->recorder.span_ns = 0;

@@ -63,9 +63,6 @@ static bool will_hold(void *context, uint32_t slot, uint64_t hold_ns)
     (void)snprintf(text, sizeof text, "a goroutine is held for %.4g ms at %s", (double)hold_ns / 1e6,
                    node->lock_sites->items[slot].name);
     sim_lock_hold_begin(node->machine, hold_ns, text);
-    if (world->now_ns + hold_ns > node->held_until_ns) {
-        node->held_until_ns = world->now_ns + hold_ns;
-    }
     return true;
 }
 

@@ -180,7 +180,11 @@ static uint64_t members_with_slow_probes(const struct sim_world *world)
 /* A goroutine's hold cannot be ended. That of a leader hinders every member. */
 static uint64_t held_members(struct sim_world *world)
 {
-    uint64_t held = recovery_members_under(world, SIM_KIND_LOCK_HOLD);
+    uint64_t held = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        held |= world->machines[member]->held_until_ns > world->now_ns ? recovery_bit(member) : 0;
+    }
+
     uint32_t leader = sim_leader(world);
     return leader != 0 && (held & recovery_bit(leader)) ? UINT64_MAX : held;
 }

@@ -49,13 +49,15 @@ static void restore_disk(struct sim_world *world, uint32_t member)
 static void restore_clock(struct sim_world *world, uint32_t member)
 {
     struct sim_clock *clock = &world->machines[member]->clock;
-    sim_clock_set_drift(clock, world->now_ns,
-                        0); /* Keeps the reading, so that it does not jump as it thaws. */
+
+    /* This keeps the reading, so that the clock does not jump as it thaws. */
+    sim_clock_set_drift(clock, world->now_ns, 0);
     clock->frozen_until_ns = world->now_ns;
     (void)sim_machine_drift(world, member, 0);
 }
 
-uint64_t recovery_members_under(const struct sim_world *world, enum sim_fault_kind kind)
+/* The members that a fault of this kind still affects. */
+static uint64_t members_under(const struct sim_world *world, enum sim_fault_kind kind)
 {
     uint32_t count = 0;
     const struct sim_fault_span *spans = sim_fault_spans(world, &count);
@@ -72,12 +74,10 @@ uint64_t recovery_members_under(const struct sim_world *world, enum sim_fault_ki
 
 bool recovery_remove_hindrances(struct sim_world *world)
 {
-    uint64_t disks = recovery_members_under(world, SIM_KIND_DISK_SLOW);
-    uint64_t clocks =
-        recovery_members_under(world, SIM_KIND_DRIFT) | recovery_members_under(world, SIM_KIND_FREEZE);
-    uint64_t links = recovery_members_under(world, SIM_KIND_LATE) |
-                     recovery_members_under(world, SIM_KIND_STORM) |
-                     recovery_members_under(world, SIM_KIND_BAD_LINK);
+    uint64_t disks = members_under(world, SIM_KIND_DISK_SLOW);
+    uint64_t clocks = members_under(world, SIM_KIND_DRIFT) | members_under(world, SIM_KIND_FREEZE);
+    uint64_t links = members_under(world, SIM_KIND_LATE) | members_under(world, SIM_KIND_STORM) |
+                     members_under(world, SIM_KIND_BAD_LINK);
 
     for (uint32_t member = 1; member <= world->member_count; member++) {
         if (disks & recovery_bit(member)) {

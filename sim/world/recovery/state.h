@@ -4,7 +4,6 @@
 #define SIM_WORLD_RECOVERY_STATE_H
 
 #include "sim/world/evidence/state.h"
-#include "sim/world/fault_table.h"
 #include "sim/world/recovery/recovery.h"
 
 enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1, RECOVERY_PATIENCE_ELECTIONS = 30 };
@@ -64,8 +63,6 @@ uint64_t recovery_slow_before(const struct sim_world *world, enum sim_access acc
 
 /* --- hindrances.c --- */
 
-/* The members that a fault of this kind still affects. */
-uint64_t recovery_members_under(const struct sim_world *world, enum sim_fault_kind kind);
 /* Ends the slow disks, slow links and wrong clock rates that outlast healing. Returns false if there were none. */
 bool recovery_remove_hindrances(struct sim_world *world);
 

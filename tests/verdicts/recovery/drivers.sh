@@ -59,6 +59,11 @@ test_case "a slow disk excuses a member only if it recovers without that disk"
 relay 1 "$unrecovered: m3 .* writes" silent-writes slow-disk-stays.lua
 relay 0 'served steadily only after the removal of a slow disk' sound slow-primary.lua
 
+test_case "a frozen clock excuses a member only if it recovers once the clock runs"
+sed 's/^end }/c:await_healthy() c[3]:clock { freeze = 3600*s } &/' restart-follower.lua >frozen.lua
+relay 0 'served steadily only after the removal' distant frozen.lua
+relay 1 "$unrecovered: m3 .* writes" silent-writes frozen.lua
+
 test_case "a member that no client had tried is listed"
 sed 's/ { endpoints = c.3. }/ { endpoints = c[1] }/' restart-follower.lua >untried.lua
 relay 0 'a member refused writes at the end' no-writes untried.lua
@@ -69,6 +74,8 @@ relay 0 '1 held' sound earlier-faults.lua
 
 test_case "a member that was always slow may stay so"
 relay 0 '1 held' distant restart-follower.lua
+relay 0 'only the end of the run was checked' delayed hindered.lua --param hindrance=none
+relay 1 "$unrecovered: m3" delayed-after-restart hindered.lua --param hindrance=none
 
 test_case "a server that was reliable must be so again"
 relay 1 "$unrecovered" mostly-dead restart-alone.lua

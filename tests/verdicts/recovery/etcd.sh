@@ -23,6 +23,11 @@ on_etcd 1 '^progress: a member did not return to service: .* writes' run full.lu
 sed -i 's/bytes=10/bytes=1000/' full.lua
 on_etcd 0 'the store was out of space' run full.lua --seeds 1
 
+test_case "a held goroutine excuses a timeout, but not a refusal"
+on_etcd 3 'still holding a goroutine' run "$here/held-goroutine.lua" --seeds 1
+on_etcd 1 '^progress: a member did not return to service: .* writes' run "$here/held-goroutine.lua" --seeds 1 \
+    --param 'func=(*EtcdServer).Range' --param max_request=10
+
 test_case "a backlog leaves at the restored bandwidth"
 gives 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 5
 on_etcd 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 1

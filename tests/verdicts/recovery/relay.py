@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -IS
 """relay.py NAME [DEFECT]: m1 stores the keys, and the others forward to it."""
-import itertools, os, socket, sys, time
+import itertools, os, socket, sys, threading, time
 
 name, defect = sys.argv[1], (sys.argv + [""])[2]
 restarted, began = os.path.exists("/tmp/started"), time.monotonic()
@@ -63,7 +63,10 @@ while True:
         try:
             client.settimeout(0.2)
             line = client.makefile("rb").readline()
-            if line.endswith(b"\n"):
+            is_delayed = name == "m3" and (defect == "delayed" or (restarted and defect == "delayed-after-restart"))
+            if is_delayed and line.startswith(b"PUT") and line.endswith(b"\n"):
+                threading.Timer(3.5 if restarted else 1.3, client.dup().sendall, [answer(line)]).start()
+            elif line.endswith(b"\n"):
                 client.sendall(answer(line))
         except OSError:
             pass
