@@ -85,10 +85,12 @@ faultline_sources(sim
         search.c
         shared_boot.c
         state.c
-        slicing/dependencies.c
+        slicing/activations.c
+    slicing/dependencies.c
         slicing/execution.c
         slicing/failure.c
-        slicing/slice.c
+        slicing/periods.c
+    slicing/slice.c
         strict/calls.c
         strict/conditions.c
         strict/discarded.c

@@ -71,6 +71,9 @@ static void *lua_memory(void *context, void *block, size_t size_old, size_t size
         charge(state, size_new > size_before ? size_new - size_before : 0);
         state->memory_bytes = state->memory_bytes - size_before + size_new;
     }
+    if (state->tracer && moved && !block && size_old == LUA_TFUNCTION) { /* A new block comes with its type. */
+        state->tracer->on_closure(state, moved);
+    }
     return moved;
 }
 
@@ -164,12 +167,12 @@ static void on_count(lua_State *lua, lua_Debug *record)
 
 static void on_any_event(lua_State *lua, lua_Debug *record)
 {
-    (record->event == LUA_HOOKCOUNT ? on_count : script_state_of(lua)->trace)(lua, record);
+    (record->event == LUA_HOOKCOUNT ? on_count : script_state_of(lua)->tracer->on_event)(lua, record);
 }
 
-void script_state_trace(struct script_state *state, lua_Hook trace)
+void script_state_trace(struct script_state *state, const struct script_tracer *tracer)
 {
-    state->trace = trace;
+    state->tracer = tracer;
     lua_sethook(state->lua, on_any_event, LUA_MASKCOUNT | LUA_MASKLINE | LUA_MASKCALL | LUA_MASKRET, SCRIPT_HOOK_INSTRUCTIONS);
 }
 

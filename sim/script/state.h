@@ -70,7 +70,7 @@ struct script_state {
     enum script_verdict doom;
     char doom_text[SCRIPT_TEXT_MAX];
     size_t doom_place_size; /* Of the file and line with which doom_text begins. */
-    lua_Hook trace;         /* See script_state_trace. */
+    const struct script_tracer *tracer;
     bool has_firm_expectations; /* checks = { expect = true }: they count after the fault of a trial too. */
 };
 
@@ -79,8 +79,13 @@ struct script_state *script_state_new(struct script_sources *sources, const stru
                                       uint32_t param_count, uint64_t seed);
 void script_state_free(struct script_state *state);
 struct script_state *script_state_of(lua_State *lua);
-/* Coroutines that are created from now on report their lines, calls and returns to `trace`. */
-void script_state_trace(struct script_state *state, lua_Hook trace);
+struct script_tracer {
+    lua_Hook on_event; /* For lines, calls and returns. */
+    /* `closure` is the address that lua_topointer will give. This must not call Lua. */
+    void (*on_closure)(const struct script_state *state, const void *closure);
+};
+/* Applies to the coroutines that are created from now on. */
+void script_state_trace(struct script_state *state, const struct script_tracer *tracer);
 /* A step begins: it has its whole budget. */
 void script_state_begin_step(struct script_state *state);
 /* Collects garbage if enough has accumulated. Call it between steps. */

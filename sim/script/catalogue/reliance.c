@@ -56,14 +56,22 @@ static void trace(lua_State *lua, lua_Debug *record)
     }
 }
 
+static void trace_closure(const struct script_state *state, const void *closure)
+{
+    if (state->run && state->run->reliance) {
+        script_execution_note_closure(&state->run->reliance->execution, closure);
+    }
+}
+
 struct script_reliance *script_reliance_new(const struct script_run *run)
 {
+    static const struct script_tracer tracer = {trace, trace_closure};
     struct script_reliance *reliance = sim_allocate(sizeof *reliance);
     reliance->world = run->world;
     reliance->script.arena = run->arena;
     reliance->programs.arena = run->arena;
     script_execution_init(&reliance->execution, run->arena);
-    script_state_trace(run->state, trace);
+    script_state_trace(run->state, &tracer);
     return reliance;
 }
 

@@ -82,7 +82,6 @@ static struct script_variable *new_variable(const struct parser *parser, struct 
 {
     struct script_variable *variable = allocate(parser, sizeof *variable);
     *variable = (struct script_variable){.name = name,
-
                                          .function = parser->scope.function,
                                          .guard = parser->scope.guard};
     return variable;
@@ -195,7 +194,9 @@ static struct script_expression *read_list(struct parser *parser)
 static void begin_function(struct parser *parser, uint32_t line)
 {
     struct script_function *function = allocate(parser, sizeof *function);
-    *function = (struct script_function){.line = line, .receiver = parser->scope.call};
+    *function = (struct script_function){.line = line,
+                                         .outer = parser->scope.function,
+                                         .receiver = parser->scope.call};
 
     parser->scope = (struct scope){.variables = parser->scope.variables, .function = function};
     begin_guard(parser);
@@ -218,7 +219,6 @@ static struct script_expression read_function(struct parser *parser, struct base
 {
     const struct scope outer = parser->scope;
     const struct script_expression whole = begin_expression(parser);
-    outer.function->has_closure_in_line |= outer.function->line == parser->token.line;
     begin_function(parser, parser->token.line);
     parser->scope.function->name = name;
 
@@ -448,11 +448,14 @@ static void read_assignment(struct parser *parser, uint32_t line)
 /* After `local` or `for`. Returns the values. */
 static struct script_expression read_declarations(struct parser *parser, uint32_t line)
 {
+    bool is_repeated =
+        script_token_is(&parser->previous, "for") || parser->scope.loop != parser->scope.function->guard;
     struct target *first = NULL;
     struct target **end = &first;
     do {
         *end = allocate(parser, sizeof **end);
         (*end)->variable = new_variable(parser, read_name(parser));
+        (*end)->variable->line_in_loop = is_repeated ? line : 0;
         end = &(*end)->next;
         if (accept(parser, "<")) {
             advance(parser);

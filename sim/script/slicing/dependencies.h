@@ -21,6 +21,7 @@ struct script_variable {
     struct base_bytes name;                 /* Empty for a guard or a result. */
     const struct script_function *function; /* NULL for a global. */
     struct script_variable *guard;          /* Of the block that declares it. */
+    uint32_t line_in_loop;                  /* Of its declaration, if a loop repeats that; else 0. */
     bool is_parameter;
     uint32_t position;                     /* Among the parameters, from 0. */
     struct script_assignment *assignments; /* The last in the text comes first. */
@@ -28,9 +29,9 @@ struct script_variable {
 };
 
 struct script_function {
-    struct base_bytes name;        /* May be empty. */
-    uint32_t line;                 /* The file's top level begins at 0. */
-    bool has_closure_in_line;      /* Another function begins inside it, in that line. */
+    struct base_bytes name; /* May be empty. */
+    uint32_t line;          /* The file's top level begins at 0. */
+    const struct script_function *outer;
     struct script_variable *entry; /* The guard of its being called. */
     struct script_variable *guard; /* Of its body, which `return` ends. */
     struct script_variable *result;

@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/slicing/execution.h"
 
-/* Bounds the memory for long computations. From here on, a line keeps only its inputs and its latest other events. */
+/* Bounds the memory for long computations. From here on, a line keeps only its inputs and its latest other events,
+ * and new activations are not told apart. */
 enum { TICKS_KEPT = 1000000 };
 
 void script_execution_init(struct script_execution *execution, struct base_arena *arena)
 {
-    *execution = (struct script_execution){.arena = arena, .tick = 1};
+    *execution = (struct script_execution){.arena = arena, .tick = 1, .activations.arena = arena};
+    base_map_init(&execution->activations.moments, &script_memory);
     base_map_init(&execution->lines, &script_memory);
 }
 
 void script_execution_release(struct script_execution *execution)
 {
+    base_map_release(&execution->activations.moments);
     base_map_release(&execution->lines);
 }
 
@@ -37,7 +40,8 @@ static bool locate(lua_State *lua, lua_Debug *record, struct script_line *out)
     return true;
 }
 
-bool script_frame_find(lua_State *lua, int level, struct script_frame *out)
+bool script_frame_find(const struct script_execution *execution, lua_State *lua, int level,
+                       struct script_frame *out)
 {
     lua_Debug record;
     for (; lua_getstack(lua, level, &record) == 1; level++) {
@@ -46,6 +50,8 @@ bool script_frame_find(lua_State *lua, int level, struct script_frame *out)
             continue;
         }
 
+        bool is_traced = (lua_gethookmask(lua) & LUA_MASKCALL) != 0; /* A coroutine can precede the run. */
+        out->activation = is_traced ? script_activation_of(&execution->activations, &record) : NULL;
         if (lua_getstack(lua, level - 1, &record) == 1 && lua_getinfo(lua, "n", &record) && record.name) {
             out->callee = base_bytes_of(record.name);
             out->is_index = strcmp(record.namewhat, "metamethod") == 0;
@@ -68,8 +74,8 @@ static struct script_executed_line *line_at(struct script_execution *execution, 
 
 static uint32_t next_ordinal(const struct script_executed_line *line, struct base_bytes callee)
 {
-    for (const struct script_call_event *event = line->events; event && event->tick > line->entered.tick;
-         event = event->earlier) {
+    for (const struct script_call_event *event = line->events;
+         event && event->moment.tick > line->entered.moment.tick; event = event->earlier) {
         if (base_bytes_equal(event->caller.callee, callee)) {
             return event->caller.ordinal + (event->call_tick != line->call_tick);
         }
@@ -105,47 +111,110 @@ static struct script_call_event *add_event(struct script_execution *execution, s
     caller.callee = event ? event->caller.callee : base_arena_copy(execution->arena, caller.callee);
     event = event ? event : base_arena_alloc(execution->arena, sizeof *event);
     *event = (struct script_call_event){.caller = caller,
-                                        .tick = ++execution->tick,
+                                        .moment = {caller.activation, ++execution->tick},
                                         .call_tick = calling->call_tick,
                                         .earlier = line->events};
     line->events = event;
     return event;
 }
 
-static void enter_line(struct script_execution *execution, struct script_line at)
+static void set_current(struct script_execution *execution, const lua_Debug *record, struct script_line at)
 {
-    struct script_tick *entered = &line_at(execution, at)->entered;
-    if (entered->tick > 0 && entered->tick <= TICKS_KEPT) {
-        struct script_tick *earlier = base_arena_alloc(execution->arena, sizeof *earlier);
+    const struct script_activation *activation = script_activation_of(&execution->activations, record);
+    execution->current = (struct script_frame){.at = at, .activation = activation, .level = 1};
+}
+
+static void enter_line(struct script_execution *execution, const lua_Debug *record, struct script_line at)
+{
+    struct script_entry *entered = &line_at(execution, at)->entered;
+    if (entered->moment.tick > 0 && entered->moment.tick <= TICKS_KEPT) {
+        struct script_entry *earlier = base_arena_alloc(execution->arena, sizeof *earlier);
         *earlier = *entered;
         entered->earlier = earlier;
     }
-    entered->tick = ++execution->tick;
-    execution->current = at;
+
+    set_current(execution, record, at);
+    entered->moment = (struct script_moment){execution->current.activation, ++execution->tick};
+}
+
+static void enter_function(struct script_execution *execution, lua_State *lua, lua_Debug *record,
+                           struct script_line at)
+{
+    struct script_activation *activation = NULL;
+    if (execution->tick > TICKS_KEPT) {
+        script_activation_skip(&execution->activations, record);
+    } else {
+        activation = script_activation_begin(&execution->activations, lua, record);
+        activation->function_line = at.function_line;
+        activation->task = at.task;
+        if (at.function_line == 0) { /* A module has nothing in scope from the function that requires it. */
+            activation->creation = (struct script_moment){0};
+        }
+    }
+
+    bool is_tail_call = record->event == LUA_HOOKTAILCALL;
+    struct script_frame caller = execution->current;
+    if (!is_tail_call && !script_frame_find(execution, lua, 1, &caller)) {
+        return; /* The function of a task or a callback. */
+    }
+
+    at.line = 0;
+    struct script_call_event *entry = add_event(execution, at, caller);
+    entry->moment.activation = activation;
+    if (activation) {
+        activation->callee =
+            is_tail_call && caller.activation ? caller.activation->callee : entry->caller.callee;
+    }
+}
+
+static void leave_function(struct script_execution *execution, lua_State *lua, const lua_Debug *record,
+                           struct script_line at)
+{
+    const struct script_activation *activation = script_activation_of(&execution->activations, record);
+    struct script_frame caller;
+    if (!script_frame_find(execution, lua, 1, &caller)) {
+        return;
+    }
+    if (caller.callee.size == 0 && activation) { /* Lua forgets the name in a tail call. */
+        caller.callee = activation->callee;
+    }
+
+    struct script_call_event *result = add_event(execution, caller.at, caller);
+    result->returned_at = at;
+    result->returned_from = activation;
 }
 
 void script_execution_trace(struct script_execution *execution, lua_State *lua, lua_Debug *record)
 {
     struct script_line at;
     lua_Debug outer;
-    if (record->event == LUA_HOOKCALL && lua_getstack(lua, 1, &outer) == 1 && locate(lua, &outer, &at)) {
-        line_at(execution, at)->call_tick = ++execution->tick;
+    bool concerns_caller = record->event == LUA_HOOKCALL || record->event == LUA_HOOKRET;
+    if (concerns_caller && lua_getstack(lua, 1, &outer) == 1 && locate(lua, &outer, &at)) {
+        if (record->event == LUA_HOOKCALL) {
+            line_at(execution, at)->call_tick = ++execution->tick;
+        } else {
+            set_current(execution, &outer, at);
+        }
     }
     if (!locate(lua, record, &at)) {
         return;
     }
 
-    struct script_frame caller = {.at = execution->current, .level = 1};
     if (record->event == LUA_HOOKLINE) {
-        enter_line(execution, at);
-    } else if (record->event != LUA_HOOKTAILCALL && !script_frame_find(lua, 1, &caller)) {
-        return; /* The function of a task or a callback. */
+        enter_line(execution, record, at);
     } else if (record->event == LUA_HOOKRET) {
-        add_event(execution, caller.at, caller)->returned_at = at;
-        execution->current = caller.at;
+        leave_function(execution, lua, record, at);
     } else {
-        at.line = 0;
-        (void)add_event(execution, at, caller);
+        enter_function(execution, lua, record, at);
+    }
+}
+
+void script_execution_note_closure(struct script_execution *execution, const void *closure)
+{
+    if (execution->tick <= TICKS_KEPT) {
+        script_activations_note_closure(&execution->activations, closure,
+                                        (struct script_moment){execution->current.activation,
+                                                               execution->tick});
     }
 }
 
@@ -153,7 +222,7 @@ void script_execution_input(struct script_execution *execution, lua_State *lua,
                             struct script_inputs_range inputs)
 {
     struct script_frame caller;
-    if (script_frame_find(lua, 1, &caller)) {
+    if (script_frame_find(execution, lua, 1, &caller)) {
         add_event(execution, caller.at, caller)->inputs = inputs;
     }
 }

@@ -4,8 +4,7 @@
 #ifndef SIM_SCRIPT_SLICING_EXECUTION_H
 #define SIM_SCRIPT_SLICING_EXECUTION_H
 
-#include "core/base/map.h"
-#include "sim/script/run.h"
+#include "sim/script/slicing/activations.h"
 
 /* Inputs are what the scenario learns from the simulation, such as replies. The caller numbers them. */
 struct script_inputs_range {
@@ -23,33 +22,36 @@ struct script_line {
 /* A function of the scenario on a stack, and the call that it is making. */
 struct script_frame {
     struct script_line at;
+    const struct script_activation *activation;
     int level;
     struct base_bytes callee; /* Empty if Lua does not know it. */
     bool is_index;
-    uint32_t
-        ordinal; /* How many calls of that name have produced something earlier in this run of the line. */
+    /* How many calls of that name have produced something earlier in this run of the line. */
+    uint32_t ordinal;
 };
 
 /* What a call has produced: inputs, or the result of a function of the scenario. At a function's entry, only the
- * caller and the tick are set. */
+ * caller and the moment are set, which is in the new activation. */
 struct script_call_event {
     struct script_frame caller;
-    uint64_t tick;
+    struct script_moment moment;
     uint64_t call_tick; /* One call can produce several. */
     struct script_inputs_range inputs;
     struct script_line returned_at; /* Its line is 0 for inputs. */
+    const struct script_activation *returned_from;
     struct script_call_event *earlier;
 };
 
-struct script_tick {
-    uint64_t tick;
-    const struct script_tick *earlier;
+/* Into a line. */
+struct script_entry {
+    struct script_moment moment;
+    const struct script_entry *earlier;
 };
 
 /* The lists begin with the latest. */
 struct script_executed_line {
     struct script_line at;
-    struct script_tick entered;
+    struct script_entry entered;
     uint64_t call_tick;
     struct script_call_event *events;
 };
@@ -58,7 +60,8 @@ struct script_execution {
     struct base_arena *arena;
     struct base_map lines;
     uint64_t tick;
-    struct script_line current; /* A tail call leaves no frame for it. */
+    struct script_activations activations;
+    struct script_frame current; /* A tail call removes it from the stack. */
 };
 
 void script_execution_init(struct script_execution *execution, struct base_arena *arena);
@@ -66,6 +69,7 @@ void script_execution_release(struct script_execution *execution);
 
 /* For Lua's hooks for lines, calls and returns. */
 void script_execution_trace(struct script_execution *execution, lua_State *lua, lua_Debug *record);
+void script_execution_note_closure(struct script_execution *execution, const void *closure);
 /* The scenario's innermost call produces these. */
 void script_execution_input(struct script_execution *execution, lua_State *lua,
                             struct script_inputs_range inputs);
@@ -81,6 +85,7 @@ struct script_executions script_executions_of(const struct script_execution *exe
 const struct script_executed_line *script_executions_next(struct script_executions *executions);
 
 /* Finds the innermost frame from `level` on. */
-bool script_frame_find(lua_State *lua, int level, struct script_frame *out);
+bool script_frame_find(const struct script_execution *execution, lua_State *lua, int level,
+                       struct script_frame *out);
 
 #endif

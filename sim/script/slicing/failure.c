@@ -36,9 +36,9 @@ static struct base_bytes operand_named_by(const char *error)
 }
 
 /* A reply can be nil or false where the script needs a value, but it never makes a function go missing. */
-static void follow_operator_error(struct slice *slice, struct script_line at, const char *error)
+static void follow_operator_error(struct slice *slice, struct script_line at, const char *error,
+                                  struct slice_period period)
 {
-    const struct slice_period period = slice_latest(at, UINT64_MAX);
     const struct base_bytes name = operand_named_by(error);
     if (strstr(error, "attempt to call") || !(strstr(error, " nil") || strstr(error, " boolean"))) {
         return;
@@ -95,7 +95,7 @@ void script_slice(const struct script_execution *execution, lua_State *lua, enum
 {
     const struct script_state *state = script_state_of(lua);
     struct script_frame frame;
-    if (!lua_checkstack(lua, LUA_MINSTACK) || !script_frame_find(lua, 0, &frame)) {
+    if (!lua_checkstack(lua, LUA_MINSTACK) || !script_frame_find(execution, lua, 0, &frame)) {
         return;
     }
 
@@ -107,11 +107,12 @@ void script_slice(const struct script_execution *execution, lua_State *lua, enum
     base_arena_init(&slice.arena, &script_memory);
     base_map_init(&slice.followed, &script_memory);
 
+    const struct slice_period period = slice_latest(frame.at, frame.activation, UINT64_MAX);
     const struct script_term *call = call_of(&slice, &frame);
     if (frame.level == 0) {
-        follow_operator_error(&slice, frame.at, state->run->failure);
+        follow_operator_error(&slice, frame.at, state->run->failure, period);
     } else if (call) {
-        follow_failed_call(&slice, call, failure, state->run->failure, slice_latest(frame.at, UINT64_MAX));
+        follow_failed_call(&slice, call, failure, state->run->failure, period);
     }
 
     base_map_release(&slice.followed);

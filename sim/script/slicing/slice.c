@@ -7,7 +7,7 @@
 #include "sim/script/diagnostics/operand.h"
 
 /* A slice ends at these limits, so a failure may be reported that a longer search would excuse. */
-enum { DEPTH_MAX = 500, STEPS_MAX = 1000000, STEPS_PER_DESCENT = 20 };
+enum { DEPTH_MAX = 500, STEPS_MAX = 1000000, STEPS_PER_DESCENT = 20, COMPARISONS_MAX = 100000000 };
 
 /* It has no padding, as it is the key of a map. */
 struct query {
@@ -35,15 +35,15 @@ const struct script_term *slice_terms(struct slice *slice, uint32_t source)
     return slice->terms[source];
 }
 
-struct slice_period slice_latest(struct script_line at, uint64_t until)
+static bool is_exhausted(const struct slice *slice)
 {
-    return (struct slice_period){.since = UINT64_MAX, .until = until, .source = at.source, .task = at.task};
+    return slice->steps >= STEPS_MAX || slice->comparisons >= COMPARISONS_MAX;
 }
 
 /* If it returns true, the caller decrements the depth afterwards. */
 static bool descend(struct slice *slice)
 {
-    bool may_descend = slice->depth < DEPTH_MAX && slice->steps < STEPS_MAX;
+    bool may_descend = slice->depth < DEPTH_MAX && !is_exhausted(slice);
     slice->depth += may_descend;
     slice->steps += may_descend ? STEPS_PER_DESCENT : 0;
     return may_descend;
@@ -55,51 +55,12 @@ static bool names_agree(struct base_bytes a, struct base_bytes b)
     return a.size == 0 || b.size == 0 || base_bytes_equal(a, b);
 }
 
-/* --- executions --- */
-
-static struct script_executions executions_of(const struct slice *slice,
-                                              const struct script_function *function, uint32_t line,
-                                              struct slice_period period)
-{
-    return script_executions_of(slice->execution,
-                                (struct script_line){period.source, function->line, line, period.task});
-}
-
-static const struct script_call_event *last_event(const struct script_executed_line *line, uint64_t until)
-{
-    const struct script_call_event *event = line->events;
-    while (event && event->tick > until) {
-        event = event->earlier;
-    }
-    return event;
-}
-
-static uint64_t last_tick(const struct script_executed_line *line, uint64_t until)
-{
-    const struct script_call_event *event = last_event(line, until);
-    const struct script_tick *entered = &line->entered;
-    while (entered && entered->tick > until) {
-        entered = entered->earlier;
-    }
-
-    uint64_t tick = entered ? entered->tick : 0;
-    return event && event->tick > tick ? event->tick : tick;
-}
-
-/* Returns 0 if it has not run. A file's top level runs before the recording begins. */
-static uint64_t tick_of(const struct slice *slice, const struct script_assignment *assignment,
+/* Of its last execution; 0 if it has not run. */
+static uint64_t tick_of(struct slice *slice, const struct script_assignment *assignment,
                         struct slice_period period)
 {
-    const struct script_function *function = assignment->value.function;
-    uint64_t tick = function->line == 0 ? 1 : 0;
-    for (uint32_t number = assignment->line; number <= assignment->last_line; number++) {
-        struct script_executions executions = executions_of(slice, function, number, period);
-        for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
-            uint64_t own_tick = last_tick(line, period.until);
-            tick = own_tick > tick ? own_tick : tick;
-        }
-    }
-    return tick;
+    period.since = UINT64_MAX;
+    return slice_period_of_assignment(slice, assignment, period).until;
 }
 
 /* --- calls --- */
@@ -112,7 +73,8 @@ bool slice_is_at(const struct script_term *term, struct script_line at)
 bool slice_can_be(const struct script_term *term, const struct script_frame *frame)
 {
     return term->kind == (frame->is_index ? SCRIPT_TERM_INDEX : SCRIPT_TERM_CALL) &&
-           slice_is_at(term, frame->at) && names_agree(term->callee, frame->callee);
+           slice_is_at(term, frame->at) && names_agree(term->callee, frame->callee) &&
+           slice_runs(frame->activation, term->function);
 }
 
 /* Calls of one name in one line differ in their order. Lua forgets the name in a tail call. */
@@ -126,6 +88,7 @@ static bool is_call_of(struct slice *slice, const struct script_term *term, cons
     uint32_t ordinal = 0;
     for (const struct script_term *other = slice_terms(slice, caller->at.source); other;
          other = other->next) {
+        slice->comparisons++;
         ordinal = other == term ? count : ordinal;
         count += slice_can_be(other, caller) && other->callee.size > 0;
     }
@@ -145,7 +108,8 @@ static const struct script_expression *value_at(const struct script_expression *
 static void follow_returns(struct slice *slice, const struct script_function *function,
                            const struct script_call_event *event, struct slice_part part)
 {
-    const struct slice_period period = slice_latest(event->returned_at, event->tick - 1);
+    const struct slice_period period =
+        slice_latest(event->returned_at, event->returned_from, event->moment.tick - 1);
     bool has_statement = false;
     for (const struct script_assignment *each = function->result->assignments; each; each = each->next) {
         if (each->line > event->returned_at.line || each->last_line < event->returned_at.line) {
@@ -173,7 +137,8 @@ static void follow_result(struct slice *slice, const struct script_call_event *e
 
     for (const struct script_term *term = slice_terms(slice, event->returned_at.source); term;
          term = term->next) {
-        if (term->function->line == event->returned_at.function_line && term->function != followed) {
+        if (term->function->line == event->returned_at.function_line && term->function != followed &&
+            slice_runs(event->returned_from, term->function)) {
             followed = term->function;
             follow_returns(slice, followed, event, part);
         }
@@ -188,9 +153,9 @@ static void follow_events(struct slice *slice, const struct script_term *term,
 {
     uint64_t call_tick = UINT64_MAX;
     uint64_t returned_call_tick = UINT64_MAX;
-    for (const struct script_call_event *event = last_event(line, period.until); event;
-         event = event->earlier) {
-        if (call_tick != UINT64_MAX && event->call_tick != call_tick && event->tick < period.since) {
+    for (const struct script_call_event *event = slice_next_event(slice, line->events, period);
+         event && !is_exhausted(slice); event = slice_next_event(slice, event->earlier, period)) {
+        if (call_tick != UINT64_MAX && event->call_tick != call_tick && event->moment.tick < period.since) {
             return;
         }
         if (!is_call_of(slice, term, &event->caller)) {
@@ -216,7 +181,7 @@ void slice_follow_term(struct slice *slice, const struct script_term *term, stru
     }
 
     for (uint32_t number = term->line; number <= term->last_line; number++) {
-        struct script_executions executions = executions_of(slice, term->function, number, period);
+        struct script_executions executions = slice_executions(slice, term->function, number, period);
         for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
             follow_events(slice, term, line, part, period);
         }
@@ -228,7 +193,7 @@ void slice_follow_term(struct slice *slice, const struct script_term *term, stru
 static bool calls_own_function(const struct slice *slice, const struct script_term *call,
                                struct slice_period period)
 {
-    struct script_executions executions = executions_of(slice, call->function, call->line, period);
+    struct script_executions executions = slice_executions(slice, call->function, call->line, period);
     const struct script_executed_line *line = script_executions_next(&executions);
     for (const struct script_call_event *event = line ? line->events : NULL; event; event = event->earlier) {
         if (call->callee.size > 0 && base_bytes_equal(call->callee, event->caller.callee)) {
@@ -261,7 +226,8 @@ static struct slice_part part_of(const struct script_term *term, const struct sc
         return (struct slice_part){.field = is_indexed ? next->field : whole};
     }
     size_t start = term->kind == SCRIPT_TERM_READ ? term->offset : term->object.start;
-    return start == expression->start ? part : (struct slice_part){0};
+    bool is_iterator = term->kind == SCRIPT_TERM_CALL && term->object.start == term->object.end;
+    return is_iterator || start == expression->start ? part : (struct slice_part){0};
 }
 
 bool slice_follow_expression(struct slice *slice, const struct script_expression *expression,
@@ -314,7 +280,8 @@ void slice_follow_guard(struct slice *slice, const struct script_term *term, str
 static void follow_caller(struct slice *slice, const struct query *query,
                           const struct script_call_event *entry)
 {
-    const struct slice_period period = slice_latest(entry->caller.at, entry->tick - 1);
+    const struct slice_period period =
+        slice_latest(entry->caller.at, entry->caller.activation, entry->moment.tick - 1);
     const struct script_term *call = NULL;
     for (const struct script_term *term = slice_terms(slice, period.source); term; term = term->next) {
         bool is_better = !call || term->callee.size > 0 || entry->caller.callee.size == 0;
@@ -329,15 +296,13 @@ static void follow_caller(struct slice *slice, const struct query *query,
     }
 }
 
-/* Functions that begin in one line share their entries. Only the name tells them apart. */
-static const struct script_call_event *last_entry(const struct script_executed_line *line,
+/* Functions that begin in one line share their list of entries. */
+static const struct script_call_event *next_entry(struct slice *slice, const struct script_call_event *entry,
                                                   const struct query *query)
 {
-    const struct script_function *function = query->variable->function;
-    const struct script_call_event *entry = last_event(line, query->period.until);
-    while (entry && function->has_closure_in_line && function->name.size > 0 &&
-           !base_bytes_equal(entry->caller.callee, function->name)) {
-        entry = entry->earlier;
+    entry = slice_next_event(slice, entry, query->period);
+    while (entry && !slice_runs(entry->moment.activation, query->variable->function)) {
+        entry = slice_next_event(slice, entry->earlier, query->period);
     }
     return entry;
 }
@@ -346,11 +311,13 @@ static const struct script_call_event *last_entry(const struct script_executed_l
 static bool follow_callers(struct slice *slice, const struct query *query)
 {
     bool has_caller = false;
-    struct script_executions executions = executions_of(slice, query->variable->function, 0, query->period);
+    struct script_executions executions =
+        slice_executions(slice, query->variable->function, 0, query->period);
     for (const struct script_executed_line *line; (line = script_executions_next(&executions)) != NULL;) {
-        const struct script_call_event *last = last_entry(line, query);
+        const struct script_call_event *last = next_entry(slice, line->events, query);
         for (const struct script_call_event *entry = last;
-             entry && (entry == last || entry->tick >= query->period.since); entry = entry->earlier) {
+             entry && (entry == last || entry->moment.tick >= query->period.since) && !is_exhausted(slice);
+             entry = next_entry(slice, entry->earlier, query)) {
             follow_caller(slice, query, entry);
             has_caller = true;
         }
@@ -375,7 +342,7 @@ static bool passes(struct base_bytes text, const struct script_term *call,
 static void follow_entry(struct slice *slice, const struct query *query)
 {
     const struct script_function *function = query->variable->function;
-    const struct slice_period ever = {0, UINT64_MAX, query->period.source, all_tasks};
+    const struct slice_period ever = {.until = UINT64_MAX, .source = query->period.source, .task = all_tasks};
     if (follow_callers(slice, query)) {
         return;
     }
@@ -404,7 +371,7 @@ static struct slice_period period_of(const struct query *query, const struct scr
     return period;
 }
 
-static const struct script_assignment *last_replacement(const struct slice *slice, const struct query *query,
+static const struct script_assignment *last_replacement(struct slice *slice, const struct query *query,
                                                         uint64_t *tick)
 {
     const struct script_assignment *last = NULL;
@@ -418,7 +385,7 @@ static const struct script_assignment *last_replacement(const struct slice *slic
     return last;
 }
 
-static bool has_run_since(const struct slice *slice, const struct script_variable *guard,
+static bool has_run_since(struct slice *slice, const struct script_variable *guard,
                           struct slice_period period)
 {
     for (const struct script_assignment *each = guard->assignments; each; each = each->next) {
@@ -430,7 +397,7 @@ static bool has_run_since(const struct slice *slice, const struct script_variabl
 }
 
 /* A local variable has no value from an earlier call of its function. */
-static uint64_t entry_tick(const struct slice *slice, const struct query *query)
+static uint64_t entry_tick(struct slice *slice, const struct query *query)
 {
     const struct script_assignment entry = {.value.function = query->variable->function};
     return query->variable->function ? tick_of(slice, &entry, query->period) : 0;
@@ -446,7 +413,8 @@ static void follow_assignments(struct slice *slice, const struct query *query)
 
     for (const struct script_assignment *each = query->variable->assignments; each; each = each->next) {
         struct slice_period period = period_of(query, each);
-        if (++slice->steps > STEPS_MAX) {
+        slice->steps++;
+        if (is_exhausted(slice)) {
             return;
         }
         if (!names_agree(each->field, query->field)) {
@@ -464,7 +432,7 @@ static void follow_assignments(struct slice *slice, const struct query *query)
             }
         }
 
-        period.until = tick_of(slice, each, period);
+        period = slice_period_of_assignment(slice, each, period);
         if (each == replacement || (period.until > 0 && period.until >= period.since)) {
             const struct slice_part part = {each->is_to_table ? whole : query->field, each->result};
             (void)slice_follow_expression(slice, &each->value, part, period);
@@ -475,7 +443,7 @@ static void follow_assignments(struct slice *slice, const struct query *query)
 static void follow_variable(struct slice *slice, const struct script_variable *variable,
                             struct base_bytes field, struct slice_period period)
 {
-    const struct query query = {variable, field, period};
+    const struct query query = {variable, field, slice_period_of_variable(slice, variable, period)};
     struct base_bytes key = {(const uint8_t *)&query, sizeof query};
     if (base_map_get(&slice->followed, key) || !descend(slice)) {
         return;

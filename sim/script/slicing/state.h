@@ -1,4 +1,4 @@
-/* What slice.c offers to failure.c. */
+/* What the files that compute a slice share. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_SLICING_STATE_H
 #define SIM_SCRIPT_SLICING_STATE_H
@@ -16,6 +16,13 @@ struct slice {
     const struct script_term *terms[SCRIPT_SOURCES_MAX];
     struct base_map followed;
     unsigned depth, steps;
+    uint64_t comparisons; /* In searches among terms and executions. */
+};
+
+/* An activation before the tick `to`, and the calls of the closures that it has made from `from` until then. */
+struct slice_scope {
+    const struct script_activation *owner; /* NULL for any. */
+    uint64_t from, to;
 };
 
 /* Selects among the executions of a line: the last one up to `until`, and all others from `since` on. */
@@ -23,6 +30,7 @@ struct slice_period {
     uint64_t since, until;
     uint32_t source;
     uint32_t task; /* Its executions count if it has any, and else those of all tasks. */
+    struct slice_scope scope;
 };
 
 /* The part of a value that matters. All zero is the whole first result. */
@@ -31,7 +39,27 @@ struct slice_part {
     uint32_t result;
 };
 
-struct slice_period slice_latest(struct script_line at, uint64_t until);
+/* --- periods.c --- */
+
+struct slice_period slice_latest(struct script_line at, const struct script_activation *activation,
+                                 uint64_t until);
+/* An unknown activation can run any function. */
+bool slice_runs(const struct script_activation *activation, const struct script_function *function);
+struct script_executions slice_executions(const struct slice *slice, const struct script_function *function,
+                                          uint32_t line, struct slice_period period);
+/* The first one from `event` on that is in the period's scope, and not after it. */
+const struct script_call_event *slice_next_event(struct slice *slice, const struct script_call_event *event,
+                                                 struct slice_period period);
+/* Moves the scope to the instance of the variable that is visible at the period's end. */
+struct slice_period slice_period_of_variable(struct slice *slice, const struct script_variable *variable,
+                                             struct slice_period period);
+/* Narrows the period to the assignment's executions. `until` becomes 0 if there are none. */
+struct slice_period slice_period_of_assignment(struct slice *slice,
+                                               const struct script_assignment *assignment,
+                                               struct slice_period period);
+
+/* --- slice.c --- */
+
 const struct script_term *slice_terms(struct slice *slice, uint32_t source);
 bool slice_is_at(const struct script_term *term, struct script_line at);
 /* Whether the term has the line and the name of the frame's call. */
