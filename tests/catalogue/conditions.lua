@@ -167,6 +167,19 @@ case("a leader that never steps down is not merely deposed", function()
   expect(renewed_at(12, 19, log(0, "m1", "$ etcd --election-timeout=5000")))
 end)
 
+case("a former leader renews leases only until its stall ends", function()
+  local function renewed_at(time, revoked)
+    return run_of({ lease = "ab", ttl = 15, renewal_member = "m1", renewal_sent_at = time }, {
+      leads(1, "m1", 2), confirms(1.5, "m1", "Grant"), event(2, "m1", "fault", { span = 6 }), leads(3, "m2", 3),
+      event(3.1, "m1", "role", { role_name = "follower", term = 3 }), revokes(revoked, "m2", "leader"),
+    }, 20)
+  end
+  expect(causes.no_leadership_check(renewed_at(7.9, 19)))
+  expect(not causes.no_leadership_check(renewed_at(8.1, 19)))
+  expect(not causes.no_leadership_check(renewed_at(7.9, 12)), "the successor is early by its own count")
+  expect(not causes.renewal_by_deposed_leader(renewed_at(7.9, 19)), "later versions check their leadership")
+end)
+
 case("a follower's lessor counts down a lease that was granted after its term", function()
   local function revoked(granted, time, other)
     return run_of({ lease = "ab", ttl = 4, gone_at = time + 0.1 }, {

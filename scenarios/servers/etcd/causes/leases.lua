@@ -157,12 +157,12 @@ local function has_missed_revocation(run)
   return is_missed and run.finding.other_member ~= deposed
 end
 
--- A leader that had just been deposed acknowledged the renewal, perhaps after a pause. The real leader then revokes
--- the lease, or reports its remaining time, correctly by the renewals that it has seen.
-function causes.renewal_by_deposed_leader(run)
+---The real leader revokes the lease, or reports its remaining time, correctly by the renewals that it has seen.
+---@param run table
+---@param deposed? string the member that acknowledged the last renewal
+---@return boolean
+local function has_missed_renewal(run, deposed)
   local finding = run.finding
-  if finding.rule == "lease renewed after its revocation in an old term" then return has_missed_revocation(run) end
-  local deposed = leaders.stale(run, finding.renewal_member, finding.renewal_sent_at + TRANSIT)
   if not deposed then return false end
   if finding.rule == "remaining time too short" then
     local election = last(leaders.elections(run), finding.sent_at)
@@ -172,6 +172,26 @@ function causes.renewal_by_deposed_leader(run)
   if not proposal or proposal.machine == deposed or proposal.role_name ~= "leader" then return false end
   return not leaders.lost_election(run, proposal.machine, proposal.time)
     and proposal.time >= deadline_under(run, last(leaders.elections(run, proposal.machine), proposal.time))
+end
+
+-- A leader that had just been deposed acknowledged the renewal, perhaps after a pause.
+function causes.renewal_by_deposed_leader(run)
+  local finding = run.finding
+  if finding.rule == "lease renewed after its revocation in an old term" then return has_missed_revocation(run) end
+  return has_missed_renewal(run, leaders.stale(run, finding.renewal_member, finding.renewal_sent_at + TRANSIT))
+end
+
+---Raft steps down in its own goroutine, but the loop that would demote the lessor waits for the disk.
+---@param run table
+---@return boolean has_renewed the member had been stalled ever since it stepped down
+local function has_renewed_during_stall(run)
+  local member, sent_at = run.finding.renewal_member, run.finding.renewal_sent_at
+  local election = member and sent_at and leaders.just_deposed(run, member, sent_at)
+    and leaders.lost_election(run, member, sent_at)
+  local step_down = election and first(run:select("role", nil, member), election.time + 1e-9)
+  if not step_down then return false end
+
+  return evidence.running_time(run, member, step_down.time, sent_at) == 0 and has_missed_renewal(run, member)
 end
 
 ---@param run table
@@ -295,6 +315,7 @@ end
 function causes.no_leadership_check(run)
   return pending_revocation(run, 1) or causes.queued_revocations(run) or causes.promotion_after_demotion(run)
     or causes.renewal_by_deposed_leader(run) or causes.denied_lease(run) or causes.revocation_after_reelection(run)
+    or has_renewed_during_stall(run)
 end
 
 -- The leader's clock stepped back during the countdown, by more than the lease is overdue.
