@@ -3,6 +3,7 @@
 
 #include "reports/db/db_state.h"
 #include "sim/campaign/limits.h"
+#include "sim/check/signature.h"
 
 #include <string.h>
 
@@ -72,7 +73,7 @@ void report_db_put_limits(struct report_db *db, sqlite3_int64 scenario, uint64_t
 
 struct check_limit report_db_read_limit(sqlite3_stmt *row)
 {
-    struct check_limit limit = {.checkers = report_db_number(row, 2) & CHECK_ALL,
+    struct check_limit limit = {.checkers = report_db_number(row, 2) & (CHECK_ALL | CHECK_ASKS_AGAIN),
                                 .count = report_db_number(row, 3)};
     char name[32];
     report_db_copy(row, 1, name, sizeof name);

@@ -1,6 +1,7 @@
 /* The record of what weakened the checkers in a run, and the names of what they examine. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/environment.h"
+#include "sim/check/signature.h"
 #include "sim/check/state.h"
 #include "sim/check/states.h"
 #include "sim/check/utf8.h"
@@ -65,6 +66,8 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     if (limit.checkers == 0) {
         return;
     }
+    limit.checkers |= kind == CHECK_LIMIT_KNOWN ? checkers & CHECK_ASKS_AGAIN : 0;
+
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);

@@ -62,7 +62,7 @@ enum check_match check_known_accepts(const struct check_known *known, const stru
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
 /* A bit beside the checkers that a continuation returns: it still sees failed expectations, and decides about each. */
-#define CHECK_ASKS_AGAIN (UINT64_C(1) << CHECK_COUNT)
+#define CHECK_ASKS_AGAIN (UINT64_C(1) << 62) /* Results files store it. */
 
 /* Decides how a run continues after a known finding. The first two return the checkers to continue without, or
  * UINT64_MAX to end the run. */

@@ -29,7 +29,8 @@ done
 # After a known bug in one watch, the others are still checked.
 write_case "local cli = c:client(); local revision = cli:txn { success = { { 'put', 'k', 1 }, { 'delete', 'k', '\\0' } } }.revision
     cli:put('k', 2); cli:compact(revision); sleep(300*ms); cli:watch('k', { rev = revision }); sleep(1*s)"
-on_etcd 0 'disabled after a known finding: watch' run case.lua --known shipped
+on_etcd 0 'dependent expectations disabled after a known finding: watch' run case.lua --known shipped --db known.db
+gives 0 'dependent expectations disabled' merge known.db -o merged.db
 ! grep 'watch.* disabled after' out || fail "a bug in one watch disables the checks of all"
 
 # after_bug CODE: sets `found` to the checkers of the new findings, if this code follows the bug.
