@@ -9,6 +9,7 @@
 #include "sim/campaign/sharding.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/workers/load_watchdog.h"
+#include "sim/target/target.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -219,6 +220,28 @@ static void explain_nothing(const struct campaign_plan *plan, const struct campa
                    wants_experiments ? "experiment" : "scenario", hint);
 }
 
+static bool is_tag_used(const struct campaign_plan *plan, const char *tag)
+{
+    for (size_t i = 0; i < plan->file_count; i++) {
+        for (uint32_t number = 0; number < script_count(plan->files[i]); number++) {
+            if (has_tag(script_get(plan->files[i], number), tag)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static const char *find_unused_tag(const struct campaign_plan *plan, const struct campaign_plan_options *options)
+{
+    for (size_t i = 0; i < sizeof options->more_tags / sizeof options->more_tags[0] && options->more_tags[i]; i++) {
+        if (!is_tag_used(plan, options->more_tags[i])) {
+            return options->more_tags[i];
+        }
+    }
+    return options->tag && !is_tag_used(plan, options->tag) ? options->tag : NULL;
+}
+
 bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_options *options,
                         char error[SCRIPT_TEXT_MAX])
 {
@@ -244,6 +267,11 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
     }
     if (is_good && plan->unit_count == 0) {
         explain_nothing(plan, options, error);
+        is_good = false;
+    }
+    plan->unused_tag = find_unused_tag(plan, options);
+    if (is_good && plan->unused_tag && sim_target_or_default(options->target)->is_strict) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "--tag: no scenario matches \"%s\"", plan->unused_tag);
         is_good = false;
     }
     if (!is_good) {

@@ -98,6 +98,7 @@ struct campaign_plan {
     uint64_t task_count; /* Of this shard; UINT64_MAX when endless. */
     uint32_t shard;      /* From 0. */
     uint32_t shard_count;
+    const char *unused_tag; /* One of the options' tags that no scenario has, or NULL. */
     bool is_by_seed;
     bool is_dealt; /* By what runs cost. */
     /* Both NULL, or the tasks are permuted: task i is the one that would be order[i], and places is the inverse. */

@@ -132,6 +132,10 @@ bool cmd_plan_find_shard(struct cmd_plan *plan, const char *command)
 
 void cmd_plan_doubt(const struct campaign_plan *plan)
 {
+    if (plan->unused_tag) {
+        fprintf(stderr, "faultline: warning: --tag: no scenario matches \"%s\"\n", plan->unused_tag);
+    }
+
     const struct script_file *last = NULL;
     for (size_t i = 0; i < plan->unit_count; i++) {
         if (plan->units[i].file != last) {

@@ -251,6 +251,8 @@ static int go_on(lua_State *lua, int status, lua_KContext context)
     return asked(lua, LUA_OK, 0);
 }
 
+enum { EVERY_DEFAULT_NS = 10000000 };
+
 struct poll_options {
     uint64_t limit_ns;
     uint64_t every_ns;
@@ -268,7 +270,7 @@ static int begin_poll(lua_State *lua, bool is_always)
     struct script_run *run = script_run_check(lua, call);
     script_check_function(lua, 1, call);
     lua_settop(lua, 2);
-    struct poll_options options = {.limit_ns = UINT64_MAX, .every_ns = 10000000};
+    struct poll_options options = {.limit_ns = UINT64_MAX, .every_ns = EVERY_DEFAULT_NS};
     script_read_table(lua, 2, &path, keys[is_always], 2, &options);
     if (options.limit_ns == UINT64_MAX) {
         if (is_always) {
@@ -278,6 +280,8 @@ static int begin_poll(lua_State *lua, bool is_always)
     }
     if (is_always && options.limit_ns == 0) {
         script_mistake(lua, "always: during is 0, so no period is checked");
+    } else if (is_always && options.every_ns > options.limit_ns && options.every_ns > EVERY_DEFAULT_NS) {
+        script_mistake(lua, "always: every exceeds during, so only the two ends of the period are checked");
     }
     if (is_always && run->current) {
         script_fuzz_idle(lua, options.limit_ns);

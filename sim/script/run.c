@@ -369,8 +369,11 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
 /* Returns false if a strict scenario's own function has returned a false condition. */
 static bool accept_result(const struct script_run *run, const struct script_task *task, struct script_outcome *out)
 {
-    static const char text[] = "run returned false, but its result is ignored; pass the condition to expect";
-    if (task->number != 1 || !lua_isboolean(task->thread, 1) || lua_toboolean(task->thread, 1)) {
+    bool is_false = lua_isboolean(task->thread, 1) && !lua_toboolean(task->thread, 1);
+    bool is_error = lua_isnil(task->thread, 1) && lua_type(task->thread, 2) == LUA_TSTRING;
+    const char *text = is_false ? "run returned false, but its result is ignored; pass the condition to expect"
+                                : "run returned nil and a message, but its results are ignored; pass them to expect";
+    if (task->number != 1 || !(is_false || is_error)) {
         return true;
     }
     if (!script_is_strict(run->state)) {

@@ -216,7 +216,7 @@ enum campaign_demand_state campaign_expect_state(const struct campaign_tally *ta
     double low;
     double high;
     script_bound_limits(expect, &low, &high);
-    if (campaign_lacks_metric(tally) && !campaign_tally_metric(tally, expect->of)) {
+    if ((campaign_lacks_metric(tally) || tally->wrong > 0) && !campaign_tally_metric(tally, expect->of)) {
         return CAMPAIGN_OPEN; /* The mistake is the scenario's. */
     }
     if (script_bound_is_broken(expect, value) &&

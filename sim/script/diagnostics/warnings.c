@@ -6,6 +6,7 @@
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/file.h"
+#include "sim/script/strict/calls.h"
 #include "sim/script/strict/lint.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/target/target.h"
@@ -219,6 +220,16 @@ static double usual_max(const struct script_token *key)
     return 0;
 }
 
+/* The scanner stands after the name of a module. */
+static void skip_call(struct script_scanner *scanner)
+{
+    struct script_token token = script_scan(scanner);
+    if (script_token_is(&token, ".")) {
+        (void)script_scan(scanner);
+        (void)script_scan_group(scanner);
+    }
+}
+
 /* Warn about durations without a unit: "heartbeat = 100", "latency = { 5, 20 }". */
 static void doubt_durations(const struct script_source *source, struct script_lint *lint)
 {
@@ -227,6 +238,10 @@ static void doubt_durations(const struct script_source *source, struct script_li
     script_scanner_init(&scanner, base_buffer_view(&source->text));
     for (struct script_token key = script_scan(&scanner); key.kind != SCRIPT_TOKEN_END && doubts < DOUBTS_MAX;
          key = script_scan(&scanner)) {
+        if (script_token_is(&key, "json")) {
+            skip_call(&scanner); /* Its tables are data, with units of their own. */
+        }
+
         struct script_scanner ahead = scanner;
         double max = usual_max(&key);
         struct script_token token = script_scan(&ahead);
@@ -235,6 +250,7 @@ static void doubt_durations(const struct script_source *source, struct script_li
         }
         token = script_scan(&ahead);
         token = script_token_is(&token, "{") ? script_scan(&ahead) : token;
+        token = script_resolve_number(scanner.text, token);
         struct script_token next = script_scan(&ahead);
         char number[32];
         (void)snprintf(number, sizeof number, "%.*s", (int)(token.text.size < 31 ? token.text.size : 31),

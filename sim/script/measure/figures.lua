@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The figures of a measurement's reads and writes. sim/campaign/modes reads the metrics by name.
-local _, probes = ...
+local native, probes = ...
 local figures = {}
 
 ---@type fun(probe: faultline.probe, to: number, is_counted: fun(request: faultline.probe_request): boolean): number[]
@@ -38,7 +38,9 @@ end
 local function record_gap(probe, name, from, to)
   local is_write = name == "write"
   local times = successes(probe, to, function(request) return ends_gap(request, is_write) end)
-  local longest, count = longest_gap(times, from, to, 2 * probe.interval * (is_write and 1 or 2))
+  local resolution = 2 * probe.interval * (is_write and 1 or 2)
+  local longest, count = longest_gap(times, from, to, resolution)
+  if longest == 0 then native.check_resolution(name .. "_gap", resolution) end
   probes.record(probe, name .. "_gap", longest)
   if is_write then probes.record(probe, "write_stops", count) end
 
@@ -69,6 +71,7 @@ function figures.record_gaps(probe, members, from, to, is_recovered)
   for _, m in ipairs(members) do
     longest = math.max(longest, client_gap(probe, m, math.max(from, probe.started[m]), to, is_recovered))
   end
+  if longest == 0 then native.check_resolution("client_gap", 2 * probe.interval) end
   probes.record(probe, "client_gap", longest)
 end
 

@@ -4,6 +4,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/inputs.h"
+#include "sim/script/strict/mistakes.h"
 #include "sim/world/data/durations.h"
 #include "sim/world/fault_spans.h"
 #include "sim/world/recovery/recovery.h"
@@ -153,6 +154,26 @@ static int decide(lua_State *lua)
     return 0;
 }
 
+/* native.check_resolution(metric, seconds): a gap below the resolution has been recorded as 0. A bound of 0 asks for
+ * just that, but one in between would hold without having been measured. */
+static int check_resolution(lua_State *lua)
+{
+    const struct script_scenario *scenario = script_state_of(lua)->run->scenario;
+    const char *metric = lua_tostring(lua, 1);
+    double resolution = lua_tonumber(lua, 2);
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct script_expect *row = &scenario->expects[i];
+        bool is_absolute = row->over_count == 0 && !row->other && strcmp(row->stat, "count") != 0;
+        if (is_absolute && strcmp(row->of, metric) == 0 && row->max > 0 && row->max < resolution) {
+            script_mistake(lua,
+                           "c:measure_failure cannot see a %s under %g s, but its bound is %g s; use the "
+                           "latencies of c:load",
+                           metric, resolution, row->max);
+        }
+    }
+    return 0;
+}
+
 /* native.poll_leases(client) */
 static int poll_leases(lua_State *lua)
 {
@@ -184,7 +205,8 @@ static int guaranteed(lua_State *lua)
 
 int script_measure_load(lua_State *lua)
 {
-    static const luaL_Reg natives[] = {{"conditions", conditions},
+    static const luaL_Reg natives[] = {{"check_resolution", check_resolution},
+                                       {"conditions", conditions},
                                        {"count_injector", script_call_count_injector},
                                        {"data_allowance", data_allowance},
                                        {"decide", decide},

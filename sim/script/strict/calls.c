@@ -136,3 +136,45 @@ struct base_bytes script_only_value(struct base_bytes source, struct base_bytes 
     }
     return value;
 }
+
+struct script_token script_resolve_number(struct base_bytes source, struct script_token token)
+{
+    if (token.kind != SCRIPT_TOKEN_NAME) {
+        return token;
+    }
+
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, script_only_value(source, token.text));
+    struct script_token value = script_scan(&scanner);
+    return value.kind == SCRIPT_TOKEN_NUMBER && script_scan(&scanner).kind == SCRIPT_TOKEN_END ? value
+                                                                                               : token;
+}
+
+bool script_is_own_table(struct base_bytes source, const struct script_token *name)
+{
+    struct script_scanner scanner;
+    bool is_own = false;
+    script_scanner_init(&scanner, source);
+    for (struct script_token token = script_scan(&scanner);
+         token.kind != SCRIPT_TOKEN_END && token.text.data < name->text.data; token = script_scan(&scanner)) {
+        struct script_scanner ahead = scanner;
+        if (script_token_is(&token, "local") && base_bytes_equal(script_scan(&ahead).text, name->text)) {
+            struct script_token mark = script_scan(&ahead);
+            struct script_token value = script_scan(&ahead);
+            is_own = script_token_is(&mark, "=") && script_token_is(&value, "{");
+        }
+    }
+    return is_own;
+}
+
+struct base_bytes script_scan_group(struct script_scanner *scanner)
+{
+    const size_t start = scanner->at;
+    int depth = 0;
+    struct script_token token;
+    do {
+        token = script_scan(scanner);
+        depth += script_token_nests(&token);
+    } while (depth > 0 && token.kind != SCRIPT_TOKEN_END);
+    return (struct base_bytes){scanner->text.data + start, scanner->at - start};
+}

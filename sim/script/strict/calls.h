@@ -21,6 +21,13 @@ bool script_assertion_call_read(const struct script_token *before, const struct 
 struct base_bytes script_only_result(struct base_bytes function);
 /* The rest of the line after `local name =`. Empty unless that is the only assignment to the name. */
 struct base_bytes script_only_value(struct base_bytes source, struct base_bytes name);
+/* The number that a local constant stands for, or else the token itself. */
+struct script_token script_resolve_number(struct base_bytes source, struct script_token token);
+/* Whether the name was last declared as `local name = {`, so that it is none of the API's objects. Its text is a part
+ * of `source`. */
+bool script_is_own_table(struct base_bytes source, const struct script_token *name);
+/* Scans one token, and all that it encloses if it opens brackets. Returns that text. */
+struct base_bytes script_scan_group(struct script_scanner *scanner);
 /* `names` ends with NULL. */
 bool script_token_is_among(const struct script_token *token, const char *const *names);
 

@@ -14,20 +14,47 @@ static bool ends_statement(const struct script_token *token)
            (token->kind != SCRIPT_TOKEN_MARK && !script_token_is_keyword(token));
 }
 
-/* The scanner stands before the arguments. */
-static bool discards_deadline(struct script_scanner scanner)
+/* If `source` is not empty, the options may also be in one of its local variables. */
+static bool has_deadline(struct base_bytes source, struct base_bytes arguments)
 {
-    bool has_within = false;
-    int depth = 0;
-    struct script_token token;
-    do {
-        token = script_scan(&scanner);
-        has_within |= script_token_is(&token, "within");
-        depth += script_token_nests(&token);
-    } while (depth > 0 && token.kind != SCRIPT_TOKEN_END);
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, arguments);
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        bool is_table =
+            source.size > 0 && token.kind == SCRIPT_TOKEN_NAME && script_is_own_table(source, &token);
+        if (script_token_is(&token, "within") ||
+            (is_table && has_deadline((struct base_bytes){0}, script_only_value(source, token.text)))) {
+            return true;
+        }
+    }
+    return false;
+}
 
-    token = script_scan(&scanner);
-    return has_within && !script_token_is(&token, ":") && !script_token_is(&token, ".");
+/* For a statement like `watches[1]:next { within = 1*s }`. The scanner stands after `name`, which begins it. */
+static bool discards_deadline(const struct script_token *name, struct script_scanner scanner,
+                              struct script_token *method)
+{
+    static const char *const methods[] = {"add_member", "remove_member", "change_members", "restore", "exec",
+                                          "lock",       "elect",         "next",           NULL};
+    static const char *const brackets[] = {"(", "{", "[", NULL};
+    struct base_bytes arguments = {0}; /* Of the last suffix, if that calls one of the methods. */
+
+    for (unsigned count = 0;; count++) {
+        struct script_scanner ahead = scanner;
+        const struct script_token link = script_scan(&ahead);
+        bool is_method = script_token_is(&link, ":");
+        bool is_named = is_method || script_token_is(&link, ".");
+        if (!is_named && link.kind != SCRIPT_TOKEN_STRING && !script_token_is_among(&link, brackets)) {
+            return arguments.size > 0 && has_deadline(scanner.text, arguments) &&
+                   !(count == 1 && script_is_own_table(scanner.text, name));
+        }
+
+        scanner = is_named ? ahead : scanner;
+        *method = is_method ? script_scan(&scanner) : link;
+        arguments = script_scan_group(&scanner);
+        arguments.size = is_method && script_token_is_among(method, methods) ? arguments.size : 0;
+    }
 }
 
 static bool is_comparison(struct base_bytes expression)
@@ -40,7 +67,13 @@ static bool is_comparison(struct base_bytes expression)
 static bool discards_condition(const struct script_token *name, struct script_scanner scanner)
 {
     bool is_spawn = script_token_is(name, "spawn");
-    if (!is_spawn && !script_token_is(name, "pcall") && !script_token_is(name, "xpcall")) {
+    bool catches_errors = script_token_is(name, "pcall") || script_token_is(name, "xpcall");
+    if (script_token_is(name, "coroutine")) {
+        (void)script_scan(&scanner);
+        const struct script_token function = script_scan(&scanner);
+        catches_errors = script_token_is(&function, "resume");
+    }
+    if (!is_spawn && !catches_errors) {
         return false;
     }
     (void)script_scan(&scanner);
@@ -64,8 +97,6 @@ static bool discards_condition(const struct script_token *name, struct script_sc
 
 void script_lint_discarded(struct script_lint *lint, const struct script_source *source)
 {
-    static const char *const methods[] = {"add_member", "remove_member", "change_members", "restore", "exec",
-                                          "lock",       "elect",         "next",           NULL};
     struct script_scanner scanner;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     script_scanner_init(&scanner, base_buffer_view(&source->text));
@@ -80,11 +111,8 @@ void script_lint_discarded(struct script_lint *lint, const struct script_source 
                                (int)token.text.size, (const char *)token.text.data);
         }
 
-        struct script_scanner ahead = scanner;
-        struct script_token colon = script_scan(&ahead);
-        struct script_token method = script_scan(&ahead);
-        if (script_token_is(&colon, ":") && script_token_is_among(&method, methods) &&
-            discards_deadline(ahead)) {
+        struct script_token method = token;
+        if (!script_token_is_keyword(&token) && discards_deadline(&token, scanner, &method)) {
             script_lint_report(lint, source->path, token.line,
                                "%.*s reports a missed deadline in its result, which is discarded; pass it to "
                                "expect, or assign it to _",

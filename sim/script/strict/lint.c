@@ -72,8 +72,16 @@ static bool is_whole_above_one(struct base_bytes value)
     return value.size > 1 || (value.size == 1 && value.data[0] > '1');
 }
 
-static bool is_true_comparison(struct base_bytes left, const struct script_token *mark,
-                               struct base_bytes right)
+/* The names of the API's fields mean nothing in `own.ok`. */
+static bool is_own_field(struct base_bytes source, struct base_bytes value)
+{
+    const struct script_token table = token_at(value, 0);
+    const struct script_token field = token_at(value, token_at(value, table.end).end);
+    return field.end == value.size && script_is_own_table(source, &table);
+}
+
+static bool is_true_comparison(struct base_bytes source, struct base_bytes left,
+                               const struct script_token *mark, struct base_bytes right)
 {
     static const char *const reflexive[] = {"==", "<=", ">=", NULL};
     static const char *const counts[] = {"count", "ok", "failed", "unknown", "offered", NULL};
@@ -84,12 +92,12 @@ static bool is_true_comparison(struct base_bytes left, const struct script_token
     }
 
     if (script_token_is_among(&suffix.field, shares) && mark->text.data[0] == '<') {
-        return is_whole_above_one(right);
+        return is_whole_above_one(right) && !is_own_field(source, left);
     }
 
     bool is_length = left.data[0] == '#' && !is_computed((struct base_bytes){left.data + 1, left.size - 1});
     return (is_length || script_token_is_among(&suffix.field, counts)) && script_token_is(mark, ">=") &&
-           base_bytes_equal(right, base_bytes_of("0"));
+           base_bytes_equal(right, base_bytes_of("0")) && !is_own_field(source, left);
 }
 
 /* `not x ~= "a"` compares a boolean with the literal, because `not` binds first. */
@@ -112,7 +120,7 @@ static bool compares_negation(struct base_bytes term)
     return is_literal && token_at(term, right.end).kind == SCRIPT_TOKEN_END;
 }
 
-static bool is_true_term(struct base_bytes term)
+static bool is_true_term(struct base_bytes source, struct base_bytes term)
 {
     if (compares_negation(term)) {
         return true;
@@ -125,7 +133,7 @@ static bool is_true_term(struct base_bytes term)
     }
     if (count == 2 && operands[0].is_left) {
         struct script_token mark = token_at(term, operands[0].end);
-        return is_true_comparison(text_of(term, &operands[0]), &mark, text_of(term, &operands[1]));
+        return is_true_comparison(source, text_of(term, &operands[0]), &mark, text_of(term, &operands[1]));
     }
     return count == 1 && !operands[0].is_left && is_true_value(text_of(term, &operands[0]));
 }
@@ -150,21 +158,21 @@ static bool differs_from_either(struct base_bytes condition)
 }
 
 /* One true alternative is enough, as in `role == "leader" or "follower"`. */
-static bool cannot_fail(struct base_bytes condition)
+static bool cannot_fail(struct base_bytes source, struct base_bytes condition)
 {
     size_t start = 0;
     int depth = 0;
     for (struct script_token token = token_at(condition, 0); token.kind != SCRIPT_TOKEN_END;
          token = token_at(condition, token.end)) {
         if (depth == 0 && script_token_is(&token, "or")) {
-            if (is_true_term((struct base_bytes){condition.data + start, token.start - start})) {
+            if (is_true_term(source, (struct base_bytes){condition.data + start, token.start - start})) {
                 return true;
             }
             start = token.end;
         }
         depth += script_token_nests(&token);
     }
-    return is_true_term((struct base_bytes){condition.data + start, condition.size - start});
+    return is_true_term(source, (struct base_bytes){condition.data + start, condition.size - start});
 }
 
 /* Whether the condition reads only literals, and locals that nothing assigns again. */
@@ -227,12 +235,15 @@ static bool names_duration(const struct script_token *token)
 }
 
 /* For `now() - began < 3000` and `of = "write_gap", max = 3000`. `text` is the condition, or the rest of the source. */
-static void lint_limit(struct script_lint *lint, const char *path, uint32_t line, struct base_bytes text)
+static void lint_limit(struct script_lint *lint, const struct script_source *source, uint32_t line,
+                       struct base_bytes text)
 {
     enum { SUSPICIOUS_DIGITS = 3 };
     static const char *const factors[] = {"*", "/", "//", NULL};
     static const char *const resets[] = {"and", "or", NULL};
     static const char *const ends[] = {",", "}", "and", "or", NULL};
+    const struct base_bytes whole = base_buffer_view(&source->text);
+    size_t operand_start = 0;
     bool is_duration = false;
     bool is_scaled = false;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
@@ -246,19 +257,22 @@ static void lint_limit(struct script_lint *lint, const char *path, uint32_t line
             (is_scaled || script_token_is_among(&token, factors)) && !script_token_is_among(&token, ends);
         bool is_limit = script_token_is(&token, "<") || script_token_is(&token, "<=") ||
                         (script_token_is(&before, "max") && script_token_is(&token, "="));
-        if (!is_duration || is_scaled || !is_limit) {
+        operand_start = script_token_is_among(&before, resets) ? token.start : operand_start;
+        if (!is_duration || is_scaled || !is_limit || before.end < operand_start ||
+            is_own_field(whole, (struct base_bytes){text.data + operand_start, before.end - operand_start})) {
             continue;
         }
 
         struct script_token number = token_at(text, token.end);
         struct script_token next = token_at(text, number.end);
+        number = script_resolve_number(whole, number);
         size_t digits = 0;
         while (digits < number.text.size && isdigit(number.text.data[digits])) {
             digits++;
         }
         if (digits >= SUSPICIOUS_DIGITS &&
             (next.kind == SCRIPT_TOKEN_END || script_token_is_among(&next, ends))) {
-            script_lint_report(lint, path, line,
+            script_lint_report(lint, source->path, line,
                                "the limit %.*s has no unit, and so is in seconds; write *ms or *s",
                                (int)number.text.size, (const char *)number.text.data);
         }
@@ -344,14 +358,15 @@ void script_lint_assertions(struct script_lint *lint, const struct script_source
         struct script_assertion_call call;
         bool is_assertion = script_assertion_call_read(&before, &token, scanner, &call);
         if (is_assertion && is_in_seconds) {
-            lint_limit(lint, source->path, token.line, call.condition);
+            lint_limit(lint, source, token.line, call.condition);
         } else if (script_token_is(&before, "of") && script_token_is(&token, "=")) {
-            lint_limit(lint, source->path, token.line,
+            lint_limit(lint, source, token.line,
                        (struct base_bytes){scanner.text.data + token.end, scanner.text.size - token.end});
             lint_share(lint, source->path, scanner);
         }
 
-        if (is_assertion && (cannot_fail(call.condition) || differs_from_either(call.condition))) {
+        if (is_assertion &&
+            (cannot_fail(scanner.text, call.condition) || differs_from_either(call.condition))) {
             script_lint_report(lint, source->path, token.line,
                                "the assertion cannot fail: its condition is true for any values");
         } else if (is_assertion && polls_constant(scanner.text, &call)) {
