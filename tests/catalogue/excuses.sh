@@ -5,6 +5,14 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
 
+cat >checks.lua <<'END'
+local checks = {}
+function checks.is_one(cli, key)
+  local value = cli:get(key)
+  return function() expect(value == "1") end
+end
+return checks
+END
 awk '/^== / { file = sprintf("%02d.case", ++count) } file { print >file }' "$here/excuses.txt"
 for file in *.case; do
     read -r _ wanted name <"$file"

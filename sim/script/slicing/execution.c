@@ -140,16 +140,15 @@ static void enter_line(struct script_execution *execution, const lua_Debug *reco
 static void enter_function(struct script_execution *execution, lua_State *lua, lua_Debug *record,
                            struct script_line at)
 {
+    /* A module's top level runs once, so it needs no activation. Instrumentation makes it a function in line 1. */
+    bool is_top_level = at.function_line <= 1 && lua_getinfo(lua, "u", record) && record->isvararg;
     struct script_activation *activation = NULL;
-    if (execution->tick > TICKS_KEPT) {
+    if (is_top_level || execution->tick > TICKS_KEPT) {
         script_activation_skip(&execution->activations, record);
     } else {
         activation = script_activation_begin(&execution->activations, lua, record);
         activation->function_line = at.function_line;
         activation->task = at.task;
-        if (at.function_line == 0) { /* A module has nothing in scope from the function that requires it. */
-            activation->creation = (struct script_moment){0};
-        }
     }
 
     bool is_tail_call = record->event == LUA_HOOKTAILCALL;
