@@ -370,9 +370,11 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
 static bool accept_result(const struct script_run *run, const struct script_task *task, struct script_outcome *out)
 {
     bool is_false = lua_isboolean(task->thread, 1) && !lua_toboolean(task->thread, 1);
-    bool is_error = lua_isnil(task->thread, 1) && lua_type(task->thread, 2) == LUA_TSTRING;
+    int last = lua_isnil(task->thread, 1) ? 2 : 1;
+    bool is_error = (last == 2 && lua_type(task->thread, last) == LUA_TSTRING) ||
+                    (lua_checkstack(task->thread, 2) && script_reply_kind(task->thread, last) == SCRIPT_REPLY_ERROR);
     const char *text = is_false ? "run returned false, but its result is ignored; pass the condition to expect"
-                                : "run returned nil and a message, but its results are ignored; pass them to expect";
+                                : "run returned an error, but its result is ignored; use expect";
     if (task->number != 1 || !(is_false || is_error)) {
         return true;
     }

@@ -220,14 +220,31 @@ static double usual_max(const struct script_token *key)
     return 0;
 }
 
-/* The scanner stands after the name of a module. */
-static void skip_call(struct script_scanner *scanner)
+/* Whether the offset lies in a table with units of its own: one that becomes JSON, or whose fields the script scales. */
+static bool is_in_data(struct base_bytes text, size_t offset)
 {
-    struct script_token token = script_scan(scanner);
-    if (script_token_is(&token, ".")) {
-        (void)script_scan(scanner);
-        (void)script_scan_group(scanner);
+    static const char *const encoded[] = {"encode", "(", "$", NULL};
+    static const char *const scaled[] = {"$", ".", "?", "*", "ms", NULL};
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, text);
+    for (struct script_token first = script_scan(&scanner); first.start < offset;
+         first = script_scan(&scanner)) {
+        bool is_argument = script_token_is(&first, "json");
+        if (!is_argument && !script_token_is(&first, "local")) {
+            continue;
+        }
+
+        /* Either `json.encode` or `local name =`, and then the brackets. */
+        struct script_scanner ahead = scanner;
+        const struct base_bytes name = script_scan(&ahead).text;
+        (void)script_scan(&ahead);
+        (void)script_scan_group(&ahead);
+        if (ahead.at > offset && (is_argument || script_source_has(text, encoded, name) ||
+                                  script_source_has(text, scaled, name))) {
+            return true;
+        }
     }
+    return false;
 }
 
 /* Warn about durations without a unit: "heartbeat = 100", "latency = { 5, 20 }". */
@@ -238,10 +255,6 @@ static void doubt_durations(const struct script_source *source, struct script_li
     script_scanner_init(&scanner, base_buffer_view(&source->text));
     for (struct script_token key = script_scan(&scanner); key.kind != SCRIPT_TOKEN_END && doubts < DOUBTS_MAX;
          key = script_scan(&scanner)) {
-        if (script_token_is(&key, "json")) {
-            skip_call(&scanner); /* Its tables are data, with units of their own. */
-        }
-
         struct script_scanner ahead = scanner;
         double max = usual_max(&key);
         struct script_token token = script_scan(&ahead);
@@ -257,7 +270,8 @@ static void doubt_durations(const struct script_source *source, struct script_li
                        (const char *)token.text.data);
         bool is_bare =
             script_token_is(&next, ",") || script_token_is(&next, "}") || script_token_is(&next, ";");
-        if (token.kind == SCRIPT_TOKEN_NUMBER && is_bare && strtod(number, NULL) >= max) {
+        if (token.kind == SCRIPT_TOKEN_NUMBER && is_bare && strtod(number, NULL) >= max &&
+            !is_in_data(scanner.text, key.start)) {
             script_lint_report(lint, source->path, key.line, "%.*s = %s is %s seconds: did you mean %s*ms?",
                                (int)key.text.size, (const char *)key.text.data, number, number, number);
             doubts++;
@@ -288,7 +302,7 @@ static void doubt_all(const struct script_file *file, struct script_lint *lint)
         doubt_durations(&file->sources->items[i], lint);
         script_lint_assertions(lint, &file->sources->items[i]);
         if (file->count > 0 && script_deadlines_bind(&file->scenarios[0])) {
-            script_lint_discarded(lint, &file->sources->items[i]);
+            script_lint_discarded(lint, file->sources, &file->sources->items[i]);
         }
     }
     doubt_scenarios(file, lint);

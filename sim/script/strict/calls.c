@@ -118,6 +118,11 @@ struct base_bytes script_only_value(struct base_bytes source, struct base_bytes 
 
         struct script_scanner ahead = scanner;
         struct script_token next = script_scan(&ahead);
+        if (script_token_is(&before, "local") && script_token_is(&next, "<")) { /* <const> */
+            (void)script_scan(&ahead);
+            (void)script_scan(&ahead);
+            next = script_scan(&ahead);
+        }
         bool is_alone = !script_token_is(&next, ",");
         while (script_token_is(&next, ",") || script_token_is(&next, ".")) {
             (void)script_scan(&ahead);
@@ -161,7 +166,8 @@ bool script_is_own_table(struct base_bytes source, const struct script_token *na
         if (script_token_is(&token, "local") && base_bytes_equal(script_scan(&ahead).text, name->text)) {
             struct script_token mark = script_scan(&ahead);
             struct script_token value = script_scan(&ahead);
-            is_own = script_token_is(&mark, "=") && script_token_is(&value, "{");
+            is_own = script_token_is(&mark, "=") &&
+                     (script_token_is(&value, "{") || script_token_is(&value, "json"));
         }
     }
     return is_own;
@@ -177,4 +183,29 @@ struct base_bytes script_scan_group(struct script_scanner *scanner)
         depth += script_token_nests(&token);
     } while (depth > 0 && token.kind != SCRIPT_TOKEN_END);
     return (struct base_bytes){scanner->text.data + start, scanner->at - start};
+}
+
+static bool begins_with(struct script_scanner scanner, const char *const *pattern, struct base_bytes word)
+{
+    for (; *pattern; pattern++) {
+        const struct script_token token = script_scan(&scanner);
+        bool is_any = strcmp(*pattern, "?") == 0;
+        bool is_word = strcmp(*pattern, "$") == 0 && base_bytes_equal(token.text, word);
+        if (!is_any && !is_word && !script_token_is(&token, *pattern)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool script_source_has(struct base_bytes source, const char *const *pattern, struct base_bytes word)
+{
+    struct script_scanner scanner;
+    script_scanner_init(&scanner, source);
+    while (!begins_with(scanner, pattern, word)) {
+        if (script_scan(&scanner).kind == SCRIPT_TOKEN_END) {
+            return false;
+        }
+    }
+    return true;
 }

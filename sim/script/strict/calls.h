@@ -1,4 +1,4 @@
-/* Finds the assertions in a scenario's source. */
+/* Finds the assertions in a scenario's source, and what their names stand for. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_CALLS_H
 #define SIM_SCRIPT_STRICT_CALLS_H
@@ -23,11 +23,13 @@ struct base_bytes script_only_result(struct base_bytes function);
 struct base_bytes script_only_value(struct base_bytes source, struct base_bytes name);
 /* The number that a local constant stands for, or else the token itself. */
 struct script_token script_resolve_number(struct base_bytes source, struct script_token token);
-/* Whether the name was last declared as `local name = {`, so that it is none of the API's objects. Its text is a part
- * of `source`. */
+/* Whether the name was last declared as `local name = {` or from JSON, so that it is none of the API's objects. Its
+ * text is a part of `source`. */
 bool script_is_own_table(struct base_bytes source, const struct script_token *name);
 /* Scans one token, and all that it encloses if it opens brackets. Returns that text. */
 struct base_bytes script_scan_group(struct script_scanner *scanner);
+/* Searches for a sequence of tokens, which ends with NULL. "$" stands for `word`, and "?" for any token. */
+bool script_source_has(struct base_bytes source, const char *const *pattern, struct base_bytes word);
 /* `names` ends with NULL. */
 bool script_token_is_among(const struct script_token *token, const char *const *names);
 

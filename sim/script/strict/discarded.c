@@ -31,23 +31,21 @@ static bool has_deadline(struct base_bytes source, struct base_bytes arguments)
     return false;
 }
 
-/* For a statement like `watches[1]:next { within = 1*s }`. The scanner stands after `name`, which begins it. */
-static bool discards_deadline(const struct script_token *name, struct script_scanner scanner,
-                              struct script_token *method)
+/* For a statement like `watches[1]:next { within = 1*s }`. The scanner stands after its first name. */
+static bool discards_deadline(struct script_scanner scanner, struct script_token *method)
 {
     static const char *const methods[] = {"add_member", "remove_member", "change_members", "restore", "exec",
                                           "lock",       "elect",         "next",           NULL};
     static const char *const brackets[] = {"(", "{", "[", NULL};
     struct base_bytes arguments = {0}; /* Of the last suffix, if that calls one of the methods. */
 
-    for (unsigned count = 0;; count++) {
+    for (;;) {
         struct script_scanner ahead = scanner;
         const struct script_token link = script_scan(&ahead);
         bool is_method = script_token_is(&link, ":");
         bool is_named = is_method || script_token_is(&link, ".");
         if (!is_named && link.kind != SCRIPT_TOKEN_STRING && !script_token_is_among(&link, brackets)) {
-            return arguments.size > 0 && has_deadline(scanner.text, arguments) &&
-                   !(count == 1 && script_is_own_table(scanner.text, name));
+            return arguments.size > 0 && has_deadline(scanner.text, arguments);
         }
 
         scanner = is_named ? ahead : scanner;
@@ -55,6 +53,29 @@ static bool discards_deadline(const struct script_token *name, struct script_sca
         arguments = script_scan_group(&scanner);
         arguments.size = is_method && script_token_is_among(method, methods) ? arguments.size : 0;
     }
+}
+
+static bool is_api_object(struct base_bytes source, const struct script_token *name)
+{
+    static const char *const constructors[] = {"client", "watch", NULL};
+    const struct script_suffix suffix = script_suffix_of(script_only_value(source, name->text));
+    return script_token_is_among(&suffix.method, constructors);
+}
+
+/* The author's own method of that name may check its deadline itself. */
+static bool defines_method(const struct script_sources *sources, struct base_bytes name)
+{
+    static const char *const definitions[][5] = {{"function", "?", ":", "$"},
+                                                 {"function", "?", ".", "$"},
+                                                 {"$", "=", "function"}};
+    for (uint32_t slot = 0; slot < sources->count; slot++) {
+        for (size_t i = 0; i < sizeof definitions / sizeof definitions[0]; i++) {
+            if (script_source_has(base_buffer_view(&sources->items[slot].text), definitions[i], name)) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 static bool is_comparison(struct base_bytes expression)
@@ -95,7 +116,8 @@ static bool discards_condition(const struct script_token *name, struct script_sc
     return false;
 }
 
-void script_lint_discarded(struct script_lint *lint, const struct script_source *source)
+void script_lint_discarded(struct script_lint *lint, const struct script_sources *sources,
+                           const struct script_source *source)
 {
     struct script_scanner scanner;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
@@ -112,7 +134,8 @@ void script_lint_discarded(struct script_lint *lint, const struct script_source 
         }
 
         struct script_token method = token;
-        if (!script_token_is_keyword(&token) && discards_deadline(&token, scanner, &method)) {
+        if (!script_token_is_keyword(&token) && discards_deadline(scanner, &method) &&
+            (is_api_object(scanner.text, &token) || !defines_method(sources, method.text))) {
             script_lint_report(lint, source->path, token.line,
                                "%.*s reports a missed deadline in its result, which is discarded; pass it to "
                                "expect, or assign it to _",

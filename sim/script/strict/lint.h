@@ -18,7 +18,8 @@ void script_lint_report(struct script_lint *lint, const char *path, uint32_t lin
 /* Finds assertions that are true whatever the values are. */
 void script_lint_assertions(struct script_lint *lint, const struct script_source *source);
 /* discarded.c: finds deadlines and comparisons whose result is discarded. */
-void script_lint_discarded(struct script_lint *lint, const struct script_source *source);
+void script_lint_discarded(struct script_lint *lint, const struct script_sources *sources,
+                           const struct script_source *source);
 /* diagnostics/warnings.c: returns false if the file is strict, and has any such mistake. */
 bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_MAX]);
 

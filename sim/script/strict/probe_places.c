@@ -172,8 +172,10 @@ static bool may_confuse_types(const struct script_token *left, struct script_sca
     return is_member_name || script_token_is(left, "err");
 }
 
-/* Returns SCRIPT_PROBE_COUNT unless the name is that of a field with a fixed set, which lacks the literal. */
-static enum script_probe set_without(const struct script_token *name, const struct script_token *literal)
+/* Returns SCRIPT_PROBE_COUNT unless the name is that of a field with a fixed set, which lacks the literal. If the
+ * script itself assigns the literal to such a field, the table is its own. */
+static enum script_probe set_without(struct base_bytes source, const struct script_token *name,
+                                     const struct script_token *literal)
 {
     static const char *const fields[SCRIPT_PROBE_COUNT] = {[SCRIPT_PROBE_ROLE] = "role",
                                                            [SCRIPT_PROBE_EVENT] = "type",
@@ -182,7 +184,8 @@ static enum script_probe set_without(const struct script_token *name, const stru
     for (enum script_probe set = SCRIPT_PROBE_ROLE; set < SCRIPT_PROBE_COUNT; set++) {
         if (literal->kind == SCRIPT_TOKEN_STRING && script_token_is(name, fields[set]) &&
             !script_probe_set_has(set, literal->text)) {
-            return set;
+            const char *const own_value[] = {fields[set], "=", "$", NULL};
+            return script_source_has(source, own_value, literal->text) ? SCRIPT_PROBE_COUNT : set;
         }
     }
     return is_role_in_other_case(literal) ? SCRIPT_PROBE_ROLE : SCRIPT_PROBE_COUNT;
@@ -193,13 +196,13 @@ static enum script_probe compared_set(const struct script_token *left, struct sc
 {
     struct script_token right = script_scan(&scanner);
     if (left->kind != SCRIPT_TOKEN_STRING) {
-        return set_without(left, &right);
+        return set_without(scanner.text, left, &right);
     }
     for (struct script_token dot = script_scan(&scanner); script_token_is(&dot, ".");
          dot = script_scan(&scanner)) {
         right = script_scan(&scanner);
     }
-    return set_without(&right, left);
+    return set_without(scanner.text, &right, left);
 }
 
 /* Lua reads a local only after the right operand, so a probe would miss what a call there assigns to it. */
