@@ -13,12 +13,13 @@ struct pin {
 };
 
 static const struct pin pins[] = {
-    /* Without XSAVE, glibc drops all that depends on it. Names with "_Usable" serve versions before 2.33. */
+    /* Without XSAVE, glibc drops all that depends on it. Names with "_Usable" serve versions before 2.33.
+     * glibc sets Avoid_Non_Temporal_Memset on Skylake servers, and 2.41 chooses its memset by it. */
     {"GLIBC_TUNABLES=", ":", NULL,
-     "glibc.cpu.hwcap_mask=0:glibc.cpu.hwcaps=-XSAVE,-XSAVEC,-AVX,-AVX2,-AVX512F,-AVX512CD,-AVX512BW,"
+     "glibc.cpu.hwcap_mask=0:glibc.cpu.hwcaps=-XSAVE,-XSAVEC,-AVX,-AVX2,-AVX512F,-AVX512BW,"
      "-AVX512DQ,-AVX512VL,-FMA,-FMA4,-BMI1,-BMI2,-LZCNT,-MOVBE,-ERMS,-FSRM,-RTM,-AVX_Fast_Unaligned_Load,"
      "-Slow_BSF,-Slow_SSE4_2,-Fast_Copy_Backward,Fast_Unaligned_Load,Fast_Unaligned_Copy,-XSAVEC_Usable,"
-     "-AVX_Usable,-AVX2_Usable,-AVX512F_Usable,-AVX512DQ_Usable,-FMA_Usable,-FMA4_Usable"},
+     "-AVX_Usable,-AVX2_Usable,-AVX512F_Usable,-FMA_Usable,-FMA4_Usable,-Avoid_Non_Temporal_Memset"},
     {"GODEBUG=", ",", NULL, "cpu.all=off"},
     /* Leaf 1 up to SSE4.2, without AES-NI and rdrand, and nothing of leaf 7. */
     {"OPENSSL_ia32cap=", NULL, NULL, "0x00982201078bfbff:0"},
