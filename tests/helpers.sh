@@ -31,6 +31,14 @@ install_build() {
     program=$faultline
 }
 
+# go_build ARGUMENT…: tests share one cache and take turns, so that Go compiles its standard library only once.
+# The caller sets $root to the source tree.
+go_build() {
+    go_cache=${root:?}/build/go-cache
+    mkdir -p "$go_cache"
+    GOCACHE=$go_cache CGO_ENABLED=0 flock "$go_cache" go build "$@"
+}
+
 # test_case NAME: name the checks that follow.
 test_case() { case_name=$1; }
 

@@ -6,7 +6,7 @@ command -v go >/dev/null || { echo "skipped: needs go" && exit 77; }
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 cp "$here"/functions/server.* "$here/drivers/memory_driver.lua" .
-GOCACHE=$work/go CGO_ENABLED=0 go build -ldflags=-s -o go-stripped server.go
+go_build -ldflags=-s -o go-stripped server.go
 "$2" -O2 -g -o dwarf "$work/server.cpp"
 objcopy --strip-debug dwarf table
 objcopy --strip-all dwarf stripped
@@ -60,7 +60,7 @@ for binary in go-stripped dwarf; do
     on "$binary" 0 '^before:func .*never$' list --points NEVER
 done
 # Go 1.27 moved the inlining trees, and a later version may hide them.
-GOCACHE=$work/go CGO_ENABLED=0 go build -o go-full server.go
+go_build -o go-full server.go
 python3 "$here/functions/move_trees.py" go-full go-moved 43
 python3 "$here/functions/move_trees.py" go-full go-unknown 0
 chmod +x go-moved go-unknown

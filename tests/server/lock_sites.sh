@@ -9,7 +9,7 @@ mkdir racy base
 cp "$here/lock_sites/cases.lua" "$here/drivers/memory_driver.lua" .
 cp "$here/lock_sites/server.go" racy
 sed '/after-read\|before-write/d; /before-read/s/RLock/Lock/' racy/server.go >base/server.go
-for name in racy base; do GOCACHE=$work/go CGO_ENABLED=0 go build -ldflags=-s -o $name/server $name/server.go; done
+for name in racy base; do go_build -ldflags=-s -o $name/server $name/server.go; done
 awk 'BEGIN { print "return {" } / \/\/ [a-z-]*$/ { printf "[\"%s\"] = \"racy/server.go:%d\",\n", $NF, NR } END { print "}" }' \
     racy/server.go >lines.lua
 cat >d.lua <<'END'

@@ -18,7 +18,7 @@ func main() {
 	apply()
 }
 END
-GOCACHE=${GOCACHE:-$root/build/go-cache} go build -o crash main.go
+go_build -o crash main.go
 printf '#!/usr/bin/python3 -IS\nimport time\ntime.sleep(1)\nraise ValueError("port in use")\n' >crash.py
 chmod +x crash.py
 write_case 'sleep(5)'
