@@ -137,6 +137,7 @@ step_sanitizers() {
     is_deep || slow="$slow|kv_random|program_fuzz|wal_crash"
     is_deep || slow="$slow|txn_brute_force|models_(published|reference|stores)|workloads_(drivers|ledger)|editor|ci|outside"
     is_deep || slow="$slow|server_applications|verdicts_plants|compose_(campaigns|recovery)|server_hooks|reference_store"
+    is_deep || slow="$slow|verdicts_recovery|description_core|server_(drivers|size)|exhaust_campaigns|asked|faults_calls"
     check sanitizers run_ctest build-sanitize -j "$jobs" -LE 'mutant|determinism|layering|unsanitized' \
         -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
 }
