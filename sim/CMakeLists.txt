@@ -4,7 +4,7 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(path bootstrap data faults/injector prelude tape fuzz workloads measure/probes measure/leases measure/figures
+foreach(path bootstrap data faults/injector bindings/prelude tape/tape faults/fuzz workloads measure/probes measure/leases measure/figures
              measure/applications measure/measure description/metrics)
     cmake_path(GET path FILENAME name)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${path}.lua)
@@ -17,7 +17,7 @@ file(CONFIGURE OUTPUT ${script_prelude} @ONLY CONTENT [=[
 #include "sim/script/description/description.h"
 #include "sim/script/faults/injector.h"
 #include "sim/script/measure/measure.h"
-#include "sim/script/prelude.h"
+#include "sim/script/bindings/prelude.h"
 const unsigned char script_injector_text[] = {@injector_bytes@};
 const size_t script_injector_text_size = sizeof script_injector_text;
 const unsigned char script_bootstrap_text[] = {@bootstrap_bytes@};
@@ -87,5 +87,5 @@ endif()
 # In a program made by its own runs (FAULTLINE_PROFILE) gcc 12 inlines here what a script's task waits for, and
 # takes has_event (script/bindings/watch.c) to be always true: its digests would not be those of all other builds.
 if(FAULTLINE_PROFILE STREQUAL "use")
-    set_source_files_properties(script/run.c PROPERTIES COMPILE_OPTIONS "-fno-lto")
+    set_source_files_properties(script/run/run.c PROPERTIES COMPILE_OPTIONS "-fno-lto")
 endif()

@@ -4,7 +4,7 @@
 
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/script/progress.h"
+#include "sim/script/run/progress.h"
 
 #include <math.h>
 #include <stdlib.h>

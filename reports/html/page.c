@@ -24,7 +24,7 @@
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/trace/event_text.h"
-#include "sim/world/impairments.h"
+#include "sim/world/faults/impairments.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -229,7 +229,7 @@ function slotAt(ns) {
   return low;
 }
 
-/* A service's first note is SIM_SERVICE_NOTE of sim/world/services.h. Names are shortened as in service_names.c. */
+/* A service's first note is SIM_SERVICE_NOTE of sim/world/programs/services.h. Names are shortened as in service_names.c. */
 for (let slot = 0; slot < data.count; slot++) {
   const machine = data.machine[slot];
   if (data.kind[slot] === KIND.note && machine > about.machines_max && !serviceNames.has(machine)) {

@@ -34,7 +34,7 @@ void sim_random_init(struct sim_random *random, uint64_t seed, uint32_t machine,
 /* From now on, all streams of this thread but `except` (may be NULL) yield other values, which depend
  * on `seed`. Seed 0 restores the original values. */
 void sim_random_branch(uint64_t seed, const struct sim_random *except);
-/* The same for all streams, independently of a branch: see sim/script/shared_boot.h. */
+/* The same for all streams, independently of a branch: see sim/script/run/shared_boot.h. */
 void sim_random_diverge(uint64_t seed);
 uint64_t sim_random_u64(struct sim_random *random);
 /* Uniform in [0, bound); one draw, whatever the bound; 0 for bound 0. */

@@ -5,9 +5,9 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/reached.h"
 #include "sim/check/ledger.h"
-#include "sim/script/inputs.h"
-#include "sim/world/evidence/used.h"
-#include "sim/world/fault_counts.h"
+#include "sim/script/run/inputs.h"
+#include "sim/world/ending/evidence/used.h"
+#include "sim/world/faults/counts.h"
 #include "sim/world/plant/kinds.h"
 
 #include <assert.h>

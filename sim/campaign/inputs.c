@@ -2,8 +2,8 @@
 #include "sim/campaign/inputs.h"
 
 #include "sim/campaign/counts.h"
-#include "sim/script/inputs.h"
-#include "sim/script/progress.h"
+#include "sim/script/run/inputs.h"
+#include "sim/script/run/progress.h"
 
 #include <assert.h>
 

@@ -1,4 +1,4 @@
-/* Finds the inputs of a command that none of its runs used, from the counts of sim/script/inputs.h. Such a campaign
+/* Finds the inputs of a command that none of its runs used, from the counts of sim/script/run/inputs.h. Such a campaign
  * has not tested what it was asked to, so none of its scenarios holds. An input is given by the name of its count. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_INPUTS_H

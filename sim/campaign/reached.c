@@ -3,7 +3,7 @@
 
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/services.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

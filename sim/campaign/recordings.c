@@ -8,7 +8,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/result.h"
 #include "sim/target/target.h"
-#include "sim/world/impairments.h"
+#include "sim/world/faults/impairments.h"
 
 #include <assert.h>
 #include <stdatomic.h>

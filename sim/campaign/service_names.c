@@ -4,7 +4,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/world/options.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/services.h"
 
 #include <stdio.h>
 #include <stdlib.h>

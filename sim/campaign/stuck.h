@@ -5,7 +5,7 @@
 #define SIM_CAMPAIGN_STUCK_H
 
 #include "sim/campaign/statistics/tally.h"
-#include "sim/script/progress.h"
+#include "sim/script/run/progress.h"
 
 struct campaign_flight {
     uint64_t number; /* Of the pool's task. */

@@ -3,7 +3,7 @@
 #ifndef SIM_CMD_BRANCH_H
 #define SIM_CMD_BRANCH_H
 
-#include "sim/script/variation.h"
+#include "sim/script/run/variation.h"
 
 /* "TIME:SEED" */
 bool cmd_branch_parse(const char *text, struct script_variation *out);

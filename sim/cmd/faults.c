@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/faults.h"
 
-#include "sim/world/fault_table.h"
+#include "sim/world/faults/table.h"
 
 #include <string.h>
 

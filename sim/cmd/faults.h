@@ -1,4 +1,4 @@
-/* The table of faults (sim/world/faults.def) as text: for the help, and for the manual. */
+/* The table of faults (sim/world/faults/faults.def) as text: for the help, and for the manual. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_FAULTS_H
 #define SIM_CMD_FAULTS_H

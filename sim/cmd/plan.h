@@ -7,7 +7,7 @@
 #include "reports/db/db_costs.h"
 #include "sim/campaign/plan.h"
 #include "sim/cmd/faults.h"
-#include "sim/script/fuzz.h"
+#include "sim/script/faults/fuzz.h"
 #include "sim/target/target.h"
 #include "sim/world/plant/kinds.h"
 

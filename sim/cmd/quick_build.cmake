@@ -5,7 +5,7 @@
 # The simulation of cores, which gains from inlining across files.
 set(hot "^core/|^sim/(base|disk|trace|target|world(/client|/memory)?|check(/liveness|/observe|/raft|/service)?)/[^/]*$")
 # What takes long on large inputs, or runs at each step.
-set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run.c")
+set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/run.c")
 # What runs once per command or failure.
 string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|explain|image|shrink|world/plant)/"
     "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|etcd/config|host|kubernetes|members)/")

@@ -4,7 +4,7 @@
 #include "sim/campaign/campaign.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/plan.h"
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 
 #include <stdio.h>
 #include <string.h>

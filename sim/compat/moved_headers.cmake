@@ -119,15 +119,20 @@ set(moved
     sim/script/lock.h sim/script/bindings/lock.h
     sim/script/member.h sim/script/bindings/member.h
     sim/script/operand.h sim/script/diagnostics/operand.h
+    sim/script/prelude.h sim/script/bindings/prelude.h
+    sim/script/run.h sim/script/run/run.h
     sim/script/sandbox.h sim/script/sandbox/sandbox.h
     sim/script/source.h sim/script/diagnostics/source.h
+    sim/script/tape.h sim/script/tape/tape.h
+    sim/script/taping.h sim/script/tape/taping.h
     sim/session.h sim/world/client/session.h
     sim/stage.h sim/world/stage.h
     sim/trace.h sim/trace/trace.h
     sim/trace_format.h sim/trace/format.h
     sim/trap.h sim/world/trap.h
     sim/world.h sim/world/world.h
-    sim/world/fault_words.h sim/world/fault_text.h
+    sim/world/fault_text.h sim/world/faults/text.h
+    sim/world/fault_words.h sim/world/faults/text.h
     sim/world/heap.h sim/world/memory/heap.h
     sim/world/hold.h sim/world/client/hold.h
     sim/world/load.h sim/world/client/load.h

@@ -5,7 +5,7 @@
 #define SIM_EXPLAIN_BRANCHES_H
 
 #include "sim/check/signature.h"
-#include "sim/script/variation.h"
+#include "sim/script/run/variation.h"
 
 struct explain_branch {
     bool is_lost; /* Its process died, and the fields below are zero. */

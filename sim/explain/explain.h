@@ -6,7 +6,7 @@
 
 #include "sim/campaign/statistics/tally.h"
 #include "sim/check/signature.h"
-#include "sim/script/variation.h"
+#include "sim/script/run/variation.h"
 
 enum { EXPLAIN_POINTS_MAX = 48, EXPLAIN_FUNCTIONS_MAX = 40 };
 

@@ -16,8 +16,10 @@ faultline_sources(sim
         bindings/disaster.c
         bindings/discovery.c
         bindings/exec.c
+        bindings/expect.c
         bindings/fault.c
         bindings/files.c
+        bindings/globals.c
         bindings/http.c
         bindings/lease.c
         bindings/load.c
@@ -26,12 +28,21 @@ faultline_sources(sim
         bindings/network.c
         bindings/operation.c
         bindings/point.c
+        bindings/prelude.c
         bindings/processes.c
+        bindings/random.c
         bindings/reconfigure.c
+        bindings/record.c
         bindings/server_boot.c
         bindings/srv.c
         bindings/watch.c
         bounds.c
+        catalogue/slicing/activations.c
+        catalogue/slicing/dependencies.c
+        catalogue/slicing/execution.c
+        catalogue/slicing/failure.c
+        catalogue/slicing/periods.c
+        catalogue/slicing/slice.c
         claim_counts.c
         claims.c
         data.c
@@ -46,20 +57,16 @@ faultline_sources(sim
         diagnostics/source.c
         diagnostics/warnings.c
         dist.c
-        expect.c
         experiment/csv.c
         experiment/curve.c
         experiment/figure.c
         experiment/grid.c
-        fault_kinds.c
+        faults/fuzz.c
         faults/injector.c
+        faults/intercept.c
+        faults/kinds.c
         file.c
-        fuzz.c
-        globals.c
         handle.c
-        input_names.c
-        inputs.c
-        intercept.c
         json.c
         log_tail.c
         measure/measure.c
@@ -67,14 +74,15 @@ faultline_sources(sim
         object.c
         options.c
         params.c
-        planted_run.c
-        prelude.c
-        progress.c
-        random.c
-        record.c
         reference.c
-        relay.c
-        run.c
+        run/input_names.c
+        run/inputs.c
+        run/planted_run.c
+        run/progress.c
+        run/relay.c
+        run/run.c
+        run/shared_boot.c
+        run/trial_run.c
         sandbox/coroutine.c
         sandbox/pairs.c
         sandbox/require.c
@@ -83,14 +91,7 @@ faultline_sources(sim
         sandbox/string.c
         scenario.c
         search.c
-        shared_boot.c
         state.c
-        slicing/activations.c
-    slicing/dependencies.c
-        slicing/execution.c
-        slicing/failure.c
-        slicing/periods.c
-    slicing/slice.c
         strict/calls.c
         strict/conditions.c
         strict/discarded.c
@@ -101,10 +102,9 @@ faultline_sources(sim
         strict/probes.c
         strict/replies.c
         strict/settings.c
-        tape.c
-        tape_function.c
+        tape/tape.c
+        tape/tape_function.c
         text.c
-        trial_run.c
         unconfirmed.c
         value.c
     HEADERS
@@ -113,6 +113,7 @@ faultline_sources(sim
         bindings/cluster.h
         bindings/lock.h
         bindings/member.h
+        bindings/prelude.h
         diagnostics/expect_values.h
         diagnostics/hint.h
         diagnostics/operand.h
@@ -124,14 +125,13 @@ faultline_sources(sim
         file.h
         needs.h
         object.h
-        prelude.h
-        run.h
+        run/run.h
         sandbox/sandbox.h
         scenario.h
         script.h
         state.h
-        tape.h
-        taping.h
+        tape/tape.h
+        tape/taping.h
         text.h
         value.h
 )

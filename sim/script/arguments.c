@@ -2,7 +2,7 @@
 #include "sim/script/arguments.h"
 
 #include "sim/script/diagnostics/source.h"
-#include "sim/script/fault_kinds.h"
+#include "sim/script/faults/kinds.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/value.h"

@@ -6,9 +6,9 @@
 #include "sim/script/assertions.h"
 
 #include "sim/script/catalogue/reliance.h"
-#include "sim/world/evidence/served.h"
-#include "sim/world/evidence/used.h"
-#include "sim/world/fault_spans.h"
+#include "sim/world/ending/evidence/served.h"
+#include "sim/world/ending/evidence/used.h"
+#include "sim/world/faults/spans.h"
 
 static bool is_injecting(const struct script_run *run)
 {

@@ -1,9 +1,9 @@
-/* Tells the simulation which outcomes a scenario has asserted, and so means (sim/world/evidence). */
+/* Tells the simulation which outcomes a scenario has asserted, and so means (sim/world/ending/evidence). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_ASSERTIONS_H
 #define SIM_SCRIPT_ASSERTIONS_H
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 
 /* The current task or a callback evaluates an assertion, or begins one that takes time. */
 void script_assertion_begun(struct script_run *run);

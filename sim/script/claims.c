@@ -4,7 +4,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/script/api.h"
 #include "sim/script/needs.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/value.h"
 #include "sim/target/hooks.h"
 

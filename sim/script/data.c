@@ -4,7 +4,7 @@
 
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
-#include "sim/script/taping.h"
+#include "sim/script/tape/taping.h"
 #include "sim/world/data/fill.h"
 #include "sim/world/data/snapshot_file.h"
 

@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_DATA_H
 #define SIM_SCRIPT_DATA_H
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/value.h"
 #include "sim/world/options.h"
 

@@ -3,7 +3,7 @@
 
 #include "sim/script/deployment/compose.h"
 #include "sim/script/kubernetes/pods.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/world/deployment.h"
 #include "sim/world/native.h"
 

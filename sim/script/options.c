@@ -7,7 +7,7 @@
 #include "sim/script/description/sites.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
-#include "sim/script/taping.h"
+#include "sim/script/tape/taping.h"
 #include "sim/target/hooks.h"
 #include "sim/world/date.h"
 

@@ -5,7 +5,7 @@
 #include "sim/script/description/description.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"

@@ -3,8 +3,8 @@
 
 #include "sim/script/needs.h"
 #include "sim/script/text.h"
-#include "sim/world/evidence/intent.h"
-#include "sim/world/fault_table.h"
+#include "sim/world/ending/evidence/intent.h"
+#include "sim/world/faults/table.h"
 
 #include <assert.h>
 #include <math.h>

@@ -8,7 +8,7 @@
 #include "core/base/hash.h"
 #include "sim/check/states.h"
 #include "sim/script/condition.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/value.h"
 
 #include <assert.h>

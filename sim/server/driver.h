@@ -6,7 +6,7 @@
 #include "sim/linux/linux.h"
 #include "sim/server/machine/arguments.h"
 #include "sim/target/target.h"
-#include "sim/world/exit_messages.h"
+#include "sim/world/programs/exit_messages.h"
 
 struct linux_file_event;
 struct server;

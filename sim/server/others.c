@@ -15,7 +15,7 @@
 #include "sim/linux/contacts.h"
 #include "sim/server/host/mounts.h"
 #include "sim/server/members/members.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 
 #include "core/base/arena.h"
 #include "sim/script/diagnostics/source.h"
-#include "sim/script/tape.h"
+#include "sim/script/tape/tape.h"
 
 /* One call; see struct script_act. Texts are the arena's, and never change. */
 struct campaign_act {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/shrink/setup.h"
 
-#include "sim/world/fault_table.h"
+#include "sim/world/faults/table.h"
 
 /* Of the text before the method's colon. The object may be a call itself: `c:discovery():pause()`. */
 static size_t object_length(const char *text)

@@ -8,6 +8,6 @@ faultline_sources(sim
         member_config.c
         target.c
     HEADERS
-        hooks.h # script/run.h includes it.
+        hooks.h # script/run/run.h includes it.
         target.h
 )

@@ -140,7 +140,8 @@ struct sim_target {
     int (*list_files)(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *names);
     /* At the end of a run: lines about the threads of the machine at fault, for free(); or NULL. */
     char *(*stacks)(struct sim_world *world, const struct script_outcome *outcome);
-    bool is_trial; /* A run ends when it asks for an input that the command lacks: see sim/script/inputs.h. */
+    bool
+        is_trial; /* A run ends when it asks for an input that the command lacks: see sim/script/run/inputs.h. */
 
     const struct sim_step_host *steps; /* With SIM_CAN_PROCESSES: see sim/world/steps/steps.h. */
     const char *trial;                 /* The user's --exhaust if it names a single trial; otherwise NULL. */

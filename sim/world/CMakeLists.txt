@@ -6,7 +6,6 @@ faultline_sources(sim
         activity/leases.c
         activity/members.c
         activity/requests.c
-        application.c
         bootstrap.c
         client/caller.c
         client/capacity.c
@@ -22,58 +21,59 @@ faultline_sources(sim
         data/fill.c
         data/snapshot_file.c
         date.c
-        delivery.c
         deployment.c
         disaster.c
-        evidence/clusters.c
-        evidence/grace.c
-        evidence/intent.c
-        evidence/outage.c
-        evidence/served.c
-        evidence/used.c
+        ending/evidence/clusters.c
+        ending/evidence/grace.c
+        ending/evidence/intent.c
+        ending/evidence/outage.c
+        ending/evidence/served.c
+        ending/evidence/used.c
+        ending/recovery/final_probes.c
+        ending/recovery/hindrances.c
+        ending/recovery/recovery.c
+        ending/settle.c
         export.c
-        fault_counts.c
-        fault_patterns.c
-        fault_record.c
-        fault_spans.c
-        fault_table.c
-        fault_text.c
-        faults.c
-        flow_control.c
+        faults/counts.c
+        faults/faults.c
+        faults/impairments.c
+        faults/link_owners.c
+        faults/patterns.c
+        faults/record.c
+        faults/spans.c
+        faults/table.c
+        faults/text.c
+        health/client_paths.c
+        health/fault_free.c
+        health/log_retention.c
+        health/reachability.c
         host.c
-        impairments.c
-        link_hold.c
-        link_owners.c
         machine.c
         member_options.c
         native.c
-        network.c
+        network/delivery.c
+        network/flow_control.c
+        network/link_hold.c
+        network/network.c
+        network/port_cut.c
+        network/retransmission.c
+        network/sites.c
         observer.c
         options.c
-        platter.c
         plant/events.c
         plant/keys.c
         plant/kinds.c
         plant/leases.c
         plant/plant.c
         plant/replies.c
+        platter.c
         point.c
-        pods.c
-        port_cut.c
-        probes/client_paths.c
-        probes/fault_free.c
-        probes/log_retention.c
-        probes/reachability.c
-        process_exit.c
-        processes.c
+        programs/application.c
+        programs/pods.c
+        programs/process_exit.c
+        programs/processes.c
         queue.c
-        recovery/final_probes.c
-        recovery/hindrances.c
-        recovery/recovery.c
         registry.c
-        retransmission.c
-        settle.c
-        sites.c
         stage.c
         start.c
         steps/inject.c
@@ -93,7 +93,7 @@ faultline_sources(sim
         coverage.h
         deployment.h
         export.h
-        fault_text.h
+        faults/text.h
         inside.h
         member_state.def
         memory/heap.h

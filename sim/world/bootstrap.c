@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/bootstrap.h"
 
-#include "sim/world/application.h"
 #include "sim/world/inside.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/services.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -2,12 +2,12 @@
 #include "sim/world/deployment.h"
 
 #include "sim/disk/chosen_files.h"
-#include "sim/world/application.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/native.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/services.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 
 #include "sim/world/data/durations.h"
 #include "sim/world/inside.h"
-#include "sim/world/retransmission.h"
+#include "sim/world/network/retransmission.h"
 
 enum { WAIT_ELECTIONS = 30, ELECTIONS_AFTER_BOOTSTRAP = 20 };
 

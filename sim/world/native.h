@@ -3,7 +3,7 @@
 #ifndef SIM_WORLD_NATIVE_H
 #define SIM_WORLD_NATIVE_H
 
-#include "sim/world/fault_table.h"
+#include "sim/world/faults/table.h"
 
 struct sim_world;
 

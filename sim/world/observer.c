@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/activity/activity.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 #include "sim/world/inside.h"
 
 #include <string.h>

@@ -8,7 +8,7 @@
  * dies is lost, and may have taken effect. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/kv/kv.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 
 #include <assert.h>

@@ -1,16 +1,16 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/other_clients.h"
-#include "sim/world/application.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/data/durations.h"
-#include "sim/world/evidence/served.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/ending/evidence/served.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/plant/plant.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/processes.h"
 #include "sim/world/steps/steps.h"
 
 #include <inttypes.h>

@@ -6,7 +6,7 @@
 #include "sim/base/random.h"
 #include "sim/script/diagnostics/warnings.h"
 #include "sim/script/script.h"
-#include "sim/script/slicing/dependencies.h"
+#include "sim/script/catalogue/slicing/dependencies.h"
 #include "sim/script/state.h"
 
 #include <assert.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/tape.h"
+#include "sim/script/tape/tape.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

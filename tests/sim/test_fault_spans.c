@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/fault_counts.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/world.h"
 
 #include <criterion/criterion.h>

@@ -6,7 +6,7 @@
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/target/target.h"
-#include "sim/world/fault_counts.h"
+#include "sim/world/faults/counts.h"
 
 #include <assert.h>
 #include <stdio.h>

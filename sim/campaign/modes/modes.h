@@ -5,7 +5,7 @@
 #define SIM_CAMPAIGN_MODES_MODES_H
 
 #include "sim/campaign/campaign.h"
-#include "sim/world/fault_table.h"
+#include "sim/world/faults/table.h"
 
 enum { CAMPAIGN_MODE_COUNT = 8, CAMPAIGN_MODE_CLAIMS_MAX = 3 };
 

@@ -5,7 +5,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
 #include "sim/script/bounds.h"
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 
 #include <math.h>
 #include <stdlib.h>

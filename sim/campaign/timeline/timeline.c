@@ -11,7 +11,7 @@
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
-#include "sim/world/impairments.h"
+#include "sim/world/faults/impairments.h"
 
 #include <assert.h>
 #include <inttypes.h>

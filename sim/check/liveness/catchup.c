@@ -1,7 +1,7 @@
 /* A window opens when a follower can reach its leader, and closes when the follower has applied what the
  * leader had committed at that time. Installing a snapshot moves the target to the current commit index,
  * so a follower that only ever receives snapshots never catches up. The simulation supplies the window's
- * bound (sim/world/probes/reachability.c). */
+ * bound (sim/world/health/reachability.c). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/catchup.h"
 

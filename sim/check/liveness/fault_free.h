@@ -1,4 +1,4 @@
-/* Timing heuristics for fault-free periods, which sim/world/probes/fault_free.c detects.
+/* Timing heuristics for fault-free periods, which sim/world/health/fault_free.c detects.
  *
  * `steady`: no leader steps down and no member campaigns, unless an administrative request causes it
  * (core/raft/README.md §1.3, §1.5).

@@ -6,11 +6,11 @@
 #include "sim/script/bindings/processes.h"
 #include "sim/script/catalogue/reliance.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/script/fuzz.h"
+#include "sim/script/faults/fuzz.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
-#include "sim/world/processes.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/processes.h"
+#include "sim/world/programs/services.h"
 
 #include <stdio.h>
 

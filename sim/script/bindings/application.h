@@ -5,7 +5,7 @@
 
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/object.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 
 /* application.c */
 /* Creates the object for a new application. */

@@ -10,7 +10,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/client/capacity.h"
-#include "sim/world/pods.h"
+#include "sim/world/programs/pods.h"
 
 #include <inttypes.h>
 #include <stdio.h>

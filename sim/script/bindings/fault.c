@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/member.h"
 
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/world/deployment.h"
 #include "sim/world/native.h"
 

@@ -8,7 +8,7 @@
 #include "sim/script/description/description.h"
 #include "sim/script/description/sites.h"
 #include "sim/script/file.h"
-#include "sim/world/evidence/used.h"
+#include "sim/world/ending/evidence/used.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_BINDINGS_MEMBER_H
 #define SIM_SCRIPT_BINDINGS_MEMBER_H
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/value.h"
 
 /* Push the object of a member (always the same one in a run); nil for 0. */

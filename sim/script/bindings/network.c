@@ -4,11 +4,11 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/file.h"
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/needs.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/link_owners.h"
-#include "sim/world/port_cut.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/link_owners.h"
+#include "sim/world/network/port_cut.h"
 
 /* Put the machines of the list (or the one machine) at `index` into a group. */
 static void add_group(lua_State *lua, int index, uint32_t group, uint32_t *groups, uint32_t *count)

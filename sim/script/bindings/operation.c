@@ -6,7 +6,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
-#include "sim/world/evidence/used.h"
+#include "sim/world/ending/evidence/used.h"
 
 #include <stdio.h>
 

@@ -4,10 +4,10 @@
 
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
-#include "sim/world/evidence/intent.h"
+#include "sim/world/ending/evidence/intent.h"
 
 #include <stdio.h>
 #include <string.h>

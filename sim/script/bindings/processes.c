@@ -3,7 +3,7 @@
 #include "sim/script/bindings/processes.h"
 
 #include "sim/script/needs.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 #include <signal.h>
 

@@ -6,7 +6,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
-#include "sim/world/fault_counts.h"
+#include "sim/world/faults/counts.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_BINDINGS_SERVER_BOOT_H
 #define SIM_SCRIPT_BINDINGS_SERVER_BOOT_H
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 
 extern const unsigned char script_bootstrap_text[];
 extern const size_t script_bootstrap_text_size;

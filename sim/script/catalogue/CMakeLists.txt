@@ -6,5 +6,5 @@ file(CONFIGURE OUTPUT matching_text.c @ONLY CONTENT [=[
 #include "sim/script/catalogue/catalogue.h"
 const unsigned char script_catalogue_matching[] = {@bytes@ 0};
 ]=])
-faultline_sources(sim SOURCES bugs.c catalogue.c continuation.c evidence.c fields.c reliance.c unmask.c
+faultline_sources(sim SOURCES bugs.c catalogue.c continuation.c observations.c fields.c reliance.c unmask.c
     ${CMAKE_CURRENT_BINARY_DIR}/matching_text.c)

@@ -3,8 +3,8 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/signature.h"
-#include "sim/script/catalogue/evidence.h"
 #include "sim/script/catalogue/fields.h"
+#include "sim/script/catalogue/observations.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
 

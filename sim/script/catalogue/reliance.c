@@ -5,7 +5,7 @@
 #include "core/kv/store.h"
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_CATALOGUE_RELIANCE_H
 #define SIM_SCRIPT_CATALOGUE_RELIANCE_H
 
-#include "sim/script/slicing/slice.h"
+#include "sim/script/catalogue/slicing/slice.h"
 
 /* Nothing is recorded unless the run has one of these. */
 struct script_reliance *script_reliance_new(const struct script_run *run);

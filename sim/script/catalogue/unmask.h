@@ -3,8 +3,8 @@
 #ifndef SIM_SCRIPT_CATALOGUE_UNMASK_H
 #define SIM_SCRIPT_CATALOGUE_UNMASK_H
 
-#include "sim/script/catalogue/evidence.h"
-#include "sim/script/run.h"
+#include "sim/script/catalogue/observations.h"
+#include "sim/script/run/run.h"
 
 /* If --known accepts the outcome's identified finding, replaces that with the first broken rule that it does not
  * accept. `evidence` is NULL without a catalogue. */

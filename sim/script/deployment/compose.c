@@ -14,14 +14,14 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/catalogue/reliance.h"
-#include "sim/script/fuzz.h"
-#include "sim/script/inputs.h"
+#include "sim/script/faults/fuzz.h"
 #include "sim/script/json.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/sandbox/sandbox.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/services.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/programs/services.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdio.h>

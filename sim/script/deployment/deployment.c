@@ -8,9 +8,9 @@
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
 #include "sim/script/value.h"
-#include "sim/world/application.h"
-#include "sim/world/pods.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/pods.h"
+#include "sim/world/programs/services.h"
 
 #include <inttypes.h>
 #include <stddef.h>

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/description/description.h"
 
-#include "sim/world/fault_table.h"
+#include "sim/world/faults/table.h"
 
 #include <math.h>
 #include <string.h>

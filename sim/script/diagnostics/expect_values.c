@@ -3,7 +3,7 @@
 
 #include "sim/base/private_values.h"
 #include "sim/script/diagnostics/operand.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
 #include "sim/world/options.h"

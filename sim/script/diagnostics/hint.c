@@ -3,7 +3,7 @@
 
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/strict/calls.h"
 
 #include <stdio.h>

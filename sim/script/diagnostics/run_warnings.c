@@ -2,7 +2,7 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/script/diagnostics/run_warnings.h"
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/state.h"
 
 #include <stdatomic.h>

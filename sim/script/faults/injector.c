@@ -6,7 +6,7 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/replies.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/stage.h"
 
 static const char call[] = "c:inject";

@@ -40,7 +40,7 @@ local function check_options(call, options, required, optional)
   end
 end
 
--- --- links; sim/world/link_owners.h keeps their owners ---
+-- --- links; sim/world/faults/link_owners.h keeps their owners ---
 
 local owner_count = 0
 

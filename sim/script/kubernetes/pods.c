@@ -6,7 +6,7 @@
  *   causes.lua       which line of the manifest explains it
  *   pods.lua         runs them, and carries out the scenario's faults
  *
- * This file adds the functions of sim/world/pods.h to the table `native`. They take a machine's number. */
+ * This file adds the functions of sim/world/programs/pods.h to the table `native`. They take a machine's number. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/kubernetes/pods.h"
 
@@ -16,10 +16,10 @@
 #include "sim/script/bindings/member.h"
 #include "sim/script/needs.h"
 #include "sim/script/value.h"
-#include "sim/world/application.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/fault_record.h"
-#include "sim/world/pods.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/record.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/pods.h"
 
 #include <assert.h>
 #include <stdio.h>

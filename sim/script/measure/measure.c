@@ -3,11 +3,11 @@
 
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/client.h"
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/world/data/durations.h"
-#include "sim/world/fault_spans.h"
-#include "sim/world/recovery/recovery.h"
+#include "sim/world/ending/recovery/recovery.h"
+#include "sim/world/faults/spans.h"
 
 #include <assert.h>
 

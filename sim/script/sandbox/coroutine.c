@@ -4,7 +4,7 @@
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/state.h"
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 
 enum { RAISES = 1 }; /* wrap(): errors go on, no "true" goes before results. */
 

@@ -3,7 +3,7 @@
 
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/needs.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"

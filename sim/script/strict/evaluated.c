@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/strict/evaluated.h"
 
-#include "sim/script/inputs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/strict/calls.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #ifndef SIM_SCRIPT_STRICT_EVALUATED_H
 #define SIM_SCRIPT_STRICT_EVALUATED_H
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 
 /* The scenario's `run` is on top of the stack. The other two do nothing without this call. */
 void script_evaluated_begin(lua_State *lua);

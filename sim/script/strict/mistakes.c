@@ -3,8 +3,8 @@
 
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/file.h"
-#include "sim/script/inputs.h"
-#include "sim/script/run.h"
+#include "sim/script/run/inputs.h"
+#include "sim/script/run/run.h"
 #include "sim/target/target.h"
 
 #include <stdarg.h>

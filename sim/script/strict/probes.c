@@ -2,7 +2,7 @@
 #include "sim/script/strict/probes.h"
 
 #include "sim/base/nearest.h"
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 #include "sim/script/strict/conditions.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"

@@ -4,11 +4,11 @@
 #include "sim/script/bounds.h"
 #include "sim/script/description/description.h"
 #include "sim/script/diagnostics/run_warnings.h"
-#include "sim/script/inputs.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/world/client/load.h"
-#include "sim/world/evidence/intent.h"
-#include "sim/world/fault_spans.h"
+#include "sim/world/ending/evidence/intent.h"
+#include "sim/world/faults/spans.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_STRICT_SETTINGS_H
 #define SIM_SCRIPT_STRICT_SETTINGS_H
 
-#include "sim/script/run.h"
+#include "sim/script/run/run.h"
 
 /* Before the run: it does not apply if the user's file describes a single member, and the scenario has more. */
 void script_settings_check_size(lua_State *lua, const struct sim_options *options);

@@ -1,10 +1,10 @@
-/* Applications as simulated processes: the server target's side of sim/world/application.h. */
+/* Applications as simulated processes: the server target's side of sim/world/programs/application.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_APPS_APPS_H
 #define SIM_SERVER_APPS_APPS_H
 
 #include "sim/server/state.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 
 /* process.c */
 extern const struct sim_app_host server_app_host;

@@ -7,7 +7,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/linux/control.h"
 #include "sim/server/others.h"
-#include "sim/world/evidence/used.h"
+#include "sim/world/ending/evidence/used.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include "sim/linux/container.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/kubernetes/pods.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 
 #define SERVICE_TEMPLATES "/opt/antithesis/test/v1"
 #define SERVICE_STOP_FAULTS "/dev/antithesis/stop_faults"

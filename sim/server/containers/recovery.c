@@ -6,7 +6,7 @@
 #include "sim/server/containers/inside.h"
 
 #include "sim/server/members/members.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 #include <assert.h>
 

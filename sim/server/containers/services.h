@@ -1,11 +1,11 @@
-/* The services of a Compose file as containers: the server target's side of sim/world/services.h. */
+/* The services of a Compose file as containers: the server target's side of sim/world/programs/services.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_SERVICES_SERVICES_H
 #define SIM_SERVER_SERVICES_SERVICES_H
 
 #include "sim/server/state.h"
-#include "sim/world/application.h"
-#include "sim/world/services.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/services.h"
 
 extern const struct sim_service_host server_service_host;
 /* For runs without members. */

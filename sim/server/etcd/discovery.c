@@ -6,7 +6,7 @@
 
 #include "core/base/arena.h"
 #include "sim/server/etcd/etcd.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 
 static const struct server_binary *binary_of_service(const struct sim_world *world)
 {

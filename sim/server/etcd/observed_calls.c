@@ -17,7 +17,7 @@
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/protocols/grpc.h"
 #include "sim/world/activity/activity.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include "sim/server/etcd/request_decoder.h"
 #include "sim/server/others.h"
 #include "sim/server/protocols/grpc_tap.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 
 /* One connection. */
 struct etcd_observer {

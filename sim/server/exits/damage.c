@@ -14,7 +14,7 @@
 
 #include "sim/check/finding/finding.h"
 #include "sim/server/machine/processes.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 
 #include <assert.h>
 #include <ctype.h>

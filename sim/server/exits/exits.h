@@ -8,7 +8,7 @@
 
 #include "core/member/member.h"
 #include "sim/server/exits/crash.h"
-#include "sim/world/exit_messages.h"
+#include "sim/world/programs/exit_messages.h"
 
 struct check_finding;
 struct linux_child_exit;

@@ -4,8 +4,8 @@
 
 #include "sim/server/containers/services.h"
 #include "sim/server/machine/processes.h"
-#include "sim/world/application.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/programs/application.h"
 
 #include <signal.h>
 

@@ -24,7 +24,7 @@
 #include "sim/server/containers/services.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 #include "sim/world/steps/steps.h"
 
 #include <assert.h>

@@ -5,7 +5,7 @@
 #include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
 #include "sim/server/state.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 #include <stdio.h>
 #include <stdlib.h>

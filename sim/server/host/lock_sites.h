@@ -3,7 +3,7 @@
 #ifndef SIM_SERVER_HOST_LOCK_SITES_H
 #define SIM_SERVER_HOST_LOCK_SITES_H
 
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 struct server;
 

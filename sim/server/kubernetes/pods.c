@@ -19,7 +19,7 @@
 #include "sim/server/containers/networks.h"
 #include "sim/server/kubernetes/network.h"
 #include "sim/server/members/members.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/faults/record.h"
 
 #include <assert.h>
 #include <inttypes.h>

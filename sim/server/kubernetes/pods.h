@@ -1,11 +1,11 @@
-/* The services of a Kubernetes manifest: the server target's side of sim/world/pods.h. */
+/* The services of a Kubernetes manifest: the server target's side of sim/world/programs/pods.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_SERVICES_PODS_H
 #define SIM_SERVER_SERVICES_PODS_H
 
 #include "sim/deployment/description.h"
 #include "sim/server/state.h"
-#include "sim/world/pods.h"
+#include "sim/world/programs/pods.h"
 
 struct server_service;
 

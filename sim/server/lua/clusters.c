@@ -13,7 +13,7 @@
 
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/finding/cause.h"
 #include "sim/server/kubernetes/pods.h"
-#include "sim/world/fault_counts.h"
+#include "sim/world/faults/counts.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdlib.h>

@@ -7,8 +7,8 @@
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/machine/processor.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/processes.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/programs/processes.h"
 
 #include <inttypes.h>
 #include <stdio.h>

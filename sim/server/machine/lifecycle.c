@@ -18,7 +18,7 @@
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
 #include "sim/server/syncs/syncs.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 #include "sim/world/plant/plant.h"
 
 #include <assert.h>

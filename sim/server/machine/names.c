@@ -12,7 +12,7 @@
 #include "sim/server/kubernetes/network.h"
 #include "sim/server/state.h"
 #include "sim/world/bootstrap.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/linux/native/native.h"
 #include "sim/server/state.h"
-#include "sim/world/fault_counts.h"
+#include "sim/world/faults/counts.h"
 
 #include <stdio.h>
 

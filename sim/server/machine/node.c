@@ -34,7 +34,7 @@
 #include "sim/server/syncs/syncs.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/world/date.h"
-#include "sim/world/retransmission.h"
+#include "sim/world/network/retransmission.h"
 
 #include <signal.h>
 #include <stdlib.h>

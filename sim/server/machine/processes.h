@@ -1,10 +1,10 @@
-/* The single processes of a machine: the server target's side of sim/world/processes.h. */
+/* The single processes of a machine: the server target's side of sim/world/programs/processes.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_MACHINE_PROCESSES_H
 #define SIM_SERVER_MACHINE_PROCESSES_H
 
 #include "sim/server/state.h"
-#include "sim/world/processes.h"
+#include "sim/world/programs/processes.h"
 
 /* One command of a member: its server, or a sidecar. */
 struct server_process {

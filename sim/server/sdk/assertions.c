@@ -5,7 +5,7 @@
 #include "sim/base/environment.h"
 #include "sim/check/finding/finding.h"
 #include "sim/server/containers/services.h"
-#include "sim/world/application.h"
+#include "sim/world/programs/application.h"
 
 #include <jansson.h>
 #include <stdio.h>

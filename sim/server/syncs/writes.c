@@ -8,7 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/verdict.h"
 #include "sim/check/workloads/writes.h"
-#include "sim/world/fault_counts.h"
+#include "sim/world/faults/counts.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #include "sim/base/exhaustion.h"
 #include "sim/check/lease_ends.h"
 #include "sim/world/activity/state.h"
-#include "sim/world/fault_spans.h"
+#include "sim/world/faults/spans.h"
 
 #include <inttypes.h>
 #include <jansson.h>

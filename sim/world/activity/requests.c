@@ -7,7 +7,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/world/activity/state.h"
-#include "sim/world/evidence/served.h"
+#include "sim/world/ending/evidence/served.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -13,13 +13,13 @@
 #include "sim/world/activity/activity.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
-#include "sim/world/evidence/served.h"
-#include "sim/world/evidence/used.h"
-#include "sim/world/fault_record.h"
+#include "sim/world/ending/evidence/served.h"
+#include "sim/world/ending/evidence/used.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/plant/plant.h"
-#include "sim/world/pods.h"
-#include "sim/world/recovery/recovery.h"
-#include "sim/world/sites.h"
+#include "sim/world/programs/pods.h"
+#include "sim/world/ending/recovery/recovery.h"
+#include "sim/world/network/sites.h"
 
 #include <assert.h>
 #include <inttypes.h>

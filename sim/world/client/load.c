@@ -8,7 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/world/inside.h"
 #include "sim/world/client/session.h"
-#include "sim/world/pods.h"
+#include "sim/world/programs/pods.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -6,11 +6,11 @@
 #include "sim/world/steps/state.h"
 
 #include "sim/base/memory.h"
-#include "sim/world/application.h"
-#include "sim/world/fault_counts.h"
-#include "sim/world/fault_record.h"
-#include "sim/world/processes.h"
-#include "sim/world/services.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/record.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/processes.h"
+#include "sim/world/programs/services.h"
 
 #include <assert.h>
 #include <inttypes.h>

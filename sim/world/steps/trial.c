@@ -2,7 +2,7 @@
 #include "sim/world/steps/trial.h"
 
 #include "sim/disk/watcher.h"
-#include "sim/world/fault_table.h"
+#include "sim/world/faults/table.h"
 #include "sim/world/options.h"
 
 #include <assert.h>

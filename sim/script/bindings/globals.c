@@ -1,0 +1,334 @@
+/* The globals of a scenario, but for those that judge and those that draw. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/api.h"
+#include "sim/script/assertions.h"
+#include "sim/script/condition.h"
+#include "sim/script/deployment/compose.h"
+#include "sim/script/dist.h"
+#include "sim/script/faults/kinds.h"
+#include "sim/script/faults/fuzz.h"
+#include "sim/script/run/inputs.h"
+#include "sim/script/needs.h"
+#include "sim/script/object.h"
+#include "sim/script/params.h"
+#include "sim/script/run/run.h"
+#include "sim/script/sandbox/sandbox.h"
+#include "sim/script/search.h"
+#include "sim/script/strict/conditions.h"
+#include "sim/script/text.h"
+#include "sim/script/value.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static int call_scenario(lua_State *lua)
+{
+    return script_call_scenario(lua);
+}
+
+static int call_experiment(lua_State *lua)
+{
+    return script_call_experiment(lua);
+}
+
+static int call_expect(lua_State *lua)
+{
+    return script_call_expect(lua);
+}
+
+static int call_eventually(lua_State *lua)
+{
+    return script_call_eventually(lua);
+}
+
+static int call_claim(lua_State *lua)
+{
+    return script_call_claim(lua);
+}
+
+static int call_always(lua_State *lua)
+{
+    return script_call_always(lua);
+}
+
+static int call_now(lua_State *lua)
+{
+    const struct script_run *run = script_run_check(lua, "now()");
+    script_push_ns(lua, sim_world_now(run->world));
+    return 1;
+}
+
+static int nothing_more(lua_State *lua, int status, lua_KContext context)
+{
+    (void)lua;
+    (void)status;
+    (void)context;
+    return 0;
+}
+
+static int call_sleep(lua_State *lua)
+{
+    uint64_t duration_ns = script_check_ns(lua, 1, "sleep(duration)");
+    struct script_wait *wait = script_wait_begin(lua, "sleep");
+    script_fuzz_idle(lua, duration_ns);
+    return script_wait(lua, wait, sim_world_now(script_state_of(lua)->run->world) + duration_ns,
+                       nothing_more);
+}
+
+static int call_spawn(lua_State *lua)
+{
+    struct script_run *run = script_run_check(lua, "spawn(fn)");
+    script_check_function(lua, 1, "spawn(fn)");
+    uint64_t losses = script_known_losses(run);
+    script_run_spawn(lua, run, lua_gettop(lua) - 1)->known_losses = losses;
+    return 0;
+}
+
+static char *copy_name(const char *name)
+{
+    size_t size = strlen(name) + 1;
+    return memcpy(base_alloc(&script_memory, size), name, size);
+}
+
+static int call_record(lua_State *lua)
+{
+    static const char call[] = "record(name, number)";
+    struct script_run *run = script_run_check(lua, call);
+    const char *name = script_check_text(lua, 1, call);
+    if (lua_type(lua, 2) != LUA_TNUMBER) {
+        script_argument_error(lua, 2, call, "a number");
+    }
+    double number = script_round(lua_tonumber(lua, 2));
+    if (number - number != 0) {
+        script_argument_error(lua, 2, call, "a finite number");
+    }
+    if (run->metric_count == run->metric_capacity) {
+        uint32_t capacity = run->metric_capacity == 0 ? 8 : run->metric_capacity * 2;
+        run->metrics = base_resize(&script_memory, run->metrics, run->metric_capacity * sizeof *run->metrics,
+                                   capacity * sizeof *run->metrics);
+        run->metric_capacity = capacity;
+    }
+    run->metrics[run->metric_count++] = (struct script_metric){.name = copy_name(name), .value = number};
+    char digits[32];
+    char text[160];
+    script_text_number(number, digits);
+    (void)snprintf(text, sizeof text, "record %.100s = %s", name, digits);
+    sim_world_note(run->world, text);
+    return 0;
+}
+
+static int call_sometimes(lua_State *lua)
+{
+    struct script_run *run = script_run_check(lua, "sometimes(name, cond)");
+    const char *name = script_check_text(lua, 1, "sometimes(name, cond)");
+    script_check_condition(lua, 2, "sometimes(name, cond)");
+    bool is_true = lua_toboolean(lua, 2) != 0;
+    script_doubt_condition(lua, 2, "sometimes");
+    for (uint32_t i = 0; i < run->sometimes_count; i++) {
+        if (strcmp(run->sometimes[i].name, name) == 0) {
+            run->sometimes[i].was_true = run->sometimes[i].was_true || is_true;
+            run->sometimes[i].time_ns = is_true ? run->sometimes[i].time_ns : sim_world_now(run->world);
+            return 0;
+        }
+    }
+    if (run->sometimes_count == run->sometimes_capacity) {
+        uint32_t capacity = run->sometimes_capacity == 0 ? 8 : run->sometimes_capacity * 2;
+        run->sometimes =
+            base_resize(&script_memory, run->sometimes, run->sometimes_capacity * sizeof *run->sometimes,
+                        capacity * sizeof *run->sometimes);
+        run->sometimes_capacity = capacity;
+    }
+    run->sometimes[run->sometimes_count++] =
+        (struct script_sometimes){
+            .name = copy_name(name), .was_true = is_true, .time_ns = is_true ? 0 : sim_world_now(run->world)};
+    return 0;
+}
+
+static int call_offers(lua_State *lua)
+{
+    static const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = script_offers};
+    const struct script_path path = {.call = "offers"};
+    uint32_t offer = 0;
+    script_offer_rename(lua, 1);
+    script_read_value(lua, 1, &path, &key, &offer);
+    lua_pushboolean(lua, sim_target_can(script_target(lua), (enum sim_capability)offer));
+    return 1;
+}
+
+static int call_cluster_description(lua_State *lua)
+{
+    return script_call_description(lua);
+}
+
+static int call_deployment(lua_State *lua)
+{
+    return script_deployment_push(lua);
+}
+
+static int call_system_name(lua_State *lua)
+{
+    (void)lua_pushstring(lua, script_target(lua)->name);
+    return 1;
+}
+
+static int call_checker_runs(lua_State *lua)
+{
+    const char *names[CHECK_COUNT + 1] = {NULL};
+    for (int checker = 0; checker < CHECK_COUNT; checker++) {
+        names[checker] = check_info((enum check_judge)checker)->name;
+    }
+    const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = names};
+    const struct script_path path = {.call = "checker_runs"};
+    uint32_t checker = 0;
+    script_read_value(lua, 1, &path, &key, &checker);
+    lua_pushboolean(lua, (sim_target_checkers(script_target(lua)).running >> checker & 1) != 0);
+    return 1;
+}
+
+static int call_note(lua_State *lua)
+{
+    const struct script_run *run = script_run_check(lua, "note(text)");
+    script_push_tostring(lua, 1);
+    sim_world_note(run->world, lua_tostring(lua, -1));
+    return 0;
+}
+
+static int call_print(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    int count = lua_gettop(lua);
+    luaL_Buffer text;
+    luaL_buffinit(lua, &text);
+    for (int i = 1; i <= count; i++) {
+        if (i > 1) {
+            luaL_addchar(&text, '\t');
+        }
+        script_push_tostring(lua, i);
+        luaL_addvalue(&text);
+    }
+    luaL_pushresult(&text);
+    if (run) {
+        sim_world_note(run->world, lua_tostring(lua, -1));
+    }
+    return 0;
+}
+
+static int call_param(lua_State *lua)
+{
+    return script_call_param(lua);
+}
+
+static int call_declare_param(lua_State *lua)
+{
+    return script_call_declare_param(lua);
+}
+
+static int call_uniform(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_UNIFORM);
+}
+
+static int call_normal(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_NORMAL);
+}
+
+static int call_lognormal(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_LOGNORMAL);
+}
+
+static int call_exponential(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_EXPONENTIAL);
+}
+
+static int call_pareto(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_PARETO);
+}
+
+static int call_constant(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_CONSTANT);
+}
+
+static int call_empirical(lua_State *lua)
+{
+    return script_dist_make(lua, SIM_DIST_EMPIRICAL);
+}
+
+static int call_random(lua_State *lua)
+{
+    return script_call_random(lua);
+}
+
+static int call_choose(lua_State *lua)
+{
+    return script_call_choose(lua);
+}
+
+static int call_choose_evenly(lua_State *lua)
+{
+    return script_call_choose_evenly(lua);
+}
+
+static int call_reached(lua_State *lua)
+{
+    return script_call_reached(lua);
+}
+
+static int call_param_used(lua_State *lua)
+{
+    return script_call_param_used(lua);
+}
+
+static int call_fault_kinds(lua_State *lua)
+{
+    return script_call_fault_kinds(lua);
+}
+
+static int call_requested_faults(lua_State *lua)
+{
+    return script_call_requested_faults(lua);
+}
+
+static int call_shuffle(lua_State *lua)
+{
+    return script_call_shuffle(lua);
+}
+
+static int call_at(lua_State *lua)
+{
+    return script_call_at(lua);
+}
+
+static int call_when(lua_State *lua)
+{
+    return script_call_when(lua);
+}
+
+void script_globals_open(lua_State *lua)
+{
+    static const luaL_Reg functions[] = {
+#define GLOBAL(name, written, text) {#name, call_##name},
+#include "sim/script/api.def"
+        {NULL, NULL}};
+    lua_pushglobaltable(lua);
+    luaL_setfuncs(lua, functions, 0);
+    (void)lua_getfield(lua, -1, "assert");
+    lua_pushcclosure(lua, script_call_assert, 1);
+    lua_setfield(lua, -2, "assert");
+#define VALUE(name, number, text)                                                                            \
+    lua_pushnumber(lua, number);                                                                             \
+    lua_setfield(lua, -2, #name);
+#include "sim/script/api.def"
+    static const char *const wholes[] = {"KiB", "MiB", "GiB"};
+    for (size_t i = 0; i < 3; i++) {
+        (void)lua_getfield(lua, -1, wholes[i]);
+        lua_pushinteger(lua, (lua_Integer)lua_tonumber(lua, -1));
+        lua_setfield(lua, -3, wholes[i]);
+        lua_pop(lua, 1);
+    }
+    lua_pop(lua, 1);
+}

@@ -1,0 +1,312 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/catalogue/observations.h"
+
+#include "core/base/arena.h"
+#include "core/raft/types.h"
+#include "core/wire/auth.h"
+#include "core/wire/wire.h"
+#include "sim/script/catalogue/fields.h"
+#include "sim/script/state.h"
+#include "sim/world/options.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+/* As Lua tables, so many events stay within a script's memory. */
+enum { ITEMS_MAX = 200 * 1000, BYTES_MAX = 64 * 1024 * 1024, TEXT_BYTES = 1024, KEY_BYTES = 256 };
+
+/* Shorter disk operations are too many to keep, and delay no timer much. */
+enum { SLOW_DISK_NS = 50 * 1000 * 1000 };
+
+struct operation {
+    struct operation *next;
+    struct kv_op op; /* Without its value and transaction. KV_TXN stands for a comparison. */
+    struct base_bytes branch;
+};
+
+struct kept {
+    struct kept *next;
+    struct sim_event event; /* Its text is the whole line, unless is_printed_later. */
+    struct base_bytes context;
+    struct operation *operations;
+    struct base_bytes fault; /* Its name, which unlike the line is part of the digest. */
+    int64_t span_ns;
+    uint64_t lease_id;  /* That a request names, or a reply confirms; else 0. */
+    uint64_t member_id; /* That a request names; else 0. */
+    struct wire_auth_change *permission;
+};
+
+struct script_evidence {
+    struct sim_sink sink;
+    struct base_arena arena;
+    struct kept *first, **end;
+    size_t item_count; /* Events and operations. */
+    size_t size_bytes;
+    bool is_native;
+};
+
+static bool is_full(const struct script_evidence *evidence)
+{
+    return evidence->item_count > ITEMS_MAX || evidence->size_bytes > BYTES_MAX;
+}
+
+static bool is_wanted(const struct sim_recorder *recorder, const struct sim_event *event)
+{
+    enum sim_event_kind kind = event->kind;
+    if (kind == SIM_EVENT_SEND_STREAM || kind == SIM_EVENT_RECEIVE_STREAM) {
+        return event->machine > SIM_MEMBERS_MAX;
+    }
+    if (kind == SIM_EVENT_DISK_DONE) {
+        return recorder->span_ns >= SLOW_DISK_NS;
+    }
+    return kind != SIM_EVENT_DISK_WRITE && kind != SIM_EVENT_DISK_SYNC && kind != SIM_EVENT_DISK_NAME &&
+           kind != SIM_EVENT_SYSCALLS;
+}
+
+static struct base_bytes keep(struct script_evidence *evidence, struct base_bytes bytes, size_t size_max)
+{
+    bytes.size = bytes.size < size_max ? bytes.size : size_max;
+    evidence->size_bytes += bytes.size;
+    return base_arena_copy(&evidence->arena, bytes);
+}
+
+/* Returns the new end of the list. */
+static struct operation **keep_operation(struct script_evidence *evidence, struct operation **end,
+                                         const struct kv_op *op, const char *path)
+{
+    struct operation *own = *end = base_arena_alloc(&evidence->arena, sizeof *own);
+    *own = (struct operation){.op = {.kind = op->kind, .flags = op->flags, .revision = op->revision}};
+    own->branch = keep(evidence, base_bytes_of(path), KEY_BYTES);
+    own->op.key = keep(evidence, op->key, KEY_BYTES);
+    own->op.range_end = keep(evidence, op->range_end, KEY_BYTES);
+    evidence->item_count++;
+    return &own->next;
+}
+
+/* `path` leads to `op`: "1s" is the success branch of the request, and "1s2f" the failure branch of its second step.
+ * Returns the new end of the list. */
+static struct operation **keep_operations(struct script_evidence *evidence, struct operation **end,
+                                          const struct kv_op *op, const char *path, uint32_t step)
+{
+    if (op->kind != KV_TXN) {
+        return keep_operation(evidence, end, op, path);
+    }
+    for (uint32_t i = 0; op->txn && i < op->txn->compare_count; i++) {
+        const struct kv_compare *compare = &op->txn->compares[i];
+        const struct kv_op comparison = {.kind = KV_TXN,
+                                         .key = compare->key,
+                                         .range_end = compare->range_end};
+        end = keep_operation(evidence, end, &comparison, path);
+    }
+    char branch[KEY_BYTES];
+    (void)snprintf(branch, sizeof branch, "%.240s%us", path, (unsigned)step);
+    for (uint32_t i = 0; op->txn && i < op->txn->success_count; i++) {
+        end = keep_operations(evidence, end, &op->txn->success[i], branch, i + 1);
+    }
+    branch[strlen(branch) - 1] = 'f';
+    for (uint32_t i = 0; op->txn && i < op->txn->failure_count; i++) {
+        end = keep_operations(evidence, end, &op->txn->failure[i], branch, i + 1);
+    }
+    return end;
+}
+
+static void keep_request(struct script_evidence *evidence, struct kept *kept,
+                         const struct wire_request *request)
+{
+    struct wire_auth_change change;
+    kept->lease_id = (uint64_t)request->lease;
+    kept->member_id = request->member.id;
+    if (request->kind == WIRE_KV) {
+        (void)keep_operations(evidence, &kept->operations, &request->op, "", 1);
+    } else if (wire_auth_read(request, &change) && change.action == WIRE_AUTH_GRANT_PERMISSION) {
+        kept->permission = base_arena_alloc(&evidence->arena, sizeof change);
+        *kept->permission = (struct wire_auth_change){.access = change.access};
+        kept->permission->role = keep(evidence, change.role, KEY_BYTES);
+        kept->permission->key = keep(evidence, change.key, KEY_BYTES);
+        kept->permission->range_end = keep(evidence, change.range_end, KEY_BYTES);
+    }
+}
+
+/* Most events are messages, and their fields say everything. Their lines are made only if a finding needs them. */
+static bool is_printed_later(enum sim_event_kind kind)
+{
+    return kind == SIM_EVENT_SEND || kind == SIM_EVENT_RECEIVE;
+}
+
+static void take(void *context, const struct sim_event *event)
+{
+    struct script_evidence *evidence = context;
+    const struct sim_recorder *recorder = evidence->sink.recorder;
+    if (!is_wanted(recorder, event) || is_full(evidence)) {
+        return;
+    }
+    char line[TEXT_BYTES];
+    struct kept *kept = *evidence->end = base_arena_alloc(&evidence->arena, sizeof *kept);
+    *kept = (struct kept){.event = *event, .span_ns = recorder->span_ns};
+    evidence->end = &kept->next;
+    evidence->item_count++;
+    const struct sim_reply_source *source = &recorder->reply;
+    if (event->kind == SIM_EVENT_RECEIVE_STREAM && source->port != 0 && source->client == event->machine) {
+        kept->event.fields[0] = 0; /* A proxy does not show which member has answered. */
+    }
+    if (event->kind == SIM_EVENT_LOG || is_printed_later(event->kind)) {
+        kept->event.text = keep(evidence, event->text, TEXT_BYTES);
+    } else {
+        (void)sim_event_print(recorder, event, line, sizeof line);
+        kept->event.text = keep(evidence, base_bytes_of(line), TEXT_BYTES);
+    }
+    if ((event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_RECEIVE) && recorder->message) {
+        kept->context = keep(evidence, recorder->message->context, KEY_BYTES);
+    }
+    if (event->kind == SIM_EVENT_INVOKE && recorder->asked) {
+        keep_request(evidence, kept, recorder->asked);
+    } else if (event->kind == SIM_EVENT_RETURN && recorder->answer && recorder->answer->ttl_s > 0) {
+        kept->lease_id = (uint64_t)recorder->answer->lease;
+    } else if (event->kind == SIM_EVENT_REVOCATION) {
+        kept->lease_id = event->fields[0];
+    } else if (event->kind == SIM_EVENT_FAULT) {
+        kept->fault = keep(evidence, event->text, KEY_BYTES);
+    }
+}
+
+struct script_evidence *script_evidence_new(bool is_native)
+{
+    struct script_evidence *evidence = base_zalloc(&script_memory, sizeof *evidence);
+    evidence->sink = (struct sim_sink){.context = evidence, .event = take};
+    evidence->end = &evidence->first;
+    base_arena_init(&evidence->arena, &script_memory);
+    evidence->is_native = is_native;
+    return evidence;
+}
+
+bool script_evidence_is_native(const struct script_evidence *evidence)
+{
+    return evidence->is_native;
+}
+
+void script_evidence_listen(struct script_evidence *evidence, struct sim_recorder *recorder)
+{
+    assert(!evidence->sink.recorder);
+    sim_recorder_add(recorder, &evidence->sink);
+}
+
+void script_evidence_free(struct script_evidence *evidence)
+{
+    if (!evidence) {
+        return;
+    }
+    struct sim_recorder *recorder = evidence->sink.recorder;
+    for (struct sim_sink **link = recorder ? &recorder->sinks : NULL; link && *link; link = &(*link)->next) {
+        if (*link == &evidence->sink) {
+            *link = evidence->sink.next;
+            break;
+        }
+    }
+    base_arena_release(&evidence->arena);
+    base_free(&script_memory, evidence, sizeof *evidence);
+}
+
+static void set_operations(lua_State *lua, const struct operation *operation)
+{
+    static const char *const names[] = {
+        [KV_RANGE] = "get", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete", [KV_TXN] = "compare"};
+    lua_newtable(lua);
+    for (lua_Integer i = 1; operation; operation = operation->next, i++) {
+        lua_newtable(lua);
+        script_field_bytes(lua, "kind", base_bytes_of(names[operation->op.kind]));
+        script_field_bytes(lua, "key", operation->op.key);
+        script_field_bytes(lua, "range_end", operation->op.range_end);
+        script_field_integer(lua, "revision", operation->op.revision);
+        script_field_bytes(lua, "branch", operation->branch);
+        script_field_flag(lua, "prev_kv", (operation->op.flags & KV_PREV_KV) != 0);
+        lua_rawseti(lua, -2, i);
+    }
+    lua_setfield(lua, -2, "operations");
+}
+
+static void set_permission(lua_State *lua, const struct wire_auth_change *change)
+{
+    lua_newtable(lua);
+    script_field_bytes(lua, "role", change->role);
+    script_field_bytes(lua, "key", change->key);
+    script_field_bytes(lua, "range_end", change->range_end);
+    script_field_flag(lua, "read", (change->access & WIRE_ACCESS_READ) != 0);
+    script_field_flag(lua, "write", (change->access & WIRE_ACCESS_WRITE) != 0);
+    lua_setfield(lua, -2, "permission");
+}
+
+/* Gives a field that is an enumeration a companion with the value's name. */
+static void set_name(lua_State *lua, const struct sim_recorder *recorder, enum sim_field_type type,
+                     uint64_t value)
+{
+    static const char *const fields[SIM_FIELD_HEX + 1] = {[SIM_FIELD_ROLE] = "role_name",
+                                                          [SIM_FIELD_MESSAGE] = "message_name",
+                                                          [SIM_FIELD_REQUEST] = "request_name",
+                                                          [SIM_FIELD_STATUS] = "status_name"};
+    assert(type <= SIM_FIELD_HEX);
+    if (fields[type]) {
+        char name[64];
+        sim_field_print(recorder, type, value, name, sizeof name);
+        script_field_text(lua, fields[type], name);
+    }
+}
+
+static void push_event(lua_State *lua, const struct sim_recorder *recorder, const struct kept *kept)
+{
+    const struct sim_event *event = &kept->event;
+    const struct sim_event_info *info = sim_event_info(event->kind);
+    lua_createtable(lua, 0, (int)info->field_count + 4);
+    script_field_seconds(lua, "time", (int64_t)event->time_ns);
+    script_field_bytes(lua, "kind", base_bytes_of(info->text));
+    if (is_printed_later(event->kind)) {
+        static const struct sim_recorder no_details;
+        char line[TEXT_BYTES];
+        (void)sim_event_print(&no_details, event, line, sizeof line);
+        script_field_text(lua, "text", line);
+    } else {
+        script_field_bytes(lua, "text", event->text);
+    }
+    script_field_machine(lua, "machine", event->machine);
+    for (uint32_t i = 0; i < info->field_count; i++) {
+        if (info->types[i] == SIM_FIELD_MEMBER) {
+            script_field_machine(lua, info->fields[i], event->fields[i]);
+        } else {
+            script_field_integer(lua, info->fields[i], (lua_Integer)event->fields[i]);
+            set_name(lua, recorder, info->types[i], event->fields[i]);
+        }
+    }
+    script_field_id(lua, "lease_id", kept->lease_id);
+    script_field_id(lua, "target_id", kept->member_id);
+    if (kept->span_ns != 0) {
+        script_field_seconds(lua, "span", kept->span_ns);
+    }
+    if (kept->fault.size > 0) {
+        script_field_bytes(lua, "fault", kept->fault);
+    }
+    if (kept->permission) {
+        set_permission(lua, kept->permission);
+    }
+    if (kept->context.size > 0) {
+        script_field_bytes(lua, "context", kept->context);
+    }
+    if (kept->operations) {
+        set_operations(lua, kept->operations);
+    }
+}
+
+void script_evidence_push(lua_State *lua, const struct script_evidence *evidence, uint64_t until_ns)
+{
+    if (is_full(evidence)) {
+        lua_pushnil(lua);
+        return;
+    }
+    lua_Integer count = 0;
+    lua_createtable(lua, (int)evidence->item_count, 0);
+    for (const struct kept *kept = evidence->first; kept; kept = kept->next) {
+        if (kept->event.time_ns <= until_ns) {
+            push_event(lua, evidence->sink.recorder, kept);
+            lua_rawseti(lua, -2, ++count);
+        }
+    }
+}

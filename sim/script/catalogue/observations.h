@@ -1,0 +1,21 @@
+/* Keeps the events of a run, so that the conditions of a catalogue can examine them if it fails. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_CATALOGUE_OBSERVATIONS_H
+#define SIM_SCRIPT_CATALOGUE_OBSERVATIONS_H
+
+#include "sim/trace/record.h"
+
+#include <lua.h>
+
+struct script_evidence;
+
+struct script_evidence *script_evidence_new(bool is_native);
+bool script_evidence_is_native(const struct script_evidence *evidence);
+/* Call it once, before the run's first event. */
+void script_evidence_listen(struct script_evidence *evidence, struct sim_recorder *recorder);
+/* Stops listening. NULL is ignored. */
+void script_evidence_free(struct script_evidence *evidence);
+/* Pushes the list of events up to that time, or nil if there were too many to keep. */
+void script_evidence_push(lua_State *lua, const struct script_evidence *evidence, uint64_t until_ns);
+
+#endif

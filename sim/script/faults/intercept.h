@@ -1,0 +1,20 @@
+/* Wraps the fault methods of a Lua state, to record faults or to skip them (variation.h). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_FAULTS_INTERCEPT_H
+#define SIM_SCRIPT_FAULTS_INTERCEPT_H
+
+#include "sim/script/run/run.h"
+#include "sim/script/run/variation.h"
+
+struct script_intercept;
+
+/* Call before the scenario's file runs. `variation` is borrowed and may be NULL. */
+struct script_intercept *script_intercept_new(struct script_state *state,
+                                              const struct script_variation *variation);
+/* Records or removes the faults that the scenario's options configure. */
+void script_intercept_options(struct script_intercept *intercept, const struct script_place *place,
+                              struct sim_options *options);
+/* Completes the record with the operations. */
+void script_intercept_free(struct script_intercept *intercept);
+
+#endif

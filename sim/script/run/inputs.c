@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/run/inputs.h"
+
+#include "sim/check/verdict.h"
+#include "sim/script/faults/fuzz.h"
+#include "sim/script/needs.h"
+#include "sim/script/run/run.h"
+#include "sim/script/strict/evaluated.h"
+#include "sim/script/strict/settings.h"
+#include "sim/script/value.h"
+#include "sim/world/ending/evidence/intent.h"
+#include "sim/world/ending/evidence/served.h"
+#include "sim/world/ending/evidence/used.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/services.h"
+
+#include <stdio.h>
+
+static void add_count(const struct script_run *run, const char *prefix, const char *name, uint64_t count)
+{
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "%s%.290s", prefix, name);
+    check_tally(sim_world_check(run->world), text, count);
+}
+
+void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used)
+{
+    /* A script that was cut short says nothing about what its rest would have used. */
+    bool is_of_script =
+        input == SCRIPT_INPUT_METRIC || input == SCRIPT_INPUT_ASSERTION || input == SCRIPT_INPUT_SOMETIMES;
+    if (is_used || !is_of_script || !(run->tasks || run->abandoned)) {
+        add_count(run, script_input_prefix(input), name, is_used);
+    }
+}
+
+void script_input_wanted(lua_State *lua, const char *count, const char *name)
+{
+    if (script_target(lua)->is_trial) {
+        add_count(script_state_of(lua)->run, count, name, 1);
+        script_doom(lua, SCRIPT_INAPPLICABLE, "the trial run is over");
+    }
+}
+
+static bool has_read_param(const struct script_state *state, const char *name)
+{
+    for (uint32_t i = 0; i < state->drawn_count; i++) {
+        const char *alias = state->aliases[i].name;
+        if (strcmp(state->drawn[i].name, name) == 0 || (alias && strcmp(alias, name) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Does the command leave it to a shipped fuzzer to choose among all of the driver's workloads? */
+static bool draws_workloads(const struct script_run *run, const struct sim_target *target)
+{
+    for (uint32_t i = 0; i < run->state->param_count; i++) {
+        if (strcmp(run->state->params[i].name, "workloads") == 0) {
+            return false;
+        }
+    }
+    return target->is_fuzzing && has_read_param(run->state, "workloads");
+}
+
+bool script_is_fuzzer(const struct script_run *run)
+{
+    return script_scenario_is_fuzzer(run->scenario);
+}
+
+bool script_scenario_is_fuzzer(const struct script_scenario *scenario)
+{
+    for (const char *const *tag = scenario->tags; tag && *tag; tag++) {
+        if (strcmp(*tag, "swarm") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Are all faults the scenario's own, rather than a fuzzer's or those of --exhaust? */
+static bool has_own_faults(const struct script_run *run, const struct sim_target *target)
+{
+    return !script_is_fuzzer(run) && !target->is_fuzzing && !target->faults && !run->is_trial;
+}
+
+static void count_injector(lua_State *lua, const char *call, bool has_injected)
+{
+    const struct script_run *run = script_run_check(lua, call);
+    if (has_own_faults(run, script_target(lua)) && !sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
+        char name[CHECK_LIMIT_TEXT_MAX];
+        (void)snprintf(name, sizeof name, "%.40s of \"%.150s\"", call, run->scenario->name);
+        script_input_count(run, SCRIPT_INPUT_INJECTOR, name, has_injected);
+    }
+}
+
+int script_call_count_injector(lua_State *lua)
+{
+    count_injector(lua, lua_tostring(lua, 1), lua_toboolean(lua, 2));
+    return 0;
+}
+
+void script_count_settings(lua_State *lua, int index, const char *call)
+{
+    int top = lua_gettop(lua);
+    lua_pushnil(lua);
+    bool has_setting = lua_next(lua, index) != 0;
+    lua_settop(lua, top);
+    count_injector(lua, call, has_setting);
+}
+
+/* measure.lua records this metric last. */
+static void count_mode(const struct script_run *run)
+{
+    if (!run->scenario->failure_mode || run->is_trial) {
+        return;
+    }
+    /* A measurement that finds a violation is completed afterwards. */
+    bool is_measured = run->is_measuring && check_first(sim_world_check(run->world)) != NULL;
+    for (uint32_t i = 0; i < run->metric_count; i++) {
+        is_measured |= strcmp(run->metrics[i].name, "faults_missing") == 0;
+    }
+    script_input_count(run, SCRIPT_INPUT_MODE, run->scenario->name, is_measured);
+}
+
+static void count_own_faults(const struct script_run *run, const struct sim_target *target)
+{
+    if (!has_own_faults(run, target) || sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
+        return;
+    }
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        bool is_of_disk = row->method && strcmp(row->method, "disk") == 0;
+        bool is_asserted_harmless = is_of_disk && !sim_has_fault_kind(run->world, kind) &&
+                                    sim_intent_is_inferred(run->world) &&
+                                    sim_served_is_fault_asserted(run->world, kind);
+        if (sim_fault_kind_is_due(run->world, kind) && !is_asserted_harmless) {
+            char name[CHECK_LIMIT_TEXT_MAX];
+            (void)snprintf(name, sizeof name, "%s of \"%.150s\"", row->name, run->scenario->name);
+            script_input_count(run, SCRIPT_INPUT_OWN_FAULT, name, sim_has_fault_kind(run->world, kind));
+        }
+    }
+}
+
+int script_call_param_used(lua_State *lua)
+{
+    static const char call[] = "param_used(name, value, cond)";
+    const struct script_run *run = script_run_check(lua, call);
+    const char *name = script_check_text(lua, 1, call);
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "%.80s=%.160s", name, script_check_text(lua, 2, call));
+    script_input_count(run, SCRIPT_INPUT_VALUE, text, lua_toboolean(lua, 3));
+    return 0;
+}
+
+void script_inputs_conclude(const struct script_run *run)
+{
+    const struct script_state *state = run->state;
+    const struct sim_target *target = sim_target_or_default(state->sources->target);
+    for (uint32_t i = 0; i < state->param_count; i++) {
+        const char *name = state->params[i].name;
+        /* scenarios/run.sh adds this one unasked. A scenario that ignores it only runs more seeds. */
+        if (strcmp(name, "quick") != 0) {
+            script_input_count(run, SCRIPT_INPUT_PARAM, name, has_read_param(state, name));
+        }
+    }
+    if (target->apps && target->apps->services->describe(target)) {
+        script_input_count(run, SCRIPT_INPUT_COMPOSE, "", false); /* c:service has counted its uses. */
+        if (sim_member_count(run->world) > 0 && !target->deployment) {
+            script_input_count(run, SCRIPT_INPUT_SERVER, "", sim_served_has_workload(run->world));
+        }
+    }
+    script_fuzz_count_inputs(run, target->faults);
+    count_own_faults(run, target);
+    count_mode(run);
+    script_settings_count(run);
+    script_evaluated_count(run);
+    script_points_count(run);
+    sim_used_conclude(run->world, draws_workloads(run, target), !has_own_faults(run, target));
+    check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);
+}

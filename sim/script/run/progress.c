@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/run/progress.h"
+
+#include <string.h>
+
+bool script_stopped_early(const struct script_outcome *outcome)
+{
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        if (outcome->limits[i].kind == CHECK_LIMIT_TALLY &&
+            strcmp(outcome->limits[i].text, SCRIPT_STOPPED_EARLY) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

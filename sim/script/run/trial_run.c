@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/run/trial_run.h"
+
+#include "sim/check/finding/finding.h"
+#include "sim/check/verdict.h"
+#include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/member.h"
+#include "sim/target/target.h"
+#include "sim/world/programs/processes.h"
+#include "sim/world/steps/steps.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+void script_trial_begin(struct script_run *run, const struct sim_target *target)
+{
+    const char *text = run->options->trial ? run->options->trial : target->trial;
+    if (text) {
+        struct sim_trial trial;
+        bool is_valid = sim_trial_parse(&trial, text);
+        assert(is_valid);
+        run->is_trial = true;
+        sim_steps_begin(run->world, &trial, run->options->step_log);
+    }
+}
+
+/* The tasks stay allocated, because the world may still answer their calls. */
+static void abandon_tasks(struct script_run *run, bool keeps_supervisors)
+{
+    struct script_task **at = &run->tasks;
+    while (*at) {
+        struct script_task *task = *at;
+        if (task->is_supervisor && keeps_supervisors) {
+            at = &task->next;
+        } else {
+            *at = task->next;
+            task->is_abandoned = true;
+            task->next = run->abandoned;
+            run->abandoned = task;
+        }
+    }
+    run->tasks_end = at;
+}
+
+static void forget_script(struct script_run *run)
+{
+    memset(run->triggers, 0, sizeof run->triggers);
+    run->conditions = NULL;
+    run->has_ended_boot = true;
+    check_finding_free(run->failed_expectation);
+    run->failed_expectation = NULL;
+    run->has_failed = false;
+    run->state->is_doomed = false;
+}
+
+void script_end_after_known(struct script_run *run)
+{
+    abandon_tasks(run, false); /* The failure may be a supervisor's. */
+    forget_script(run);
+}
+
+/* A fault explains a failed expectation only through a request that it made fail. Otherwise the script may have
+ * found wrong data, or may only have assumed that nothing fails, and only its author can tell which. */
+static void note_early_end(struct script_run *run, const struct script_place *place)
+{
+    struct check *check = sim_world_check(run->world);
+    sim_steps_note_early_end(run->world);
+    check_tally(check, SIM_TRIAL_ENDED_EARLY, 1);
+    if (run->failed_expectation && run->refusal_count == run->refusals_before_fault &&
+        (check_plan_of(check).running & CHECK_BIT(EXPECT))) {
+        check_fact_missing(
+            check, CHECK_FACT_OPERATIONS,
+            "%.200s:%u: %.100s, which failed after the fault although no request did. Set checks = "
+            "{ expect = true } if it must hold under any fault, and false if it need not",
+            place->source->path, (unsigned)place->line, run->failed_expectation->rule);
+    }
+}
+
+bool script_trial_end_script(struct script_run *run)
+{
+    struct script_state *state = run->state;
+    bool is_own_failure = !state->is_doomed || state->doom == SCRIPT_VIOLATED;
+    if (!sim_steps_have_fault(run->world) || !is_own_failure || run->is_failure_final ||
+        state->has_firm_expectations) {
+        return false;
+    }
+    struct script_place place = run->start;
+    for (const struct script_task *task = run->tasks; task; task = task->next) {
+        if (lua_status(task->thread) > LUA_YIELD) {
+            if (task->is_supervisor || (task->has_only_output && state->is_doomed)) {
+                return false;
+            }
+            (void)script_where(task->thread, &place, NULL);
+        }
+    }
+    /* The note names no file, since a digest must not depend on where the scenario is. */
+    char note[96];
+    (void)snprintf(note, sizeof note, "the script ends at line %u, which assumed no fault",
+                   (unsigned)place.line);
+    sim_world_note(run->world, note);
+    check_limit(sim_world_check(run->world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+                "the script failed after the fault, and ended at %s:%u", place.source->path,
+                (unsigned)place.line);
+    note_early_end(run, &place);
+    abandon_tasks(run, true);
+    forget_script(run);
+    return true;
+}
+
+int script_cluster_explore(lua_State *lua)
+{
+    static const char call[] = "c:explore(machines)";
+    struct script_run *run = script_cluster_self(lua, "explore");
+    sim_machine_number machines[SIM_MEMBERS_MAX + SIM_APPS_MAX];
+    const size_t count_max = sizeof machines / sizeof machines[0];
+    if (!script_run_is_task(run, lua)) {
+        script_error(lua,
+                     "c:explore: cannot be called in a callback; call it from run or a spawned function");
+    }
+    if (lua_isboolean(lua, 2) && !lua_toboolean(lua, 2)) {
+        sim_steps_close(run->world);
+        return 0;
+    }
+    size_t count = lua_isnoneornil(lua, 2) ? 0 : 1;
+    if (lua_istable(lua, 2)) {
+        count = lua_rawlen(lua, 2);
+        if (count == 0 || count > count_max) {
+            script_error(lua, "%s: found %zu machines, expected 1 to %zu", call, count, count_max);
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (lua_istable(lua, 2)) {
+            (void)lua_rawgeti(lua, 2, (lua_Integer)i + 1);
+        } else {
+            lua_pushvalue(lua, 2);
+        }
+        sim_machine_number machine = script_check_machine(lua, -1, call);
+        if (machine > SIM_MEMBERS_MAX && !sim_is_app_number(machine)) {
+            script_error(lua, "%s: found a machine without a disk, expected members or applications", call);
+        }
+        machines[i] = sim_host_of(run->world, machine);
+        lua_pop(lua, 1);
+    }
+    sim_steps_open(run->world, machines, (uint32_t)count);
+    return 0;
+}

@@ -1,0 +1,32 @@
+/* What a scenario declares with `intends`: outcomes that would otherwise suggest a mistake in it. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_ENDING_EVIDENCE_INTENT_H
+#define SIM_WORLD_ENDING_EVIDENCE_INTENT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct sim_world;
+
+enum sim_intent {
+    SIM_INTENT_NO_QUORUM,
+    SIM_INTENT_REFUSED_START,
+    SIM_INTENT_SEVERAL_CLUSTERS,
+    SIM_INTENT_FAILED_REQUESTS,
+    SIM_INTENT_IDLE_FAULT,
+    SIM_INTENT_IDLE_TRIGGER,
+    SIM_INTENT_SKIPPED_ASSERTION,
+    SIM_INTENT_IGNORED_OPTION,
+    SIM_INTENT_COUNT
+};
+
+/* Ends with NULL. */
+extern const char *const sim_intent_names[SIM_INTENT_COUNT + 1];
+
+/* Call it at the start of a run. `intents` has a bit for each. */
+void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_strict);
+bool sim_intends(const struct sim_world *world, enum sim_intent intent);
+/* May an assertion or a fault stand in for a declaration? Not in a strict run. */
+bool sim_intent_is_inferred(const struct sim_world *world);
+
+#endif

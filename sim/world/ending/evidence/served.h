@@ -1,0 +1,64 @@
+/* The evidence for CHECK_FACT_SERVED: the cluster served, and each client was served by one cluster. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_ENDING_EVIDENCE_SERVED_H
+#define SIM_WORLD_ENDING_EVIDENCE_SERVED_H
+
+#include "sim/world/faults/table.h"
+#include "sim/world/world.h"
+
+struct sim_machine;
+
+/* What a request does to the service's data. Administration, such as asking for a status, is no workload. */
+enum sim_access { SIM_ACCESS_NONE, SIM_ACCESS_READ, SIM_ACCESS_WRITE };
+
+struct sim_served_call {
+    uint32_t client; /* Its machine; 0 for a tool, since each run of one has endpoints of its own. */
+    enum sim_access access;
+    uint64_t sent_ns;
+    bool is_for_one;    /* The caller chose the member. */
+    bool is_like_probe; /* A get or a put. */
+};
+
+/* For one run. */
+struct sim_served *sim_served_new(void);
+void sim_served_free(struct sim_served *served);
+
+enum sim_access sim_access_of(const struct wire_request *request);
+/* Is it one of Faultline's own clients, which make the final write and reads? */
+bool sim_client_is_probe(const struct sim_world *world, uint32_t client);
+
+/* Call it before the machine's state changes for the start. */
+void sim_served_starting(const struct sim_machine *member);
+/* The scenario has made it continue alone. That is another cluster, although the id stays. */
+void sim_served_forced(const struct sim_machine *member);
+/* It starts on a backup that the scenario restored by hand. */
+void sim_served_restored(const struct sim_machine *member);
+void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access);
+/* May find a violation. */
+void sim_served_returned(struct sim_world *world, struct sim_served_call call,
+                         const struct wire_response *response);
+/* A program of the scenario has connected to a member. */
+void sim_served_contacted(struct sim_world *world);
+/* After healing, a live quorum has made no progress. */
+void sim_served_stalled(struct sim_world *world);
+/* The scenario has evaluated an assertion of its own. */
+void sim_served_asserted(struct sim_world *world);
+/* Has one followed the last injection of this kind of fault? */
+bool sim_served_is_fault_asserted(const struct sim_world *world, enum sim_fault_kind kind);
+/* The members that the final healing would not bring back, as bits by number, from bit 0. */
+uint64_t sim_served_lost_members(const struct sim_world *world);
+/* An assertion has taken the loss of these members into account. */
+void sim_served_observed(struct sim_world *world, uint64_t lost);
+/* The run has settled, and no cluster has a live quorum. */
+void sim_served_lost_quorum(struct sim_world *world);
+/* Finds two members of a driver's cluster that both say that they lead. */
+bool sim_served_find_rivals(const struct sim_world *world, uint32_t out[2]);
+/* Will the final healing restart this member? Defined in settle.c. */
+bool sim_member_comes_back(const struct sim_machine *machine);
+
+/* Has a client or program of the scenario used any member? */
+bool sim_served_has_workload(const struct sim_world *world);
+/* Reports the fact, for a run that has reached its end. */
+void sim_served_conclude(struct sim_world *world);
+
+#endif

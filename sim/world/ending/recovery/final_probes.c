@@ -1,0 +1,272 @@
+/* Checks at the end of a run that each member of a real server has recovered. Such a member can report a leader and a
+ * current log, and yet refuse its clients. On a core, the checkers see each refusal's cause, so its members
+ * are probed only if a measurement has left their recovery open.
+ *
+ *     probe until all serve ──▶ final reads ──▶ probe until the period is over
+ *
+ * The final reads come as early as possible, because a lease that ended early looks expired a few seconds later. They
+ * wait for the first probes, because reading a whole store from a dead member is expensive. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/ending/recovery/state.h"
+
+#include "core/raft/id_set.h"
+#include "sim/check/client/other_clients.h"
+#include "sim/world/client/final_reads.h"
+#include "sim/world/client/operation.h"
+#include "sim/world/faults/spans.h"
+#include "sim/world/member_options.h"
+
+#include <assert.h>
+
+/* In thousandths of the period. A round interval could fall in step with a member that flaps. */
+enum { INTERVAL_THOUSANDTHS = 171, RETRY_THOUSANDTHS = 10 };
+enum { TIMEOUT_UNITS = 3, SLOWDOWN_MAX = 3 };
+
+/* The clients of a measurement would have given up. These wait, since some members are always that slow. */
+static bool is_late(const struct sim_world *world, uint32_t member, enum sim_access access,
+                    uint64_t latency_ns)
+{
+    const struct sim_recovery *recovery = world->served->recovery;
+    if (latency_ns <= TIMEOUT_UNITS * recovery_unit_ns(world) ||
+        (recovery_slow_before(world, access, recovery->failed_ns) & recovery_bit(member))) {
+        return false;
+    }
+
+    uint64_t own_ns = recovery->streams[access][member].fastest_before_ns;
+    uint64_t usual_ns = own_ns != 0 ? own_ns : recovery->fastest_ns[access];
+    return usual_ns != 0 && latency_ns > SLOWDOWN_MAX * usual_ns;
+}
+
+static void take_reply(struct sim_machine *member, enum sim_access access, enum base_status status)
+{
+    struct sim_world *world = member->world;
+    struct sim_recovery *recovery = world->served->recovery;
+    assert(recovery->final.in_flight > 0);
+
+    uint32_t slot = recovery->final.slots[access][member->number];
+    const struct recovery_probe *probes = recovery->streams[access][member->number].probes;
+
+    if (status == BASE_OK && is_late(world, member->number, access, world->now_ns - probes[slot].sent_ns)) {
+        status = BASE_TIMEOUT;
+    }
+
+    /* A short lapse would meet only one of the regular probes. */
+    if (status != BASE_OK && slot > 0 && probes[slot - 1].status == BASE_OK) {
+        recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * RETRY_THOUSANDTHS;
+    }
+
+    recovery->final.in_flight--;
+    world->is_out_of_space |= status == BASE_NO_SPACE;
+    sim_recovery_returned(world, member->number, access, slot, status);
+}
+
+static void on_read(void *context, const struct wire_response *response, bool is_unknown)
+{
+    (void)is_unknown;
+    take_reply(context, SIM_ACCESS_READ, response->status);
+}
+
+static void on_write(void *context, const struct wire_response *response, bool is_unknown)
+{
+    (void)is_unknown;
+    take_reply(context, SIM_ACCESS_WRITE, response->status);
+}
+
+static void send_probe(struct sim_world *world, uint32_t member, enum sim_access access)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    struct wire_request request = {.kind = WIRE_KV,
+                                   .op = {.kind = KV_RANGE, .key = base_bytes_of(CHECK_PROBE_KEY)}};
+    if (access == SIM_ACCESS_WRITE && world->is_out_of_space) {
+        request.op.kind = KV_DELETE_RANGE;
+    } else if (access == SIM_ACCESS_WRITE) {
+        request.op.kind = KV_PUT;
+        request.op.value = base_bytes_of("healed");
+    }
+
+    recovery->final.in_flight++;
+    recovery->final.slots[access][member] = sim_recovery_sent(world, member, access);
+    sim_call_done done = access == SIM_ACCESS_READ ? on_read : on_write;
+    if (sim_client_call_at(world, world->prober, member, &request, done, world->machines[member]) == 0) {
+        take_reply(world->machines[member], access, BASE_UNAVAILABLE);
+    }
+}
+
+static void send_round(struct sim_world *world)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    if (world->now_ns < recovery->final.next_ns) {
+        return;
+    }
+
+    recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * INTERVAL_THOUSANDTHS;
+    for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+        for (uint32_t member = 1; member <= world->member_count; member++) {
+            if (recovery->final.question.members & recovery_bit(member)) {
+                send_probe(world, member, access);
+            }
+        }
+    }
+}
+
+/* The voters of the cluster that took the final write, unless there is nothing to recover from. */
+static uint64_t members_to_probe(const struct sim_world *world, uint64_t converged)
+{
+    const struct sim_recovery *recovery = world->served->recovery;
+    bool is_checked = (check_plan_of(world->check).running & CHECK_BIT(PROGRESS)) != 0;
+    bool needs_probes = sim_world_can(world, SIM_CAN_PROCESSES) || recovery->has_probes;
+    if (!needs_probes || !sim_has_registers(world) || !is_checked || !world->has_probed_write ||
+        sim_fault_total(world) == 0) {
+        return 0;
+    }
+
+    const struct sim_machine *first = world->machines[world->machines[world->prober]->as_client.endpoints[0]];
+    uint64_t voters = 0;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *member = world->machines[number];
+        const struct raft_conf_state *configuration =
+            (converged & recovery_bit(number)) ? world->target->configuration(member) : NULL;
+        if (configuration && member->as_member.cluster_id == first->as_member.cluster_id &&
+            raft_id_set_has(&configuration->voters, member->as_member.member_id)) {
+            voters |= recovery_bit(number);
+        }
+    }
+    voters &= sim_members_serving(world);
+
+    bool is_confirmed =
+        recovery->confirmed_faults == sim_fault_total(world) && (voters & ~recovery->confirmed) == 0;
+    return is_confirmed ? 0 : voters;
+}
+
+static void begin(struct sim_world *world, uint64_t converged)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    uint64_t members = members_to_probe(world, converged);
+    recovery->final.has_begun = true;
+    recovery->final.is_decided = members == 0;
+    if (members == 0) {
+        return;
+    }
+
+    recovery->final.question = (struct sim_recovery_question){.members = members,
+                                                              .failed_ns = recovery->failed_ns,
+                                                              .repaired_ns = world->now_ns};
+    recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
+    sim_client_endpoints(world, world->prober, members);
+    sim_client_disable_retries(world, world->prober); /* Retries would hide a lapse. */
+}
+
+/* Slowness explains a late answer or an election, but not a refusal that comes at once. */
+static uint64_t members_with_slow_probes(const struct sim_world *world)
+{
+    const struct sim_recovery *recovery = world->served->recovery;
+    uint64_t slow = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+            const struct recovery_stream *stream = &recovery->streams[access][member];
+            for (uint32_t slot = 0; slot < stream->count; slot++) {
+                const struct recovery_probe *probe = &stream->probes[slot];
+                bool is_slow = probe->ended_ns - probe->sent_ns >= world->options.cluster.election_ns / 10;
+                bool is_election = probe->status == BASE_NO_LEADER || probe->status == BASE_LEADER_CHANGED;
+                if (probe->sent_ns >= recovery->final.question.repaired_ns && (is_slow || is_election)) {
+                    slow |= recovery_bit(member);
+                }
+            }
+        }
+    }
+    return slow;
+}
+
+/* A goroutine's hold cannot be ended. That of a leader hinders every member. */
+static uint64_t held_members(struct sim_world *world)
+{
+    uint64_t held = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        held |= world->machines[member]->held_until_ns > world->now_ns ? recovery_bit(member) : 0;
+    }
+
+    uint32_t leader = sim_leader(world);
+    return leader != 0 && (held & recovery_bit(leader)) ? UINT64_MAX : held;
+}
+
+bool sim_final_probes_retry(struct sim_world *world)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    bool is_probing = recovery->final.has_begun && !recovery->final.is_decided;
+    if (!is_probing || recovery->final.was_hindered || !recovery_remove_hindrances(world)) {
+        return false;
+    }
+
+    recovery->final.was_hindered = true;
+    recovery->final.question.repaired_ns = world->now_ns;
+    recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
+    return true;
+}
+
+static void decide(struct sim_world *world, struct sim_recovery_answer answer)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    uint64_t slow = answer.unrecovered & members_with_slow_probes(world);
+    if (slow != 0 && sim_final_probes_retry(world)) {
+        return;
+    }
+
+    if (recovery->final.was_hindered && answer.unrecovered == 0) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a member served steadily only after the removal of a slow disk, link or clock that the "
+                    "scenario had left in place");
+    }
+    if (world->is_out_of_space) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "the store was out of space, so the final probes deleted a key instead of writing one");
+    }
+    uint64_t excused = slow & held_members(world);
+    if (excused != 0) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a member did not answer in time while the scenario was still holding a goroutine");
+    }
+
+    sim_recovery_decide(world, recovery->final.question, ~excused);
+    recovery->final.is_decided = true;
+}
+
+static void continue_reading(struct sim_world *world, uint64_t members)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    recovery->final.has_read = sim_final_reads_done(world, members);
+    recovery->final.is_reading = !recovery->final.has_read && world->final_reads.failed == 0;
+
+    /* The reads can wait minutes for a lease, and the probes need their chance afterwards. */
+    uint64_t needed_ns = world->now_ns + 2 * sim_recovery_period_ns(world);
+    if (recovery->final.has_read && recovery->final.deadline_ns < needed_ns) {
+        recovery->final.deadline_ns = needed_ns;
+    }
+}
+
+bool sim_final_probes_done(struct sim_world *world, uint64_t members)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    if (!recovery->final.has_begun) {
+        begin(world, members);
+    }
+    if (recovery->final.is_decided) {
+        return recovery->final.has_read || sim_final_reads_done(world, members);
+    }
+
+    recovery->final.question.members &= members; /* An exit has its own rules. */
+    struct sim_recovery_answer answer = sim_recovery_ask(world, recovery->final.question);
+    bool is_idle = recovery->final.in_flight == 0;
+    if (!recovery->final.has_read && is_idle && answer.failing == 0) {
+        continue_reading(world, members);
+    }
+    if (recovery->final.is_reading || !is_idle) {
+        return false;
+    }
+
+    if (answer.unrecovered == 0 || world->now_ns >= recovery->final.deadline_ns) {
+        decide(world, answer);
+    } else {
+        send_round(world);
+    }
+    return false;
+}

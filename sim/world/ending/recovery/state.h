@@ -1,0 +1,69 @@
+/* What the files of this folder share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_ENDING_RECOVERY_STATE_H
+#define SIM_WORLD_ENDING_RECOVERY_STATE_H
+
+#include "sim/world/ending/evidence/state.h"
+#include "sim/world/ending/recovery/recovery.h"
+
+enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1, RECOVERY_PATIENCE_ELECTIONS = 30 };
+
+struct recovery_probe {
+    uint64_t sent_ns;
+    uint64_t ended_ns; /* UINT64_MAX while it is in flight. */
+    enum base_status status;
+};
+
+/* The probes of one kind to one member, in the order in which they were sent. */
+struct recovery_stream {
+    struct recovery_probe *probes;
+    uint32_t count, capacity;
+    uint64_t fastest_before_ns; /* Of any client, before the first fault; 0 without one. */
+};
+
+struct sim_recovery {
+    struct recovery_stream streams[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
+    /* The members that served any client before the first fault, and whether one of them then failed a request. */
+    uint64_t served_before[RECOVERY_ACCESS_COUNT];
+    bool was_unreliable;
+    uint64_t successes_before[RECOVERY_ACCESS_COUNT];
+    bool has_retried_before; /* An attempt failed after the first of those. */
+    uint32_t leader_before;
+
+    /* Of all clients and probes so far. */
+    uint64_t served_ever[RECOVERY_ACCESS_COUNT];
+    uint64_t fastest_ns[RECOVERY_ACCESS_COUNT];
+
+    uint64_t failed_ns;        /* Of the scenario's measurement; 0 without one. */
+    uint64_t confirmed;        /* Members whose recovery it has shown, */
+    uint64_t confirmed_faults; /* after so many faults. */
+    bool has_probes;
+    struct {
+        struct sim_recovery_question question;
+        uint64_t next_ns, deadline_ns;
+        uint32_t in_flight;
+        uint32_t slots[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
+        bool has_begun, is_decided;
+        bool was_hindered;         /* The probes began again after recovery_remove_hindrances. */
+        bool is_reading, has_read; /* The final reads. */
+    } final;
+};
+
+static inline uint64_t recovery_bit(uint32_t member)
+{
+    return UINT64_C(1) << (member - 1);
+}
+
+/* The election timeout, or a second if that is longer. */
+uint64_t recovery_unit_ns(const struct sim_world *world);
+/* The time in which the final probes must see a whole period of service. */
+uint64_t recovery_patience_ns(const struct sim_world *world);
+/* The members that had kept a probe waiting for over a unit when the fault began. */
+uint64_t recovery_slow_before(const struct sim_world *world, enum sim_access access, uint64_t failed_ns);
+
+/* --- hindrances.c --- */
+
+/* Ends the slow disks, slow links and wrong clock rates that outlast healing. Returns false if there were none. */
+bool recovery_remove_hindrances(struct sim_world *world);
+
+#endif

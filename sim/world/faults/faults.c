@@ -1,0 +1,475 @@
+/* What is done to machines from outside: by a script, a nemesis, or the operator
+ * that both of them play. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/inside.h"
+
+#include "sim/base/memory.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/record.h"
+#include "sim/world/faults/text.h"
+#include "sim/world/programs/application.h"
+
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+static void crash(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    sim_fault_begin(machine, SIM_KIND_CRASH);
+    sim_cover(machine, SIM_FAULT_CRASH);
+    sim_emit(world, SIM_EVENT_CRASH, machine->number, (uint64_t[]){machine->life});
+    sim_machine_end(machine, SIM_DOOM_CRASH, false);
+    if (sim_is_member(machine)) {
+        check_down(world->check, world->now_ns, machine->number, false);
+    }
+}
+
+static void power_off(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    sim_fault_begin(machine, SIM_KIND_POWER_OFF);
+    sim_cover(machine, SIM_FAULT_POWER_OFF);
+    sim_emit(world, SIM_EVENT_POWER_OFF, machine->number, (uint64_t[]){machine->life});
+    sim_machine_changed(machine, SIM_CHANGE_POWER_OFF);
+    if (machine->is_alive) {
+        sim_machine_end(machine, SIM_DOOM_POWER_OFF, true);
+    }
+    machine->is_powered = false;
+    sim_disk_power_loss(machine->disk, &machine->random_power);
+    if (sim_is_member(machine)) {
+        check_down(world->check, world->now_ns, machine->number, true);
+    }
+    world->has_changed = true;
+}
+
+void sim_machine_execute(struct sim_machine *machine)
+{
+    enum sim_doom doom = machine->doom;
+    machine->doom = SIM_DOOM_NONE;
+    if (doom == SIM_DOOM_CRASH) {
+        crash(machine);
+    } else if (doom == SIM_DOOM_POWER_OFF) {
+        power_off(machine);
+    }
+}
+
+const char *sim_member_crash(struct sim_world *world, sim_machine_number member)
+{
+    const char *why = NULL;
+    struct sim_machine *machine = sim_live_member(world, member, &why);
+    if (!machine) {
+        return why;
+    }
+    if (machine->is_in_step) {
+        machine->doom = machine->doom == SIM_DOOM_NONE ? SIM_DOOM_CRASH : machine->doom;
+        return NULL;
+    }
+    crash(machine);
+    return NULL;
+}
+
+const char *sim_member_power_off(struct sim_world *world, sim_machine_number member)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    if (!machine->is_powered) {
+        return sim_refuse(world, "%s is powered off already", machine->name);
+    }
+    if (machine->is_in_step) {
+        machine->doom = SIM_DOOM_POWER_OFF;
+        return NULL;
+    }
+    power_off(machine);
+    return NULL;
+}
+
+const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
+{
+    const char *why = NULL;
+    struct sim_machine *machine = sim_live_member(world, member, &why);
+    if (!machine) {
+        return why;
+    }
+    if (machine->is_paused) {
+        return sim_refuse(world, "%s is paused: resume it before a graceful stop", machine->name);
+    }
+    if (machine->is_in_step) {
+        return sim_refuse(world,
+                          "%s cannot stop gracefully at its own injection point; crash it, or use spawn",
+                          machine->name);
+    }
+    world->cost.operator_actions++;
+    sim_fault_begin(machine, SIM_KIND_STOP);
+    machine->is_leaving = true;
+    sim_cover(machine, SIM_FAULT_STOP);
+    if (machine->role == SIM_ROLE_APPLICATION) {
+        return sim_app_signal(world, member, SIGTERM, "TERM");
+    }
+    machine->is_in_step = true;
+    world->target->stop(machine);
+    machine->is_in_step = false;
+    sim_machine_begin(machine);
+    return NULL;
+}
+
+/* A member is told of ticks only when they matter: of those so far it had been, before it stood
+ * still. Its local time. */
+static uint64_t begin_gap(struct sim_machine *machine)
+{
+    uint64_t local_ns = sim_machine_now(machine);
+    bool stands_still = machine->is_paused || machine->as_member.stalled_until_ns > machine->world->now_ns;
+    if (!stands_still && local_ns >= machine->as_member.tick_next_local_ns) {
+        machine->as_member.early_ticks =
+            (local_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+            machine->as_member.ticks_told;
+    }
+    return local_ns;
+}
+
+const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
+{
+    const char *why = NULL;
+    struct sim_machine *machine = sim_live_member(world, member, &why);
+    if (!machine) {
+        return why;
+    }
+    if (machine->is_paused) {
+        return sim_refuse(world, "%s is paused already", machine->name);
+    }
+    sim_emit(world, SIM_EVENT_PAUSE, member, NULL);
+    sim_fault_begin(machine, SIM_KIND_PAUSE);
+    sim_cover(machine, SIM_FAULT_PAUSE);
+    if (sim_is_member(machine)) {
+        machine->as_member.paused_local_ns = begin_gap(machine);
+    }
+    machine->is_paused = true;
+    sim_machine_changed(machine, SIM_CHANGE_PAUSE);
+    return NULL;
+}
+
+/* The ticks up to the pause count, and one more; those between nobody took. */
+static uint64_t ticks_after_gap(struct sim_machine *machine, uint64_t gap_began_ns, uint64_t local_ns)
+{
+    uint64_t before = 0;
+    if (gap_began_ns >= machine->as_member.tick_next_local_ns) {
+        before = (gap_began_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+                 machine->as_member.ticks_told;
+    }
+    uint64_t passed = (local_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+                      machine->as_member.ticks_told;
+    if (passed <= before) {
+        return passed;
+    }
+    /* The tick number goes on from here as if the lost ones had never been. */
+    uint64_t lost = passed - before - 1;
+    machine->as_member.tick_base_ns += lost * machine->as_member.tick_ns;
+    machine->as_member.tick_next_local_ns += lost * machine->as_member.tick_ns;
+    return before + 1;
+}
+
+/* After a gap: what waited and the tick come in an order drawn from the stream. */
+static void end_gap(struct sim_machine *machine, uint64_t gap_began_ns)
+{
+    uint64_t local_ns = sim_machine_now(machine);
+    uint64_t draw = sim_random_u64(&machine->random_schedule);
+    uint64_t ticks = ticks_after_gap(machine, gap_began_ns, local_ns);
+    if (ticks > 0 && machine->work_count > 0) {
+        machine->as_member.work_before_tick = (uint32_t)(draw % (machine->work_count + 1));
+    }
+    machine->as_member.tick_timer.due_ns = machine->world->now_ns;
+    sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, machine->world->now_ns);
+}
+
+const char *sim_member_resume(struct sim_world *world, sim_machine_number member)
+{
+    const char *why = NULL;
+    struct sim_machine *machine = sim_live_member(world, member, &why);
+    if (!machine) {
+        return why;
+    }
+    if (!machine->is_paused) {
+        return sim_refuse(world, "%s is not paused", machine->name);
+    }
+    sim_emit(world, SIM_EVENT_RESUME, member, NULL);
+    sim_fault_undo(world, SIM_UNDO_RESUME, member);
+    sim_disturb(machine, world->now_ns);
+    machine->is_paused = false;
+    machine->busy_until_ns = world->now_ns;
+    sim_machine_changed(machine, SIM_CHANGE_PAUSE);
+    if (sim_world_can(world, SIM_CAN_INTERNALS)) {
+        sim_stages_look(machine);
+        end_gap(machine, machine->as_member.paused_local_ns);
+        sim_machine_begin(machine);
+    }
+    return NULL;
+}
+
+/* Does a disk that behaves so do more than lose what was not synced? */
+static bool is_harmful(const struct sim_disk_behaviour *behaviour)
+{
+    return behaviour->read_error_ppm != 0 || behaviour->write_error_ppm != 0 ||
+           behaviour->sync_error_ppm != 0 || behaviour->misdirect_ppm != 0 || behaviour->full_bytes != 0 ||
+           behaviour->is_lying;
+}
+
+const char *sim_member_wipe(struct sim_world *world, sim_machine_number member)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    if (machine->is_alive) {
+        return sim_refuse(world, "%s is running: stop it before its directory is deleted", machine->name);
+    }
+    world->cost.operator_actions++;
+    sim_emit(world, SIM_EVENT_WIPE, member, NULL);
+    sim_fault_begin(machine, SIM_KIND_WIPE);
+    sim_cover(machine, SIM_FAULT_WIPE);
+    sim_machine_changed(machine, SIM_CHANGE_WIPE);
+    sim_disk_wipe(machine->disk);
+    machine->is_wiped = true;
+    machine->has_forgotten = true;
+    machine->as_member.survivor_count = 0;
+    machine->is_harmed = is_harmful(sim_disk_behaviour(machine->disk)); /* The drive is the same. */
+    if (!sim_is_member(machine)) {
+        return NULL;
+    }
+    check_wipe(world->check, world->now_ns, member);
+    if (sim_disk_behaviour(machine->disk)->is_lying) {
+        check_lie(world->check, world->now_ns, member);
+    }
+    return NULL;
+}
+
+const char *sim_member_stall_timer(struct sim_world *world, sim_machine_number member, uint64_t duration_ns)
+{
+    const char *why = NULL;
+    struct sim_machine *machine = sim_live_member(world, member, &why);
+    if (!machine) {
+        return why;
+    }
+    sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of("timer stalled"));
+    sim_fault_set(world, SIM_KIND_STALL, member, 0, false); /* The new stall replaces an earlier one. */
+    sim_fault_begin_for(machine, SIM_KIND_STALL, duration_ns);
+    sim_cover(machine, SIM_FAULT_TIMER);
+    if (machine->as_member.stalled_until_ns <= world->now_ns) {
+        machine->as_member.stalled_local_ns = begin_gap(machine);
+    }
+    machine->as_member.stalled_until_ns = world->now_ns + duration_ns;
+    sim_disturb(machine, machine->as_member.stalled_until_ns);
+    sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK,
+                  machine->as_member.stalled_until_ns);
+    return NULL;
+}
+
+void sim_machine_unstall(struct sim_machine *machine)
+{
+    if (machine->as_member.stalled_until_ns != 0 &&
+        machine->as_member.stalled_until_ns <= machine->world->now_ns) {
+        machine->as_member.stalled_until_ns = 0;
+        (void)ticks_after_gap(machine, machine->as_member.stalled_local_ns, sim_machine_now(machine));
+    }
+}
+
+const char *sim_member_stall_disk(struct sim_world *world, sim_machine_number member, uint32_t part,
+                                  uint64_t duration_ns)
+{
+    static const char *const texts[] = {"data disk stalled", "log disk stalled", "disk stalled"};
+    struct sim_machine *machine = sim_machine_at(world, member);
+    if (part != SIM_DISK_PART_COUNT && !sim_disk_is_log_apart(machine->disk)) {
+        return "stalling one device needs disk = { log_apart = true }";
+    }
+    world->recorder.span_ns = (int64_t)duration_ns;
+    sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(texts[part]));
+    world->recorder.span_ns = 0;
+    sim_fault_begin_for(machine, SIM_KIND_DISK_STALL, duration_ns);
+    sim_cover(machine, SIM_FAULT_DISK_STALL);
+    sim_disturb(machine, world->now_ns + duration_ns);
+    if (part == SIM_DISK_PART_COUNT) {
+        sim_disk_stall(machine->disk, duration_ns);
+    } else {
+        sim_disk_stall_part(machine->disk, (enum sim_disk_part)part, duration_ns);
+    }
+    sim_disk_settle(machine->disk);
+    return NULL;
+}
+
+const struct sim_disk_behaviour *sim_member_disk(const struct sim_world *world, sim_machine_number member)
+{
+    return sim_disk_behaviour(sim_machine_at(world, member)->disk);
+}
+
+void sim_member_set_disk(struct sim_world *world, sim_machine_number member,
+                         const struct sim_disk_behaviour *behaviour)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    char words[SIM_FAULT_WORDS];
+    sim_disk_words(sim_disk_behaviour(machine->disk), behaviour, words);
+    sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, "disk behaves differently", words);
+    const struct sim_disk_behaviour *before = sim_disk_behaviour(machine->disk);
+    if (is_harmful(behaviour) || (!is_harmful(before) && !strstr(words, "is unchanged"))) {
+        sim_cover(machine, SIM_FAULT_DISK);
+    } else { /* It ends a fault, or changes nothing. */
+        sim_note_disk_fault_end(machine);
+        sim_disturb(machine, world->now_ns);
+    }
+    machine->is_harmed |= is_harmful(behaviour);
+    if (behaviour->is_lying && sim_is_member(machine)) {
+        check_lie(world->check, world->now_ns, member);
+    }
+    sim_disk_behave(machine->disk, behaviour);
+    sim_fault_note_disk(machine);
+}
+
+uint32_t sim_member_rot(struct sim_world *world, sim_machine_number member, uint32_t bit_count,
+                        enum sim_rot where)
+{
+    static const char *const texts[] = {"bits rot", "bits of its newest snapshot rot",
+                                        "bits of each of its snapshots rot"};
+    struct sim_machine *machine = sim_machine_at(world, member);
+    struct sim_disk_files snapshots = {.directory = world->target->snapshot_directory,
+                                       .ending = ".snap",
+                                       .is_each = where == SIM_ROT_EACH_SNAPSHOT};
+    machine->is_harmed = true;
+    uint32_t flipped = sim_disk_rot(machine->disk, &machine->random_power, bit_count,
+                                    where == SIM_ROT_ANYWHERE ? NULL : &snapshots);
+    sim_count_damage(machine, SIM_KIND_BIT_FLIP, flipped > 0);
+    const char *places = sim_disk_damage(machine->disk)->places;
+    char words[256];
+    (void)snprintf(words, sizeof words, "bits rot%s%s",
+                   flipped > 0 ? " in " : ", but no such file has synced data", places);
+    sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, texts[where], words);
+    if (flipped > 0) {
+        (void)snprintf(words, sizeof words, "bits were flipped on %s, in %s", machine->name, places);
+        check_damaged(world->check, words);
+    }
+    sim_machine_changed(machine, SIM_CHANGE_FILES);
+    return flipped;
+}
+
+uint32_t sim_member_image(struct sim_world *world, sim_machine_number member)
+{
+    world->images = sim_resize(world->images, (world->image_count + 1) * sizeof *world->images);
+    world->images[world->image_count] = sim_disk_image(sim_machine_at(world, member)->disk);
+    return ++world->image_count;
+}
+
+const char *sim_member_restart_from(struct sim_world *world, sim_machine_number member, uint32_t image)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    if (machine->is_alive) {
+        return sim_refuse(world, "%s is running already", machine->name);
+    }
+    if (image == 0 || image > world->image_count) {
+        return sim_refuse(world, "there is no image %" PRIu32 ": %" PRIu32 " were taken", image,
+                          world->image_count);
+    }
+    sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of("directory put back"));
+    sim_fault_begin(machine, SIM_KIND_STALE_DISK);
+    sim_machine_changed(machine, SIM_CHANGE_WIPE);
+    sim_disk_restore(machine->disk, world->images[image - 1]);
+    machine->has_forgotten = true;
+    machine->as_member.survivor_count = 0;
+    if (sim_is_member(machine)) {
+        check_wipe(world->check, world->now_ns, member);
+    }
+    return sim_member_start(world, member, NULL);
+}
+
+const char *sim_member_slow(struct sim_world *world, sim_machine_number member, uint32_t thousandths,
+                            uint32_t stage)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    bool is_all = stage >= HOST_STAGE_COUNT;
+    uint32_t before = is_all ? machine->slow_thousandths : machine->as_member.stages[stage].slow_thousandths;
+    if (thousandths == (before == 0 ? SIM_USUAL_PACE : before)) {
+        return NULL;
+    }
+    if (is_all) {
+        machine->slow_thousandths = thousandths;
+        sim_machine_changed(machine, SIM_CHANGE_SPEED);
+    } else {
+        sim_stage_set(machine, (enum host_stage)stage, thousandths);
+    }
+    char text[64];
+    (void)snprintf(text, sizeof text, "%s at %" PRIu32 ".%03" PRIu32 " times its usual cost",
+                   is_all ? "processor" : sim_stage_texts[stage], thousandths / 1000, thousandths % 1000);
+    sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(text));
+    sim_disturb(machine, world->now_ns);
+    sim_fault_note_speed(machine);
+    if (thousandths != SIM_USUAL_PACE) {
+        sim_cover(machine, SIM_FAULT_SLOW);
+    }
+    return NULL;
+}
+
+/* Timers lie at true instants of local ones: look at them again. */
+static void clock_changed(struct sim_machine *machine, const char *words)
+{
+    struct sim_world *world = machine->world;
+    sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
+    world->recorder.span_ns = 0;
+    sim_cover(machine, SIM_FAULT_CLOCK);
+    sim_machine_changed(machine, SIM_CHANGE_CLOCK);
+    bool has_timers = !machine->disk || sim_world_can(world, SIM_CAN_INTERNALS);
+    if (has_timers && machine->is_alive && !machine->is_paused) {
+        if (sim_is_member(machine)) {
+            sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, world->now_ns);
+        }
+        sim_timer_set(machine, &machine->due_timer, SIM_ITEM_DUE, world->now_ns);
+    }
+}
+
+const char *sim_machine_drift(struct sim_world *world, sim_machine_number number, int64_t drift_ppm)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    sim_clock_set_drift(&machine->clock, world->now_ns, drift_ppm);
+    if (sim_is_member(machine)) {
+        check_drift(world->check, (uint32_t)(drift_ppm < 0 ? -drift_ppm : drift_ppm));
+    }
+    char words[SIM_FAULT_WORDS];
+    sim_fault_set(world, SIM_KIND_DRIFT, number, 0, drift_ppm != 0);
+    sim_drift_words(drift_ppm, words);
+    clock_changed(machine, words);
+    return NULL;
+}
+
+const char *sim_machine_freeze(struct sim_world *world, sim_machine_number number, uint64_t duration_ns)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    sim_clock_freeze(&machine->clock, world->now_ns, duration_ns);
+    if (sim_is_member(machine)) {
+        check_freeze(world->check, duration_ns);
+    }
+    char words[SIM_FAULT_WORDS];
+    sim_fault_begin_for(machine, SIM_KIND_FREEZE, duration_ns);
+    sim_shift_words("clock freezes for", (int64_t)duration_ns, words);
+    clock_changed(machine, words);
+    return NULL;
+}
+
+const char *sim_machine_skew(struct sim_world *world, sim_machine_number number, int64_t skew_ns)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    sim_fault_set(world, SIM_KIND_SKEW, number, 0, skew_ns != machine->clock.wall_offset_ns);
+    machine->clock.wall_offset_ns = skew_ns;
+    char words[SIM_FAULT_WORDS];
+    sim_shift_words("wall clock is off by", skew_ns, words);
+    clock_changed(machine, words);
+    return NULL;
+}
+
+const char *sim_machine_jump(struct sim_world *world, sim_machine_number number, int64_t jump_ns)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    sim_fault_set(world, SIM_KIND_SKEW, number, 0, jump_ns != 0);
+    machine->clock.wall_offset_ns += jump_ns; /* The wall clock only: no member asks it. */
+    char words[SIM_FAULT_WORDS];
+    sim_shift_words("wall clock jumps by", jump_ns, words);
+    world->recorder.span_ns = jump_ns;
+    clock_changed(machine, words);
+    return NULL;
+}
+
+uint64_t sim_machine_local(struct sim_world *world, sim_machine_number number)
+{
+    return sim_machine_now(sim_machine_at(world, number));
+}

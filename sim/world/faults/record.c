@@ -1,0 +1,433 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/faults/record.h"
+
+#include "sim/base/memory.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/faults/patterns.h"
+#include "sim/world/inside.h"
+#include "sim/world/native.h"
+#include "sim/world/network/retransmission.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct sim_fault_record *sim_fault_record_new(const struct sim_link_options *network)
+{
+    struct sim_fault_record *record = sim_allocate(sizeof *record);
+    record->usual_network = *network;
+    return record;
+}
+
+void sim_fault_record_free(struct sim_fault_record *record)
+{
+    sim_link_owners_release(&record->link_owners);
+    free(record->entries);
+    free(record->events);
+    free(record->event_numbers);
+    free(record->spans);
+    free(record);
+}
+
+/* --- failure modes --- */
+
+static bool takes_down(enum sim_fault_kind kind)
+{
+    enum sim_fault_undo undo = sim_fault_row(kind)->undo;
+    return undo == SIM_UNDO_RESTART || undo == SIM_UNDO_RESUME || undo == SIM_UNDO_KUBERNETES;
+}
+
+static bool loses_quorum_without(const struct sim_machine *victim)
+{
+    struct sim_world *world = victim->world;
+    uint64_t voters = sim_voters(world);
+    int available_count = 0;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *member = world->machines[number];
+        bool is_available = member != victim && member->is_alive && !member->is_paused && !member->is_leaving;
+        available_count += is_available && (voters >> (number - 1) & 1) != 0;
+    }
+    return (voters >> (victim->number - 1) & 1) != 0 && 2 * available_count <= __builtin_popcountll(voters);
+}
+
+static enum sim_failure_mode mode_by_victim(const struct sim_machine *victim, enum sim_fault_kind kind)
+{
+    const struct sim_world *world = victim->world;
+    if (!sim_is_member(victim)) {
+        return SIM_MODE_NONE;
+    }
+    if (world->led_count == 0 && sim_world_can(world, SIM_CAN_LEADER)) {
+        return SIM_MODE_BOOTSTRAP;
+    }
+    if (takes_down(kind) && loses_quorum_without(victim)) {
+        return SIM_MODE_MAJORITY;
+    }
+    return sim_station_of(victim) == SIM_LEADER ? SIM_MODE_LEADER : SIM_MODE_FOLLOWER;
+}
+
+static bool has_server(const struct sim_world *world, const struct sim_machine_set *set)
+{
+    return world->member_count > 0 ? set->members != 0 : set->applications != 0;
+}
+
+static enum sim_failure_mode mode_of(const struct sim_world *world, const struct sim_fault_entry *entry)
+{
+    switch (sim_fault_row(entry->kind)->mode_rule) {
+    case SIM_RULE_NONE:
+        break;
+    case SIM_RULE_BY_VICTIMS:
+        return mode_by_victim(sim_machine_at(world, entry->machine), entry->kind);
+    case SIM_RULE_PARTITION:
+        if (has_server(world, &entry->machines) &&
+            (entry->kind == SIM_KIND_ISOLATE || has_server(world, &entry->peers))) {
+            return SIM_MODE_PARTITION;
+        }
+        break;
+    case SIM_RULE_BOOTSTRAP:
+        return SIM_MODE_BOOTSTRAP;
+    }
+    return SIM_MODE_NONE;
+}
+
+/* Members that fail in the same instant fail together, although the simulation handles them in turn. */
+static void share_majority(struct sim_fault_record *record, uint64_t now_ns)
+{
+    for (uint32_t slot = record->count; slot-- > 0 && record->entries[slot].from_ns == now_ns;) {
+        struct sim_fault_entry *entry = &record->entries[slot];
+        if (takes_down(entry->kind) && (entry->mode == SIM_MODE_FOLLOWER || entry->mode == SIM_MODE_LEADER)) {
+            entry->mode = SIM_MODE_MAJORITY;
+        }
+    }
+}
+
+/* --- entries --- */
+
+static uint32_t owner_for(const struct sim_world *world, enum sim_fault_undo undo)
+{
+    return undo == SIM_UNDO_HEAL ? world->faults->link_owners.current : 0;
+}
+
+static struct sim_fault_entry *find_open(const struct sim_world *world, enum sim_fault_kind kind,
+                                         uint32_t machine, uint32_t peer)
+{
+    const struct sim_fault_record *record = world->faults;
+    bool may_exist = record->injected[kind] > 0 || sim_fault_row(kind)->is_reaction;
+    for (uint32_t slot = may_exist ? record->count : 0; slot-- > 0;) {
+        struct sim_fault_entry *entry = &record->entries[slot];
+        if (entry->kind == kind && entry->machine == machine && entry->peer == peer &&
+            entry->to_ns > world->now_ns && entry->owner == owner_for(world, sim_fault_row(kind)->undo)) {
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+/* A lost volume includes a wipe, and a lost node a power loss. */
+static bool is_part_of_another(const struct sim_world *world, const struct sim_fault_entry *part)
+{
+    if (part->kind != SIM_KIND_WIPE && part->kind != SIM_KIND_POWER_OFF) {
+        return false;
+    }
+    enum sim_fault_kind whole = part->kind == SIM_KIND_WIPE ? SIM_KIND_VOLUME_LOSS : SIM_KIND_NODE_LOSS;
+    return find_open(world, whole, part->machine, 0) != NULL;
+}
+
+/* Every start of a cluster passes through not_started. */
+static bool is_in_summary(const struct sim_world *world, const struct sim_fault_entry *entry)
+{
+    const struct sim_fault_row *row = sim_fault_row(entry->kind);
+    return !row->is_reaction && !row->is_pattern && entry->kind != SIM_KIND_NOT_STARTED &&
+           !is_part_of_another(world, entry);
+}
+
+static void add(struct sim_world *world, struct sim_fault_entry entry)
+{
+    struct sim_fault_record *record = world->faults;
+    if (world->is_healed) { /* What the final checks do to the cluster is no fault. */
+        return;
+    }
+    if (!sim_fault_row(entry.kind)->is_native) {
+        (void)sim_use_simulation(world, "the fault ", sim_fault_kind_name(entry.kind));
+    }
+    entry.from_ns = world->now_ns;
+    entry.owner = owner_for(world, sim_fault_row(entry.kind)->undo);
+    assert(entry.to_ns >= entry.from_ns);
+    sim_machine_set_add(&entry.machines, entry.machine);
+    sim_machine_set_add(&entry.peers, entry.peer);
+    entry.mode = mode_of(world, &entry);
+    if (entry.mode == SIM_MODE_MAJORITY) {
+        share_majority(record, world->now_ns);
+    }
+    record->injected[entry.kind] += !sim_fault_row(entry.kind)->is_reaction;
+    if (is_in_summary(world, &entry)) {
+        sim_count_kind(world, entry.kind);
+    }
+    if (sim_fault_row(entry.kind)->damages) {
+        sim_machine_set_add(&record->damaged, entry.machine);
+    }
+    record->injected_ns[entry.kind] = world->now_ns;
+    if (record->count == SIM_FAULT_ENTRIES_MAX) {
+        record->dropped_count++;
+    } else {
+        record->entries = sim_grow(record->entries, &record->capacity, record->count + 1, sizeof entry);
+        record->entries[record->count++] = entry;
+    }
+    sim_fault_patterns_count(world, &entry);
+}
+
+static bool has_seen_disk_error(const struct sim_world *world, const struct sim_fault_entry *entry)
+{
+    const struct sim_disk_damage *damage = sim_disk_damage(sim_machine_at(world, entry->machine)->disk);
+    return damage->error_count > 0 && damage->error_ns >= entry->from_ns;
+}
+
+/* Has the scenario undone the fault before it could act? A crash acts at once, and so does the pause of a real
+ * program, which interrupts its system calls. */
+static bool is_undone_at_once(const struct sim_world *world, const struct sim_fault_entry *entry)
+{
+    enum sim_fault_undo undo = sim_fault_row(entry->kind)->undo;
+    bool needs_time = undo == SIM_UNDO_HEAL || undo == SIM_UNDO_RELEASE || undo == SIM_UNDO_SETTING ||
+                      (undo == SIM_UNDO_RESUME && !sim_world_can(world, SIM_CAN_PROCESSES));
+    return needs_time && entry->from_ns == world->now_ns && !world->faults->is_healing;
+}
+
+static void end(struct sim_world *world, struct sim_fault_entry *entry)
+{
+    world->faults->voided[entry->kind] += is_undone_at_once(world, entry);
+    assert(entry->to_ns > world->now_ns);
+    entry->to_ns = world->now_ns;
+    if (sim_fault_row(entry->kind)->evidence == SIM_EVIDENCE_FAILED_OPERATION) {
+        world->faults->has_failed_operation[entry->kind] |= has_seen_disk_error(world, entry);
+    }
+}
+
+void sim_fault_set(struct sim_world *world, enum sim_fault_kind kind, uint32_t machine, uint32_t peer,
+                   bool is_on)
+{
+    struct sim_fault_entry *open = find_open(world, kind, machine, peer);
+    if (is_on && !open) {
+        uint64_t to_ns = sim_fault_row(kind)->undo == SIM_UNDO_NONE ? world->now_ns : UINT64_MAX;
+        add(world, (struct sim_fault_entry){.kind = kind, .machine = machine, .peer = peer, .to_ns = to_ns});
+    } else if (!is_on && open) {
+        end(world, open);
+    }
+}
+
+void sim_fault_begin(struct sim_machine *machine, enum sim_fault_kind kind)
+{
+    assert(sim_fault_row(kind)->undo != SIM_UNDO_TIME);
+    sim_fault_set(machine->world, kind, machine->number, 0, true);
+}
+
+void sim_fault_begin_for(struct sim_machine *machine, enum sim_fault_kind kind, uint64_t duration_ns)
+{
+    struct sim_world *world = machine->world;
+    assert(sim_fault_row(kind)->undo == SIM_UNDO_TIME);
+    uint64_t to_ns = duration_ns < UINT64_MAX - world->now_ns ? world->now_ns + duration_ns : UINT64_MAX;
+    add(world, (struct sim_fault_entry){.kind = kind, .machine = machine->number, .to_ns = to_ns});
+    if (kind == SIM_KIND_DISK_STALL && to_ns > world->faults->stalled_until_ns) {
+        world->faults->stalled_until_ns = to_ns;
+    }
+}
+
+void sim_fault_undo(struct sim_world *world, enum sim_fault_undo undo, uint32_t machine)
+{
+    uint32_t owner = owner_for(world, undo);
+    struct sim_fault_record *record = world->faults;
+    for (uint32_t slot = 0; slot < record->count; slot++) {
+        struct sim_fault_entry *entry = &record->entries[slot];
+        if (entry->to_ns > world->now_ns && (machine == 0 || entry->machine == machine) &&
+            sim_fault_row(entry->kind)->undo == undo && (owner == 0 || entry->owner == owner)) {
+            end(world, entry);
+        }
+    }
+}
+
+void sim_fault_end_link_settings(struct sim_world *world, uint32_t from, uint32_t to)
+{
+    assert(from != 0 && to != 0);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        if (sim_fault_row(kind)->undo == SIM_UNDO_SETTING) {
+            sim_fault_set(world, kind, from, to, false);
+        }
+    }
+}
+
+/* The victims are the group with the fewest members and applications. */
+void sim_fault_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count)
+{
+    uint32_t smallest = 0;
+    uint32_t smallest_size = UINT32_MAX;
+    for (const struct sim_machine *one = NULL; (one = sim_machine_next(world, one));) {
+        uint32_t group = one->number < machine_count ? groups[one->number] : 0;
+        uint32_t size = 0;
+        for (const struct sim_machine *other = NULL;
+             group != 0 && (other = sim_machine_next(world, other));) {
+            size += other->disk && other->number < machine_count && groups[other->number] == group;
+        }
+        if (group != 0 && size < smallest_size) {
+            smallest = group;
+            smallest_size = size;
+        }
+    }
+    struct sim_fault_entry entry = {.kind = SIM_KIND_PARTITION, .to_ns = UINT64_MAX};
+    for (const struct sim_machine *one = NULL; (one = sim_machine_next(world, one));) {
+        if (one->number < machine_count && groups[one->number] != 0) {
+            sim_machine_set_add(groups[one->number] == smallest ? &entry.machines : &entry.peers,
+                                one->number);
+        }
+    }
+    sim_fault_undo(world, SIM_UNDO_HEAL, 0);
+    if (sim_machine_set_count(&entry.peers) > 0) {
+        add(world, entry);
+    } else {
+        sim_count_miss(world, SIM_KIND_PARTITION);
+    }
+}
+
+/* --- settings --- */
+
+static bool is_slower(const struct sim_dist *delay, const struct sim_dist *usual)
+{
+    static const uint64_t median = UINT64_MAX / 2;
+    static const uint64_t tail = UINT64_MAX / 100 * 99;
+    return sim_dist_at(delay, median) > sim_dist_at(usual, median) ||
+           sim_dist_at(delay, tail) > sim_dist_at(usual, tail);
+}
+
+static bool is_degraded(const struct sim_link_options *link, const struct sim_link_options *usual)
+{
+    bool is_narrow = link->bandwidth_bytes > 0 &&
+                     (usual->bandwidth_bytes == 0 || link->bandwidth_bytes < usual->bandwidth_bytes);
+    return is_narrow || link->duplicate_ppm > usual->duplicate_ppm ||
+           link->reorder_ppm > usual->reorder_ppm || link->corrupt_ppm > usual->corrupt_ppm ||
+           link->queue_frames < usual->queue_frames || link->window_bytes < usual->window_bytes;
+}
+
+void sim_fault_note_link(struct sim_world *world, uint32_t from, uint32_t to)
+{
+    const struct sim_link_options *usual = &world->faults->usual_network;
+    struct sim_link_options link;
+    sim_link_options(world, from, to, &link);
+    sim_fault_set(world, from == 0 ? SIM_KIND_STORM : SIM_KIND_LATE, from, to,
+                  is_slower(&link.latency, &usual->latency));
+    sim_fault_set(world, SIM_KIND_LOSS, from, to, link.loss_ppm > usual->loss_ppm);
+    sim_fault_set(world, SIM_KIND_BAD_LINK, from, to, is_degraded(&link, usual));
+    sim_fault_set(world, SIM_KIND_MTU, from, to, sim_link_mtu(&link) < sim_link_mtu(usual));
+}
+
+void sim_fault_note_disk(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
+    const struct sim_disk_options *usual = &world->options.disk;
+    bool is_slow = is_slower(&disk->write, &usual->write) || is_slower(&disk->sync, &usual->sync);
+    bool fails = disk->read_error_ppm != 0 || disk->write_error_ppm != 0 || disk->sync_error_ppm != 0;
+    sim_fault_set(world, SIM_KIND_DISK_SLOW, machine->number, 0, is_slow);
+    sim_fault_set(world, SIM_KIND_DISK_ERROR, machine->number, 0, fails);
+    sim_fault_set(world, SIM_KIND_SYNC_ERROR, machine->number, 0, disk->sync_error_ppm != 0);
+    sim_fault_set(world, SIM_KIND_DISK_FULL, machine->number, 0, disk->full_bytes != 0);
+    sim_fault_set(world, SIM_KIND_MISDIRECT, machine->number, 0, disk->misdirect_ppm != 0);
+    sim_fault_set(world, SIM_KIND_DISK_LIE, machine->number, 0, disk->is_lying);
+}
+
+void sim_fault_note_speed(struct sim_machine *machine)
+{
+    bool is_slow = machine->slow_thousandths > SIM_USUAL_PACE;
+    for (uint32_t stage = 0; stage < HOST_STAGE_COUNT; stage++) {
+        is_slow |= machine->as_member.stages[stage].slow_thousandths > SIM_USUAL_PACE;
+    }
+    sim_fault_set(machine->world, SIM_KIND_SLOW, machine->number, 0, is_slow);
+}
+
+void sim_fault_note_start(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    struct sim_fault_record *record = world->faults;
+    struct sim_fault_entry *late = find_open(world, SIM_KIND_NOT_STARTED, machine->number, 0);
+    if (late && late->from_ns == world->now_ns) { /* Members that start together are started in turn. */
+        record->injected[SIM_KIND_NOT_STARTED]--;
+        record->count--;
+        memmove(late, late + 1, (size_t)(record->entries + record->count - late) * sizeof *late);
+    }
+    sim_fault_undo(world, SIM_UNDO_RESTART, machine->number);
+    sim_fault_undo(world, SIM_UNDO_KUBERNETES, machine->number);
+    uint32_t initial_count =
+        sim_is_member(machine) && !record->has_own_order ? world->options.cluster.members : 0;
+    for (uint32_t number = 1; number <= initial_count && number <= world->member_count; number++) {
+        if (!world->machines[number]->has_started) {
+            sim_fault_begin(world->machines[number], SIM_KIND_NOT_STARTED);
+        }
+    }
+}
+
+void sim_fault_note_healing(struct sim_world *world)
+{
+    struct sim_fault_record *record = world->faults;
+    assert(world->is_healed); /* So no entry is added below. */
+    for (uint32_t slot = 0; slot < record->count; slot++) {
+        struct sim_fault_entry *entry = &record->entries[slot];
+        bool is_stall = entry->kind == SIM_KIND_STALL || entry->kind == SIM_KIND_DISK_STALL;
+        if (entry->to_ns <= world->now_ns) {
+            continue;
+        }
+        if (is_stall || entry->machines.applications != 0 || entry->peers.applications != 0) {
+            end(world, entry); /* Applications end with the scenario. */
+        } else if (entry->kind == SIM_KIND_LOSS || entry->kind == SIM_KIND_BAD_LINK ||
+                   entry->kind == SIM_KIND_MTU) {
+            sim_fault_note_link(world, entry->machine, entry->peer);
+        }
+    }
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        sim_fault_note_disk(world->machines[number]);
+        sim_fault_note_speed(world->machines[number]);
+    }
+}
+
+void sim_fault_note_event(struct sim_world *world, enum sim_event_kind kind, uint32_t machine)
+{
+    struct sim_fault_record *record = world->faults;
+    if (record->event_count == SIM_FAULT_EVENTS_MAX) {
+        return;
+    }
+    record->events =
+        sim_grow(record->events, &record->event_capacity, record->event_count + 1, sizeof *record->events);
+    record->events[record->event_count++] =
+        (struct sim_fault_event){.number = world->recorder.count + 1,
+                                 .time_ns = world->now_ns,
+                                 .machine = machine,
+                                 .is_damage = kind == SIM_EVENT_STOPPED || kind == SIM_EVENT_DISK_LOST ||
+                                              kind == SIM_EVENT_DISK_DONE};
+}
+
+bool sim_fault_has_failed_operation(const struct sim_world *world, enum sim_fault_kind kind)
+{
+    const struct sim_fault_record *record = world->faults;
+    for (uint32_t slot = 0; slot < record->count; slot++) {
+        const struct sim_fault_entry *entry = &record->entries[slot];
+        if (entry->kind == kind && entry->to_ns > world->now_ns && has_seen_disk_error(world, entry)) {
+            return true;
+        }
+    }
+    return record->has_failed_operation[kind];
+}
+
+bool sim_fault_has_damaged_another(const struct sim_world *world, uint32_t machine)
+{
+    struct sim_machine_set with_it = world->faults->damaged;
+    sim_machine_set_add(&with_it, machine);
+    return sim_machine_set_count(&with_it) > 1;
+}
+
+uint32_t sim_fault_incarnation(const struct sim_world *world, uint32_t machine)
+{
+    return sim_machine_at(world, machine)->life;
+}
+
+uint32_t sim_fault_slowdown(const struct sim_world *world, uint32_t machine, uint32_t stage)
+{
+    const struct sim_machine *victim = sim_machine_at(world, machine);
+    uint32_t thousandths = stage < HOST_STAGE_COUNT ? victim->as_member.stages[stage].slow_thousandths
+                                                    : victim->slow_thousandths;
+    return thousandths == 0 ? SIM_USUAL_PACE : thousandths;
+}

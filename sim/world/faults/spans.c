@@ -1,0 +1,255 @@
+/* Builds spans from the record's entries. A run records an entry for each machine or link, which is cheap and lets
+ * each end on its own. Only a report pays for merging and labelling them. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/faults/spans.h"
+
+#include "sim/base/memory.h"
+#include "sim/world/faults/record.h"
+#include "sim/world/inside.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { NAMED_MAX = 4, NAMES_BYTES = 38 };
+
+static_assert(SIM_MEMBERS_MAX <= 64 && SIM_APPS_MAX <= 64, "machines fit in the bits of a word");
+
+void sim_machine_set_add(struct sim_machine_set *set, uint32_t machine)
+{
+    if (machine == 0) {
+        return;
+    }
+    uint32_t slot = sim_client_number(machine) - 1;
+    uint64_t bit = UINT64_C(1) << (slot < 63 ? slot : 63);
+    if (machine <= SIM_MEMBERS_MAX) {
+        set->members |= bit;
+    } else if (sim_is_app_number(machine)) {
+        set->applications |= bit;
+    } else {
+        set->clients |= bit;
+    }
+}
+
+bool sim_machine_set_has(const struct sim_machine_set *set, uint32_t machine)
+{
+    struct sim_machine_set one = {0};
+    sim_machine_set_add(&one, machine);
+    return (set->members & one.members) || (set->clients & one.clients) ||
+           (set->applications & one.applications);
+}
+
+uint32_t sim_machine_set_count(const struct sim_machine_set *set)
+{
+    return (uint32_t)(__builtin_popcountll(set->members) + __builtin_popcountll(set->clients) +
+                      __builtin_popcountll(set->applications));
+}
+
+static bool are_equal(const struct sim_machine_set *a, const struct sim_machine_set *b)
+{
+    return a->members == b->members && a->clients == b->clients && a->applications == b->applications;
+}
+
+static void unite(struct sim_machine_set *set, const struct sim_machine_set *more)
+{
+    set->members |= more->members;
+    set->clients |= more->clients;
+    set->applications |= more->applications;
+}
+
+/* --- merging --- */
+
+/* A move and a new container kill the process, and say more than that crash does. Likewise a lost node. */
+static bool is_part_of_previous(const struct sim_fault_record *record, uint32_t slot)
+{
+    const struct sim_fault_entry *entry = &record->entries[slot];
+    const struct sim_fault_entry *previous = slot > 0 ? entry - 1 : entry;
+    if (previous->machine != entry->machine || previous->from_ns != entry->from_ns) {
+        return false;
+    }
+    if (entry->kind == SIM_KIND_POWER_OFF) {
+        return previous->kind == SIM_KIND_NODE_LOSS;
+    }
+    return entry->kind == SIM_KIND_CRASH &&
+           (previous->kind == SIM_KIND_MOVE || previous->kind == SIM_KIND_RECREATE);
+}
+
+enum merge { SAME_MACHINES, SAME_PEERS, REVERSED_CUT };
+
+static bool maybe_merge(struct sim_fault_span *span, const struct sim_fault_span *other, enum merge merge)
+{
+    bool is_whole = span->kind == SIM_KIND_PARTITION || sim_machine_set_count(&span->machines) == 0 ||
+                    sim_machine_set_count(&other->machines) == 0;
+    if (span->kind != other->kind || span->to_ns != other->to_ns || is_whole) {
+        return false;
+    }
+    if (merge == SAME_MACHINES && are_equal(&span->machines, &other->machines)) {
+        unite(&span->peers, &other->peers);
+    } else if (merge == SAME_PEERS && are_equal(&span->peers, &other->peers)) {
+        unite(&span->machines, &other->machines);
+    } else if (merge == REVERSED_CUT && span->kind == SIM_KIND_CUT &&
+               are_equal(&span->machines, &other->peers) && are_equal(&span->peers, &other->machines)) {
+        span->kind = SIM_KIND_PARTITION;
+    } else {
+        return false;
+    }
+    span->mode = other->mode > span->mode ? other->mode : span->mode;
+    return true;
+}
+
+/* Returns how many spans are left. */
+static uint32_t merge_all(struct sim_fault_span *spans, uint32_t count, enum merge merge)
+{
+    uint32_t kept = 0;
+    for (uint32_t slot = 0; slot < count; slot++) {
+        bool is_merged = false;
+        for (uint32_t i = kept; !is_merged && i-- > 0 && spans[i].from_ns == spans[slot].from_ns;) {
+            is_merged = maybe_merge(&spans[i], &spans[slot], merge);
+        }
+        if (!is_merged) {
+            spans[kept++] = spans[slot];
+        }
+    }
+    return kept;
+}
+
+/* --- labels --- */
+
+static void append(char *out, size_t size, const char *text, size_t length)
+{
+    size_t used = strlen(out);
+    length = length < size - used ? length : size - used - 1;
+    memcpy(out + used, text, length);
+    out[used + length] = '\0';
+}
+
+/* "m1, m2 and m3", or "5 machines". Returns their number. */
+static uint32_t name_machines(const struct sim_world *world, struct sim_machine_set set,
+                              char out[NAMES_BYTES])
+{
+    if (set.members != 0 || set.applications != 0) {
+        set.clients = 0; /* The clients on either side of a partition would hide what matters. */
+    }
+    uint32_t count = sim_machine_set_count(&set);
+    uint32_t named = 0;
+    size_t needed = 0;
+    out[0] = '\0';
+    for (const struct sim_machine *one = NULL; named < count && (one = sim_machine_next(world, one));) {
+        if (sim_machine_set_has(&set, one->number)) {
+            bool is_shared_bit = !one->disk && sim_client_number(one->number) >= 64;
+            const char *name = is_shared_bit ? "a client" : one->name;
+            const char *lead = named + 1 < count ? ", " : " and ";
+            lead = named++ == 0 ? "" : lead;
+            append(out, NAMES_BYTES, lead, strlen(lead));
+            append(out, NAMES_BYTES, name, strlen(name));
+            needed += strlen(lead) + strlen(name);
+        }
+    }
+    if (count == 0) {
+        (void)snprintf(out, NAMES_BYTES, "any machine");
+    } else if (count > NAMED_MAX || (count > 1 && needed >= NAMES_BYTES)) {
+        (void)snprintf(out, NAMES_BYTES, "%" PRIu32 " %s", count,
+                       set.members != 0 && set.applications == 0 ? "members" : "machines");
+    }
+    return count;
+}
+
+static void label(const struct sim_world *world, struct sim_fault_span *span)
+{
+    static const char link[] = "traffic from $ to &";
+    char victims[NAMES_BYTES];
+    char peers[NAMES_BYTES];
+    uint32_t count = name_machines(world, span->machines, victims);
+    (void)name_machines(world, span->peers, peers);
+    const char *at = sim_fault_row(span->kind)->label;
+    if (count == 0 && strncmp(at, link, strlen(link)) == 0) {
+        (void)snprintf(span->label, sizeof span->label, "all traffic");
+        at += strlen(link);
+    }
+    for (; *at != '\0'; at++) {
+        if (*at == '$' || *at == '&') {
+            const char *names = *at == '$' ? victims : peers;
+            append(span->label, sizeof span->label, names, strlen(names));
+        } else if (*at == '[') {
+            const char *form = count > 1 ? strchr(at, '|') + 1 : at + 1;
+            append(span->label, sizeof span->label, form, strcspn(form, "|]"));
+            at = strchr(at, ']');
+        } else {
+            append(span->label, sizeof span->label, at, 1);
+        }
+    }
+}
+
+const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint32_t *count)
+{
+    struct sim_fault_record *record = world->faults;
+    struct sim_fault_span *spans = sim_resize(record->spans, (record->count + 1) * sizeof *spans);
+    memset(spans, 0, (record->count + 1) * sizeof *spans);
+    record->spans = spans;
+    *count = 0;
+    for (uint32_t slot = 0; slot < record->count; slot++) {
+        const struct sim_fault_entry *entry = &record->entries[slot];
+        if (sim_fault_row(entry->kind)->label && !is_part_of_previous(record, slot)) {
+            spans[(*count)++] = (struct sim_fault_span){.from_ns = entry->from_ns,
+                                                        .to_ns = entry->to_ns,
+                                                        .kind = entry->kind,
+                                                        .mode = entry->mode,
+                                                        .machines = entry->machines,
+                                                        .peers = entry->peers};
+        }
+    }
+    *count = merge_all(spans, *count, SAME_MACHINES);
+    *count = merge_all(spans, *count, SAME_PEERS);
+    *count = merge_all(spans, *count, REVERSED_CUT);
+    for (uint32_t slot = 0; slot < *count; slot++) {
+        label(world, &spans[slot]);
+    }
+    return spans;
+}
+
+/* The events of links have no machine. */
+static bool begins_entry(const struct sim_fault_record *record, uint32_t first,
+                         const struct sim_fault_event *event)
+{
+    for (uint32_t slot = first; slot < record->count && record->entries[slot].from_ns == event->time_ns;
+         slot++) {
+        const struct sim_fault_entry *entry = &record->entries[slot];
+        bool is_of_links = entry->machine == 0 || sim_fault_row(entry->kind)->objects == SIM_ON_CLUSTER;
+        if (event->machine == 0 ? is_of_links : entry->machine == event->machine) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const uint64_t *sim_fault_events(const struct sim_world *world, uint32_t *count)
+{
+    struct sim_fault_record *record = world->faults;
+    *count = 0;
+    if (record->dropped_count > 0 || record->event_count == SIM_FAULT_EVENTS_MAX) {
+        return NULL;
+    }
+    record->event_numbers = sim_resize(record->event_numbers, (record->event_count + 1) * sizeof(uint64_t));
+    uint32_t first = 0;
+    for (uint32_t slot = 0; slot < record->event_count; slot++) {
+        const struct sim_fault_event *event = &record->events[slot];
+        while (first < record->count && record->entries[first].from_ns < event->time_ns) {
+            first++;
+        }
+        if (event->is_damage || begins_entry(record, first, event)) {
+            record->event_numbers[(*count)++] = event->number;
+        }
+    }
+    return record->event_numbers;
+}
+
+uint64_t sim_fault_spans_dropped(const struct sim_world *world)
+{
+    return world->faults->dropped_count;
+}
+
+uint64_t sim_fault_total(const struct sim_world *world)
+{
+    return world->faults->count + world->faults->dropped_count;
+}

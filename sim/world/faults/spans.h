@@ -1,0 +1,44 @@
+/* The faults of a run as spans of time, for reports. Every run has them, and they do not affect its digest. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_FAULTS_SPANS_H
+#define SIM_WORLD_FAULTS_SPANS_H
+
+#include "sim/world/faults/table.h"
+
+struct sim_world;
+
+enum { SIM_FAULT_LABEL_BYTES = 112 };
+
+/* Bit 0 stands for m1, c1 and a1. The last bit of `clients` stands for c64 and all later ones. */
+struct sim_machine_set {
+    uint64_t members, clients, applications;
+};
+
+/* Plain data, which may be copied as it is. */
+struct sim_fault_span {
+    uint64_t from_ns;
+    /* UINT64_MAX: never undone. Equal to `from_ns`: an instant. A stall may end after its run has. */
+    uint64_t to_ns;
+    enum sim_fault_kind kind;
+    enum sim_failure_mode mode;
+    struct sim_machine_set machines;   /* The victims, or a link's senders. Empty for the whole network. */
+    struct sim_machine_set peers;      /* A link's receivers, or the other side of a partition. */
+    char label[SIM_FAULT_LABEL_BYTES]; /* "m2 loses power", "m1 is cut off" */
+};
+
+void sim_machine_set_add(struct sim_machine_set *set, uint32_t machine);
+bool sim_machine_set_has(const struct sim_machine_set *set, uint32_t machine);
+uint32_t sim_machine_set_count(const struct sim_machine_set *set);
+
+/* The spans so far, by start. Faults of one kind that began and ended together are one span. The world owns the
+ * result, which is valid until the next call or reset. Each call builds it, so call it once, after the run. */
+const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint32_t *count);
+/* The numbers of the events that begin a span or show its damage, in order, so that every page marks the same ones.
+ * Owned like the spans. Returns NULL if the run had too many to keep. */
+const uint64_t *sim_fault_events(const struct sim_world *world, uint32_t *count);
+/* How many faults came after the record was full, and so have no span. */
+uint64_t sim_fault_spans_dropped(const struct sim_world *world);
+/* Grows with each injected fault, and is cheap to call. */
+uint64_t sim_fault_total(const struct sim_world *world);
+
+#endif

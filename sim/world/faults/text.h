@@ -1,0 +1,27 @@
+/* Descriptions of disk, link and clock faults. They are shown beside an event's own text, which is part
+ * of the digest and so cannot change. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_FAULTS_TEXT_H
+#define SIM_WORLD_FAULTS_TEXT_H
+
+#include "sim/disk/disk.h"
+#include "sim/world/options.h"
+
+enum { SIM_FAULT_WORDS = 240 };
+
+/* "disk starts ignoring syncs": what is different between the two. */
+void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_disk_behaviour *after,
+                    char out[SIM_FAULT_WORDS]);
+/* "fsync 0.8 ms", "write 0.1 ms: disk full" */
+void sim_disk_done_words(const struct sim_disk_done *done, char out[SIM_FAULT_WORDS]);
+
+/* "delay 2.5 s, loss 10 %": the changed options, with the median delay; "" if none is shown. */
+void sim_link_words(const struct sim_link_options *before, const struct sim_link_options *after,
+                    char out[SIM_FAULT_WORDS]);
+
+/* "clock runs 200 ppm fast", "clock is right again" */
+void sim_drift_words(int64_t drift_ppm, char out[SIM_FAULT_WORDS]);
+/* "wall clock jumps by -2 s" */
+void sim_shift_words(const char *what, int64_t shift_ns, char out[SIM_FAULT_WORDS]);
+
+#endif
