@@ -1,0 +1,81 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# recorded.sh PROGRAM CC: commands conclude what recorded/verdicts.txt says: the exit status, signatures, exemptions,
+# counts and timelines. A digest hashes only events, and a violation is no event, so a refactoring could otherwise change
+# a verdict unseen. After an intended change, REWRITE=1 replaces the records; review the diff.
+set -eu
+cc=$2 build=$(cd "$(dirname "$1")" && pwd)
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+records=$here/recorded/verdicts.txt
+cp "$here"/recovery/*.lua "$here"/recorded/*.lua "$here/recovery/relay.py" .
+ln -s "$root/scenarios" scenarios
+summary_option=''
+
+# conclusion COMMAND…: print what the command concludes.
+conclusion() {
+    rm -f report.json
+    status=0
+    "$faultline" "$@" --jobs 1 --json report.json >out 2>&1 || status=$?
+    echo "exit status: $status"
+    python3 "$here/recorded/summary.py" report.json ${summary_option:+"$summary_option"}
+}
+
+# record NAME COMMAND…
+record() {
+    printf '\n== %s\n' "$1" >>found
+    shift
+    conclusion "$@" >concluded
+    sed "s|$root/||g; s|$work/||g" concluded >>found
+}
+
+test_case "the built-in core"
+record "endings" run endings.lua --seeds 1
+record "the fuzzer" fuzz scenarios/swarm/everything.lua --seeds 10
+record "the fuzzer beyond tolerance" fuzz scenarios/swarm/beyond.lua --seeds 5
+record "a measurement that stays open" run drift-stays.lua --seeds 1 --param max_request=10
+record "a measurement" run drift-stays.lua --seeds 1
+
+test_case "the record notices a missing final check"
+conclusion run drift-stays.lua --seeds 1 --param max_request=10 >with
+conclusion run drift-stays.lua --seeds 1 --param max_request=10 --checks -progress >without
+! cmp -s with without || fail "the record is the same without the check of progress"
+
+# shellcheck source=tests/faults/fixed.sh
+. "$root/tests/faults/fixed.sh"
+
+test_case "a program that has the same bytes everywhere"
+record "the fuzzer of drivers" fuzz --server driver.lua --param members=3 --param duration=15 --seeds 2
+record "the fuzzer of Compose files" fuzz compose.yaml --images fixed.tar --faults all --param duration=15 --seeds 2
+
+test_case "a server with defects"
+summary_option=--portable
+for defect in sound dead relapse no-writes; do
+    record "a follower that is $defect" run restart-follower.lua --server relay_driver.lua --server-args $defect --seeds 1
+done
+record "a disk that stays slow" run slow-primary.lua --server relay_driver.lua --server-args sound --seeds 1
+summary_option=''
+
+# mutant ID COMMAND…: record the command on a build with that bug.
+mutant() {
+    sh "$root/tests/mutants/build.sh" "$build" "$(grep -lx "id: $1" "$root"/tests/mutants/*/*.mutant)" mutant >out 2>&1 ||
+        abort "the mutant $1 does not build"
+    faultline=$work/mutant/faultline id=$1
+    shift
+    record "the mutant $id" run "$@" --seed 1
+}
+
+test_case "mutants of the core"
+mutant LS21 scenarios/hazards/lock.lua --filter holders
+mutant watch-past scenarios/hazards/watch.lua --filter "quiet cluster"
+mutant L20 scenarios/hazards/network.lua --filter 'comes late'
+mutant N168 scenarios/swarm/everything.lua
+
+test_case "records"
+if [ "${REWRITE:-}" = 1 ]; then
+    cp found "$records"
+elif ! diff -u "$records" found; then
+    rm out
+    fail "a command now concludes something else (if that is intended, use REWRITE=1)"
+fi
+finish
