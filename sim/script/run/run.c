@@ -95,9 +95,19 @@ static void make_ready(struct script_run *run, struct script_task *task)
     run->ready_end = &task->next_ready;
 }
 
+/* Whether the function at `index` is written in one of the scenario's files. */
+static bool is_in_scenario(lua_State *lua, int index)
+{
+    lua_Debug function;
+    lua_pushvalue(lua, index);
+    (void)lua_getinfo(lua, ">S", &function);
+    return script_source_named(script_state_of(lua)->sources, function.source) != NULL;
+}
+
 struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int count)
 {
     struct script_task *task = run->free_tasks;
+    bool is_scenarios = is_in_scenario(lua, -count - 1);
     lua_State *thread = lua_newthread(lua);
     int reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     if (!lua_checkstack(thread, count + 1)) {
@@ -113,6 +123,7 @@ struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int
                                  .reference = reference,
                                  .number = ++run->spawned,
                                  .arguments = count,
+                                 .is_in_scenario = is_scenarios,
                                  .place = run->start};
     task->wait.task = task;
     (void)script_where(lua, &task->place, NULL);
@@ -366,16 +377,33 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
     return false;
 }
 
-/* Returns false if a strict scenario's own function has returned a false condition. */
-static bool accept_result(const struct script_run *run, const struct script_task *task, struct script_outcome *out)
+/* Returns NULL unless the task's result looks like a check that has failed. A request returns its error after false,
+ * and a task may ignore a failed request, as any statement may. */
+static const char *ignored_failure(const struct script_run *run, const struct script_task *task)
 {
     bool is_false = lua_isboolean(task->thread, 1) && !lua_toboolean(task->thread, 1);
+    if (task->number != 1) {
+        bool is_condition = is_false && lua_gettop(task->thread) == 1;
+        if (is_condition && task->is_in_scenario && script_deadlines_bind(run->scenario)) {
+            return "the task returned false, but its result is discarded; pass the condition to expect";
+        }
+        return NULL;
+    }
+    if (is_false) {
+        return "run returned false, but its result is ignored; pass the condition to expect";
+    }
+
     int last = lua_isnil(task->thread, 1) ? 2 : 1;
     bool is_error = (last == 2 && lua_type(task->thread, last) == LUA_TSTRING) ||
                     (lua_checkstack(task->thread, 2) && script_reply_kind(task->thread, last) == SCRIPT_REPLY_ERROR);
-    const char *text = is_false ? "run returned false, but its result is ignored; pass the condition to expect"
-                                : "run returned an error, but its result is ignored; use expect";
-    if (task->number != 1 || !(is_false || is_error)) {
+    return is_error ? "run returned an error, but its result is ignored; use expect" : NULL;
+}
+
+/* Returns false if the result is a mistake in a strict scenario. */
+static bool accept_result(const struct script_run *run, const struct script_task *task, struct script_outcome *out)
+{
+    const char *text = ignored_failure(run, task);
+    if (!text) {
         return true;
     }
     if (!script_is_strict(run->state)) {
@@ -383,8 +411,8 @@ static bool accept_result(const struct script_run *run, const struct script_task
         return true;
     }
     out->verdict = SCRIPT_WRONG;
-    (void)snprintf(out->error, sizeof out->error, "%.700s:%u: %s", run->start.source->path,
-                   (unsigned)run->start.line, text);
+    (void)snprintf(out->error, sizeof out->error, "%.700s:%u: %s", task->place.source->path,
+                   (unsigned)task->place.line, text);
     return false;
 }
 

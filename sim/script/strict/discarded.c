@@ -84,24 +84,20 @@ static bool is_comparison(struct base_bytes expression)
     return script_operands(expression, 0, expression.size, operands) == 2 && operands[0].is_left;
 }
 
-/* `pcall(function() assert(a == b) end)` and `spawn(function() return a == b end)` */
+/* `pcall(function() assert(a == b) end)` */
 static bool discards_condition(const struct script_token *name, struct script_scanner scanner)
 {
-    bool is_spawn = script_token_is(name, "spawn");
     bool catches_errors = script_token_is(name, "pcall") || script_token_is(name, "xpcall");
     if (script_token_is(name, "coroutine")) {
         (void)script_scan(&scanner);
         const struct script_token function = script_scan(&scanner);
         catches_errors = script_token_is(&function, "resume");
     }
-    if (!is_spawn && !catches_errors) {
+    if (!catches_errors) {
         return false;
     }
     (void)script_scan(&scanner);
     struct base_bytes function = script_scan_argument(&scanner);
-    if (is_spawn) {
-        return is_comparison(script_only_result(function));
-    }
 
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     script_scanner_init(&scanner, function);
