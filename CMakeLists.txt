@@ -135,6 +135,8 @@ function(faultline_sources name)
     endif()
 endfunction()
 
+include(sim/base/embed.cmake)
+
 add_subdirectory(core)
 add_subdirectory(sim)
 add_subdirectory(sim/yaml)

@@ -1,46 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 # From a finished run to something a person or a CI reads.
 
-# The page of a run has its style, its skeleton and its script in files of their own,
-# which get into the program as arrays of bytes.
-set(report_page_parts ${CMAKE_CURRENT_BINARY_DIR}/page_parts.c)
-function(faultline_page_bytes variable)
-    set(hex "")
-    foreach(part ${ARGN})
-        set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS page/${part})
-        file(READ page/${part} part_hex HEX)
-        string(APPEND hex "${part_hex}")
-    endforeach()
-    string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
-    set(${variable} "${bytes}" PARENT_SCOPE)
-endfunction()
-faultline_page_bytes(page_style style.css activity.css)
-faultline_page_bytes(page_body body.html)
-faultline_page_bytes(page_script data.js spans.js state.js scene.js activity.js leases.js causes.js timeline.js pick.js map.js panel.js moment.js main.js)
-faultline_page_bytes(campaign_style campaign.css activity.css)
-faultline_page_bytes(activity_style activity.css)
-faultline_page_bytes(campaign_script campaign.js)
-file(CONFIGURE OUTPUT ${report_page_parts} @ONLY CONTENT [=[
-#include "reports/activity/plot.h"
-#include "reports/html/page_text.h"
-const unsigned char report_page_style[] = {@page_style@};
-const size_t report_page_style_size = sizeof report_page_style;
-const unsigned char report_page_body[] = {@page_body@};
-const size_t report_page_body_size = sizeof report_page_body;
-const unsigned char report_page_script[] = {@page_script@};
-const size_t report_page_script_size = sizeof report_page_script;
-const unsigned char report_campaign_style[] = {@campaign_style@};
-const size_t report_campaign_style_size = sizeof report_campaign_style;
-const unsigned char report_campaign_script[] = {@campaign_script@};
-const size_t report_campaign_script_size = sizeof report_campaign_script;
-const unsigned char report_activity_style[] = {@activity_style@};
-const size_t report_activity_style_size = sizeof report_activity_style;
-]=])
-
 faultline_library(reports
-    SOURCES ${report_page_parts}
     NEEDS faultline::sim
     USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SQLITE)
+
+# The pages have their style, their skeleton and their script in files of their own.
+set(scripts data spans state scene activity leases causes timeline pick map panel moment main)
+list(TRANSFORM scripts REPLACE ".+" "page/\\0.js")
+faultline_embed(faultline_reports report_page_script ${scripts})
+faultline_embed(faultline_reports report_page_style page/style.css page/activity.css)
+faultline_embed(faultline_reports report_page_body page/body.html)
+faultline_embed(faultline_reports report_campaign_style page/campaign.css page/activity.css)
+faultline_embed(faultline_reports report_campaign_script page/campaign.js)
+faultline_embed(faultline_reports report_activity_style page/activity.css)
+
 faultline_sources(reports
     SOURCES
         bundle.c

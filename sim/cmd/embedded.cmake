@@ -31,13 +31,9 @@ set(embedded_files
     sim/guest/core.h)
 set(embedded_rows "")
 foreach(path ${embedded_files})
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
-    file(READ ${path} hex HEX)
-    string(LENGTH "${hex}" digits)
-    math(EXPR size "${digits} / 2")
-    string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
+    faultline_c_bytes(bytes ${path})
     string(REGEX REPLACE "^sim/(cmd/)?" "" name ${path})
-    string(APPEND embedded_rows "    {\"${name}\", ${size}, (const unsigned char[]){${bytes}}},\n")
+    string(APPEND embedded_rows "    {\"${name}\", ${bytes_size}, (const unsigned char[])${bytes}},\n")
 endforeach()
 file(CONFIGURE OUTPUT ${embedded} @ONLY CONTENT [=[
 #include "sim/cmd/embedded.h"

@@ -14,8 +14,9 @@ add_custom_command(OUTPUT ${stub}.c
         -ffreestanding -fno-stack-protector -fcf-protection=none -mgeneral-regs-only
         -Wl,-T,stub/stub.lds,--hash-style=both,--build-id=none,--no-undefined,-soname,linux-vdso.so.1
         -o ${stub}.so ${stub_sources}
-    COMMAND ${CMAKE_COMMAND} -D INPUT=${stub}.so -D OUTPUT=${stub}.c -P stub/embed.cmake
-    DEPENDS ${stub_sources} stub/page.h stub/stub.lds stub/embed.cmake
+    COMMAND ${CMAKE_COMMAND} -D NAME=linux_stub -D INPUT=${stub}.so -D OUTPUT=${stub}.c
+        -P ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
+    DEPENDS ${stub_sources} stub/page.h stub/stub.lds ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 add_custom_target(faultline_stub DEPENDS ${stub}.c)
 add_dependencies(faultline_sim faultline_stub)

@@ -135,3 +135,16 @@ faultline_sources(sim
         text.h
         value.h
 )
+
+faultline_embed(faultline_sim script_bootstrap_text bootstrap.lua)
+faultline_embed(faultline_sim script_data_text data.lua)
+faultline_embed(faultline_sim script_fuzz_text faults/fuzz.lua)
+faultline_embed(faultline_sim script_injector_text faults/injector.lua)
+faultline_embed(faultline_sim script_metrics_text description/metrics.lua)
+faultline_embed(faultline_sim script_prelude bindings/prelude.lua)
+faultline_embed(faultline_sim script_tape_text tape/tape.lua)
+faultline_embed(faultline_sim script_workloads_text workloads.lua)
+faultline_embed(faultline_sim script_measure_text measure/measure.lua)
+foreach(name applications figures leases probes)
+    faultline_embed(faultline_sim script_measure_${name}_text measure/${name}.lua)
+endforeach()

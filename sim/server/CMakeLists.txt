@@ -15,10 +15,8 @@ set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w)
 set(modules ${CMAKE_CURRENT_BINARY_DIR}/driver_modules.c)
 set(rows "")
 foreach(name check declaration globals network operations program runtime tasks)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS lua/${name}.lua)
-    file(READ lua/${name}.lua hex HEX)
-    string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
-    string(APPEND rows "    {\"${name}\", (const unsigned char[]){${bytes} 0}},\n")
+    faultline_c_bytes(bytes lua/${name}.lua)
+    string(APPEND rows "    {\"${name}\", (const unsigned char[])${bytes}},\n")
 endforeach()
 file(CONFIGURE OUTPUT ${modules} @ONLY CONTENT [=[
 #include "sim/server/lua/lua_driver.h"
@@ -38,8 +36,8 @@ endif()
 add_custom_command(OUTPUT ${voidstar}.c
     COMMAND ${make_voidstar}
     COMMAND ${CMAKE_COMMAND} -D NAME=server_voidstar -D INPUT=${voidstar}.so -D OUTPUT=${voidstar}.c
-        -P ../linux/stub/embed.cmake
-    DEPENDS sdk/voidstar.c sdk/voidstar.h ../linux/stub/embed.cmake
+        -P ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
+    DEPENDS sdk/voidstar.c sdk/voidstar.h ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 
 add_library(faultline_server STATIC

@@ -119,7 +119,7 @@ static void apply_metrics(lua_State *lua, int table, const struct script_path *p
         script_path_error(lua, &inner, "%s", error);
     }
 
-    script_load_module(lua, "=metrics", script_metrics_module, &code);
+    script_load_module(lua, "=metrics", base_bytes_of((const char *)script_metrics_text), &code);
     lua_pushvalue(lua, table);
     (void)lua_pushlstring(lua, (const char *)page->text.data, page->text.size);
     lua_call(lua, 2, 2);

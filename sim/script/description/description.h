@@ -30,6 +30,6 @@ void script_objectives_check(lua_State *lua, const struct script_path *path);
 void script_objectives_bind(lua_State *lua, struct base_arena *arena, struct script_scenario *scenario);
 
 /* The text of metrics.lua, which the build provides. */
-extern const struct base_bytes script_metrics_module;
+extern const unsigned char script_metrics_text[];
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/bindings/prelude.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/world/data/durations.h"
@@ -219,14 +220,18 @@ int script_measure_load(lua_State *lua)
                                        {"sent", sent},
                                        {"set_measuring", set_measuring},
                                        {NULL, NULL}};
-    static struct base_buffer codes[SCRIPT_MEASURE_MODULE_COUNT];
+    static const unsigned char *const modules[] = {script_measure_probes_text, script_measure_leases_text,
+                                                   script_measure_figures_text,
+                                                   script_measure_applications_text, script_measure_text};
+    enum { MODULE_COUNT = sizeof modules / sizeof modules[0] };
+    static struct base_buffer codes[MODULE_COUNT];
     lua_settop(lua, 0);
     lua_newtable(lua);
     luaL_setfuncs(lua, natives, 0);
 
     /* Each module gets the natives and all earlier modules as its arguments. */
-    for (int slot = 0; slot < SCRIPT_MEASURE_MODULE_COUNT; slot++) {
-        script_load_module(lua, "=measure", script_measure_modules[slot], &codes[slot]);
+    for (int slot = 0; slot < MODULE_COUNT; slot++) {
+        script_load_module(lua, "=measure", base_bytes_of((const char *)modules[slot]), &codes[slot]);
         for (int argument = 1; argument <= slot + 1; argument++) {
             lua_pushvalue(lua, argument);
         }

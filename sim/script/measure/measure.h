@@ -7,10 +7,11 @@
 
 struct lua_State;
 
-enum { SCRIPT_MEASURE_MODULE_COUNT = 5 };
-
-/* The texts of probes.lua, leases.lua, figures.lua, applications.lua and measure.lua, which the build provides. */
-extern const struct base_bytes script_measure_modules[SCRIPT_MEASURE_MODULE_COUNT];
+/* The texts of the modules, which the build provides. Each ends with a zero. */
+extern const unsigned char script_measure_probes_text[];
+extern const unsigned char script_measure_leases_text[];
+extern const unsigned char script_measure_figures_text[];
+extern const unsigned char script_measure_applications_text[];
 
 /* native.load_measure(): returns the function that measures. Few runs need it, so it is loaded on demand. */
 int script_measure_load(struct lua_State *lua);

@@ -10,8 +10,8 @@ endif()
 add_custom_command(OUTPUT ${program}_bytes.c
     COMMAND ${make_program}
     COMMAND ${CMAKE_COMMAND} -D NAME=server_stop_faults -D INPUT=${program} -D OUTPUT=${program}_bytes.c
-        -P ../../linux/stub/embed.cmake
-    DEPENDS stop_faults.c ../../linux/stub/embed.cmake
+        -P ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
+    DEPENDS stop_faults.c ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 add_custom_target(faultline_stop_faults DEPENDS ${program}_bytes.c)
 add_dependencies(faultline_server faultline_stop_faults)
