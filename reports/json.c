@@ -48,6 +48,7 @@
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/finding_json.h"
@@ -589,6 +590,19 @@ static json_t *unfinished(const struct campaign *campaign)
     return all;
 }
 
+static void add_objections(json_t *document, const struct campaign *campaign)
+{
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    json_t *all = json_array();
+    for (size_t i = 0; i < conclusion.objection_count; i++) {
+        const struct campaign_objection *objection = &conclusion.objections[i];
+        json_array_append_new(all, json_pack("{ssssso}", "verdict", campaign_verdict_word(objection->verdict),
+                                             "requirement", objection->requirement, "sentence",
+                                             text(objection->sentence)));
+    }
+    json_object_set_new(document, "objections", all);
+}
+
 /* What made the results, without what may differ while they are the same: reports of one campaign
  * are equal byte by byte, whoever ran it, in however many parts. */
 static json_t *made_of(const struct campaign *campaign)
@@ -627,6 +641,7 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "schema", json_integer(1));
     json_object_set_new(document, "made", made_of(campaign));
     json_object_set_new(document, "status", json_integer(campaign_exit_status(campaign)));
+    add_objections(document, campaign);
     json_object_set_new(document, "claims", claims_of(campaign));
     json_object_set_new(document, "failure_modes", report_modes_json(campaign));
     json_object_set_new(document, "findings", findings_of(campaign));

@@ -92,11 +92,7 @@ void report_regressions_html(const struct campaign_changes *changes, FILE *out)
 {
     char *text = text_of(changes);
     fputs("<h2 id=\"regressions\">Regressions</h2>\n<section class=\"card\"><pre tabindex=\"0\">", out);
-    char *rest = NULL;
-    for (const char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
-        report_text_escape(out, line);
-        fputc('\n', out);
-    }
+    report_text_lines(out, text);
     fputs("</pre></section>\n", out);
     free(text);
 }

@@ -35,6 +35,18 @@ void report_text_escape(FILE *out, const char *text)
     check_markup_put(out, text, strlen(text));
 }
 
+void report_text_lines(FILE *out, const char *text)
+{
+    while (*text != '\0') {
+        size_t size = strcspn(text, "\n");
+        if (size > 0) {
+            check_markup_put(out, text, size);
+            fputc('\n', out);
+        }
+        text += size + (text[size] == '\n');
+    }
+}
+
 /* What means something to Markdown has a backslash before it. */
 void report_text_markdown(FILE *out, const char *text)
 {

@@ -13,6 +13,8 @@
 char *report_text_clean(const char *text);
 /* The same with & < > " ' as entities, straight to `out`. */
 void report_text_escape(FILE *out, const char *text);
+/* The same for a text of several lines, without the empty ones. */
+void report_text_lines(FILE *out, const char *text);
 /* The same for Markdown, on one line. */
 void report_text_markdown(FILE *out, const char *text);
 /* The command that replays a seed, clean, for free(). */

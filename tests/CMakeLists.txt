@@ -127,8 +127,8 @@ faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
 
 faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_rank_test.c test_reduce.c test_story.c test_text.c)
-faultline_test(reports . SOURCES ../campaign/fake_script.c ../campaign/fixture.c page_read.c test_db.c test_flight.c
-    test_page.c test_perfetto.c test_reports.c tiny.c NEEDS PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_XML)
+faultline_test(reports . SOURCES ../campaign/fake_script.c ../campaign/fixture.c page_read.c test_agreement.c test_db.c
+    test_flight.c test_page.c test_perfetto.c test_reports.c tiny.c NEEDS PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_XML)
 target_compile_definitions(test_reports PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/reports")
 faultline_test_program(view reports SOURCES reports/page_read.c reports/view.c ARGUMENTS ${PROJECT_SOURCE_DIR})
 target_link_libraries(view PRIVATE PkgConfig::FAULTLINE_JANSSON)

@@ -5,10 +5,12 @@
 
 #include "reports/ci/reason.h"
 #include "reports/text.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/table.h"
 #include "sim/campaign/verdict.h"
 
@@ -20,9 +22,7 @@ enum { ANNOTATIONS_MAX = 10, ROWS_MAX = 200, TIMELINES_MAX = 20, TIMELINE_BYTES_
 
 static bool is_bad(const struct campaign_tally *tally)
 {
-    enum campaign_verdict verdict = campaign_verdict_of(tally);
-    return verdict == CAMPAIGN_VERDICT_VIOLATED || verdict == CAMPAIGN_VERDICT_WRONG ||
-           verdict == CAMPAIGN_VERDICT_NOT_JUDGED;
+    return campaign_verdict_fails(campaign_verdict_of(tally));
 }
 
 /* The reason for the failure, sanitised, for free(). */
@@ -153,21 +153,49 @@ static void put_table(const struct campaign *campaign, FILE *out)
     campaign_table_release(&table);
 }
 
-static void put_summary(const struct campaign *campaign, FILE *out)
+static void put_heading(const struct campaign *campaign, const struct campaign_conclusion *conclusion, FILE *out)
 {
-    size_t bad = 0;
+    const struct campaign_objection *deciding = campaign_deciding_objection(conclusion);
+    if (deciding && deciding->kind != CAMPAIGN_OBJECTION_UNFINISHED) {
+        fprintf(out, "### Faultline: %s\n\n", deciding->headline);
+        return;
+    }
+
     size_t held = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
-        bad += is_bad(tally);
         held += campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD && !tally->is_incomplete;
     }
     fprintf(out, "### Faultline: %zu of %zu scenarios held%s\n\n", held, campaign->tally_count,
             campaign->gap_count > 0 ? " (incomplete)" : "");
+}
+
+static void put_timeouts(const struct campaign *campaign, FILE *out)
+{
+    char *text = campaign_timeouts_text(campaign);
+    if (text[0] != '\0') {
+        fputs("\n<pre>", out);
+        report_text_lines(out, text);
+        fputs("</pre>\n", out);
+    }
+    free(text);
+}
+
+static void put_summary(const struct campaign *campaign, const struct campaign_conclusion *conclusion, FILE *out)
+{
+    size_t bad = conclusion->failed_count;
+    put_heading(campaign, conclusion, out);
     if (campaign_has_modes(campaign)) {
         put_table(campaign, out);
     }
     fprintf(out, "%" PRIu64 " runs\n", campaign->tallied);
+    put_timeouts(campaign, out);
+    for (size_t i = 0; i < conclusion->objection_count; i++) {
+        const struct campaign_objection *objection = &conclusion->objections[i];
+        if (objection->kind != CAMPAIGN_OBJECTION_UNFINISHED) {
+            fprintf(out, "\n- %s: %s\n", campaign_verdict_word(objection->verdict), objection->sentence);
+        }
+    }
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);
         fputs("\n- not judged: ", out);
@@ -224,17 +252,20 @@ bool report_github(const struct campaign *campaign, FILE *log)
     if (!actions || strcmp(actions, "true") != 0) {
         return true;
     }
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    const struct campaign_objection *deciding = campaign_deciding_objection(&conclusion);
     size_t annotations = 0;
+    if (deciding) {
+        fprintf(log, "::error title=%s::", deciding->headline);
+        put_escaped(deciding->sentence, false, log);
+        fputc('\n', log);
+        annotations++;
+    }
     for (size_t i = 0; i < campaign->tally_count && annotations < ANNOTATIONS_MAX; i++) {
         if (is_bad(&campaign->tallies[i])) {
             put_annotation(campaign, &campaign->tallies[i], log);
             annotations++;
         }
-    }
-    if (annotations == 0 && campaign->gap_count > 0) {
-        fputs("::error title=Incomplete campaign::", log);
-        put_escaped(campaign->gaps[0], false, log);
-        fputc('\n', log);
     }
     if (!summary || summary[0] == '\0') {
         return true;
@@ -243,7 +274,7 @@ bool report_github(const struct campaign *campaign, FILE *log)
     if (!out) {
         return false;
     }
-    put_summary(campaign, out);
+    put_summary(campaign, &conclusion, out);
     bool is_good = ferror(out) == 0;
     return fclose(out) == 0 && is_good;
 }

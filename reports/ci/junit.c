@@ -7,11 +7,13 @@
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -128,7 +130,8 @@ static bool is_cut_short(const struct campaign_tally *tally)
 
 static bool is_empty(const struct campaign_tally *tally)
 {
-    return tally->unused_input || campaign_lacks_faults(tally) || campaign_lacks_plants(tally->all, tally->all_count);
+    bool has_no_failed_run = campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_JUDGED && !report_main_failure(tally);
+    return tally->unused_input || campaign_lacks_faults(tally) || has_no_failed_run;
 }
 
 static const char *why_not_judged(const struct campaign_tally *tally, char text[SCRIPT_TEXT_MAX])
@@ -141,7 +144,7 @@ static const char *why_not_judged(const struct campaign_tally *tally, char text[
 
 static bool is_failed(const struct campaign_tally *tally)
 {
-    return tally->violated > 0 || campaign_demand_fails(tally);
+    return campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED;
 }
 
 /* Jenkins shows only a case's first error, even if it has failures. Those of a failed case therefore become text. */
@@ -181,7 +184,9 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
             write_failure(writer, campaign, tally, &tally->failures[i]);
         }
     }
-    write_unmet(writer, tally);
+    if (is_failed(tally)) {
+        write_unmet(writer, tally);
+    }
     if (!is_failed(tally) && (is_cut_short(tally) || is_empty(tally))) {
         report_xml_open(writer, "error");
         char text[SCRIPT_TEXT_MAX];
@@ -200,7 +205,7 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
 
 static bool is_error(const struct campaign_tally *tally)
 {
-    return !is_failed(tally) && (tally->wrong + tally->unjudged + tally->parted > 0 || is_empty(tally));
+    return !is_failed(tally) && campaign_verdict_fails(campaign_verdict_of(tally));
 }
 
 /* What the runs were made with. */
@@ -225,27 +230,39 @@ static void write_properties(struct report_xml *writer, const struct campaign *c
     report_xml_close(writer);
 }
 
-/* What did not run is an error of its own: nobody is to take the rest for all. */
-static void write_unfinished(struct report_xml *writer, const struct campaign *campaign)
+static void write_problem(struct report_xml *writer, const struct campaign_objection *objection, const char *message,
+                          const char *details)
 {
-    size_t count = report_text_unfinished_count(campaign);
-    if (count == 0) {
-        return;
+    report_xml_open(writer, objection->verdict == CAMPAIGN_VERDICT_VIOLATED ? "failure" : "error");
+    report_xml_attribute(writer, "message", message);
+    report_xml_attribute(writer, "type", campaign_verdict_word(objection->verdict));
+    if (details) {
+        report_xml_text(writer, details);
     }
+    report_xml_close(writer);
+}
+
+/* A failure of the whole campaign is a test of its own: nobody is to take the scenarios for all. */
+static void write_objection(struct report_xml *writer, const struct campaign *campaign,
+                            const struct campaign_objection *objection)
+{
     report_xml_open(writer, "testsuite");
     report_xml_attribute(writer, "name", "the campaign");
     count_attribute(writer, "tests", 1);
-    count_attribute(writer, "failures", 0);
-    count_attribute(writer, "errors", 1);
+    count_attribute(writer, "failures", objection->verdict == CAMPAIGN_VERDICT_VIOLATED);
+    count_attribute(writer, "errors", objection->verdict != CAMPAIGN_VERDICT_VIOLATED);
     report_xml_open(writer, "testcase");
-    report_xml_attribute(writer, "name", "all seeds have run");
-    for (size_t i = 0; i < count; i++) {
-        char *line = report_text_unfinished(campaign, i);
-        report_xml_open(writer, "error");
-        report_xml_attribute(writer, "message", line);
-        report_xml_attribute(writer, "type", "not judged");
-        report_xml_close(writer);
-        free(line);
+    report_xml_attribute(writer, "name", objection->requirement);
+    if (objection->kind == CAMPAIGN_OBJECTION_UNFINISHED && report_text_unfinished_count(campaign) > 0) {
+        for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
+            char *line = report_text_unfinished(campaign, i);
+            write_problem(writer, objection, line, NULL);
+            free(line);
+        }
+    } else {
+        char *misses = objection->kind == CAMPAIGN_OBJECTION_OBJECTIVES ? campaign_timeouts_text(campaign) : NULL;
+        write_problem(writer, objection, objection->sentence, misses);
+        free(misses);
     }
     report_xml_close(writer);
     report_xml_close(writer);
@@ -296,7 +313,12 @@ void report_junit(const struct campaign *campaign, FILE *out)
     for (size_t i = 0; i < campaign->tally_count;) {
         i = write_suite(writer, campaign, i);
     }
-    write_unfinished(writer, campaign);
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    for (size_t i = 0; i < conclusion.objection_count; i++) {
+        if (conclusion.objections[i].kind != CAMPAIGN_OBJECTION_REGRESSION) {
+            write_objection(writer, campaign, &conclusion.objections[i]);
+        }
+    }
     if (campaign->changes) {
         report_regressions_junit(campaign->changes, writer);
     }

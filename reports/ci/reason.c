@@ -27,6 +27,5 @@ const char *report_why_empty(const struct campaign_tally *tally, char text[SCRIP
     if (campaign_lacks_faults(tally)) {
         return CAMPAIGN_NO_FAULT;
     }
-    return tally->scenario->exhaust ? "steps were left, or each cut the script short"
-                                    : "no failure could be planted";
+    return "steps were left, or each cut the script short"; /* Only --exhaust has another reason. */
 }

@@ -3,6 +3,7 @@
 #include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/verdict.h"
@@ -71,10 +72,34 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
     fprintf(out, "  ...\n");
 }
 
+/* Regressions have a test of their own, and an unfinished campaign bails out. */
+static bool is_own_test(const struct campaign_objection *objection)
+{
+    return objection->kind != CAMPAIGN_OBJECTION_REGRESSION && objection->kind != CAMPAIGN_OBJECTION_UNFINISHED;
+}
+
+static void print_objections(FILE *out, const struct campaign_conclusion *conclusion, size_t number)
+{
+    for (size_t i = 0; i < conclusion->objection_count; i++) {
+        const struct campaign_objection *objection = &conclusion->objections[i];
+        if (is_own_test(objection)) {
+            fprintf(out, "not ok %zu - %s\n  ---\n", ++number, objection->requirement);
+            print_string(out, "message", objection->sentence);
+            fputs("  ...\n", out);
+        }
+    }
+}
+
 void report_tap(const struct campaign *campaign, FILE *out)
 {
     bool has_failure = false;
-    fprintf(out, "TAP version 13\n1..%zu\n", campaign->tally_count + (campaign->changes != NULL));
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    size_t fixed_count = campaign->tally_count + (campaign->changes != NULL);
+    size_t test_count = fixed_count;
+    for (size_t i = 0; i < conclusion.objection_count; i++) {
+        test_count += is_own_test(&conclusion.objections[i]);
+    }
+    fprintf(out, "TAP version 13\n1..%zu\n", test_count);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         enum campaign_verdict verdict = campaign_verdict_of(tally);
@@ -104,6 +129,7 @@ void report_tap(const struct campaign *campaign, FILE *out)
     if (campaign->changes) {
         report_regressions_tap(campaign->changes, campaign->tally_count + 1, out);
     }
+    print_objections(out, &conclusion, fixed_count);
     if (!has_failure && campaign->gap_count > 0) {
         fputs("Bail out! ", out);
         print_description(out, campaign->gaps[0]);

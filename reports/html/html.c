@@ -16,6 +16,7 @@
 #include "reports/text.h"
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/recordings.h"
@@ -38,7 +39,7 @@ const char *report_html_class(enum campaign_verdict verdict)
 
 bool report_html_has_failed(const struct campaign_tally *tally)
 {
-    return strcmp(report_html_class(campaign_verdict_of(tally)), "bad") == 0;
+    return campaign_verdict_fails(campaign_verdict_of(tally));
 }
 
 void report_html_name(const char *metric, FILE *out)
@@ -126,8 +127,11 @@ static void write_totals(const struct campaign *campaign, size_t held, FILE *out
             campaign_time_kind(&campaign->options->plan), report_version(), report_build());
 }
 
-static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)
+static void write_verdict(const struct campaign *campaign, const struct campaign_conclusion *conclusion, FILE *out)
 {
+    const struct campaign_objection *deciding = campaign_deciding_objection(conclusion);
+    size_t held = conclusion->held_count;
+    size_t failed = conclusion->failed_count;
     bool has_modes = campaign_has_modes(campaign);
     size_t broken = campaign_claims_with_bugs(campaign);
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
@@ -137,11 +141,9 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
         report_text_escape(out, system[0] != '\0' ? system : "the cluster");
         fputs(" fails</h1>\n<p class=\"answer\">", out);
     }
-    if (failed == 0 && campaign_changes_status(campaign->changes) != 0) {
-        fprintf(out, "<span class=\"bad\">%s</span>",
-                campaign->changes->regressed_count > 0 ? "Metrics regressed" : "No metric could be compared");
-    } else if (failed == 0 && campaign->gap_count > 0) {
-        fputs("<span class=\"open\">Incomplete campaign</span>", out);
+    if (deciding) {
+        fprintf(out, "<span class=\"%s\">%s</span>", deciding->kind == CAMPAIGN_OBJECTION_UNFINISHED ? "open" : "bad",
+                deciding->headline);
     } else if (failed == 0 && campaign_known_runs(campaign) > 0) {
         fprintf(out, "<span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " run%s</span>, and no new one",
                 campaign_known_runs(campaign), campaign->tallied, campaign->tallied == 1 ? "" : "s");
@@ -161,6 +163,13 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
     if (!has_modes) {
         write_totals(campaign, held, out);
     }
+    for (size_t i = 0; i < conclusion->objection_count; i++) {
+        const struct campaign_objection *objection = &conclusion->objections[i];
+        if (objection->kind != CAMPAIGN_OBJECTION_UNFINISHED) {
+            fprintf(out, "<p><span class=\"tag bad\">%s</span> %s</p>\n", campaign_verdict_word(objection->verdict),
+                    objection->sentence);
+        }
+    }
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);
         fputs("<p><span class=\"tag bad\">not judged</span> ", out);
@@ -177,22 +186,23 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
 
 void report_html_page(const struct campaign *campaign, const struct report_files *files, FILE *out)
 {
-    size_t held = 0;
-    size_t failed = 0;
-    for (size_t i = 0; i < campaign->tally_count; i++) {
-        held += campaign_verdict_of(&campaign->tallies[i]) == CAMPAIGN_VERDICT_HELD;
-        failed += report_html_has_failed(&campaign->tallies[i]);
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    const struct campaign_objection *deciding = campaign_deciding_objection(&conclusion);
+    size_t held = conclusion.held_count;
+    fputs("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
+          "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
+          "<title>Faultline: ",
+          out);
+    if (deciding) {
+        fputs(deciding->headline, out);
+    } else {
+        fprintf(out, "%zu of %zu held", held, campaign->tally_count);
     }
-    fprintf(out,
-            "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
-            "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
-            "<title>Faultline: %zu of %zu held",
-            held, campaign->tally_count);
     write_system(campaign, " on ", out);
     fputs("</title>\n<style>\n", out);
     (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
     fputs("</style></head>\n<body>\n", out);
-    write_verdict(campaign, held, failed, out);
+    write_verdict(campaign, &conclusion, out);
     if (report_is_sweep(campaign)) {
         report_html_experiments(campaign, out);
     }

@@ -5,6 +5,7 @@
 #include "reports/html/html.h"
 #include "reports/plot/draw.h"
 #include "reports/text.h"
+#include "sim/campaign/modes/described.h"
 #include "sim/campaign/statistics/point_values.h"
 
 #include <ctype.h>
@@ -87,9 +88,21 @@ bool report_is_sweep(const struct campaign *campaign)
     return campaign->tally_count > 0 && campaign->tallies[0].scenario->is_experiment;
 }
 
+static void write_timeouts(const struct campaign *campaign, FILE *out)
+{
+    char *text = campaign_timeouts_text(campaign);
+    if (text[0] != '\0') {
+        fputs("<section class=\"card\"><pre tabindex=\"0\">", out);
+        report_text_lines(out, text);
+        fputs("</pre></section>\n", out);
+    }
+    free(text);
+}
+
 void report_html_experiments(const struct campaign *campaign, FILE *out)
 {
     fputs("<h2 id=\"experiments\">Results</h2>\n", out);
+    write_timeouts(campaign, out);
     for (size_t next = 0; next < campaign->tally_count;) {
         const struct campaign_tally *first = &campaign->tallies[next];
         struct report_experiment experiment = {.tallies = first};

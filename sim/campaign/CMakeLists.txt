@@ -7,6 +7,7 @@ faultline_sources(sim
         checkers.c
         claims.c
         command_line.c
+        conclusion.c
         confirm.c
         counts.c
         coverage.c

@@ -2,16 +2,12 @@
 #include "sim/campaign/campaign.h"
 
 #include "sim/campaign/confirm.h"
-#include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/listing.h"
-#include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/exhaust/task.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/pictures.h"
-#include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/workers/load_watchdog.h"
@@ -492,32 +488,4 @@ void campaign_release(struct campaign *campaign)
     free(campaign->gaps);
     campaign_plan_release(&campaign->plan);
     *campaign = (struct campaign){0};
-}
-
-int campaign_exit_status(const struct campaign *campaign)
-{
-    bool is_violated = false;
-    bool is_wrong = false;
-    uint64_t inapplicable = 0;
-    bool is_unjudged = campaign->stopped != 0 || campaign->gap_count > 0;
-    for (size_t i = 0; i < campaign->tally_count; i++) {
-        const struct campaign_tally *tally = &campaign->tallies[i];
-        is_violated = is_violated || tally->violated > 0 || campaign_demand_fails(tally);
-        is_wrong = is_wrong || tally->wrong > 0;
-        if (tally->unused_input) {
-            is_unjudged = true;
-            is_wrong = is_wrong || campaign_input_is_mistake(tally->unused_input);
-        }
-        inapplicable += tally->inapplicable;
-        is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally) ||
-                      exhaust_is_all_cut_short(tally);
-    }
-    is_violated = is_violated || campaign_changes_status(campaign->changes) == 1 || campaign_lacks_timeouts(campaign);
-    is_unjudged = is_unjudged || campaign_changes_status(campaign->changes) == 3;
-    /* Nothing is no proof of anything. */
-    bool is_empty_shard = campaign->options->plan.shard_count > 1 && campaign->plan.unit_count > 0 &&
-                          campaign->plan.task_count == 0; /* `faultline merge` decides. */
-    is_unjudged = is_unjudged || (campaign->tallied == inapplicable && !is_empty_shard) ||
-                  campaign_lacks_plants(campaign->tallies, campaign->tally_count);
-    return is_violated ? 1 : is_wrong ? 2 : is_unjudged ? 3 : 0;
 }

@@ -8,6 +8,7 @@
 #include "reports/write_error.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/limits.h"
@@ -167,6 +168,19 @@ static void check_outdated(const char *command, const char *path, struct target 
     }
 }
 
+/* Reports then show it, as the exit status does. Returns the campaign's new array of gaps, for free(). */
+static char **add_outdated_gap(struct campaign *campaign)
+{
+    static char sentence[] = "these are the results of an earlier campaign; a later one did not finish";
+    char **gaps = campaign_alloc((campaign->gap_count + 1) * sizeof *gaps);
+    for (size_t i = 0; i < campaign->gap_count; i++) {
+        gaps[i] = campaign->gaps[i];
+    }
+    gaps[campaign->gap_count++] = sentence;
+    campaign->gaps = gaps;
+    return gaps;
+}
+
 /* Validates the options before any work. Prints the error and returns false on failure. */
 static bool prepare(const char *command, struct target *target)
 {
@@ -221,6 +235,7 @@ static int write_reports(const char *command, const char *db, struct target *tar
     }
     struct campaign compared = *report_loaded_campaign(loaded);
     const struct campaign *campaign = &compared;
+    char **gaps = target->is_outdated ? add_outdated_gap(&compared) : NULL;
     int status = print_verdict(campaign);
     if (target->against.count > 0) {
         report_trend_end(&target->trend, campaign, db);
@@ -228,6 +243,12 @@ static int write_reports(const char *command, const char *db, struct target *tar
         target->files.trend = &target->trend;
         compared.changes = target->trend.changes;
         status = campaign_exit_status(campaign);
+    }
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    const struct campaign_objection *deciding = campaign_deciding_objection(&conclusion);
+    if (deciding && deciding->kind != CAMPAIGN_OBJECTION_UNFINISHED) { /* print_verdict has named the gaps. */
+        (void)fflush(stdout);
+        campaign_print_conclusion(stderr, campaign);
     }
     uint32_t count = report_write(&target->files, campaign, failed);
     if (is_merged && !report_github(campaign, stderr)) {
@@ -239,8 +260,9 @@ static int write_reports(const char *command, const char *db, struct target *tar
     }
     int coverage_status = target->coverage ? write_coverage(command, campaign, target->coverage) : CMD_HELD;
     status = status == CMD_HELD ? coverage_status : status;
+    free(gaps);
     report_loaded_free(loaded);
-    return status == CMD_HELD && target->is_outdated ? CMD_UNJUDGED : status;
+    return status;
 }
 
 /* As within a campaign, a violation outranks a wrong script, and that outranks a missing verdict. */

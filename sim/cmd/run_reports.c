@@ -8,6 +8,7 @@
 #include "reports/write_error.h"
 #include "sim/campaign/brief.h"
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/stop.h"
@@ -183,6 +184,9 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
             putchar('\n');
             report_trend_print(&run->trend, stdout);
         }
+    }
+    if (!run->files.tap) {
+        campaign_print_conclusion(stdout, campaign);
     }
     bool is_written = write_reports(run, campaign);
     if (run->files.model) {

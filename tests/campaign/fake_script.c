@@ -8,8 +8,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/campaign/memory.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/script.h"
 #include "sim/target/target.h"
+#include "sim/world/faults/counts.h"
+#include "sim/world/plant/kinds.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -67,6 +70,8 @@ static void add(struct script_file *file, const char *line, uint32_t number)
         .shows = strstr(file->words[slot], "shows") ? shows : NULL,
         .expects = &file->expects[slot],
         .expect_count = strstr(file->words[slot], "expect ") ? 1 : 0,
+        .is_experiment = strstr(file->words[slot], "miss ") != NULL,
+        .point_count = strstr(file->words[slot], "miss ") ? 1 : 0,
     };
 }
 
@@ -153,6 +158,28 @@ static void violate(struct script_outcome *out, uint64_t seed)
                    "m1 and m2 both lead term %llu <&\"'>", (unsigned long long)seed);
 }
 
+/* A count of 0 says that the run was given something, and did not use it. */
+static void add_counts(struct script_outcome *out, const char *words, uint64_t seed)
+{
+    const struct {
+        const char *word, *name;
+        uint64_t count;
+    } counts[] = {
+        {"param ", script_input_prefix(SCRIPT_INPUT_PARAM), 0},
+        {"nemesis ", script_input_prefix(SCRIPT_INPUT_INJECTOR), 0},
+        {"plant ", plant_kinds[0].planted, 0},
+        {"faultless ", SIM_RUNS_WITHOUT_FAULT, 1},
+    };
+    for (size_t i = 0; i < sizeof counts / sizeof counts[0] && !out->limits; i++) {
+        if (hits(words, counts[i].word, seed)) {
+            out->limits = campaign_alloc(sizeof out->limits[0]);
+            out->limits[0] = (struct check_limit){.kind = CHECK_LIMIT_TALLY, .count = counts[i].count};
+            (void)snprintf(out->limits[0].text, sizeof out->limits[0].text, "%s", counts[i].name);
+            out->limit_count = 1;
+        }
+    }
+}
+
 void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
                 struct script_worlds **worlds, struct script_outcome *out)
 {
@@ -176,12 +203,25 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
         (void)snprintf(out->error, sizeof out->error, "%s:%u: found nothing, expected something", file->path,
                        file->scenarios[number].line);
     }
+    if (hits(words, "unfit ", seed)) {
+        out->verdict = SCRIPT_INAPPLICABLE;
+        (void)snprintf(out->error, sizeof out->error, "needs leases");
+    }
+    if (hits(words, "doubt ", seed)) {
+        out->verdict = SCRIPT_UNJUDGED;
+        (void)snprintf(out->error, sizeof out->error, "no request succeeded");
+    }
+    add_counts(out, words, seed);
     (void)snprintf(out->digest, sizeof out->digest, "%016llx%016llx", (unsigned long long)seed * 77,
                    (unsigned long long)salt);
     out->armed[CHECK_ELECTION] = 1;
     out->metric_count = 1;
-    out->metrics = campaign_alloc(sizeof out->metrics[0]);
+    out->metrics = campaign_alloc(3 * sizeof out->metrics[0]);
     out->metrics[0] = (struct script_metric){.name = "value", .value = (double)seed * 1.5};
+    if (file->scenarios[number].is_experiment) {
+        out->metrics[out->metric_count++] = (struct script_metric){"objectives_stated", 1};
+        out->metrics[out->metric_count++] = (struct script_metric){"objectives_missed", hits(words, "miss ", seed)};
+    }
     out->sometimes_count = 1;
     out->sometimes = campaign_alloc(sizeof out->sometimes[0]);
     out->sometimes[0] =
@@ -200,6 +240,7 @@ void script_worlds_free(struct script_worlds *worlds)
 
 void script_outcome_release(struct script_outcome *outcome)
 {
+    free(outcome->limits);
     free(outcome->metrics);
     free(outcome->sometimes);
 }

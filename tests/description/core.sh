@@ -82,13 +82,19 @@ python3 "$here/fuzz_metrics.py" "$faultline" || fail "a damaged page"
 
 test_case "the sweep"
 describe 'objectives = { write_gap = 2.5*s }'
-gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --seeds 2 --jobs 1 -o figures --tables
+gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --seeds 2 --jobs 1 -o figures --tables --html s.html
+has '^  heartbeat 50 ms, election 500 ms' s.html
 ! grep -q 'election 5000 ms' out || fail "a slow failover meets the objective"
 has 'run --cluster d.lua --server etcd --param heartbeat=[0-9]*ms --param election=[0-9]*ms$'
 ends 0 bundle figures -o figures.tar.gz
 ends 0 verify figures.tar.gz --cluster d.lua --sample 1/14
 describe 'objectives = { write_latency = 1*ms }'
-gives 1 'missed write_latency' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
+gives 1 'missed write_latency' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000 --db s.db --junit s.xml --html s.html
+is "the last line" 'violated: each setting missed an objective in some run' "$(tail -n 1 out)"
+has '<failure message="each setting missed' s.xml
+has '<h1><span class="bad">No setting met the objectives' s.html
+has 'missed write_latency' s.html
+ends_saying 1 'violated: each setting missed' report s.db
 describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
 gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
 

@@ -6,6 +6,7 @@
 #include "sim/campaign/modes/measured.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/text_stream.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -169,4 +170,11 @@ void campaign_print_timeouts(FILE *out, const struct campaign *campaign)
         }
     }
     print_confirmation(out, &campaign->options->plan, chosen);
+}
+
+char *campaign_timeouts_text(const struct campaign *campaign)
+{
+    struct campaign_text_stream stream;
+    campaign_print_timeouts(campaign_text_open(&stream), campaign);
+    return campaign_text_close(&stream);
 }

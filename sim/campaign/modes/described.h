@@ -16,5 +16,7 @@ void campaign_print_described(FILE *out, const struct campaign_tally *tally);
 bool campaign_lacks_timeouts(const struct campaign *campaign);
 /* Names the timeouts that met the objectives, with the command that confirms them. */
 void campaign_print_timeouts(FILE *out, const struct campaign *campaign);
+/* The same text, for free(). It is empty for other campaigns. */
+char *campaign_timeouts_text(const struct campaign *campaign);
 
 #endif

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/conclusion.h"
+
+#include "sim/campaign/counts.h"
+#include "sim/campaign/inputs.h"
+#include "sim/campaign/modes/described.h"
+#include "sim/campaign/statistics/regression.h"
+
+#include <assert.h>
+
+static int status_of(enum campaign_verdict verdict)
+{
+    static const int statuses[CAMPAIGN_VERDICT_DIFFERS + 1] = {
+        [CAMPAIGN_VERDICT_VIOLATED] = 1, [CAMPAIGN_VERDICT_WRONG] = 2, [CAMPAIGN_VERDICT_NOT_JUDGED] = 3};
+    return statuses[verdict];
+}
+
+bool campaign_verdict_fails(enum campaign_verdict verdict)
+{
+    return status_of(verdict) != 0;
+}
+
+/* The lowest nonzero status wins. */
+static void worsen(enum campaign_verdict *verdict, enum campaign_verdict other)
+{
+    if (campaign_verdict_fails(other) &&
+        (!campaign_verdict_fails(*verdict) || status_of(other) < status_of(*verdict))) {
+        *verdict = other;
+    }
+}
+
+static void add_scenario(struct campaign_conclusion *conclusion, const struct campaign_tally *tally)
+{
+    enum campaign_verdict verdict = campaign_verdict_of(tally);
+    conclusion->held_count += verdict == CAMPAIGN_VERDICT_HELD;
+    conclusion->failed_count += campaign_verdict_fails(verdict);
+    worsen(&conclusion->of_scenarios, verdict);
+
+    /* The scenario is only not judged, since the mistake is in the command line. */
+    if (tally->unused_input && campaign_input_is_mistake(tally->unused_input)) {
+        assert(campaign_verdict_fails(verdict));
+        worsen(&conclusion->of_scenarios, CAMPAIGN_VERDICT_WRONG);
+    }
+}
+
+static bool has_checked_nothing(const struct campaign *campaign)
+{
+    uint64_t inapplicable = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        inapplicable += campaign->tallies[i].inapplicable;
+    }
+
+    /* `faultline merge` decides for a shard that was given no seed. */
+    bool is_empty_shard = campaign->options->plan.shard_count > 1 && campaign->plan.unit_count > 0 &&
+                          campaign->plan.task_count == 0;
+    return campaign->tallied == inapplicable && !is_empty_shard;
+}
+
+static void add_objections(struct campaign_conclusion *conclusion, const struct campaign *campaign)
+{
+    int regression = campaign_changes_status(campaign->changes);
+    bool is_unfinished = campaign->gap_count > 0 || campaign->stopped != 0;
+    const struct {
+        bool applies;
+        struct campaign_objection objection;
+    } rows[] = {
+        {campaign_lacks_timeouts(campaign),
+         {CAMPAIGN_OBJECTION_OBJECTIVES, CAMPAIGN_VERDICT_VIOLATED, "a setting meets the objectives",
+          "No setting met the objectives", "each setting missed an objective in some run"}},
+        {regression == 1,
+         {CAMPAIGN_OBJECTION_REGRESSION, CAMPAIGN_VERDICT_VIOLATED, "no metric has regressed",
+          "Metrics regressed", "a metric regressed by more than --max-regression allows"}},
+        {regression == 3,
+         {CAMPAIGN_OBJECTION_REGRESSION, CAMPAIGN_VERDICT_NOT_JUDGED, "no metric has regressed",
+          "No metric could be compared", "--max-regression could compare no metric"}},
+        {is_unfinished,
+         {CAMPAIGN_OBJECTION_UNFINISHED, CAMPAIGN_VERDICT_NOT_JUDGED, "all seeds have run",
+          "Incomplete campaign", campaign->gap_count > 0 ? campaign->gaps[0] : "the campaign was stopped"}},
+        {!is_unfinished && has_checked_nothing(campaign),
+         {CAMPAIGN_OBJECTION_NO_RUN, CAMPAIGN_VERDICT_NOT_JUDGED, "a scenario has run", "Nothing was checked",
+          campaign->tallied > 0 ? "no scenario applies to this target" : "no run finished"}},
+        {campaign_lacks_plants(campaign->tallies, campaign->tally_count),
+         {CAMPAIGN_OBJECTION_NO_PLANT, CAMPAIGN_VERDICT_NOT_JUDGED, "a failure was planted",
+          "Nothing was planted", "no failure could be planted"}},
+    };
+
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].applies) {
+            assert(conclusion->objection_count < CAMPAIGN_OBJECTION_KIND_COUNT);
+            conclusion->objections[conclusion->objection_count++] = rows[i].objection;
+            worsen(&conclusion->verdict, rows[i].objection.verdict);
+        }
+    }
+}
+
+struct campaign_conclusion campaign_conclude(const struct campaign *campaign)
+{
+    struct campaign_conclusion conclusion = {.of_scenarios = CAMPAIGN_VERDICT_HELD};
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        add_scenario(&conclusion, &campaign->tallies[i]);
+    }
+
+    conclusion.verdict = conclusion.of_scenarios;
+    add_objections(&conclusion, campaign);
+    return conclusion;
+}
+
+const struct campaign_objection *campaign_deciding_objection(const struct campaign_conclusion *conclusion)
+{
+    if (conclusion->verdict == conclusion->of_scenarios) {
+        return NULL;
+    }
+
+    assert(conclusion->objection_count > 0);
+    assert(conclusion->objections[0].verdict == conclusion->verdict);
+    return &conclusion->objections[0];
+}
+
+void campaign_print_conclusion(FILE *out, const struct campaign *campaign)
+{
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    const struct campaign_objection *objection = campaign_deciding_objection(&conclusion);
+    if (objection) {
+        fprintf(out, "%s: %s\n", campaign_verdict_word(objection->verdict), objection->sentence);
+        (void)fflush(out);
+    }
+}
+
+int campaign_exit_status(const struct campaign *campaign)
+{
+    return status_of(campaign_conclude(campaign).verdict);
+}

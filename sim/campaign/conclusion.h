@@ -1,0 +1,49 @@
+/* Whether a campaign passed. The exit status and every report show this one result, and decide nothing themselves.
+ *
+ * It is the worst of the scenarios' verdicts and of the objections. An objection is a failure of the campaign as a
+ * whole: each point of a sweep can hold, for example, although none of them meets the objectives. A report lists
+ * objections beside the scenarios, so a new kind needs only a row in conclusion.c. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_CONCLUSION_H
+#define SIM_CAMPAIGN_CONCLUSION_H
+
+#include "sim/campaign/campaign.h"
+#include "sim/campaign/verdict.h"
+
+#include <stdio.h>
+
+enum campaign_objection_kind {
+    CAMPAIGN_OBJECTION_OBJECTIVES,
+    CAMPAIGN_OBJECTION_REGRESSION, /* reports/regressions.h has its details. */
+    CAMPAIGN_OBJECTION_UNFINISHED, /* The campaign's gaps are its details. */
+    CAMPAIGN_OBJECTION_NO_RUN,
+    CAMPAIGN_OBJECTION_NO_PLANT,
+    CAMPAIGN_OBJECTION_KIND_COUNT
+};
+
+/* Its texts are constant, or borrowed from the campaign. */
+struct campaign_objection {
+    enum campaign_objection_kind kind;
+    enum campaign_verdict verdict; /* Violated or not judged. */
+    const char *requirement;       /* The name of the test that has failed. */
+    const char *headline;
+    const char *sentence;
+};
+
+struct campaign_conclusion {
+    enum campaign_verdict verdict;      /* Held, violated, wrong or not judged. */
+    enum campaign_verdict of_scenarios; /* The same without the objections. */
+    size_t held_count, failed_count;    /* Of scenarios. The others are known, do not apply or have not run. */
+    struct campaign_objection objections[CAMPAIGN_OBJECTION_KIND_COUNT]; /* The worst first. */
+    size_t objection_count;
+};
+
+struct campaign_conclusion campaign_conclude(const struct campaign *campaign);
+/* Whether a scenario with this verdict fails its campaign. */
+bool campaign_verdict_fails(enum campaign_verdict verdict);
+/* The objection that makes the verdict worse than that of the scenarios, or NULL. */
+const struct campaign_objection *campaign_deciding_objection(const struct campaign_conclusion *conclusion);
+/* The console's last line, if the summary of the scenarios does not show the verdict. */
+void campaign_print_conclusion(FILE *out, const struct campaign *campaign);
+
+#endif
