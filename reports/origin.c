@@ -6,6 +6,7 @@
 #include "core/base/sha256.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/script/snapshots.h"
 #include "sim/target/target.h"
 
 #include <fcntl.h>
@@ -149,6 +150,24 @@ static json_t *scripts_of(const struct campaign_plan *plan)
     return all;
 }
 
+static void add_snapshots(json_t *origin, const struct campaign_plan *plan)
+{
+    json_t *all = json_object();
+    for (size_t i = 0; i < plan->file_count; i++) {
+        const struct script_snapshot *snapshot;
+        for (uint32_t j = 0; (snapshot = script_snapshot_of(plan->files[i], j)); j++) {
+            char *path = report_text_clean(snapshot->path);
+            json_object_set_new(all, path, json_string(snapshot->checksum));
+            free(path);
+        }
+    }
+
+    if (json_object_size(all) > 0) {
+        json_object_set(origin, "snapshots", all);
+    }
+    json_decref(all);
+}
+
 char *report_origin_new(const struct campaign_plan *plan, const struct report_words *words)
 {
     char id[REPORT_COMMIT_SIZE];
@@ -167,6 +186,7 @@ char *report_origin_new(const struct campaign_plan *plan, const struct report_wo
         json_object_set_new(all, "server", text_of(server));
     }
     json_object_set_new(all, "scripts", scripts_of(plan));
+    add_snapshots(all, plan);
     char *text = json_dumps(all, JSON_SORT_KEYS | JSON_COMPACT);
     json_decref(all);
     if (!text) {

@@ -4,6 +4,7 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "sim/campaign/memory.h"
+#include "sim/script/snapshots.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -26,6 +27,12 @@ void report_db_put_origin(struct report_db *db, const struct campaign_plan *plan
             (void)sqlite3_bind_blob64(row, 4, text.bytes.size > 0 ? (const void *)text.bytes.data : "",
                                       text.bytes.size, SQLITE_STATIC);
             report_db_step(db, row);
+        }
+
+        const struct script_snapshot *snapshot;
+        for (uint32_t j = 0; (snapshot = script_snapshot_of(plan->files[i], j)); j++) {
+            report_db_put(db, "INSERT OR IGNORE INTO script VALUES(?,?,'',NULL)", snapshot->path,
+                          snapshot->checksum, NULL);
         }
     }
     (void)sqlite3_finalize(row);

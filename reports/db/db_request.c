@@ -267,7 +267,7 @@ struct report_db *report_db_resume(const char *path, const struct campaign_plan 
     bool is_good = read_part(db->handle, id, begun, program, path, error);
     if (is_good && strcmp(begun, campaign) != 0) {
         (void)snprintf(error, REPORT_TEXT_MAX,
-                       "%s: belongs to another campaign: the scripts or the system under test have changed; "
+                       "%s: belongs to another campaign: the data, the scripts or the system under test have changed; "
                        "restore them or use a new results file",
                        path);
         is_good = false;

@@ -2,8 +2,11 @@
 #define _XOPEN_SOURCE 700
 #include "sim/script/data.h"
 
+#include "sim/base/file_guard.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/file.h"
 #include "sim/script/needs.h"
+#include "sim/script/snapshots.h"
 #include "sim/script/tape/taping.h"
 #include "sim/world/data/fill.h"
 #include "sim/world/data/snapshot_file.h"
@@ -42,7 +45,8 @@ static const struct sim_snapshot_file *open_file(lua_State *lua, const struct sc
     char beside[PATH_MAX];
     char found[PATH_MAX];
     (void)snprintf(beside, sizeof beside, "%.*s%s", slash ? (int)(slash - scenario) + 1 : 0, scenario, name);
-    if (!realpath(beside, found) && !realpath(name, found)) {
+    bool is_beside = realpath(beside, found) != NULL;
+    if (!is_beside && !realpath(name, found)) {
         script_path_error(lua, path, "%.300s: %s; expected a snapshot file, or a size such as 100*MiB", name,
                           strerror(errno));
     }
@@ -51,6 +55,12 @@ static const struct sim_snapshot_file *open_file(lua_State *lua, const struct sc
     const struct sim_snapshot_file *file = sim_snapshot_open(found, &error);
     if (!file) {
         script_path_error(lua, path, "%.300s: %s", name, error);
+    }
+
+    const struct script_reading *reading = script_state_of(lua)->reading;
+    if (reading && reading->adding) {
+        sim_guard_input(found);
+        script_snapshot_add(reading->adding, is_beside ? beside : name, file->checksum);
     }
 
     (void)lua_pushstring(lua, found); /* A shrunk scenario may lie in another folder. */

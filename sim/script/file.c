@@ -8,6 +8,7 @@
 #include "sim/script/description/description.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
+#include "sim/script/snapshots.h"
 #include "sim/script/strict/lint.h"
 #include "sim/script/strict/replies.h"
 #include "sim/target/target.h"
@@ -31,6 +32,9 @@ uint64_t script_digest(const struct script_file *file)
     }
     for (uint32_t i = 0; i < file->sources->table_count; i++) {
         hash = base_hash_bytes(hash, base_buffer_view(&file->sources->tables[i].text));
+    }
+    for (uint32_t i = 0; i < file->snapshot_count; i++) {
+        hash = base_hash_bytes(hash, base_bytes_of(file->snapshots[i].checksum));
     }
 
     /* A server's settings are part of its identity instead. */
@@ -56,6 +60,30 @@ bool script_text_of(const struct script_file *file, uint32_t place, struct scrip
     *out = (struct script_text){
         .path = source->path, .module = source->module, .bytes = base_buffer_view(&source->text)};
     return true;
+}
+
+const struct script_snapshot *script_snapshot_of(const struct script_file *file, uint32_t place)
+{
+    return place < file->snapshot_count ? &file->snapshots[place] : NULL;
+}
+
+void script_snapshot_add(struct script_file *file, const char *path, struct base_bytes checksum)
+{
+    for (uint32_t i = 0; i < file->snapshot_count; i++) {
+        if (strcmp(file->snapshots[i].path, path) == 0) {
+            return;
+        }
+    }
+
+    size_t size = file->snapshot_count * sizeof *file->snapshots;
+    file->snapshots = base_resize(&script_memory, file->snapshots, size, size + sizeof *file->snapshots);
+    struct script_snapshot *snapshot = &file->snapshots[file->snapshot_count++];
+    snapshot->path = memcpy(base_arena_alloc(&file->arena, strlen(path) + 1), path, strlen(path) + 1);
+
+    assert(2 * checksum.size + 1 == sizeof snapshot->checksum);
+    for (size_t i = 0; i < checksum.size; i++) {
+        (void)snprintf(snapshot->checksum + 2 * i, 3, "%02x", checksum.data[i]);
+    }
 }
 
 /* Made once, kept to the end of the process. */
@@ -164,6 +192,7 @@ void script_close(struct script_file *file)
         script_sources_release(file->sources);
         free(file->sources);
         free(file->scenarios);
+        free(file->snapshots);
         base_arena_release(&file->arena);
         free(file);
     }
@@ -208,7 +237,9 @@ static void add_scenario(lua_State *lua, struct script_file *file, struct script
 {
     struct script_path path = {.call = scenario->is_experiment ? "experiment" : "scenario"};
     struct sim_options *options = lua_newuserdatauv(lua, sizeof *options, 0);
-    for (uint32_t point = 0; point < scenario->point_count && point < 64; point++) {
+    bool may_name_snapshots = lua_getfield(lua, 2, "data") == LUA_TFUNCTION; /* The identity needs all of them. */
+    lua_pop(lua, 1);
+    for (uint32_t point = 0; point < scenario->point_count && (point < 64 || may_name_snapshots); point++) {
         push_point(lua, scenario, point);
         script_options_read(lua, 2, lua_gettop(lua), &path, options);
         uint64_t memory_bytes = script_data_memory_bytes(script_target(lua), options);

@@ -12,6 +12,8 @@ struct script_file {
     struct script_scenario *scenarios;
     uint32_t count;
     uint32_t capacity;
+    struct script_snapshot *snapshots;
+    uint32_t snapshot_count;
 };
 
 /* What `scenario` and `experiment` do with what they are given: while a file is

@@ -10,6 +10,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/script.h"
+#include "sim/script/snapshots.h"
 #include "sim/target/target.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/plant/kinds.h"
@@ -120,6 +121,13 @@ bool script_text_of(const struct script_file *file, uint32_t place, struct scrip
     (void)file;
     *out = (struct script_text){.path = "fake.lua"};
     return place == 0;
+}
+
+const struct script_snapshot *script_snapshot_of(const struct script_file *file, uint32_t place)
+{
+    (void)file;
+    (void)place;
+    return NULL;
 }
 
 uint64_t script_digest(const struct script_file *file)

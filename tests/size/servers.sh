@@ -44,6 +44,25 @@ on_etcd 1 '<private>' replay snapshot.lua --scenario comparison --seed 1 -v --tr
 if grep -rl SECRET out reports; then fail "a value was shown"; fi
 cmp original.db snapshot.db || fail "the snapshot has changed"
 
+test_case "a snapshot is part of a campaign's identity"
+python3 -c 'import hashlib
+database = open("original.db", "rb").read()[:-32] + bytes(4096)
+open("other.db", "wb").write(database + hashlib.sha256(database).digest())'
+echo 'return { data = "snapshot.db" }' >cluster.lua
+echo 'scenario "idle" { seeds = 2, run = function() end }' >idle.lua
+sweep() { ends 0 sweep --cluster cluster.lua --seeds 1 --filter 100/1000 --tables -o figures --json "$1"; }
+ends 0 run idle.lua --cluster cluster.lua --shard 1/2 --db first.db
+sweep first.json
+cp other.db snapshot.db
+ends 0 run idle.lua --cluster cluster.lua --shard 2/2 --db second.db
+ends_saying 2 'belongs to another campaign' run --db first.db --resume
+ends_saying 2 'belongs to another campaign' run idle.lua --cluster cluster.lua --shard 1/2 --db first.db --resume-or-start
+ends_saying 2 'the snapshot snapshot.db differs' merge first.db second.db -o merged.db
+sweep second.json
+has "$(head -c -32 other.db | sha256sum | cut -c 1-64)" second.json
+[ -e figures/results.db.earlier-1 ] || fail "the sweep has reused the runs on another snapshot"
+ends_saying 2 'snapshot.db' run idle.lua --cluster cluster.lua --json snapshot.db
+
 test_case "damaged snapshots"
 head -c -32 original.db >snapshot.db
 on_etcd 2 'snapshot.db: found a database without a checksum' run snapshot.lua

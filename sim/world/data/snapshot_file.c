@@ -257,6 +257,7 @@ const struct sim_snapshot_file *sim_snapshot_open(const char *path, const char *
     }
 
     file.path = memcpy(sim_allocate(strlen(path) + 1), path, strlen(path) + 1);
+    file.checksum = (struct base_bytes){bytes.data + bytes.size - BASE_SHA256_SIZE, BASE_SHA256_SIZE};
     file.next = opened;
     opened = sim_allocate(sizeof *opened);
     *opened = file;

@@ -13,6 +13,7 @@ enum { SIM_REVISION_KEY_BYTES = 17 };
 struct sim_snapshot_file {
     struct sim_snapshot_file *next;
     char *path;
+    struct base_bytes checksum; /* Only sim_snapshot_open sets it. */
     struct bolt_file database;
     struct kv_record *records; /* The keys that exist, in order. */
     uint32_t record_count;
