@@ -226,6 +226,21 @@ static void add_idle(const struct campaign_tally *tallies, size_t tally_count, c
     }
 }
 
+static void add_objectives(const struct campaign_tally *tallies, size_t tally_count, struct campaign_count_lines *lines)
+{
+    add_idle(tallies, tally_count, SCRIPT_IDLE_OBJECTIVE, SCRIPT_USED_OBJECTIVE,
+             "objectives of --cluster that no run checked:", lines);
+}
+
+void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
+{
+    struct campaign_count_lines lines = {0};
+    add_objectives(tallies, tally_count, &lines);
+    if (lines.count > 0) {
+        fprintf(out, "%s\n", lines.items[0]);
+    }
+}
+
 void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
                           struct campaign_count_lines *out)
 {
@@ -249,6 +264,7 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
              "guarantees not judged, since no scenario tested them:", out);
     add_idle(tallies, tally_count, SCRIPT_IDLE_POINT, script_input_prefix(SCRIPT_INPUT_POINT),
              "injection points that never fired:", out);
+    add_objectives(tallies, tally_count, out);
     add_plants(tallies, tally_count, out);
 }
 

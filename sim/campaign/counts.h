@@ -40,5 +40,7 @@ void campaign_operations_print(FILE *out, const char *indent, const struct campa
 void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
                           struct campaign_count_lines *out);
 void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
+/* Of those lines, only the one that names the unchecked objectives, for a short report. */
+void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
 
 #endif

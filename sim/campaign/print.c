@@ -551,6 +551,8 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     }
     if ((printer->volume != CAMPAIGN_QUIET && !printer->is_brief) || campaign->options->plan.plant) {
         campaign_counts_print(out, campaign->tallies, campaign->tally_count);
+    } else {
+        campaign_objectives_print(out, campaign->tallies, campaign->tally_count);
     }
     if (printer->volume != CAMPAIGN_QUIET && (!printer->is_brief || campaign_checkers_disabled(checkers) != 0)) {
         campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);

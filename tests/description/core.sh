@@ -48,6 +48,16 @@ describe 'cluster = { heartbeat = 10*ms, election = 50*ms }, disk = { sync = { p
 table 1 'max of write_latency' --filter 'no fault'
 has 'max of needless_elections'
 
+test_case "an objective that no run checks is named"
+describe 'objectives = { write_latency = 1*ms, write_gap = 9*s }'
+table 0 '^objectives of --cluster that no run checked: write_latency$' --filter 'leader loses' --html r.html
+has 'no run checked: write_latency' r.html
+echo 'scenario "idle" { run = function() end }' >idle.lua
+table 0 'no run checked: write_gap, write_latency$' idle.lua
+describe 'objectives = { write_gap = 9*s }'
+table 0 '1 held' --filter 'leader loses'
+! grep -q 'no run checked' out || fail "a checked objective is named"
+
 test_case "a scenario of the user"
 describe 'cluster = { members = 5, election = 0.5*s }, objectives = { write_gap = param("gap", 9*s) }'
 table 0 '1 held' own.lua
@@ -94,7 +104,7 @@ is "the last line" 'violated: each setting missed an objective in some run' "$(t
 has '<failure message="each setting missed' s.xml
 has '<h1><span class="bad">No setting met the objectives' s.html
 has 'missed write_latency' s.html
-ends_saying 1 'violated: each setting missed' report s.db
+ends_saying 1 'violated: each setting missed' report s.db -o s.html
 describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
 gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
 

@@ -28,6 +28,8 @@ struct script_path script_description_path(lua_State *lua);
 void script_objectives_check(lua_State *lua, const struct script_path *path);
 /* Adds a bound for each objective that applies to the scenario's failure_mode. */
 void script_objectives_bind(lua_State *lua, struct base_arena *arena, struct script_scenario *scenario);
+/* Counts which objectives a run has checked, at its end. */
+void script_objectives_count(const struct script_run *run);
 
 /* The text of metrics.lua, which the build provides. */
 extern const unsigned char script_metrics_text[];

@@ -2,9 +2,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/description/description.h"
 
+#include "sim/script/run/inputs.h"
+#include "sim/script/run/run.h"
 #include "sim/world/faults/table.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #define LONGEST_NS UINT64_C(300000000000) /* The shipped faults outlast the objective. */
@@ -80,6 +83,40 @@ void script_objectives_bind(lua_State *lua, struct base_arena *arena, struct scr
                                                                     .min = NAN,
                                                                     .max = lua_tonumber(lua, -1),
                                                                     .line = scenario->line};
+        }
+        lua_pop(lua, 1);
+    }
+    lua_pop(lua, 1);
+}
+
+static bool has_checked(const struct script_run *run, const char *objective)
+{
+    const char *mode = run->scenario->failure_mode;
+    if (!mode) { /* measure.lua and timeouts.lua compare a measurement with all objectives. */
+        return script_has_recorded(run, run->scenario->is_experiment ? "objectives_missed" : "faults_missing");
+    }
+
+    for (size_t i = 0; i < BOUND_COUNT; i++) {
+        if (strcmp(bounds[i].objective, objective) == 0 && (bounds[i].modes & mode_bit(mode))) {
+            return script_has_recorded(run, bounds[i].metric);
+        }
+    }
+    return false;
+}
+
+void script_objectives_count(const struct script_run *run)
+{
+    lua_State *lua = run->state->lua;
+    if (!script_description_push(lua, "objectives")) {
+        return;
+    }
+
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        if (lua_getfield(lua, -1, keys[i].name) != LUA_TNIL) {
+            char name[CHECK_LIMIT_TEXT_MAX];
+            (void)snprintf(name, sizeof name, "%s%s",
+                           has_checked(run, keys[i].name) ? SCRIPT_USED_OBJECTIVE : SCRIPT_IDLE_OBJECTIVE, keys[i].name);
+            check_tally(sim_world_check(run->world), name, 1);
         }
         lua_pop(lua, 1);
     }

@@ -110,6 +110,16 @@ void script_count_settings(lua_State *lua, int index, const char *call)
     count_injector(lua, call, has_setting);
 }
 
+bool script_has_recorded(const struct script_run *run, const char *metric)
+{
+    for (uint32_t i = 0; i < run->metric_count; i++) {
+        if (strcmp(run->metrics[i].name, metric) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* measure.lua records this metric last. */
 static void count_mode(const struct script_run *run)
 {
@@ -118,9 +128,7 @@ static void count_mode(const struct script_run *run)
     }
     /* A measurement that finds a violation is completed afterwards. */
     bool is_measured = run->is_measuring && check_first(sim_world_check(run->world)) != NULL;
-    for (uint32_t i = 0; i < run->metric_count; i++) {
-        is_measured |= strcmp(run->metrics[i].name, "faults_missing") == 0;
-    }
+    is_measured |= script_has_recorded(run, "faults_missing");
     script_input_count(run, SCRIPT_INPUT_MODE, run->scenario->name, is_measured);
 }
 

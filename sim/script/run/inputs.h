@@ -45,6 +45,9 @@ enum script_input {
 #define SCRIPT_STRICT_BOUNDS "strict bounds"
 /* Before the name of a point that has not fired, and need not. */
 #define SCRIPT_IDLE_POINT "idle point: "
+/* Before the name of an objective of --cluster that a run has not checked, and of one that it has. */
+#define SCRIPT_IDLE_OBJECTIVE "idle objective: "
+#define SCRIPT_USED_OBJECTIVE "used objective: "
 
 /* `name` is that of a parameter or fault, and "" otherwise. */
 void script_input_count(const struct script_run *run, enum script_input input, const char *name,
@@ -54,6 +57,7 @@ void script_input_wanted(struct lua_State *lua, const char *count, const char *n
 /* A fuzzer makes its choices at random, and counts on only some of them having an effect. */
 bool script_is_fuzzer(const struct script_run *run);
 bool script_scenario_is_fuzzer(const struct script_scenario *scenario);
+bool script_has_recorded(const struct script_run *run, const char *metric);
 int script_call_param_used(struct lua_State *lua);
 /* native.count_injector(call, has_injected) */
 int script_call_count_injector(struct lua_State *lua);

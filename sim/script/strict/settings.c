@@ -124,19 +124,9 @@ static void count_options(const struct script_run *run)
 
 /* --- metrics --- */
 
-static bool is_recorded(const struct script_run *run, const char *name)
-{
-    for (uint32_t i = 0; i < run->metric_count; i++) {
-        if (strcmp(run->metrics[i].name, name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void count_metric(const struct script_run *run, const char *name)
 {
-    count_named(run, SCRIPT_INPUT_METRIC, name, is_recorded(run, name));
+    count_named(run, SCRIPT_INPUT_METRIC, name, script_has_recorded(run, name));
 }
 
 static void count_metrics(const struct script_run *run)
@@ -185,21 +175,10 @@ static void doubt_timeouts(const struct script_run *run)
     }
 }
 
-static void note_unused_description(const struct script_run *run)
-{
-    lua_State *lua = run->state->lua;
-    if (!is_recorded(run, "faults_missing") && !run->scenario->failure_mode &&
-        !run->scenario->is_experiment && script_description_push(lua, "objectives")) {
-        lua_pop(lua, 1);
-        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "--cluster: the objectives were not checked, because the run had no c:measure_failure");
-    }
-}
-
 void script_settings_count(const struct script_run *run)
 {
     doubt_timeouts(run);
-    note_unused_description(run);
+    script_objectives_count(run);
     count_size(run);
     if (run->is_trial) {
         return;
