@@ -60,7 +60,7 @@ ends_saying 2 'belongs to another campaign' run idle.lua --cluster cluster.lua -
 ends_saying 2 'the snapshot snapshot.db differs' merge first.db second.db -o merged.db
 sweep second.json
 has "$(head -c -32 other.db | sha256sum | cut -c 1-64)" second.json
-[ -e figures/results.db.earlier-1 ] || fail "the sweep has reused the runs on another snapshot"
+says "moved another campaign's results"
 ends_saying 2 'snapshot.db' run idle.lua --cluster cluster.lua --json snapshot.db
 
 test_case "damaged snapshots"
