@@ -146,7 +146,8 @@ static bool put_scripts(sqlite3 *db, const char *to, FILE *sums)
 {
     sqlite3_stmt *row = NULL;
     bool is_good = true;
-    (void)sqlite3_prepare_v2(db, "SELECT file, text FROM script WHERE text IS NOT NULL ORDER BY file", -1, &row, NULL);
+    (void)sqlite3_prepare_v2(db, "SELECT file, text FROM script WHERE text IS NOT NULL ORDER BY file", -1,
+                             &row, NULL);
     while (is_good && report_db_next(row)) {
         char place[REPORT_PATH_MAX];
         char name[REPORT_PATH_MAX];

@@ -153,7 +153,8 @@ static void put_table(const struct campaign *campaign, FILE *out)
     campaign_table_release(&table);
 }
 
-static void put_heading(const struct campaign *campaign, const struct campaign_conclusion *conclusion, FILE *out)
+static void put_heading(const struct campaign *campaign, const struct campaign_conclusion *conclusion,
+                        FILE *out)
 {
     const struct campaign_objection *deciding = campaign_deciding_objection(conclusion);
     if (deciding && deciding->kind != CAMPAIGN_OBJECTION_UNFINISHED) {
@@ -181,7 +182,8 @@ static void put_timeouts(const struct campaign *campaign, FILE *out)
     free(text);
 }
 
-static void put_summary(const struct campaign *campaign, const struct campaign_conclusion *conclusion, FILE *out)
+static void put_summary(const struct campaign *campaign, const struct campaign_conclusion *conclusion,
+                        FILE *out)
 {
     size_t bad = conclusion->failed_count;
     put_heading(campaign, conclusion, out);

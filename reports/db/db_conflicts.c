@@ -43,10 +43,11 @@ static const struct {
      " ELSE printf('with %.100s', max(value)) END)"
      " FROM both JOIN main.scenario USING(id) GROUP BY id, key, nth HAVING count(*) = 1"
      " OR iif(count(sha256) = 2, min(sha256) <> max(sha256), min(value) <> max(value))"},
-    {"script", "SELECT printf('the %s %.200s differs between the files', iif(text IS NULL, 'snapshot', 'script'),"
-               " file) FROM other.script"
-               " WHERE file IN (SELECT file FROM main.script)"
-               " AND (file, sha256) NOT IN (SELECT file, sha256 FROM main.script)"},
+    {"script",
+     "SELECT printf('the %s %.200s differs between the files', iif(text IS NULL, 'snapshot', 'script'),"
+     " file) FROM other.script"
+     " WHERE file IN (SELECT file FROM main.script)"
+     " AND (file, sha256) NOT IN (SELECT file, sha256 FROM main.script)"},
     /* The built-in core is part of the program. Builds of one clean commit give the same runs. */
     {"origin", "SELECT 'the shards were run by different builds of faultline' FROM main.part AS ours"
                " JOIN other.part AS theirs USING(campaign) WHERE ours.program <> theirs.program"

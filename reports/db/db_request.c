@@ -266,10 +266,11 @@ struct report_db *report_db_resume(const char *path, const struct campaign_plan 
     campaign_key(plan, words, campaign);
     bool is_good = read_part(db->handle, id, begun, program, path, error);
     if (is_good && strcmp(begun, campaign) != 0) {
-        (void)snprintf(error, REPORT_TEXT_MAX,
-                       "%s: belongs to another campaign: the data, the scripts or the system under test have changed; "
-                       "restore them or use a new results file",
-                       path);
+        (void)snprintf(
+            error, REPORT_TEXT_MAX,
+            "%s: belongs to another campaign: the data, the scripts or the system under test have changed; "
+            "restore them or use a new results file",
+            path);
         is_good = false;
     }
     if (!is_good) {

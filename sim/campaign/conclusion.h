@@ -33,7 +33,7 @@ struct campaign_objection {
 struct campaign_conclusion {
     enum campaign_verdict verdict;      /* Held, violated, wrong or not judged. */
     enum campaign_verdict of_scenarios; /* The same without the objections. */
-    size_t held_count, failed_count;    /* Of scenarios. The others are known, do not apply or have not run. */
+    size_t held_count, failed_count; /* Of scenarios. The others are known, do not apply or have not run. */
     struct campaign_objection objections[CAMPAIGN_OBJECTION_KIND_COUNT]; /* The worst first. */
     size_t objection_count;
 };

@@ -226,7 +226,8 @@ static void add_idle(const struct campaign_tally *tallies, size_t tally_count, c
     }
 }
 
-static void add_objectives(const struct campaign_tally *tallies, size_t tally_count, struct campaign_count_lines *lines)
+static void add_objectives(const struct campaign_tally *tallies, size_t tally_count,
+                           struct campaign_count_lines *lines)
 {
     add_idle(tallies, tally_count, SCRIPT_IDLE_OBJECTIVE, SCRIPT_USED_OBJECTIVE,
              "objectives of --cluster that no run checked:", lines);

@@ -27,9 +27,29 @@ struct trial {
 
 /* See tests/campaign/fake_script.c. Half of them hold, so that a single failure often decides. */
 static const char *const behaviours[] = {
-    "",        "",        "",         "",          "",          "",         "expect 90",       "shows violate 1",
-    "unfit 1", "unfit 2", "doubt 2",  "violate 2", "wrong 2",   "rare 50",  "unfit 1 shows",   "unfit 1 expect 1",
-    "param 1", "plant 1", "expect 1", "shows",     "nemesis 1", "plant 1",  "faultless 1",
+    "",
+    "",
+    "",
+    "",
+    "",
+    "",
+    "expect 90",
+    "shows violate 1",
+    "unfit 1",
+    "unfit 2",
+    "doubt 2",
+    "violate 2",
+    "wrong 2",
+    "rare 50",
+    "unfit 1 shows",
+    "unfit 1 expect 1",
+    "param 1",
+    "plant 1",
+    "expect 1",
+    "shows",
+    "nemesis 1",
+    "plant 1",
+    "faultless 1",
 };
 
 static void draw_lines(struct trial *trial, struct sim_random *random, bool is_sweep)
@@ -37,10 +57,11 @@ static void draw_lines(struct trial *trial, struct sim_random *random, bool is_s
     uint64_t count = 1 + sim_random_below(random, 3);
     size_t used = 0;
     for (uint64_t i = 0; i < count; i++) {
-        const char *behaviour = behaviours[sim_random_below(random, sizeof behaviours / sizeof behaviours[0])];
+        const char *behaviour =
+            behaviours[sim_random_below(random, sizeof behaviours / sizeof behaviours[0])];
         const char *miss = sim_random_below(random, 4) == 0 ? "miss 9" : "miss 2";
-        used += (size_t)snprintf(trial->lines + used, sizeof trial->lines - used, "case %u|2|%s %s\n", (unsigned)i,
-                                 behaviour, is_sweep ? miss : "");
+        used += (size_t)snprintf(trial->lines + used, sizeof trial->lines - used, "case %u|2|%s %s\n",
+                                 (unsigned)i, behaviour, is_sweep ? miss : "");
     }
 }
 
@@ -115,7 +136,8 @@ static bool junit_counts_fail(char *text)
 {
     bool has_count = false;
     for (const char *suite = text; (suite = strstr(suite + 1, " failures=\""));) {
-        has_count |= strncmp(suite, " failures=\"0\" errors=\"0\"", strlen(" failures=\"0\" errors=\"0\"")) != 0;
+        has_count |=
+            strncmp(suite, " failures=\"0\" errors=\"0\"", strlen(" failures=\"0\" errors=\"0\"")) != 0;
     }
     return has_count;
 }
@@ -200,10 +222,11 @@ static void check_formats(const struct trial *trial, int status)
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
         char *text = fixture_report(&trial->fixture, formats[i].write);
         if (formats[i].write == report_junit) {
-            cr_assert_eq(strstr(text, "<failure") != NULL, status == 1, "status %d of\n%s", status, trial->lines);
+            cr_assert_eq(strstr(text, "<failure") != NULL, status == 1, "status %d of\n%s", status,
+                         trial->lines);
         }
-        cr_assert_eq(formats[i].fails(text), status != 0, "%s disagrees with status %d of\n%s", formats[i].name,
-                     status, trial->lines);
+        cr_assert_eq(formats[i].fails(text), status != 0, "%s disagrees with status %d of\n%s",
+                     formats[i].name, status, trial->lines);
         free(text);
     }
 }
@@ -250,5 +273,6 @@ Test(reports, all_formats_agree_with_the_exit_status)
     }
 
     cr_assert_eq(statuses, 0xF, "each status must occur");
-    cr_assert_eq(deciding_kinds, (1U << CAMPAIGN_OBJECTION_KIND_COUNT) - 1, "each objection must decide a campaign");
+    cr_assert_eq(deciding_kinds, (1U << CAMPAIGN_OBJECTION_KIND_COUNT) - 1,
+                 "each objection must decide a campaign");
 }

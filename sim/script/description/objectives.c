@@ -93,7 +93,8 @@ static bool has_checked(const struct script_run *run, const char *objective)
 {
     const char *mode = run->scenario->failure_mode;
     if (!mode) { /* measure.lua and timeouts.lua compare a measurement with all objectives. */
-        return script_has_recorded(run, run->scenario->is_experiment ? "objectives_missed" : "faults_missing");
+        return script_has_recorded(run,
+                                   run->scenario->is_experiment ? "objectives_missed" : "faults_missing");
     }
 
     for (size_t i = 0; i < BOUND_COUNT; i++) {
@@ -115,7 +116,8 @@ void script_objectives_count(const struct script_run *run)
         if (lua_getfield(lua, -1, keys[i].name) != LUA_TNIL) {
             char name[CHECK_LIMIT_TEXT_MAX];
             (void)snprintf(name, sizeof name, "%s%s",
-                           has_checked(run, keys[i].name) ? SCRIPT_USED_OBJECTIVE : SCRIPT_IDLE_OBJECTIVE, keys[i].name);
+                           has_checked(run, keys[i].name) ? SCRIPT_USED_OBJECTIVE : SCRIPT_IDLE_OBJECTIVE,
+                           keys[i].name);
             check_tally(sim_world_check(run->world), name, 1);
         }
         lua_pop(lua, 1);
