@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh disable=SC2154
-# Counts and times the checks of run.sh, lint.sh and .ci/run. The caller sets $logs to a folder.
+# Counts and times the checks of run.sh, lint.sh and .ci/run, from the root of the tree. The caller sets $logs to a
+# folder, and may set $repeat to the command that repeats the next checks.
 mkdir -p "$logs"
 passed=0 failed=0 skipped=0 cpu_total=0
 began=$(date +%s)
@@ -39,18 +40,25 @@ relay() {
     echo 1 >"$logs/status"
     {
         status=0
-        "$@" 2>&1 || status=$?
+        "$@" || status=$? # Its standard error stays ours, so that it can count on a terminal.
         echo "$status" >"$logs/status"
     } | tee "$log" | sed -uE '/^[0-9]+ passed, [0-9]+ failed, [0-9]+ skipped$/d'
     status=$(cat "$logs/status")
     count
 }
 
-# check NAME COMMAND…
+# check NAME COMMAND…: the pipe carries nothing, and only tells progress.py when the command has ended.
 check() {
-    name=$1 log=$logs/$1.log status=0
+    name=$1 log=$logs/$1.log
     shift
-    "$@" >"$log" 2>&1 || status=$?
+    : >"$log"
+    echo 1 >"$logs/$name.status"
+    {
+        status=0
+        ("$@") >>"$log" 2>&1 || status=$?
+        echo "$status" >"$logs/$name.status"
+    } | python3 tests/progress.py "$name" "$log"
+    status=$(cat "$logs/$name.status")
     count
     printf '%5d s %5d CPU-s  %-4s  %s%s\n' $(($(date +%s) - began)) "$cpu" $result "$name" "${counts:+: $counted}"
     sed -n 's/^cpu: /    /p' "$log" | head -n 5
@@ -58,6 +66,7 @@ check() {
     [ $result = FAIL ] || return 0
     { grep -E -A 12 'error[: ]|FAIL|\*\*\*[^S]' "$log" || tail -n 40 "$log"; } | head -n 200
     echo "full output: $log"
+    [ -z "${repeat:-}" ] || echo "repeat it: $repeat"
     return 1
 }
 

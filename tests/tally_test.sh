@@ -1,11 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# tally_test.sh: the test runner counts neither a skipped nor a missing test as passed.
+# tally_test.sh: the test runner counts neither a skipped nor a missing test as passed, and shows its progress.
 set -eu
+cd "$(dirname "$0")/.."
 logs=$(mktemp -d)
 trap 'rm -rf "$logs"' EXIT
 # shellcheck source=tests/tally.sh
-. "$(dirname "$0")/tally.sh"
+. tests/tally.sh
 
 cat >"$logs/CTestTestfile.cmake" <<'END'
 add_test(good true)
@@ -29,3 +30,25 @@ grep -qx '17 passed, 5 failed, 3 skipped' "$logs/out"
 grep -qx relayed "$logs/out"
 [ "$(grep -c '^10 passed' "$logs/out")" = 0 ]
 grep -qx unsuccessful "$logs/out"
+[ "$(grep -c '^  repeat it: ctest ' "$logs/out")" = 2 ]
+
+# The second test ends only when the failure of the first, and a count, have been shown.
+cat >"$logs/CTestTestfile.cmake" <<END
+add_test(early sh -c "echo the reason && false")
+add_test(late sh -c "until grep -q 'suite: 1 of 2 tests, 1 failed' $logs/out; do sleep 0.05; done")
+set_tests_properties(late PROPERTIES TIMEOUT 600 DEPENDS early)
+END
+export FAULTLINE_PROGRESS_S=0.1
+check suite run_ctest "$logs" >"$logs/out" 2>&1 || true
+cat "$logs/out"
+grep -q 'suite: 1 passed, 1 failed' "$logs/out"
+grep -qx '    the reason' "$logs/out"
+if eval "$(sed -n 's/^  repeat it: //p' "$logs/out")" >"$logs/repeated" 2>&1; then
+    exit 1
+fi
+grep -q '1 tests failed out of 1' "$logs/repeated"
+
+# A terminal gets the count without new lines.
+python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \
+    sh -c "true | python3 tests/progress.py suite $logs/suite.log" </dev/null >"$logs/terminal"
+grep -q "$(printf '\r').*suite: 2 of 2 tests, 1 failed" "$logs/terminal"
