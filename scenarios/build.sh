@@ -2,17 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 # Install missing packages and build the program in build/ (or $FAULTLINE_BUILD). With PREFIX, FILE.deb or
 # FILE.tar.gz, also install or package it; these imply profile-guided optimisation (--pgo), which compiles twice.
+# --tests also builds the test programs, for tests/run.sh.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 folder=${FAULTLINE_BUILD:-$root/build}
 log=$folder/build.log
-pgo='' destination=''
+pgo='' destination='' testing=OFF target=faultline
 for argument; do
     case $argument in
     --pgo) pgo=yes ;;
     --no-pgo) pgo=no ;;
+    --tests) testing=ON target=all ;;
     -*)
-        echo "usage: sh scenarios/build.sh [--pgo|--no-pgo] [PREFIX|FILE.deb|FILE.tar.gz]" >&2
+        echo "usage: sh scenarios/build.sh [--pgo|--no-pgo] [--tests] [PREFIX|FILE.deb|FILE.tar.gz]" >&2
         exit 2
         ;;
     *.tar | *.tar.xz | *.tar.bz2 | *.tar.zst | *.zip | *.rpm)
@@ -45,11 +47,12 @@ fi
 
 # build PROFILE
 build() {
-    [ -n "$1$destination" ] && slim=OFF || slim=ON
     [ -n "$1$destination$pgo" ] && quick=OFF || quick=ON
-    cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF -DFAULTLINE_PROFILE="$1" \
+    # The tests link the objects of the quick build, so those need their machine code.
+    [ -z "$1$destination" ] && [ "$quick $testing" = "OFF OFF" ] && slim=ON || slim=OFF
+    cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING="$testing" -DFAULTLINE_PROFILE="$1" \
         -DFAULTLINE_SLIM_LTO="$slim" -DFAULTLINE_QUICK_BUILD="$quick" &&
-        cmake --build "$folder" --target faultline -j "$(nproc)"
+        cmake --build "$folder" --target "$target" -j "$(nproc)"
 }
 
 # A violated run trains the compiler as well as any other.

@@ -12,10 +12,6 @@ set(failure_text "ERROR: LeakSanitizer" "Tested: (.\\[[0-9;]*m)*0 ")
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE OFF)
     add_link_options(-fno-lto)
-    option(FAULTLINE_QUICK_LINK "Link the program, too, without link-time optimisation" OFF)
-    if(FAULTLINE_QUICK_LINK)
-        target_link_options(faultline PRIVATE -fno-lto)
-    endif()
 endif()
 
 # A test may take so many seconds of a processor, in a build without sanitizers: how long
@@ -234,6 +230,7 @@ faultline_test_script(readme "scenarios;script" readme.sh ${PROJECT_SOURCE_DIR} 
 faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(installed "core;layering" installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
+faultline_test_script(selection "scenarios;unsanitized" selection/test.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(tally "scenarios;unsanitized" tally_test.sh)
 faultline_test_script(cores_libraft "sim;script" cores/libraft.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(setup "scenarios" setup.sh ${PROJECT_SOURCE_DIR})
@@ -296,3 +293,4 @@ if(CMAKE_C_COMPILER_ID STREQUAL "Clang" AND NOT FAULTLINE_SANITIZE)
 endif()
 
 include(labels.cmake)
+include(selection/selection.cmake)

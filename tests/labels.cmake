@@ -56,26 +56,16 @@ faultline_label(reports/page page view browser)
 faultline_label(reports/plot figures sweep)
 faultline_label(reports/systems systems)
 
-# The step `tests` of run.sh leaves these to the step `extended`. First the documents and examples,
-faultline_label(extended readme links teaching editor guarantees "cores_(adapters|etcd|libraft)")
-# trials at every step of real programs,
-faultline_label(extended "exhaust_(campaigns|compose|servers|windows)")
-# installation and packaging,
-faultline_label(extended archive ci cores_installed installed library outside released server_get server_init
-    server_installed setup)
+# selection/choose.py places the tests by the lines of C that they reach. These check something else, so they keep a place.
+# In the README's command: real etcd, and the records of digests and verdicts.
+faultline_label(always server_scenarios server_digests faults_digests verdicts_recorded)
+# In CI: the documents, the released interfaces, the structure of the tree, and the first steps of a new user.
+faultline_label(always_in_ci readme links teaching editor guarantees released installed outside layering purity labels
+    mutant_catalogue browser)
+
+# These are about figures, documents or other people's code, and the sanitizers would only slow them.
+faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")
 faultline_label(unsanitized server_init)
-# the structure of the sources and of the tests,
-faultline_label(extended layering purity claim_mutants client_mutants mutant_catalogue)
-# other servers than etcd, and whole projects,
-faultline_label(extended server_shipped server_raft_defects workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
-    "compose_(campaigns|members_.*|orders|postgres|rules|server)" "kubernetes_(access|cases|controllers|drivers|pods|starts)")
-# the reproductions of etcd's bugs, and the pages in a browser,
-faultline_label(extended server_bugs server_rules browser)
-# and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
-faultline_label(extended "faults_(digests|fuzzers)" calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
-    "models_(published|stores)" debugger_walks_etcd "verdicts_(exit_matrix|plants|served)" "linux_(endless|marks|mistakes|preemption)"
-    clients_others "server_(applications|bootstrap|config|hooks|operations|size)" verdicts_strict_servers verdicts_brief
-    description_core)
 
 get_directory_property(labels FAULTLINE_LABELS)
 list(JOIN labels "\n" labels)

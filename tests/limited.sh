@@ -10,6 +10,12 @@ ulimit -t $(($1 * factor))
 shift
 [ -n "${FAULTLINE_CPU_FILE:-}" ] || exec "$@"
 cpu_file=$FAULTLINE_CPU_FILE status=0
+# For selection/measure.sh, each test records the code that it reaches in a folder of its own.
+if [ -n "${FAULTLINE_BLOCKS:-}" ]; then
+    FAULTLINE_BLOCKS=$FAULTLINE_BLOCKS/${cpu_file##*/}
+    rm -rf "$FAULTLINE_BLOCKS"
+    mkdir -p "$FAULTLINE_BLOCKS"
+fi
 unset FAULTLINE_CPU_FILE
 "$@" || status=$?
 times >"$cpu_file"

@@ -12,12 +12,12 @@ usage() {
     echo "steps: $all" >&2
     exit 2
 }
-jobs=$(nproc) steps='' default=tests quick_link=ON
+jobs=$(nproc) steps='' default=tests is_release=''
 while [ $# -gt 0 ]; do
     case $1 in
-    --deep) export FAULTLINE_DEEP=1 && default=$all ;;
+    --deep) export FAULTLINE_DEEP=1 && default=$all is_release=yes ;;
     --quick) default=tests ;;
-    --lto) quick_link=OFF ;;
+    --lto) is_release=yes ;;
     --jobs)
         case ${2:-} in '' | 0 | *[!0-9]*) usage ;; esac
         jobs=$2
@@ -30,8 +30,8 @@ while [ $# -gt 0 ]; do
     shift
 done
 steps=${steps:- $default}
-# Link-time optimisation takes a CPU-minute, which the step `tests` alone does not win back.
-[ "$steps" = " tests" ] || quick_link=OFF
+# On its own, the step `tests` shares the quick build of scenarios/run.sh. Other steps need a release build.
+[ "$steps" = " tests" ] || is_release=yes
 
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY # What tests run is not this job's.
 sh scenarios/install.sh --tests
@@ -70,14 +70,28 @@ build() {
     fi
 }
 
-release() {
-    build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON \
-        -DFAULTLINE_QUICK_LINK=$quick_link
+release() { build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON; }
+
+# The commit's tree, which a rebase or a new message does not change. Outside a checkout, a hash of the sources.
+sample_key() {
+    [ -e .git ] && git rev-parse -q --verify 'HEAD^{tree}' 2>/dev/null && return
+    find core sim -name '*.c' | LC_ALL=C sort | xargs cat | sha1sum | cut -d ' ' -f 1
 }
 
-step_tests() { release && check tests run_ctest build-tests -j "$jobs" -LE extended; }
+step_tests() {
+    if [ -n "$is_release" ]; then
+        release && check tests run_ctest build-tests -j "$jobs" -LE extended
+    else
+        check build env FAULTLINE_BUILD="$PWD/build" sh scenarios/build.sh --tests &&
+            check tests run_ctest build -j "$jobs" -LE extended
+    fi
+}
 
-step_extended() { release && check extended run_ctest build-tests -j "$jobs" -L extended; }
+step_extended() {
+    release || return
+    is_deep || set -- -R "$(sh tests/selection/sample.sh tests/selection/places.csv "$(sample_key)")"
+    check extended run_ctest build-tests -j "$jobs" -L extended "$@"
+}
 
 step_scenarios() {
     release || return
@@ -131,21 +145,9 @@ step_determinism() {
 step_sanitizers() {
     build build-sanitize all gcc -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS= -DCMAKE_C_FLAGS_DEBUG='-Og -g1' \
         -DCMAKE_CXX_FLAGS_DEBUG='-O1 -g1' -DFAULTLINE_SANITIZE=address,undefined || return
-    # What is left out is about figures and processes, not about memory, and takes long.
-    slow='calibrate|claims|readme|links|resume|browser|shards|trend|shrink|sweep|teaching'
-    # The tests step runs these long loops too, and shorter tests take the same code through the sanitizers.
-    is_deep || slow="$slow|kv_random|program_fuzz|wal_crash"
-    is_deep || slow="$slow|txn_brute_force|models_(published|reference|stores)|workloads_(drivers|ledger)|editor|ci|outside"
-    is_deep || slow="$slow|server_applications|verdicts_plants|compose_(campaigns|recovery)|server_hooks|reference_store"
-    is_deep || slow="$slow|verdicts_recovery|description_core|server_(drivers|size)|exhaust_campaigns|asked|faults_calls"
-    check sanitizers run_ctest build-sanitize -j "$jobs" -LE 'mutant|determinism|layering|unsanitized' \
-        -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
-}
-
-# The commit's tree, which a rebase or a new message does not change. Outside a checkout, a hash of the sources.
-sample_key() {
-    [ -e .git ] && git rev-parse -q --verify 'HEAD^{tree}' 2>/dev/null && return
-    find core sim -name '*.c' | LC_ALL=C sort | xargs cat | sha1sum | cut -d ' ' -f 1
+    left_out='mutant|determinism|layering|unsanitized'
+    is_deep || left_out="$left_out|sanitized_when_deep"
+    check sanitizers run_ctest build-sanitize -j "$jobs" -LE "$left_out"
 }
 
 step_mutants() {
@@ -181,6 +183,7 @@ step_arm64() {
 }
 
 for step in $steps; do
+    repeat="sh tests/run.sh ${FAULTLINE_DEEP:+--deep }${is_release:+--lto }$step"
     "step_$step" || true # check has counted any failure.
 done
 finish

@@ -3,7 +3,8 @@
 # The lists come from `perf record` of the fuzzers and of `faultline bench`; any other file gets -Og.
 
 # The simulation of cores, which gains from inlining across files.
-set(hot "^core/|^sim/(base|disk|trace|target|world(/client|/memory)?|check(/liveness|/observe|/raft|/service)?)/[^/]*$")
+string(JOIN "|" hot "^core/" "^sim/(base|disk|trace|target|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
+    "^sim/world(/client|/faults|/memory|/network)?/[^/]*$")
 # What takes long on large inputs, or runs at each step.
 set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/run.c")
 # What runs once per command or failure.
