@@ -152,6 +152,7 @@ set_tests_properties(check_fuzz PROPERTIES LABELS "check" TIMEOUT ${hang_timeout
 faultline_test(script . SOURCES golden.c test_golden.c test_tape.c SECONDS 120)
 faultline_test_program(script_fuzz script SOURCES script/script_fuzz.c
     ARGUMENTS ${CMAKE_CURRENT_SOURCE_DIR}/script 500)
+faultline_test_program(script_syntax_fuzz script SOURCES script/syntax_fuzz.c ARGUMENTS ${PROJECT_SOURCE_DIR} 10000)
 add_test(NAME program_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:script_fuzz> ${CMAKE_CURRENT_SOURCE_DIR}/script 100 1000 $<TARGET_FILE:faultline>)
 set_tests_properties(program_fuzz PROPERTIES LABELS "script" TIMEOUT ${hang_timeout})
 target_compile_definitions(test_script PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/script")

@@ -102,6 +102,8 @@ faultline_sources(sim
         strict/probes.c
         strict/replies.c
         strict/settings.c
+        syntax/parser.c
+        syntax/tree.c
         tape/tape.c
         tape/tape_function.c
         text.c

@@ -12,6 +12,7 @@
 #include "sim/script/params.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/strict/probes.h"
+#include "sim/script/syntax/tree.h"
 #include "sim/script/text.h"
 
 #include <assert.h>
@@ -290,6 +291,18 @@ static void shorten(const char *path, char out[LUA_IDSIZE])
     (void)snprintf(out, LUA_IDSIZE, "%s%s", fits ? "" : "...", path + size - kept);
 }
 
+/* What Lua itself would skip at the head of a file: a byte order mark, and a first line
+ * that begins with #. The line's end stays, so that lines keep their numbers. */
+static size_t head_size(const char *data, size_t size)
+{
+    size_t at = size >= 3 && memcmp(data, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    bool is_line = at < size && data[at] == '#';
+    while (is_line && at < size && data[at] != '\n') {
+        at++;
+    }
+    return at;
+}
+
 static struct script_source *add_source(struct script_sources *sources, const char *path, const char *module,
                                         struct base_buffer take_text)
 {
@@ -299,6 +312,8 @@ static struct script_source *add_source(struct script_sources *sources, const ch
     source->module = module ? copy_text(module) : NULL;
     shorten(path, source->short_path);
     base_buffer_init(&source->code, &script_memory);
+    const struct base_bytes text = base_buffer_view(&source->text);
+    source->tree = script_tree_new(text, head_size((const char *)text.data, text.size));
     return source;
 }
 
@@ -354,6 +369,7 @@ static void release_source(struct script_source *source)
 {
     base_buffer_release(&source->text);
     base_buffer_release(&source->code);
+    script_tree_free(source->tree);
     free(source->path);
     free(source->module);
 }
@@ -378,18 +394,6 @@ static int write_code(lua_State *lua, const void *data, size_t size, void *conte
         memcpy(base_buffer_extend(code, size), data, size);
     }
     return 0;
-}
-
-/* What Lua itself would skip at the head of a file: a byte order mark, and a first line
- * that begins with #. The line's end stays, so that lines keep their numbers. */
-static size_t head_size(const char *data, size_t size)
-{
-    size_t at = size >= 3 && memcmp(data, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-    bool is_line = at < size && data[at] == '#';
-    while (is_line && at < size && data[at] != '\n') {
-        at++;
-    }
-    return at;
 }
 
 /* What sees the values in demands (sim/script/diagnostics/operand.h), as a local of the whole file. */

@@ -28,6 +28,7 @@ struct script_source {
     char short_path[LUA_IDSIZE]; /* As Lua's own messages show the path. */
     struct base_buffer text;
     struct base_buffer code; /* Compiled; empty before the first use. */
+    struct script_tree *tree; /* sim/script/syntax/tree.h; NULL for a table, and if the text is not Lua. */
 };
 
 /* What states of one file share: read and compiled once. */

@@ -22,7 +22,7 @@ static bool is_over(const struct script_scanner *scanner)
 static void skip(struct script_scanner *scanner, size_t count)
 {
     for (size_t i = 0; i < count && !is_over(scanner); i++) {
-        scanner->line += scanner->text.data[scanner->at] == '\n';
+        scanner->line += peek(scanner, 0) == '\n' || (peek(scanner, 0) == '\r' && peek(scanner, 1) != '\n');
         scanner->at++;
     }
 }
@@ -31,6 +31,11 @@ static bool is_name_byte(uint8_t byte)
 {
     return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') || byte == '_' ||
            (byte >= '0' && byte <= '9');
+}
+
+static bool is_space(uint8_t byte)
+{
+    return byte == ' ' || (byte >= '\t' && byte <= '\r');
 }
 
 static bool is_digit(uint8_t byte)
@@ -77,7 +82,7 @@ static void skip_blank(struct script_scanner *scanner)
 {
     while (!is_over(scanner)) {
         uint8_t byte = peek(scanner, 0);
-        if (byte == ' ' || (byte >= '\t' && byte <= '\r')) {
+        if (is_space(byte)) {
             skip(scanner, 1);
         } else if (byte == '-' && peek(scanner, 1) == '-') {
             skip(scanner, 2);
@@ -85,7 +90,7 @@ static void skip_blank(struct script_scanner *scanner)
             if (level >= 0) {
                 (void)scan_long(scanner, level);
             }
-            while (level < 0 && !is_over(scanner) && peek(scanner, 0) != '\n') {
+            while (level < 0 && !is_over(scanner) && peek(scanner, 0) != '\n' && peek(scanner, 0) != '\r') {
                 skip(scanner, 1);
             }
         } else {
@@ -100,7 +105,12 @@ static struct base_bytes scan_quoted(struct script_scanner *scanner)
     skip(scanner, 1);
     size_t start = scanner->at;
     while (!is_over(scanner) && peek(scanner, 0) != quote && peek(scanner, 0) != '\n') {
-        skip(scanner, peek(scanner, 0) == '\\' ? 2 : 1);
+        bool is_escape = peek(scanner, 0) == '\\';
+        bool skips_space = is_escape && (peek(scanner, 1) == 'z' || peek(scanner, 1) == '\r');
+        skip(scanner, is_escape ? 2 : 1);
+        while (skips_space && is_space(peek(scanner, 0))) {
+            skip(scanner, 1);
+        }
     }
     struct base_bytes content = {scanner->text.data + start, scanner->at - start};
     skip(scanner, 1);
