@@ -102,6 +102,7 @@ faultline_sources(sim
         strict/probes.c
         strict/replies.c
         strict/settings.c
+        syntax/operands.c
         syntax/parser.c
         syntax/tree.c
         tape/tape.c

@@ -125,11 +125,13 @@ static void read_dependencies(const char *script)
 {
     struct base_arena arena;
     base_arena_init(&arena, &script_memory);
-    const struct script_term *term = script_dependencies_read(base_bytes_of(script), &arena);
+    struct script_tree *tree = script_tree_new(base_bytes_of(script), 0);
+    const struct script_term *term = script_dependencies_read(tree, &arena);
     for (; term; term = term->next) {
         assert(term->offset <= (term->next ? term->next->offset : strlen(script)));
     }
     base_arena_release(&arena);
+    script_tree_free(tree);
 }
 
 static void run_script(const char *script, struct script_worlds **worlds)

@@ -1,14 +1,11 @@
-/* Lua has already compiled the text, so this parser reports no errors, and ignores the precedence of operators. */
+/* One walk over the syntax tree, in the order of evaluation. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/slicing/dependencies.h"
 
-#include "sim/script/strict/calls.h"
+#include <assert.h>
 
-enum { DEPTH_MAX = 400 }; /* Twice Lua's own limit. */
-
-/* What the end of a block restores. */
-struct scope {
-    struct script_variable *variables;
+/* What the end of a branch, loop or function restores. */
+struct context {
     struct script_variable *guard;
     struct script_variable *loop; /* The guard of the innermost loop, or else of the function. */
     struct script_function *function;
@@ -17,14 +14,11 @@ struct scope {
     uint32_t condition_line; /* That this line has run does not show that the block has. */
 };
 
-struct parser {
+struct reader {
     struct base_arena *arena;
-    struct script_scanner scanner;
-    struct script_token token, previous;
     struct script_term **terms_end;
-    struct script_variable *globals;
-    struct scope scope;
-    unsigned depth;
+    struct script_variable *variables; /* By the slot of their symbol. */
+    struct context context;
 };
 
 /* The left side of an assignment. */
@@ -32,586 +26,447 @@ struct target {
     struct script_variable *variable; /* NULL if there is no name to assign to. */
     struct base_bytes field;
     bool is_part; /* Of that variable or field. */
-    struct script_expression written;
-    struct target *next;
 };
 
-static struct script_expression *read_expression(struct parser *parser);
-static void read_statements(struct parser *parser);
+static struct script_expression read_expression(struct reader *reader, const struct script_node *node);
+static void read_statement(struct reader *reader, const struct script_node *statement);
 
-/* --- tokens and records --- */
+/* --- records --- */
 
-static void advance(struct parser *parser)
+static void *allocate(const struct reader *reader, size_t size)
 {
-    parser->previous = parser->token;
-    parser->token = script_scan(&parser->scanner);
+    return memset(base_arena_alloc(reader->arena, size), 0, size);
 }
 
-static bool is_at(const struct parser *parser, const char *text)
+static struct script_variable *variable_of(const struct reader *reader, const struct script_node *name)
 {
-    return script_token_is(&parser->token, text);
-}
-
-static bool accept(struct parser *parser, const char *text)
-{
-    bool is_found = is_at(parser, text);
-    if (is_found) {
-        advance(parser);
-    }
-    return is_found;
-}
-
-static struct base_bytes read_name(struct parser *parser)
-{
-    advance(parser);
-    return parser->previous.text;
-}
-
-static bool is_at_block_end(const struct parser *parser)
-{
-    static const char *const ends[] = {"end", "else", "elseif", "until", NULL};
-    return parser->token.kind == SCRIPT_TOKEN_END || script_token_is_among(&parser->token, ends);
-}
-
-static void *allocate(const struct parser *parser, size_t size)
-{
-    return memset(base_arena_alloc(parser->arena, size), 0, size);
-}
-
-static struct script_variable *new_variable(const struct parser *parser, struct base_bytes name)
-{
-    struct script_variable *variable = allocate(parser, sizeof *variable);
-    *variable = (struct script_variable){.name = name,
-                                         .function = parser->scope.function,
-                                         .guard = parser->scope.guard};
+    struct script_variable *variable = &reader->variables[name->symbol->slot];
+    variable->name = name->token;
     return variable;
 }
 
-static void declare(struct parser *parser, struct script_variable *variable)
+static struct script_variable *declare(const struct reader *reader, struct script_variable *variable)
 {
-    variable->outer = parser->scope.variables;
-    parser->scope.variables = variable;
-}
-
-static struct script_variable *find(struct script_variable *variable, struct base_bytes name)
-{
-    while (variable && !base_bytes_equal(variable->name, name)) {
-        variable = variable->outer;
-    }
+    variable->function = reader->context.function;
+    variable->guard = reader->context.guard;
     return variable;
 }
 
-static struct script_variable *resolve(struct parser *parser, struct base_bytes name)
+static struct script_variable *new_unnamed_variable(const struct reader *reader)
 {
-    struct script_variable *variable = find(parser->scope.variables, name);
-    variable = variable ? variable : find(parser->globals, name);
-    if (!variable) {
-        variable = allocate(parser, sizeof *variable);
-        *variable = (struct script_variable){.name = name, .outer = parser->globals};
-        parser->globals = variable;
-    }
-    return variable;
+    return declare(reader, allocate(reader, sizeof(struct script_variable)));
 }
 
-static struct script_term *new_term(const struct parser *parser, enum script_term_kind kind, uint32_t line)
+static void begin_guard(struct reader *reader, uint32_t line)
 {
-    struct script_term *term = allocate(parser, sizeof *term);
+    reader->context.guard = new_unnamed_variable(reader);
+    reader->context.condition_line = line;
+}
+
+static struct script_term *new_term(const struct reader *reader, enum script_term_kind kind, uint32_t line)
+{
+    struct script_term *term = allocate(reader, sizeof *term);
     *term = (struct script_term){.kind = kind,
                                  .line = line,
                                  .last_line = line,
-                                 .function = parser->scope.function,
-                                 .guard = parser->scope.guard,
-                                 .label = parser->scope.label};
+                                 .function = reader->context.function,
+                                 .guard = reader->context.guard,
+                                 .label = reader->context.label};
     return term;
 }
 
-static void append(struct parser *parser, struct script_term *term)
+static void add_term(struct reader *reader, struct script_term *term, size_t offset)
 {
-    term->offset = parser->previous.start;
-    *parser->terms_end = term;
-    parser->terms_end = &term->next;
+    term->offset = offset;
+    *reader->terms_end = term;
+    reader->terms_end = &term->next;
 }
 
-static struct script_expression begin_expression(const struct parser *parser)
+static struct script_expression empty_expression(const struct reader *reader, size_t offset)
 {
-    return (struct script_expression){.start = parser->token.start,
-                                      .end = parser->token.start,
-                                      .terms = parser->terms_end,
-                                      .function = parser->scope.function};
+    return (struct script_expression){.start = offset,
+                                      .end = offset,
+                                      .terms = reader->terms_end,
+                                      .function = reader->context.function};
 }
 
-static struct script_expression end_expression(const struct parser *parser, struct script_expression begun)
+/* Its terms are those that are added next. */
+static struct script_expression expression_of(const struct reader *reader, const struct script_node *node)
 {
-    begun.end = parser->previous.end;
-    return begun;
+    struct script_expression expression = empty_expression(reader, node->start);
+    expression.node = node;
+    expression.end = node->end;
+    return expression;
 }
 
-static struct script_assignment *assign(const struct parser *parser, struct script_variable *variable,
-                                        struct script_expression value, uint32_t line)
+static struct script_assignment *assign(const struct reader *reader, struct script_variable *variable,
+                                        struct script_expression value, uint32_t line, uint32_t last_line)
 {
-    struct script_assignment *assignment = allocate(parser, sizeof *assignment);
+    struct script_assignment *assignment = allocate(reader, sizeof *assignment);
     *assignment = (struct script_assignment){.value = value,
                                              .line = line,
-                                             .last_line = parser->previous.line,
-                                             .guard = parser->scope.guard,
+                                             .last_line = last_line,
+                                             .guard = reader->context.guard,
                                              .next = variable->assignments};
     variable->assignments = assignment;
     return assignment;
 }
 
-static void initialize(const struct parser *parser, struct script_variable *variable,
-                       struct script_expression value, uint32_t line)
+static struct script_assignment *assign_to(const struct reader *reader, struct target target,
+                                           struct script_expression value, const struct script_node *statement)
 {
-    assign(parser, variable, value, line)->replaces = true;
-}
-
-static struct script_assignment *assign_to(const struct parser *parser, const struct target *target,
-                                           struct script_expression value, uint32_t line)
-{
-    struct script_assignment *assignment = assign(parser, target->variable, value, line);
-    assignment->field = target->field;
-    assignment->is_to_table = target->is_part || target->field.size > 0;
+    struct script_assignment *assignment =
+        assign(reader, target.variable, value, statement->line, statement->last_line);
+    assignment->field = target.field;
+    assignment->is_to_table = target.is_part || target.field.size > 0;
     return assignment;
-}
-
-static void begin_guard(struct parser *parser)
-{
-    parser->scope.guard = new_variable(parser, (struct base_bytes){0});
-    parser->scope.condition_line = parser->previous.line;
 }
 
 /* --- expressions --- */
 
-static struct script_expression *read_list(struct parser *parser)
+/* The key of an INDEX. It is empty if it is computed, or the node is no INDEX. */
+static struct base_bytes field_of(const struct script_node *node)
 {
-    struct script_expression *first = read_expression(parser);
-    for (struct script_expression *last = first; accept(parser, ","); last = last->next) {
-        last->next = read_expression(parser);
+    if (!script_node_has_kind(node, SCRIPT_NODE_INDEX)) {
+        return (struct base_bytes){0};
+    }
+    const struct script_node *key = node->first->next;
+    bool is_literal =
+        key->kind == SCRIPT_NODE_KEY || key->kind == SCRIPT_NODE_STRING || key->kind == SCRIPT_NODE_NUMBER;
+    return is_literal ? key->token : (struct base_bytes){0};
+}
+
+/* "b" for the a in a.b. */
+static struct base_bytes field_read_of(const struct script_node *name)
+{
+    return name->parent->first == name ? field_of(name->parent) : (struct base_bytes){0};
+}
+
+static struct target target_of(const struct reader *reader, const struct script_node *node)
+{
+    const struct script_node *name = node;
+    while (name->kind == SCRIPT_NODE_INDEX || script_node_is_call(name)) {
+        name = name->first;
+    }
+    if (name->kind != SCRIPT_NODE_NAME) {
+        return (struct target){0};
+    }
+
+    struct target target = {.variable = variable_of(reader, name), .field = field_read_of(name)};
+    target.is_part = name != node && (name->parent != node || target.field.size == 0);
+    return target;
+}
+
+/* Returns NULL if the list is empty. */
+static struct script_expression *read_list(struct reader *reader, const struct script_node *list)
+{
+    struct script_expression *first = NULL;
+    struct script_expression **end = &first;
+    for (const struct script_node *item = list->first; item; item = item->next) {
+        *end = allocate(reader, sizeof **end);
+        **end = read_expression(reader, item);
+        end = &(*end)->next;
     }
     return first;
 }
 
-static void begin_function(struct parser *parser, uint32_t line)
+static void begin_function(struct reader *reader, uint32_t line)
 {
-    struct script_function *function = allocate(parser, sizeof *function);
+    struct script_function *function = allocate(reader, sizeof *function);
     *function = (struct script_function){.line = line,
-                                         .outer = parser->scope.function,
-                                         .receiver = parser->scope.call};
+                                         .outer = reader->context.function,
+                                         .receiver = reader->context.call};
 
-    parser->scope = (struct scope){.variables = parser->scope.variables, .function = function};
-    begin_guard(parser);
-    function->entry = parser->scope.guard;
-    begin_guard(parser);
-    function->guard = parser->scope.guard;
-    function->result = new_variable(parser, (struct base_bytes){0});
-    parser->scope.loop = function->guard;
+    reader->context = (struct context){.function = function};
+    begin_guard(reader, line);
+    function->entry = reader->context.guard;
+    begin_guard(reader, line);
+    function->guard = reader->context.guard;
+    function->result = new_unnamed_variable(reader);
+    reader->context.loop = function->guard;
 }
 
-static void declare_parameter(struct parser *parser, struct base_bytes name, uint32_t position)
+static void read_function(struct reader *reader, const struct script_node *function)
 {
-    declare(parser, new_variable(parser, name));
-    parser->scope.variables->is_parameter = true;
-    parser->scope.variables->position = position;
-}
-
-/* From the parameters on. */
-static struct script_expression read_function(struct parser *parser, struct base_bytes name, bool is_method)
-{
-    const struct scope outer = parser->scope;
-    const struct script_expression whole = begin_expression(parser);
-    begin_function(parser, parser->token.line);
-    parser->scope.function->name = name;
-
-    if (is_method) {
-        declare_parameter(parser, base_bytes_of("self"), 0);
+    const struct context outer = reader->context;
+    const struct script_node *parameters = function->first;
+    begin_function(reader, parameters->line);
+    if (function->parent->kind == SCRIPT_NODE_DEFINE) {
+        reader->context.function->name = script_node_receiver(function)->token;
     }
-    (void)accept(parser, "(");
-    for (uint32_t position = is_method; !accept(parser, ")") && !is_at_block_end(parser); position++) {
-        declare_parameter(parser, read_name(parser), position);
-        (void)accept(parser, ",");
-    }
-    read_statements(parser);
-    (void)accept(parser, "end");
 
-    parser->scope = outer;
-    return end_expression(parser, whole);
+    uint32_t position = 0;
+    for (const struct script_node *name = parameters->first; name; name = name->next) {
+        struct script_variable *parameter = declare(reader, variable_of(reader, name));
+        parameter->is_parameter = true;
+        parameter->position = position++;
+    }
+    read_statement(reader, parameters->next);
+    reader->context = outer;
 }
 
-/* After the opening brace. */
-static void read_table(struct parser *parser)
+static void read_table(struct reader *reader, const struct script_node *table)
 {
-    const struct script_label outer_label = parser->scope.label;
-    const size_t table = parser->previous.start;
-    while (!accept(parser, "}") && !is_at_block_end(parser)) {
-        struct script_scanner ahead = parser->scanner;
-        struct script_token next = script_scan(&ahead);
-        struct base_bytes name = {0};
-        if (accept(parser, "[")) {
-            (void)read_expression(parser);
-            (void)accept(parser, "]");
-        } else if (script_token_is(&next, "=")) {
-            name = read_name(parser);
+    const struct script_label outer_label = reader->context.label;
+    for (const struct script_node *field = table->first; field; field = field->next) {
+        struct script_label label = {.table = table->start};
+        const struct script_node *value = field;
+        if (field->kind == SCRIPT_NODE_PAIR) {
+            (void)read_expression(reader, field->first);
+            label.name = field->first->kind == SCRIPT_NODE_KEY ? field->first->token : label.name;
+            value = field->first->next;
         }
 
-        parser->scope.label = outer_label.table > 0 ? outer_label : (struct script_label){table, name};
-        (void)accept(parser, "=");
-        (void)read_expression(parser);
-        parser->scope.label = outer_label;
-        (void)(accept(parser, ",") || accept(parser, ";"));
+        reader->context.label = outer_label.table > 0 ? outer_label : label;
+        (void)read_expression(reader, value);
+        reader->context.label = outer_label;
     }
 }
 
 /* table.insert(list, value) assigns to a part of the list. */
-static void note_insertion(const struct parser *parser, const struct script_term *call)
+static void note_insertion(const struct reader *reader, const struct script_term *call,
+                           const struct script_node *node)
 {
     const struct script_expression *list = call->arguments;
     if (!base_bytes_equal(call->callee, base_bytes_of("insert")) || !list || !list->next) {
         return;
     }
+
     const struct script_term *name = *list->terms;
     if (name && name->kind == SCRIPT_TERM_READ && name->offset == list->start) {
         const struct target target = {.variable = name->variable, .field = name->field, .is_part = true};
-        (void)assign_to(parser, &target, end_expression(parser, *list->next), call->line);
+        struct script_expression values = *list->next;
+        values.end = node->end;
+        (void)assign_to(reader, target, values, node);
     }
 }
 
-static void read_call(struct parser *parser, struct script_expression object, uint32_t line)
+static void read_call(struct reader *reader, const struct script_node *node)
 {
-    const struct script_term *outer_call = parser->scope.call;
-    struct script_term *call = new_term(parser, SCRIPT_TERM_CALL, line);
-    bool is_method = accept(parser, ":");
-    if (is_method) {
-        advance(parser);
-    }
-    call->last_line = parser->token.line;
-    call->object = object;
-    if (parser->previous.kind == SCRIPT_TOKEN_NAME) {
-        call->callee = parser->previous.text;
-    }
+    const struct script_node *callee = script_node_callee(node);
+    const struct script_node *arguments = script_node_arguments(node);
+    struct script_term *call = new_term(reader, SCRIPT_TERM_CALL, node->line);
+    call->last_line = arguments->line;
+    call->callee = callee ? callee->token : (struct base_bytes){0};
+    call->object = read_expression(reader, node->first);
 
-    parser->scope.call = call;
-    if (accept(parser, "(")) {
-        call->arguments = is_at(parser, ")") ? NULL : read_list(parser);
-        (void)accept(parser, ")");
-    } else {
-        const struct script_expression argument = begin_expression(parser);
-        accept(parser, "{") ? read_table(parser) : advance(parser);
-        call->arguments = allocate(parser, sizeof *call->arguments);
-        *call->arguments = end_expression(parser, argument);
-    }
-    parser->scope.call = outer_call;
-    if (is_method) {
+    const struct script_term *outer_call = reader->context.call;
+    reader->context.call = call;
+    call->arguments = read_list(reader, arguments);
+    reader->context.call = outer_call;
+    if (node->kind == SCRIPT_NODE_METHOD) {
         call->object.next = call->arguments;
         call->arguments = &call->object;
     }
 
-    append(parser, call);
-    note_insertion(parser, call);
+    add_term(reader, call, node->end - 1);
+    note_insertion(reader, call, node);
 }
 
-/* Returns the name of the field, unless it is computed. */
-static struct base_bytes read_index(struct parser *parser, struct script_expression object)
+static void read_index(struct reader *reader, const struct script_node *node)
 {
-    struct base_bytes field = {0};
-    if (accept(parser, "[")) {
-        const struct script_token key = parser->token;
-        bool is_literal = key.kind == SCRIPT_TOKEN_STRING || key.kind == SCRIPT_TOKEN_NUMBER;
-        if (read_expression(parser)->end == key.end && is_literal) {
-            field = key.text;
-        }
-        (void)accept(parser, "]");
-    } else {
-        advance(parser);
-        field = read_name(parser);
-    }
-
-    struct script_term *index = new_term(parser, SCRIPT_TERM_INDEX, parser->previous.line);
-    index->object = object;
-    index->field = field;
-    append(parser, index);
-    return field;
+    struct script_term *index = new_term(reader, SCRIPT_TERM_INDEX, node->last_line);
+    index->object = read_expression(reader, node->first);
+    index->field = field_of(node);
+    (void)read_expression(reader, node->first->next);
+    add_term(reader, index, node->end - 1);
 }
 
-/* A name or parentheses, and the indexes and calls that follow. */
-static struct target read_suffixed(struct parser *parser)
+static struct script_expression read_expression(struct reader *reader, const struct script_node *node)
 {
-    const uint32_t line = parser->token.line;
-    struct target target = {.written = begin_expression(parser)};
-    struct script_term *read = new_term(parser, SCRIPT_TERM_READ, line);
-    if (accept(parser, "(")) {
-        (void)read_expression(parser);
-        (void)accept(parser, ")");
+    const struct script_expression expression = expression_of(reader, node);
+    if (node->kind == SCRIPT_NODE_NAME) {
+        struct script_term *read = new_term(reader, SCRIPT_TERM_READ, node->line);
+        read->variable = variable_of(reader, node);
+        read->field = field_read_of(node);
+        add_term(reader, read, node->start);
+    } else if (node->kind == SCRIPT_NODE_INDEX) {
+        read_index(reader, node);
+    } else if (script_node_is_call(node)) {
+        read_call(reader, node);
+    } else if (node->kind == SCRIPT_NODE_FUNCTION) {
+        read_function(reader, node);
+    } else if (node->kind == SCRIPT_NODE_TABLE) {
+        read_table(reader, node);
     } else {
-        read->variable = resolve(parser, read_name(parser));
-        target.variable = read->variable;
-        append(parser, read);
-    }
-
-    for (bool is_first = true;; is_first = false) {
-        target.written = end_expression(parser, target.written);
-        if (is_at(parser, ".") || is_at(parser, "[")) {
-            struct base_bytes field = read_index(parser, target.written);
-            read->field = is_first ? field : read->field;
-            target.field = read->field;
-            target.is_part = !is_first || field.size == 0;
-        } else if (is_at(parser, ":") || is_at(parser, "(") || is_at(parser, "{") ||
-                   parser->token.kind == SCRIPT_TOKEN_STRING) {
-            read_call(parser, target.written, line);
-        } else {
-            return target;
+        for (const struct script_node *child = node->first; child; child = child->next) {
+            (void)read_expression(reader, child);
         }
     }
-}
-
-static void read_operand(struct parser *parser)
-{
-    static const char *const unary[] = {"not", "-", "#", "~", NULL};
-    while (script_token_is_among(&parser->token, unary)) {
-        advance(parser);
-    }
-
-    bool is_name = parser->token.kind == SCRIPT_TOKEN_NAME && !script_token_is_keyword(&parser->token);
-    if (accept(parser, "function")) {
-        (void)read_function(parser, (struct base_bytes){0}, false);
-    } else if (accept(parser, "{")) {
-        read_table(parser);
-    } else if (is_name || is_at(parser, "(") || is_at(parser, "...")) {
-        (void)read_suffixed(parser);
-    } else {
-        advance(parser);
-    }
-}
-
-static struct script_expression *read_expression(struct parser *parser)
-{
-    static const char *const binary[] = {"and", "or", "==", "~=", "<", "<=", ">", ">=", "..", "+",  "-",
-                                         "*",   "/",  "//", "%",  "^", "&",  "|", "~",  "<<", ">>", NULL};
-    struct script_expression *expression = allocate(parser, sizeof *expression);
-    *expression = begin_expression(parser);
-    if (parser->depth >= DEPTH_MAX) {
-        advance(parser);
-        return expression;
-    }
-
-    parser->depth++;
-    read_operand(parser);
-    while (script_token_is_among(&parser->token, binary)) {
-        advance(parser);
-        read_operand(parser);
-    }
-    parser->depth--;
-    *expression = end_expression(parser, *expression);
     return expression;
 }
 
 /* --- statements --- */
 
-static bool reads(const struct script_expression *value, const struct target *target)
+static bool reads(const struct script_expression *value, struct target target)
 {
     for (const struct script_term *term = *value->terms; term && term->offset < value->end;
          term = term->next) {
         bool is_other_field =
-            term->field.size > 0 && target->field.size > 0 && !base_bytes_equal(term->field, target->field);
-        if (term->variable == target->variable && !is_other_field) {
+            term->field.size > 0 && target.field.size > 0 && !base_bytes_equal(term->field, target.field);
+        if (term->variable == target.variable && !is_other_field) {
             return true;
         }
     }
     return false;
 }
 
-/* It may also be a call. The last value goes to all remaining targets, as a call can return several. */
-static void read_assignment(struct parser *parser, uint32_t line)
+/* The last value goes to all remaining targets, as a call can return several. */
+static void read_assignment(struct reader *reader, const struct script_node *statement)
 {
-    struct target first = read_suffixed(parser);
-    for (struct target *last = &first; accept(parser, ","); last = last->next) {
-        last->next = allocate(parser, sizeof *last);
-        *last->next = read_suffixed(parser);
-    }
-    if (!accept(parser, "=")) {
-        return;
-    }
+    const struct script_expression *written = read_list(reader, statement->first);
+    const struct script_expression *value = read_list(reader, statement->first->next);
+    assert(value);
 
-    const struct script_expression *value = read_list(parser);
-    uint32_t result = 0;
-    for (const struct target *target = &first; target && target->variable; target = target->next) {
-        struct script_assignment *assignment = assign_to(parser, target, *value, line);
+    for (uint32_t result = 0; written; written = written->next) {
+        const struct target target = target_of(reader, written->node);
+        if (!target.variable) {
+            return;
+        }
+
+        struct script_assignment *assignment = assign_to(reader, target, *value, statement);
         assignment->result = value->next ? 0 : result++;
         assignment->replaces =
-            !target->is_part && line != parser->scope.condition_line && !reads(value, target);
-        if (target->is_part) { /* seen[key] = true depends on the key. */
-            (void)assign_to(parser, target, target->written, line);
+            !target.is_part && statement->line != reader->context.condition_line && !reads(value, target);
+        if (target.is_part) { /* seen[key] = true depends on the key. */
+            (void)assign_to(reader, target, *written, statement);
         }
         value = value->next ? value->next : value;
     }
 }
 
-/* After `local` or `for`. Returns the values. */
-static struct script_expression read_declarations(struct parser *parser, uint32_t line)
+/* Of a LOCAL or a `for`. Returns the values. */
+static struct script_expression read_declarations(struct reader *reader, const struct script_node *statement)
 {
-    bool is_repeated =
-        script_token_is(&parser->previous, "for") || parser->scope.loop != parser->scope.function->guard;
-    struct target *first = NULL;
-    struct target **end = &first;
-    do {
-        *end = allocate(parser, sizeof **end);
-        (*end)->variable = new_variable(parser, read_name(parser));
-        (*end)->variable->line_in_loop = is_repeated ? line : 0;
-        end = &(*end)->next;
-        if (accept(parser, "<")) {
-            advance(parser);
-            (void)accept(parser, ">");
-        }
-    } while (accept(parser, ","));
-
-    bool is_iteration = accept(parser, "in");
-    bool has_values = is_iteration || accept(parser, "=");
-    struct script_expression all = begin_expression(parser);
-    const struct script_expression *value = has_values ? read_list(parser) : &all;
-    if (is_iteration) {
-        struct script_term *iterator = new_term(parser, SCRIPT_TERM_CALL, line);
+    const struct script_node *values = statement->first->next;
+    const struct script_expression all = expression_of(reader, values);
+    const struct script_expression *value = values->first ? read_list(reader, values) : &all;
+    if (statement->kind == SCRIPT_NODE_FOR_IN) {
+        struct script_term *iterator = new_term(reader, SCRIPT_TERM_CALL, statement->line);
         iterator->callee = base_bytes_of("for iterator"); /* As Lua calls it. */
-        iterator->object = begin_expression(parser);
-        append(parser, iterator);
+        iterator->object = empty_expression(reader, values->end);
+        add_term(reader, iterator, values->end - 1);
         value = &all;
     }
-    all = has_values ? end_expression(parser, all) : all;
 
+    bool is_repeated =
+        statement->kind != SCRIPT_NODE_LOCAL || reader->context.loop != reader->context.function->guard;
     uint32_t result = 0;
-    for (const struct target *target = first; target; target = target->next) {
-        initialize(parser, target->variable, *value, line);
-        target->variable->assignments->result = value->next ? 0 : result++;
-        declare(parser, target->variable);
+    for (const struct script_node *name = statement->first->first; name; name = name->next) {
+        struct script_variable *variable = declare(reader, variable_of(reader, name));
+        variable->line_in_loop = is_repeated ? statement->line : 0;
+
+        struct script_assignment *assignment = assign(reader, variable, *value, statement->line, values->last_line);
+        assignment->replaces = true;
+        assignment->result = value->next ? 0 : result++;
         value = value->next ? value->next : value;
     }
     return all;
 }
 
-static void read_named_function(struct parser *parser, bool is_local, uint32_t line)
+static void read_definition(struct reader *reader, const struct script_node *statement)
 {
-    struct base_bytes name = read_name(parser);
-    if (is_local) {
-        declare(parser, new_variable(parser, name));
+    struct target target = target_of(reader, statement->first);
+    if (!script_node_is_assigned(statement->first)) {
+        (void)declare(reader, target.variable);
     }
-
-    struct target target = {.variable = resolve(parser, name)};
-    bool is_method = false;
-    while (accept(parser, ".") || accept(parser, ":")) {
-        is_method = script_token_is(&parser->previous, ":");
-        name = read_name(parser);
-        target.field = target.field.size > 0 ? target.field : name;
-    }
-    (void)assign_to(parser, &target, read_function(parser, name, is_method), line);
+    (void)assign_to(reader, target, read_expression(reader, statement->first->next), statement);
 }
 
 /* Each branch has a guard of its own, which also depends on the conditions before it. */
-static void read_if(struct parser *parser)
+static void read_if(struct reader *reader, const struct script_node *statement)
 {
-    const struct scope outer = parser->scope;
-    do {
-        const uint32_t line = parser->previous.line;
-        const struct script_expression *condition = read_expression(parser);
-        begin_guard(parser);
-        initialize(parser, parser->scope.guard, *condition, line);
-        (void)accept(parser, "then");
-        read_statements(parser);
-        parser->scope.variables = outer.variables;
-    } while (accept(parser, "elseif"));
-
-    if (accept(parser, "else")) {
-        read_statements(parser);
+    const struct context outer = reader->context;
+    const struct script_node *branch = statement->first;
+    for (; script_node_has_kind(branch, SCRIPT_NODE_BRANCH); branch = branch->next) {
+        const struct script_expression condition = read_expression(reader, branch->first);
+        const uint32_t last_line = branch->first->last_line;
+        begin_guard(reader, last_line);
+        assign(reader, reader->context.guard, condition, branch->line, last_line)->replaces = true;
+        read_statement(reader, branch->first->next);
     }
-    (void)accept(parser, "end");
-    parser->scope = outer;
+
+    if (branch) {
+        read_statement(reader, branch);
+    }
+    reader->context = outer;
 }
 
-static void read_loop(struct parser *parser, uint32_t line)
+static void read_loop(struct reader *reader, const struct script_node *loop)
 {
-    const struct scope outer = parser->scope;
-    struct script_expression condition = begin_expression(parser);
-    if (accept(parser, "for")) {
-        condition = read_declarations(parser, line);
-    } else if (accept(parser, "while")) {
-        condition = *read_expression(parser);
+    const struct context outer = reader->context;
+    struct script_expression condition = empty_expression(reader, loop->start);
+    const struct script_node *body = loop->first;
+    if (loop->kind == SCRIPT_NODE_WHILE) {
+        condition = read_expression(reader, loop->first);
+        body = script_node_child(loop, 1);
+    } else if (loop->kind != SCRIPT_NODE_REPEAT) {
+        condition = read_declarations(reader, loop);
+        body = script_node_child(loop, 2);
     }
 
-    advance(parser); /* do, or repeat */
-    begin_guard(parser);
-    parser->scope.loop = parser->scope.guard;
-    parser->scope.condition_line = outer.condition_line;
-    initialize(parser, parser->scope.guard, condition, line);
-    read_statements(parser);
+    begin_guard(reader, outer.condition_line);
+    struct script_variable *guard = reader->context.guard;
+    const uint32_t body_line = loop->kind == SCRIPT_NODE_REPEAT ? loop->line : loop->token_line;
+    reader->context.loop = guard;
+    assign(reader, guard, condition, loop->line, body_line)->replaces = true;
+    read_statement(reader, body);
 
-    if (accept(parser, "until")) {
-        const uint32_t last_line = parser->previous.line;
-        (void)assign(parser, parser->scope.guard, *read_expression(parser), last_line);
-    } else {
-        (void)accept(parser, "end");
+    if (loop->kind == SCRIPT_NODE_REPEAT) {
+        (void)assign(reader, guard, read_expression(reader, body->next), loop->token_line, loop->last_line);
     }
-    parser->scope = outer;
+    reader->context = outer;
 }
 
 /* A jump makes the rest of the loop or function depend on the conditions around it. */
-static void read_jump(struct parser *parser, uint32_t line)
+static void read_jump(struct reader *reader, const struct script_node *jump)
 {
-    const struct script_function *function = parser->scope.function;
-    struct script_expression value = begin_expression(parser);
-    bool is_return = is_at(parser, "return");
-    (void)accept(parser, "goto");
-    advance(parser);
-    (void)assign(parser, parser->scope.loop, value, line);
+    const struct script_function *function = reader->context.function;
+    const struct script_expression nothing = empty_expression(reader, jump->start);
+    (void)assign(reader, reader->context.loop, nothing, jump->line, jump->line);
 
-    if (is_return) {
-        (void)assign(parser, function->guard, value, line);
-        value = is_at_block_end(parser) || is_at(parser, ";") ? value : *read_list(parser);
-        (void)assign(parser, function->result, value, line);
+    if (jump->kind == SCRIPT_NODE_RETURN) {
+        (void)assign(reader, function->guard, nothing, jump->line, jump->line);
+        const struct script_expression *values = read_list(reader, jump->first);
+        (void)assign(reader, function->result, values ? *values : nothing, jump->line, jump->last_line);
     }
 }
 
-static void read_statement(struct parser *parser)
+static void read_statement(struct reader *reader, const struct script_node *statement)
 {
-    const uint32_t line = parser->token.line;
-    const struct scope outer = parser->scope;
-    bool is_local = accept(parser, "local");
-    if (accept(parser, "function")) {
-        read_named_function(parser, is_local, line);
-    } else if (is_local) {
-        (void)read_declarations(parser, line);
-    } else if (accept(parser, "if")) {
-        read_if(parser);
-    } else if (is_at(parser, "for") || is_at(parser, "while") || is_at(parser, "repeat")) {
-        read_loop(parser, line);
-    } else if (is_at(parser, "return") || is_at(parser, "break") || is_at(parser, "goto")) {
-        read_jump(parser, line);
-    } else if (accept(parser, "do")) {
-        read_statements(parser);
-        (void)accept(parser, "end");
-        parser->scope = outer;
-    } else if (parser->token.kind == SCRIPT_TOKEN_NAME || is_at(parser, "(")) {
-        read_assignment(parser, line);
-    } else {
-        advance(parser);
+    const enum script_node_kind kind = statement->kind;
+    if (kind == SCRIPT_NODE_BLOCK) {
+        for (const struct script_node *inner = statement->first; inner; inner = inner->next) {
+            read_statement(reader, inner);
+        }
+    } else if (kind == SCRIPT_NODE_LOCAL) {
+        (void)read_declarations(reader, statement);
+    } else if (kind == SCRIPT_NODE_ASSIGN) {
+        read_assignment(reader, statement);
+    } else if (kind == SCRIPT_NODE_DEFINE) {
+        read_definition(reader, statement);
+    } else if (kind == SCRIPT_NODE_IF) {
+        read_if(reader, statement);
+    } else if (kind == SCRIPT_NODE_RETURN || kind == SCRIPT_NODE_JUMP) {
+        read_jump(reader, statement);
+    } else if (script_node_is_call(statement)) {
+        read_call(reader, statement);
+    } else if (kind != SCRIPT_NODE_LABEL) {
+        read_loop(reader, statement);
     }
 }
 
-static void read_statements(struct parser *parser)
+const struct script_term *script_dependencies_read(const struct script_tree *tree, struct base_arena *arena)
 {
-    parser->depth++;
-    while (parser->depth < DEPTH_MAX && !is_at_block_end(parser)) {
-        read_statement(parser);
+    if (!tree) {
+        return NULL;
     }
-    parser->depth--;
-}
 
-const struct script_term *script_dependencies_read(struct base_bytes text, struct base_arena *arena)
-{
-    struct parser parser = {.arena = arena};
-    struct script_term **terms = allocate(&parser, sizeof(struct script_term *));
-    parser.terms_end = terms;
-    script_scanner_init(&parser.scanner, text);
-    begin_function(&parser, 0);
-    do {
-        advance(&parser);
-        read_statements(&parser);
-    } while (parser.token.kind != SCRIPT_TOKEN_END);
+    struct reader reader = {.arena = arena};
+    struct script_term **terms = allocate(&reader, sizeof(struct script_term *));
+    reader.terms_end = terms;
+    reader.variables = allocate(&reader, tree->symbol_count * sizeof(struct script_variable));
+    begin_function(&reader, 0);
+    read_statement(&reader, tree->root);
     return *terms;
 }

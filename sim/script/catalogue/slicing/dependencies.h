@@ -4,13 +4,14 @@
 #ifndef SIM_SCRIPT_CATALOGUE_SLICING_DEPENDENCIES_H
 #define SIM_SCRIPT_CATALOGUE_SLICING_DEPENDENCIES_H
 
-#include "core/base/arena.h"
+#include "sim/script/syntax/tree.h"
 
 struct script_term;
 struct script_assignment;
 
 /* One expression, or a list of them. It includes the terms of the functions that it defines. */
 struct script_expression {
+    const struct script_node *node;   /* NULL if it is empty. */
     size_t start, end;                /* Offsets in the text. */
     struct script_term *const *terms; /* The link to the first term from `start` on. */
     const struct script_function *function;
@@ -25,7 +26,6 @@ struct script_variable {
     bool is_parameter;
     uint32_t position;                     /* Among the parameters, from 0. */
     struct script_assignment *assignments; /* The last in the text comes first. */
-    struct script_variable *outer;         /* The previous variable in scope. */
 };
 
 struct script_function {
@@ -64,7 +64,7 @@ struct script_label {
 /* They are listed in the order of evaluation. */
 struct script_term {
     enum script_term_kind kind;
-    size_t offset;
+    size_t offset; /* Of the name that is read, or else of the last byte. */
     uint32_t line, last_line; /* Versions of Lua differ in which of them they report for a call. */
     const struct script_function *function;
     struct script_variable *guard;
@@ -79,7 +79,7 @@ struct script_term {
     struct script_expression object;     /* What precedes the arguments or the index. */
 };
 
-/* Returns the first term, or NULL. The result borrows from `text`. Invalid Lua gives an incomplete result. */
-const struct script_term *script_dependencies_read(struct base_bytes text, struct base_arena *arena);
+/* Returns the first term, or NULL. The result borrows from the tree, which may be NULL. */
+const struct script_term *script_dependencies_read(const struct script_tree *tree, struct base_arena *arena);
 
 #endif

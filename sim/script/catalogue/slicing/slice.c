@@ -4,7 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/slicing/state.h"
 
-#include "sim/script/diagnostics/operand.h"
+#include "sim/script/syntax/operands.h"
 
 /* A slice ends at these limits, so a failure may be reported that a longer search would excuse. */
 enum { DEPTH_MAX = 500, STEPS_MAX = 1000000, STEPS_PER_DESCENT = 20, COMPARISONS_MAX = 100000000 };
@@ -22,15 +22,10 @@ static const struct base_bytes whole = {0};
 static void follow_variable(struct slice *slice, const struct script_variable *variable,
                             struct base_bytes field, struct slice_period period);
 
-static struct base_bytes text_of(const struct slice *slice, uint32_t source)
-{
-    return base_buffer_view(&slice->sources->items[source].text);
-}
-
 const struct script_term *slice_terms(struct slice *slice, uint32_t source)
 {
     if (!slice->terms[source]) {
-        slice->terms[source] = script_dependencies_read(text_of(slice, source), &slice->arena);
+        slice->terms[source] = script_dependencies_read(slice->sources->items[source].tree, &slice->arena);
     }
     return slice->terms[source];
 }
@@ -253,8 +248,11 @@ bool slice_follow_expression(struct slice *slice, const struct script_expression
 bool slice_follow_condition(struct slice *slice, struct script_expression condition, struct slice_part part,
                             struct slice_period period)
 {
-    script_operands_conjunct(text_of(slice, period.source), slice->last_operand, &condition.start,
-                             &condition.end);
+    if (condition.node) {
+        condition.node = script_conjunct_at(condition.node, slice->last_operand);
+        condition.start = condition.node->start;
+        condition.end = condition.node->end;
+    }
     return slice_follow_expression(slice, &condition, part, period);
 }
 
@@ -325,12 +323,10 @@ static bool follow_callers(struct slice *slice, const struct query *query)
     return has_caller;
 }
 
-static bool passes(struct base_bytes text, const struct script_term *call,
-                   const struct script_function *function)
+static bool passes(const struct script_term *call, const struct script_function *function)
 {
     for (const struct script_expression *value = call->arguments; value; value = value->next) {
-        if (value->end - value->start == function->name.size && function->name.size > 0 &&
-            memcmp(text.data + value->start, function->name.data, function->name.size) == 0) {
+        if (script_node_has_kind(value->node, SCRIPT_NODE_NAME) && base_bytes_equal(value->node->token, function->name)) {
             return true;
         }
     }
@@ -348,7 +344,7 @@ static void follow_entry(struct slice *slice, const struct query *query)
     }
 
     for (const struct script_term *call = slice_terms(slice, ever.source); call; call = call->next) {
-        if (passes(text_of(slice, ever.source), call, function)) {
+        if (passes(call, function)) {
             slice_follow_term(slice, call, (struct slice_part){0}, ever);
         } else if (function->name.size > 0 && base_bytes_equal(call->callee, function->name)) {
             slice_follow_guard(slice, call, query->period);
