@@ -52,6 +52,7 @@ faultline_sources(sim
         description/sites.c
         diagnostics/expect_values.c
         diagnostics/hint.c
+        diagnostics/instrument.c
         diagnostics/operand.c
         diagnostics/run_warnings.c
         diagnostics/source.c
@@ -98,10 +99,10 @@ faultline_sources(sim
         strict/evaluated.c
         strict/lint.c
         strict/mistakes.c
-        strict/probe_places.c
-        strict/probes.c
         strict/replies.c
         strict/settings.c
+        strict/spies.c
+        strict/spy_places.c
         syntax/operands.c
         syntax/parser.c
         syntax/tree.c

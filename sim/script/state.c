@@ -8,10 +8,10 @@
 #include "sim/script/description/description.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
-#include "sim/script/diagnostics/operand.h"
+#include "sim/script/diagnostics/instrument.h"
 #include "sim/script/params.h"
 #include "sim/script/sandbox/sandbox.h"
-#include "sim/script/strict/probes.h"
+#include "sim/script/strict/spies.h"
 #include "sim/script/syntax/tree.h"
 #include "sim/script/text.h"
 
@@ -396,20 +396,20 @@ static int write_code(lua_State *lua, const void *data, size_t size, void *conte
     return 0;
 }
 
-/* What sees the values in demands (sim/script/diagnostics/operand.h), as a local of the whole file. */
+/* What sees the values in demands (sim/script/diagnostics/instrument.h), as a local of the whole file. */
 static const char watcher[] = "operand__";
 
 /* Put the function on top of the stack in place of itself, with demands watched: a
  * function inside of one that has the watcher. When that does not compile (a function may
  * have too many variables already), it stays. */
-static void watch_demands(lua_State *lua, struct base_bytes text, size_t from, const char *chunk)
+static void watch_demands(lua_State *lua, const struct script_tree *tree, size_t from, const char *chunk)
 {
-    static const char head[] = "local operand__, " SCRIPT_PROBE " return function(...) ";
+    static const char head[] = "local operand__, " SCRIPT_SPY " return function(...) ";
     static const char tail[] = "\nend";
     struct base_buffer watched = {0};
     base_buffer_init(&watched, &script_memory);
     memcpy(base_buffer_extend(&watched, sizeof head - 1), head, sizeof head - 1);
-    bool is_watched = script_operands_probe(text, from, watcher, &watched);
+    bool is_watched = tree && script_instrument(tree, from, watcher, true, &watched);
     memcpy(base_buffer_extend(&watched, sizeof tail - 1), tail, sizeof tail - 1);
     if (is_watched) {
         bool is_good = luaL_loadbufferx(lua, (const char *)watched.data, watched.size, chunk, "t") == LUA_OK;
@@ -432,8 +432,8 @@ static void give_upvalues(lua_State *lua)
         lua_pop(lua, 1);
         if (is_watcher) {
             lua_pushcfunction(lua, script_found_keep);
-        } else if (strcmp(name, SCRIPT_PROBE) == 0) {
-            script_probe_push(lua);
+        } else if (strcmp(name, SCRIPT_SPY) == 0) {
+            script_spy_push(lua);
         } else {
             lua_pushglobaltable(lua); /* "_ENV" */
         }
@@ -456,7 +456,7 @@ void script_source_load(lua_State *lua, struct script_source *source)
         (void)lua_error(lua);
     }
     if (!is_compiled) {
-        watch_demands(lua, base_buffer_view(from), skipped, chunk);
+        watch_demands(lua, source->tree, skipped, chunk);
         (void)lua_dump(lua, write_code, &source->code, 0);
     }
     give_upvalues(lua);

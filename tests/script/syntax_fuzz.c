@@ -18,8 +18,8 @@ enum { SAMPLES_MAX = 4096, SAMPLE_BYTES_MAX = 1500 };
 
 static const char *const unusual[] = {
     "",
-    "local a, b, c = ... return -a ^ -b ^ c, not a == b, a .. b .. c, a + b .. c << 1 & 2 ~ 3 | 4 < 5 and a "
-    "or b",
+    "local a, b, c = ... return -a ^ -b ^ c, not a == b, a .. b .. c",
+    "local a, b, c = ... return a + b .. c << 1 & 2 ~ 3 | 4 < 5 and a or b",
     "local a, b = ... return a - b - 1, a // b % 2 * #a, ~a ~ ~b, a < b == true, - - a, 2 ^ a * b",
     "return 1e-5 + 0x1p+4 - 0xe-1, 3 .. 2, .5E+3, 0x.8P-1, 1. + 1",
     "local x = x local x = x + 1 do local x <const> = f(x) g(x) end return x",

@@ -35,7 +35,7 @@ void script_operands_conjunct(struct base_bytes text, size_t offset, size_t *sta
  * watcher too, so that the last call shows which one was false. Line numbers are preserved. Returns false
  * if there is nothing to instrument or the text already uses the name `watcher`. */
 bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out);
-/* The same, with the probes of sim/script/strict/probes.h. */
+/* The same, with the operators of sim/script/strict/spies.h. */
 bool script_operands_probe(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out);
 /* Find a function's final return expression; false if there is none. */
 bool script_operands_returned(struct base_bytes function, struct base_bytes *out);

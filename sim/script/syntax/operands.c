@@ -34,7 +34,8 @@ static bool is_part_of_literal(const struct script_node *node)
     }
     return node->kind == SCRIPT_NODE_CONSTANT || node->kind == SCRIPT_NODE_NUMBER ||
            node->kind == SCRIPT_NODE_STRING || node->kind == SCRIPT_NODE_GROUP ||
-           script_node_is(node, SCRIPT_NODE_UNARY, "-") || script_node_is_among(node, SCRIPT_NODE_BINARY, arithmetic);
+           script_node_is(node, SCRIPT_NODE_UNARY, "-") ||
+           script_node_is_among(node, SCRIPT_NODE_BINARY, arithmetic);
 }
 
 enum script_operand_kind script_operand_kind_of(const struct script_node *operand)
@@ -66,7 +67,8 @@ const struct script_node *script_conjunct_at(const struct script_node *condition
     return condition;
 }
 
-const struct script_node *script_returned_by(const struct script_node *function, const struct script_node *node)
+const struct script_node *script_returned_by(const struct script_node *function,
+                                             const struct script_node *node)
 {
     if (node->kind != SCRIPT_NODE_RETURN || script_node_function(node) != function) {
         return NULL;

@@ -18,7 +18,8 @@ enum script_operand_kind script_operand_kind_of(const struct script_node *operan
 const struct script_node *script_conjunct_at(const struct script_node *condition, size_t offset);
 
 /* The value of a RETURN that has exactly one, and belongs to the function; else NULL. */
-const struct script_node *script_returned_by(const struct script_node *function, const struct script_node *node);
+const struct script_node *script_returned_by(const struct script_node *function,
+                                             const struct script_node *node);
 /* The last of those in a FUNCTION; NULL if it has none, or is no function. */
 const struct script_node *script_last_returned(const struct script_node *function);
 

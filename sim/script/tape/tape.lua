@@ -83,7 +83,7 @@ local function write_function(x, depth)
   local copies, values = {}, {}
   for i = 1, #upvalues do
     local name, value, id = upvalues[i].name, upvalues[i].value, upvalues[i].id
-    local is_provided = name == "_ENV" or name == "operand__" or name == "probe__"
+    local is_provided = name == "_ENV" or name == "operand__" or name == "spy__"
     local is_known = is_provided or shared[id] or (value and globals[name] == value)
     if not is_known then
       local is_global = not is_taken[name] and globals[name] == nil

@@ -113,7 +113,8 @@ static struct script_assignment *assign(const struct reader *reader, struct scri
 }
 
 static struct script_assignment *assign_to(const struct reader *reader, struct target target,
-                                           struct script_expression value, const struct script_node *statement)
+                                           struct script_expression value,
+                                           const struct script_node *statement)
 {
     struct script_assignment *assignment =
         assign(reader, target.variable, value, statement->line, statement->last_line);
@@ -356,7 +357,8 @@ static struct script_expression read_declarations(struct reader *reader, const s
         struct script_variable *variable = declare(reader, variable_of(reader, name));
         variable->line_in_loop = is_repeated ? statement->line : 0;
 
-        struct script_assignment *assignment = assign(reader, variable, *value, statement->line, values->last_line);
+        struct script_assignment *assignment =
+            assign(reader, variable, *value, statement->line, values->last_line);
         assignment->replaces = true;
         assignment->result = value->next ? 0 : result++;
         value = value->next ? value->next : value;

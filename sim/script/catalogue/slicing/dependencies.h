@@ -64,7 +64,7 @@ struct script_label {
 /* They are listed in the order of evaluation. */
 struct script_term {
     enum script_term_kind kind;
-    size_t offset; /* Of the name that is read, or else of the last byte. */
+    size_t offset;            /* Of the name that is read, or else of the last byte. */
     uint32_t line, last_line; /* Versions of Lua differ in which of them they report for a call. */
     const struct script_function *function;
     struct script_variable *guard;

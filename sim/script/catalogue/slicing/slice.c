@@ -326,7 +326,8 @@ static bool follow_callers(struct slice *slice, const struct query *query)
 static bool passes(const struct script_term *call, const struct script_function *function)
 {
     for (const struct script_expression *value = call->arguments; value; value = value->next) {
-        if (script_node_has_kind(value->node, SCRIPT_NODE_NAME) && base_bytes_equal(value->node->token, function->name)) {
+        if (script_node_has_kind(value->node, SCRIPT_NODE_NAME) &&
+            base_bytes_equal(value->node->token, function->name)) {
             return true;
         }
     }

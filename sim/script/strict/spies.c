@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/strict/probes.h"
+#include "sim/script/strict/spies.h"
 
 #include "sim/base/nearest.h"
 #include "sim/script/run/run.h"
@@ -9,7 +9,7 @@
 
 #include <assert.h>
 
-#define PAIR_TYPE "probed pair"
+#define PAIR_TYPE "pair of operands"
 
 enum { NAMES_MAX = BASE_STATUS_COUNT + 1 };
 
@@ -18,25 +18,26 @@ enum { RIGHT = 2, LEFT = 3 };
 
 /* --- fixed sets --- */
 
-static size_t list_names(enum script_probe set, const char *names[NAMES_MAX])
+static size_t list_names(enum script_spy set, const char *names[NAMES_MAX])
 {
-    static const char *const sets[SCRIPT_PROBE_COUNT][7] = {
-        [SCRIPT_PROBE_ROLE] = {"leader", "follower", "candidate", "pre-candidate", "learner", "down"},
-        [SCRIPT_PROBE_EVENT] = {"put", "delete"},
-        [SCRIPT_PROBE_ALARM] = {"no space", "corrupt"},
-        [SCRIPT_PROBE_CODE] = {"election: not leader"}};
-    assert(set >= SCRIPT_PROBE_ROLE && set < SCRIPT_PROBE_COUNT);
+    static const char *const sets[SCRIPT_SPY_COUNT][7] = {[SCRIPT_SPY_ROLE] = {"leader", "follower",
+                                                                               "candidate", "pre-candidate",
+                                                                               "learner", "down"},
+                                                          [SCRIPT_SPY_EVENT] = {"put", "delete"},
+                                                          [SCRIPT_SPY_ALARM] = {"no space", "corrupt"},
+                                                          [SCRIPT_SPY_CODE] = {"election: not leader"}};
+    assert(set >= SCRIPT_SPY_ROLE && set < SCRIPT_SPY_COUNT);
     size_t count = 0;
     for (; sets[set][count]; count++) {
         names[count] = sets[set][count];
     }
-    for (int status = 0; set == SCRIPT_PROBE_CODE && status < BASE_STATUS_COUNT; status++) {
+    for (int status = 0; set == SCRIPT_SPY_CODE && status < BASE_STATUS_COUNT; status++) {
         names[count++] = base_status_text((enum base_status)status);
     }
     return count;
 }
 
-bool script_probe_set_has(enum script_probe set, struct base_bytes name)
+bool script_spy_set_has(enum script_spy set, struct base_bytes name)
 {
     const char *names[NAMES_MAX];
     for (size_t i = list_names(set, names); i > 0; i--) {
@@ -63,18 +64,18 @@ static bool has_open_codes(const char *call)
 }
 
 /* A field of the scenario's own tables may have the same name, but then neither side is in the set. */
-static void check_name(lua_State *lua, enum script_probe set)
+static void check_name(lua_State *lua, enum script_spy set)
 {
-    static const char *const nouns[SCRIPT_PROBE_COUNT] = {[SCRIPT_PROBE_ROLE] = "role",
-                                                          [SCRIPT_PROBE_EVENT] = "event type",
-                                                          [SCRIPT_PROBE_ALARM] = "alarm",
-                                                          [SCRIPT_PROBE_CODE] = "error code"};
+    static const char *const nouns[SCRIPT_SPY_COUNT] = {[SCRIPT_SPY_ROLE] = "role",
+                                                        [SCRIPT_SPY_EVENT] = "event type",
+                                                        [SCRIPT_SPY_ALARM] = "alarm",
+                                                        [SCRIPT_SPY_CODE] = "error code"};
     if (lua_type(lua, LEFT) != LUA_TSTRING || lua_type(lua, RIGHT) != LUA_TSTRING ||
-        (set == SCRIPT_PROBE_CODE && has_open_codes(last_failed_call(lua)))) {
+        (set == SCRIPT_SPY_CODE && has_open_codes(last_failed_call(lua)))) {
         return;
     }
-    bool is_left_known = script_probe_set_has(set, base_bytes_of(lua_tostring(lua, LEFT)));
-    if (is_left_known == script_probe_set_has(set, base_bytes_of(lua_tostring(lua, RIGHT)))) {
+    bool is_left_known = script_spy_set_has(set, base_bytes_of(lua_tostring(lua, LEFT)));
+    if (is_left_known == script_spy_set_has(set, base_bytes_of(lua_tostring(lua, RIGHT)))) {
         return;
     }
 
@@ -85,7 +86,7 @@ static void check_name(lua_State *lua, enum script_probe set)
         script_mistake(lua, "unknown %s \"%.60s\", did you mean \"%s\"?", nouns[set], unknown, nearest);
     } else {
         script_mistake(lua, "unknown %s \"%.60s\", expected one such as \"%s\"", nouns[set], unknown,
-                       set == SCRIPT_PROBE_CODE ? "timeout" : names[0]);
+                       set == SCRIPT_SPY_CODE ? "timeout" : names[0]);
     }
 }
 
@@ -150,31 +151,31 @@ static bool is_expected_value(lua_State *lua)
     }
 }
 
-static void check_pair(lua_State *lua, enum script_probe kind)
+static void check_pair(lua_State *lua, enum script_spy kind)
 {
-    if (kind >= SCRIPT_PROBE_ROLE) {
+    if (kind >= SCRIPT_SPY_ROLE) {
         check_name(lua, kind);
-    } else if (kind == SCRIPT_PROBE_UNEQUAL) {
+    } else if (kind == SCRIPT_SPY_UNEQUAL) {
         check_unequal(lua);
-    } else if (kind == SCRIPT_PROBE_ORDER) {
+    } else if (kind == SCRIPT_SPY_ORDER) {
         check_order(lua);
-    } else if (kind == SCRIPT_PROBE_READS && lua_isboolean(lua, LEFT) && lua_isboolean(lua, RIGHT) &&
+    } else if (kind == SCRIPT_SPY_READS && lua_isboolean(lua, LEFT) && lua_isboolean(lua, RIGHT) &&
                last_failed_call(lua)) {
         script_mistake(lua, "the reads are equal because both failed; test that one of them succeeded");
-    } else if (kind == SCRIPT_PROBE_MESSAGE && lua_toboolean(lua, LEFT) && is_expected_value(lua)) {
+    } else if (kind == SCRIPT_SPY_MESSAGE && lua_toboolean(lua, LEFT) && is_expected_value(lua)) {
         script_mistake(lua, "the second argument is a message, and is not compared; write expect(a == b), or "
                             "a message of several words");
-    } else if (kind == SCRIPT_PROBE_FIELD && lua_isstring(lua, RIGHT)) {
+    } else if (kind == SCRIPT_SPY_FIELD && lua_isstring(lua, RIGHT)) {
         script_mistake(lua, SCRIPT_ALWAYS_TRUE, luaL_typename(lua, RIGHT));
-    } else if (kind == SCRIPT_PROBE_READ && lua_isboolean(lua, RIGHT) && last_failed_call(lua)) {
+    } else if (kind == SCRIPT_SPY_READ && lua_isboolean(lua, RIGHT) && last_failed_call(lua)) {
         script_mistake(lua, "the read failed, which `not` confuses with absence; write == nil for an absent "
                             "key, or == false for a failure");
     }
 }
 
-/* --- the probe --- */
+/* --- the spy --- */
 
-/* left | probe */
+/* left | spy */
 static int keep_left(lua_State *lua)
 {
     lua_pushvalue(lua, 1);
@@ -183,11 +184,11 @@ static int keep_left(lua_State *lua)
     return 1;
 }
 
-/* probe(kind). The right operand may block or use the probe itself, so the left one moves into a new object. */
+/* spy(kind). The right operand may block or use the spy itself, so the left one moves into a new object. */
 static int begin_pair(lua_State *lua)
 {
-    enum script_probe *kind = lua_newuserdatauv(lua, sizeof *kind, 1);
-    *kind = (enum script_probe)lua_tointeger(lua, 2);
+    enum script_spy *kind = lua_newuserdatauv(lua, sizeof *kind, 1);
+    *kind = (enum script_spy)lua_tointeger(lua, 2);
     (void)lua_getiuservalue(lua, 1, 1);
     (void)lua_setiuservalue(lua, -2, 1);
     luaL_setmetatable(lua, PAIR_TYPE);
@@ -197,7 +198,7 @@ static int begin_pair(lua_State *lua)
 /* pair | right */
 static int end_pair(lua_State *lua)
 {
-    const enum script_probe *kind = luaL_checkudata(lua, 1, PAIR_TYPE);
+    const enum script_spy *kind = luaL_checkudata(lua, 1, PAIR_TYPE);
     (void)lua_getiuservalue(lua, 1, 1);
     assert(lua_gettop(lua) == LEFT);
     check_pair(lua, *kind);
@@ -205,16 +206,16 @@ static int end_pair(lua_State *lua)
     return 1;
 }
 
-void script_probe_push(lua_State *lua)
+void script_spy_push(lua_State *lua)
 {
     static const luaL_Reg of_pair[] = {{"__bor", end_pair}, {NULL, NULL}};
-    static const luaL_Reg of_probe[] = {{"__bor", keep_left}, {"__call", begin_pair}, {NULL, NULL}};
+    static const luaL_Reg of_spy[] = {{"__bor", keep_left}, {"__call", begin_pair}, {NULL, NULL}};
     (void)luaL_newmetatable(lua, PAIR_TYPE);
     luaL_setfuncs(lua, of_pair, 0);
     lua_pop(lua, 1);
 
     (void)lua_newuserdatauv(lua, 0, 1);
     lua_newtable(lua);
-    luaL_setfuncs(lua, of_probe, 0);
+    luaL_setfuncs(lua, of_spy, 0);
     (void)lua_setmetatable(lua, -2);
 }

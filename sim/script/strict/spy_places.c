@@ -1,15 +1,15 @@
-/* Selects the places in a source that get a probe. */
+/* Selects the places in a source that get a spy. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/strict/calls.h"
-#include "sim/script/strict/probes.h"
+#include "sim/script/strict/spies.h"
 
 #include <ctype.h>
 #include <stdio.h>
 
 struct placer {
     struct base_bytes source;
-    script_probe_inserter insert;
+    script_spy_inserter insert;
     void *context;
 };
 
@@ -18,25 +18,24 @@ static size_t offset_of(const struct placer *placer, struct base_bytes part)
     return (size_t)(part.data - placer->source.data);
 }
 
-static void open_probe(const struct placer *placer, size_t at, const char *before, enum script_probe kind,
-                       const char *after)
+static void open_spy(const struct placer *placer, size_t at, const char *before, enum script_spy kind,
+                     const char *after)
 {
     char text[32];
-    (void)snprintf(text, sizeof text, "%s" SCRIPT_PROBE "(%d)|%s", before, (int)kind, after);
+    (void)snprintf(text, sizeof text, "%s" SCRIPT_SPY "(%d)|%s", before, (int)kind, after);
     placer->insert(placer->context, at, true, text);
 }
 
-static void probe_value(const struct placer *placer, struct base_bytes value, enum script_probe kind)
+static void spy_value(const struct placer *placer, struct base_bytes value, enum script_spy kind)
 {
-    open_probe(placer, offset_of(placer, value), "(", kind, "(");
+    open_spy(placer, offset_of(placer, value), "(", kind, "(");
     placer->insert(placer->context, offset_of(placer, value) + value.size, false, "))");
 }
 
-static void probe_comparison(const struct placer *placer, const struct script_token *mark,
-                             enum script_probe kind)
+static void spy_comparison(const struct placer *placer, const struct script_token *mark, enum script_spy kind)
 {
-    placer->insert(placer->context, mark->start, false, "|" SCRIPT_PROBE);
-    open_probe(placer, mark->end, "", kind, "");
+    placer->insert(placer->context, mark->start, false, "|" SCRIPT_SPY);
+    open_spy(placer, mark->end, "", kind, "");
 }
 
 static bool follows_not(struct base_bytes condition, size_t start)
@@ -94,8 +93,8 @@ static bool is_read(struct base_bytes source, struct base_bytes condition,
 }
 
 /* For a condition that is one comparison. */
-static void probe_operands(const struct placer *placer, struct base_bytes condition,
-                           const struct script_operand operands[2])
+static void spy_operands(const struct placer *placer, struct base_bytes condition,
+                         const struct script_operand operands[2])
 {
     static const char *const orders[] = {"<", "<=", ">", ">=", NULL};
     struct script_scanner scanner = {.text = placer->source,
@@ -106,14 +105,14 @@ static void probe_operands(const struct placer *placer, struct base_bytes condit
         operands[1].kind == SCRIPT_OPERAND_LITERAL && script_scan(&scanner).kind == SCRIPT_TOKEN_STRING;
 
     if (script_token_is_among(&mark, orders) && is_right_text) {
-        probe_comparison(placer, &mark, SCRIPT_PROBE_ORDER);
+        spy_comparison(placer, &mark, SCRIPT_SPY_ORDER);
     } else if (script_token_is(&mark, "==") && is_read(placer->source, condition, &operands[0]) &&
                is_read(placer->source, condition, &operands[1])) {
-        probe_comparison(placer, &mark, SCRIPT_PROBE_READS);
+        spy_comparison(placer, &mark, SCRIPT_SPY_READS);
     }
 }
 
-static void probe_assertion(const struct placer *placer, const struct script_assertion_call *call)
+static void spy_assertion(const struct placer *placer, const struct script_assertion_call *call)
 {
     static const char *const reads[] = {"get", "elected", "ttl", NULL};
     static const char *const never_false[] = {"count",   "status", "ok",        "failed", "unknown",
@@ -129,22 +128,22 @@ static void probe_assertion(const struct placer *placer, const struct script_ass
         struct script_suffix suffix = script_suffix_of(value);
         bool is_negated = follows_not(call->condition, operand->start);
         if (is_negated && script_token_is_among(&suffix.method, reads)) {
-            probe_value(placer, value, SCRIPT_PROBE_READ);
+            spy_value(placer, value, SCRIPT_SPY_READ);
         } else if (!is_negated && count == 1 && script_token_is_among(&suffix.field, never_false)) {
-            probe_value(placer, value, SCRIPT_PROBE_FIELD);
+            spy_value(placer, value, SCRIPT_SPY_FIELD);
             return;
         }
     }
 
     if (count == 2 && operands[0].is_left && operands[0].start == 0) {
-        probe_operands(placer, call->condition, operands);
+        spy_operands(placer, call->condition, operands);
     }
 
     bool is_one_value = count == 1 && operands[0].start == 0;
     if (is_one_value && call->message.size > 0 && !is_meant_as_message(placer->source, call)) {
         size_t start = offset_of(placer, call->condition);
-        placer->insert(placer->context, start + call->condition.size, false, "|" SCRIPT_PROBE);
-        probe_value(placer, call->message, SCRIPT_PROBE_MESSAGE);
+        placer->insert(placer->context, start + call->condition.size, false, "|" SCRIPT_SPY);
+        spy_value(placer, call->message, SCRIPT_SPY_MESSAGE);
     }
 }
 
@@ -158,7 +157,7 @@ static bool is_role_in_other_case(const struct script_token *literal)
         lower[i] = (uint8_t)tolower(literal->text.data[i]);
     }
     struct base_bytes name = {lower, literal->text.size};
-    return !base_bytes_equal(name, literal->text) && script_probe_set_has(SCRIPT_PROBE_ROLE, name);
+    return !base_bytes_equal(name, literal->text) && script_spy_set_has(SCRIPT_SPY_ROLE, name);
 }
 
 /* `err == "timeout"`, `leader == "m1"` and `cli:get(key) == 1`. The scanner stands behind the operator. */
@@ -172,27 +171,27 @@ static bool may_confuse_types(const struct script_token *left, struct script_sca
     return is_member_name || script_token_is(left, "err");
 }
 
-/* Returns SCRIPT_PROBE_COUNT unless the name is that of a field with a fixed set, which lacks the literal. If the
+/* Returns SCRIPT_SPY_COUNT unless the name is that of a field with a fixed set, which lacks the literal. If the
  * script itself assigns the literal to such a field, the table is its own. */
-static enum script_probe set_without(struct base_bytes source, const struct script_token *name,
-                                     const struct script_token *literal)
+static enum script_spy set_without(struct base_bytes source, const struct script_token *name,
+                                   const struct script_token *literal)
 {
-    static const char *const fields[SCRIPT_PROBE_COUNT] = {[SCRIPT_PROBE_ROLE] = "role",
-                                                           [SCRIPT_PROBE_EVENT] = "type",
-                                                           [SCRIPT_PROBE_ALARM] = "alarm",
-                                                           [SCRIPT_PROBE_CODE] = "code"};
-    for (enum script_probe set = SCRIPT_PROBE_ROLE; set < SCRIPT_PROBE_COUNT; set++) {
+    static const char *const fields[SCRIPT_SPY_COUNT] = {[SCRIPT_SPY_ROLE] = "role",
+                                                         [SCRIPT_SPY_EVENT] = "type",
+                                                         [SCRIPT_SPY_ALARM] = "alarm",
+                                                         [SCRIPT_SPY_CODE] = "code"};
+    for (enum script_spy set = SCRIPT_SPY_ROLE; set < SCRIPT_SPY_COUNT; set++) {
         if (literal->kind == SCRIPT_TOKEN_STRING && script_token_is(name, fields[set]) &&
-            !script_probe_set_has(set, literal->text)) {
+            !script_spy_set_has(set, literal->text)) {
             const char *const own_value[] = {fields[set], "=", "$", NULL};
-            return script_source_has(source, own_value, literal->text) ? SCRIPT_PROBE_COUNT : set;
+            return script_source_has(source, own_value, literal->text) ? SCRIPT_SPY_COUNT : set;
         }
     }
-    return is_role_in_other_case(literal) ? SCRIPT_PROBE_ROLE : SCRIPT_PROBE_COUNT;
+    return is_role_in_other_case(literal) ? SCRIPT_SPY_ROLE : SCRIPT_SPY_COUNT;
 }
 
 /* For `x.role == "name"` and `"name" == x.role`. The scanner stands behind the operator. */
-static enum script_probe compared_set(const struct script_token *left, struct script_scanner scanner)
+static enum script_spy compared_set(const struct script_token *left, struct script_scanner scanner)
 {
     struct script_token right = script_scan(&scanner);
     if (left->kind != SCRIPT_TOKEN_STRING) {
@@ -205,7 +204,7 @@ static enum script_probe compared_set(const struct script_token *left, struct sc
     return set_without(scanner.text, &right, left);
 }
 
-/* Lua reads a local only after the right operand, so a probe would miss what a call there assigns to it. */
+/* Lua reads a local only after the right operand, so a spy would miss what a call there assigns to it. */
 static bool may_change_left(struct base_bytes source, const struct script_token *left, size_t end)
 {
     bool is_variable = left->kind == SCRIPT_TOKEN_NAME && source.data[left->start - 1] != '.';
@@ -217,14 +216,14 @@ static bool would_clash(struct script_scanner scanner)
 {
     for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
          token = script_scan(&scanner)) {
-        if (script_token_is(&token, SCRIPT_PROBE) || script_token_is(&token, "__bor")) {
+        if (script_token_is(&token, SCRIPT_SPY) || script_token_is(&token, "__bor")) {
             return true;
         }
     }
     return false;
 }
 
-void script_probes_place(struct base_bytes source, size_t from, script_probe_inserter insert, void *context)
+void script_spies_place(struct base_bytes source, size_t from, script_spy_inserter insert, void *context)
 {
     const struct placer placer = {source, insert, context};
     struct script_scanner scanner = {.text = source, .at = from, .line = 1};
@@ -241,16 +240,16 @@ void script_probes_place(struct base_bytes source, size_t from, script_probe_ins
         if (script_assertion_call_read(&before, &token, scanner, &call)) {
             assertion_end = call.end;
             is_negated = call.condition.size > strlen("not") && follows_not(call.condition, strlen("not "));
-            probe_assertion(&placer, &call);
+            spy_assertion(&placer, &call);
         } else if (script_token_is(&token, "==") || script_token_is(&token, "~=")) {
-            enum script_probe set = compared_set(&before, scanner);
+            enum script_spy set = compared_set(&before, scanner);
             bool asserts_difference =
                 token.start < assertion_end && (is_negated || script_token_is(&token, "~="));
-            if (set != SCRIPT_PROBE_COUNT) {
-                probe_comparison(&placer, &token, set);
+            if (set != SCRIPT_SPY_COUNT) {
+                spy_comparison(&placer, &token, set);
             } else if (may_confuse_types(&before, scanner) ||
                        (asserts_difference && !may_change_left(source, &before, assertion_end))) {
-                probe_comparison(&placer, &token, SCRIPT_PROBE_UNEQUAL);
+                spy_comparison(&placer, &token, SCRIPT_SPY_UNEQUAL);
             }
         }
     }

@@ -1,0 +1,16 @@
+/* Rewrites a source so that Faultline sees the values in its assertions. Line numbers are preserved.
+ *
+ * An operand such as f() at offset 1234 becomes watcher(1234, f()). A conjunct without such an operand calls the
+ * watcher too, so that the last call shows which one was false. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_DIAGNOSTICS_INSTRUMENT_H
+#define SIM_SCRIPT_DIAGNOSTICS_INSTRUMENT_H
+
+#include "sim/script/syntax/tree.h"
+
+/* Appends the new text from offset `from` on, with the operators of strict/spies.h if asked. Appends nothing and
+ * returns false if there is nothing to instrument, or the text already uses the name `watcher`. */
+bool script_instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
+                       struct base_buffer *out);
+
+#endif
