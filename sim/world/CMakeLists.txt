@@ -23,16 +23,18 @@ faultline_sources(sim
         date.c
         deployment.c
         disaster.c
+        ending/convergence.c
+        ending/ending.c
         ending/evidence/clusters.c
         ending/evidence/grace.c
         ending/evidence/intent.c
         ending/evidence/outage.c
         ending/evidence/served.c
         ending/evidence/used.c
+        ending/heal.c
         ending/recovery/final_probes.c
         ending/recovery/hindrances.c
         ending/recovery/recovery.c
-        ending/settle.c
         export.c
         faults/counts.c
         faults/faults.c

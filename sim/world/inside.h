@@ -389,6 +389,7 @@ struct sim_world {
     const struct sim_srv_set *srv_sets; /* Newest first. */
     struct sim_fault_record *faults;
     struct sim_stall *stalls; /* Of all links, newest first. */
+    struct sim_ending *ending;
 };
 
 /* NULL if no machine has this number. */

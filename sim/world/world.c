@@ -7,6 +7,7 @@
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/activity/activity.h"
+#include "sim/world/ending/ending.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
@@ -446,6 +447,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
     }
     world->seed = seed;
     world->served = sim_served_new();
+    world->ending = sim_ending_new(options);
     world->faults = sim_fault_record_new(&options->network);
     world->activity = sim_activity_new();
     world->watch_looks_to_skip = 0;
@@ -492,6 +494,7 @@ static void depopulate(struct sim_world *world)
     }
     sim_loads_drop(world);
     sim_served_free(world->served);
+    free(world->ending);
     sim_activity_free(world->activity);
     world->holds = NULL;
     struct sim_item item;

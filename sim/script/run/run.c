@@ -41,8 +41,8 @@
 #include "sim/script/run/trial_run.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/world/activity/activity.h"
+#include "sim/world/ending/ending.h"
 #include "sim/world/programs/application.h"
-#include "sim/world/ending/evidence/grace.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
@@ -567,12 +567,8 @@ static void branch_if_due(const struct script_run *run, const struct script_vari
 /* From the start to the end; on return the outcome is a verdict or a violation. */
 static void loop(struct script_run *run, const struct script_run_options *options, struct script_outcome *out)
 {
-    uint64_t limit_ns = sim_world_options(run->world)->limit_ns;
-    uint64_t healed_ns = 0;
-    bool is_healed = false;
-    struct sim_grace grace = {0};
     while (advance(run, out)) {
-        if (!run->tasks && !is_healed && sim_grace_is_over(&grace, run->world) && sim_steps_may_heal(run->world)) {
+        if (!run->tasks && !sim_ending_has_healed(run->world) && sim_ending_may_heal(run->world)) {
             script_boot_check(run, out);
             if (out->verdict != SCRIPT_HELD) {
                 return;
@@ -583,14 +579,11 @@ static void loop(struct script_run *run, const struct script_run_options *option
             if (run->impairments) {
                 sim_impairments_update(run->impairments, run->world);
             }
-            is_healed = true;
-            limit_ns += run->is_trial ? SCRIPT_TRIAL_RECOVERY_NS : 0;
-            healed_ns = sim_world_now(run->world); /* Settling has as long again. */
             if (options->tape) {
-                script_tape_end(options->tape, healed_ns, true);
+                script_tape_end(options->tape, sim_world_now(run->world), true);
             }
         }
-        if (is_healed && sim_steps_may_settle(run->world) && sim_world_is_settled(run->world)) {
+        if (sim_world_is_settled(run->world)) {
             return;
         }
         if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns) {
@@ -617,21 +610,15 @@ static void loop(struct script_run *run, const struct script_run_options *option
         if (is_violated(run) || (!has_stepped && sim_world_halted(run->world, NULL))) {
             return;
         }
-        uint64_t grace_ns = grace.stop_deadline_ns != 0 && !is_healed ? SIM_GRACE_NS : 0;
-        if (run->is_trial && grace_ns > 0) {
-            grace_ns += 2 * limit_ns + SCRIPT_TRIAL_RECOVERY_NS; /* Each fault can cost an application a run. */
-        }
-        uint64_t spent_ns = sim_world_now(run->world) - healed_ns;
-        bool is_late = spent_ns > limit_ns + grace_ns && spent_ns > limit_ns + sim_recovery_allowance_ns(run->world);
-        if (is_late || (!is_healed && !has_stepped)) {
-            if (!is_healed && healed_ns == 0 && script_trial_end_script(run)) {
-                healed_ns = sim_world_now(run->world);
-                limit_ns += SCRIPT_TRIAL_RECOVERY_NS;
+        bool is_healed = sim_ending_has_healed(run->world);
+        if (sim_ending_is_late(run->world) || (!is_healed && !has_stepped)) {
+            if (sim_ending_may_restart_limit(run->world) && script_trial_end_script(run)) {
+                sim_ending_restart_limit(run->world);
                 continue;
             }
             char limit[32];
             char why[96];
-            script_text_duration(limit_ns, limit);
+            script_text_duration(sim_ending_limit_ns(run->world), limit);
             (void)snprintf(why, sizeof why, "%s exceeded the time limit of %s",
                            is_healed ? "the final recovery" : "the run", limit);
             give_up(run, has_stepped ? why : "deadlock: no events are pending");

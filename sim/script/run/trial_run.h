@@ -5,9 +5,6 @@
 
 #include "sim/script/run/run.h"
 
-/* What a trial may add to the scenario's time limit, which was chosen for a run without the fault. */
-#define SCRIPT_TRIAL_RECOVERY_NS UINT64_C(600000000000)
-
 /* Call once the world exists. It does nothing unless the options or the target name a trial. */
 void script_trial_begin(struct script_run *run, const struct sim_target *target);
 /* The script has failed. If the trial's fault came first, this ends the script and returns true. */

@@ -36,7 +36,7 @@ static bool is_open(const struct sim_machine *client, const struct sim_machine *
 }
 
 /* A client that cancels a watch must notify its member. */
-static void probe_cancelled_watches(struct sim_world *world)
+static void look_at_cancelled_watches(struct sim_world *world)
 {
     uint32_t count = check_watches_held(world->check);
     for (uint32_t place = 0; place < count; place++) {
@@ -99,7 +99,7 @@ bool sim_hearing_had_way(const struct sim_machine *client, uint64_t since_ns)
 }
 
 /* A client must detect a dead member and recreate its watch on another. */
-static void probe_orphaned_watch(struct sim_machine *client, struct sim_watcher *watcher, bool is_held)
+static void look_at_orphaned_watch(struct sim_machine *client, struct sim_watcher *watcher, bool is_held)
 {
     struct sim_world *world = client->world;
     bool is_wanted = !is_held && client_has_watch(client->as_client.client, watcher->watch);
@@ -131,7 +131,7 @@ static uint64_t longest_delay(const struct sim_machine *client)
 }
 
 /* A client with healthy paths keeps its leases, unless the network delay is a significant part of the TTL. */
-static void probe_leases(struct sim_machine *client)
+static void look_at_leases(struct sim_machine *client)
 {
     struct sim_world *world = client->world;
     for (uint32_t i = client->as_client.kept_count; i > 0; i--) {
@@ -166,7 +166,7 @@ void sim_hearing_look(struct sim_world *world)
     bool samples_watches = world->watch_looks_to_skip == 0;
     if (samples_watches) {
         watch_count = check_watches_held(world->check);
-        probe_cancelled_watches(world);
+        look_at_cancelled_watches(world);
     }
     world->watch_looks_to_skip =
         samples_watches ? watch_count / WATCHES_PER_LOOK : world->watch_looks_to_skip - 1;
@@ -175,12 +175,12 @@ void sim_hearing_look(struct sim_world *world)
         if (!client || sim_is_member(client) || !client->is_alive || client->is_paused) {
             continue;
         }
-        probe_leases(client);
+        look_at_leases(client);
         for (uint32_t i = 0; samples_watches && i < client->as_client.watcher_count; i++) {
             uint64_t since_ns = 0;
             uint64_t watch = client->as_client.watchers[i].watch;
             uint32_t member = check_watch_member(world->check, number, watch, &since_ns);
-            probe_orphaned_watch(client, &client->as_client.watchers[i], member != 0);
+            look_at_orphaned_watch(client, &client->as_client.watchers[i], member != 0);
             if (member != 0 && is_open(client, world->machines[member], since_ns) &&
                 !is_throttled(client, member, watch_count)) {
                 check_watch_rest(world->check, world->now_ns, number, watch);

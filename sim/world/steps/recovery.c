@@ -265,9 +265,6 @@ static bool have_all_served(struct sim_steps *steps)
 bool sim_steps_may_settle(struct sim_world *world)
 {
     struct sim_steps *steps = world->steps;
-    if (!steps || steps->is_settling) {
-        return true;
-    }
     complete_fault(steps);
     if (steps->phase != STEPS_QUIET || world->now_ns < steps->wake_ns) {
         return false;
@@ -282,10 +279,6 @@ bool sim_steps_may_settle(struct sim_world *world)
     if (!have_all_served(steps) && !is_overdue(world, steps->healed_ns)) {
         return false;
     }
-    if (!finish(steps, SIM_ROLE_MEMBER)) {
-        return false;
-    }
-    steps->is_settling = true;
-    sim_world_heal_all(world); /* The deadline for progress counts from here. */
-    return true;
+    steps->is_settling = finish(steps, SIM_ROLE_MEMBER);
+    return steps->is_settling;
 }

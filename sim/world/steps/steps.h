@@ -83,7 +83,8 @@ bool sim_steps_have_fault(const struct sim_world *world);
 bool sim_steps_have_listed_recovery(const struct sim_world *world);
 /* The script failed after the fault, and does not continue. */
 void sim_steps_note_early_end(struct sim_world *world);
-/* Once the script has ended: may the world heal, and then, may it begin its final checks? */
+/* A trial holds two phases of sim/world/ending/ending.c: GRACE until the first of these is true, and HELD until the
+ * second is. */
 bool sim_steps_may_heal(struct sim_world *world);
 bool sim_steps_may_settle(struct sim_world *world);
 

@@ -5,7 +5,6 @@
 #include "sim/world/ending/evidence/grace.h"
 
 #include "sim/check/verdict.h"
-#include "sim/world/client/load.h"
 #include "sim/world/inside.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/services.h"
@@ -51,29 +50,19 @@ static uint64_t probation_ns(const struct sim_machine *app)
     return SIM_GRACE_NS - life_of(app).uptime_ns;
 }
 
-/* Its event makes the run take a step at a deadline. */
-static void wake(void *context)
+uint64_t sim_grace_probation_ns(struct sim_world *world)
 {
-    (void)context;
+    uint64_t longest_ns = 0;
+    for (uint32_t i = 1; i <= world->apps.count; i++) {
+        uint64_t own_ns = probation_ns(sim_machine_at(world, SIM_MACHINES_MAX + i));
+        longest_ns = own_ns > longest_ns ? own_ns : longest_ns;
+    }
+    return longest_ns;
 }
 
-static void begin(struct sim_grace *grace, struct sim_world *world)
+bool sim_grace_has_stopping(const struct sim_world *world)
 {
-    grace->stop_deadline_ns = world->now_ns + SIM_GRACE_NS;
-    for (uint32_t i = 1; i <= world->apps.count; i++) {
-        uint64_t deadline_ns = world->now_ns + probation_ns(sim_machine_at(world, SIM_MACHINES_MAX + i));
-        if (deadline_ns > grace->restart_deadline_ns) {
-            grace->restart_deadline_ns = deadline_ns;
-        }
-    }
-    if (grace->restart_deadline_ns > world->now_ns) {
-        sim_loads_stop_all(world);
-        (void)sim_world_at(world, grace->restart_deadline_ns, wake, NULL);
-    }
-    if (find_stopping(world)) {
-        sim_loads_stop_all(world);
-        (void)sim_world_at(world, grace->stop_deadline_ns, wake, NULL);
-    }
+    return find_stopping(world) != NULL;
 }
 
 /* A job that went down with its member's machine has not failed, but the healing does not start it again. */
@@ -101,24 +90,13 @@ static void report_interrupted_jobs(struct sim_world *world)
     }
 }
 
-bool sim_grace_is_over(struct sim_grace *grace, struct sim_world *world)
+void sim_grace_conclude(struct sim_world *world)
 {
-    if (grace->is_over) {
-        return true;
-    }
-    if (grace->stop_deadline_ns == 0) {
-        begin(grace, world);
-    }
     const struct sim_machine *stopping = find_stopping(world);
-    if (world->now_ns < grace->restart_deadline_ns || (stopping && world->now_ns < grace->stop_deadline_ns)) {
-        return false;
-    }
     if (stopping) {
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                     "%s was asked to stop but still ran at the end, so its exit is unchecked",
                     stopping->name);
     }
     report_interrupted_jobs(world);
-    grace->is_over = true;
-    return true;
 }

@@ -8,14 +8,11 @@
 /* As long as Docker waits for a stop, and takes to call a restart successful. */
 #define SIM_GRACE_NS UINT64_C(10000000000)
 
-/* Starts as all zero. */
-struct sim_grace {
-    uint64_t stop_deadline_ns; /* 0: it has not begun. */
-    uint64_t restart_deadline_ns;
-    bool is_over;
-};
-
-/* Call it after each step once the script has ended. The final healing must wait until it returns true. */
-bool sim_grace_is_over(struct sim_grace *grace, struct sim_world *world);
+/* How much longer the applications that were just restarted must stay up. Call it once, as it reports waivers. */
+uint64_t sim_grace_probation_ns(struct sim_world *world);
+/* Whether an application that was asked to stop is still running. */
+bool sim_grace_has_stopping(const struct sim_world *world);
+/* Reports the applications whose final state the grace has not shown. */
+void sim_grace_conclude(struct sim_world *world);
 
 #endif

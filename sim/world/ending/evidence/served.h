@@ -53,7 +53,7 @@ void sim_served_observed(struct sim_world *world, uint64_t lost);
 void sim_served_lost_quorum(struct sim_world *world);
 /* Finds two members of a driver's cluster that both say that they lead. */
 bool sim_served_find_rivals(const struct sim_world *world, uint32_t out[2]);
-/* Will the final healing restart this member? Defined in settle.c. */
+/* Will the final healing restart this member? Defined in heal.c. */
 bool sim_member_comes_back(const struct sim_machine *machine);
 
 /* Has a client or program of the scenario used any member? */

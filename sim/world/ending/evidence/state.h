@@ -72,7 +72,6 @@ struct sim_served {
     struct served_client *clients; /* By machine. */
     uint32_t client_count, client_capacity;
     struct sim_recovery *recovery;
-    uint64_t settle_limit_ns; /* Progress never moves the deadline for settling beyond this. */
     uint32_t epoch;
     struct served_outcomes reads, writes; /* Of the scenario's workload. */
     bool has_started;                     /* Any member. */

@@ -1,17 +1,11 @@
 /* Checks at the end of a run that each member of a real server has recovered. Such a member can report a leader and a
  * current log, and yet refuse its clients. On a core, the checkers see each refusal's cause, so its members
- * are probed only if a measurement has left their recovery open.
- *
- *     probe until all serve ──▶ final reads ──▶ probe until the period is over
- *
- * The final reads come as early as possible, because a lease that ended early looks expired a few seconds later. They
- * wait for the first probes, because reading a whole store from a dead member is expensive. */
+ * are probed only if a measurement has left their recovery open. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/recovery/state.h"
 
 #include "core/raft/id_set.h"
 #include "sim/check/client/other_clients.h"
-#include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/member_options.h"
@@ -92,7 +86,7 @@ static void send_probe(struct sim_world *world, uint32_t member, enum sim_access
     }
 }
 
-static void send_round(struct sim_world *world)
+void sim_final_probes_send(struct sim_world *world)
 {
     struct sim_recovery *recovery = world->served->recovery;
     if (world->now_ns < recovery->final.next_ns) {
@@ -138,26 +132,36 @@ static uint64_t members_to_probe(const struct sim_world *world, uint64_t converg
     return is_confirmed ? 0 : voters;
 }
 
-static void begin(struct sim_world *world, uint64_t converged)
+bool sim_final_probes_begin(struct sim_world *world, uint64_t converged)
 {
     struct sim_recovery *recovery = world->served->recovery;
     uint64_t members = members_to_probe(world, converged);
-    recovery->final.has_begun = true;
-    recovery->final.is_decided = members == 0;
     if (members == 0) {
-        return;
+        return false;
     }
 
     recovery->final.question = (struct sim_recovery_question){.members = members,
                                                               .failed_ns = recovery->failed_ns,
                                                               .repaired_ns = world->now_ns};
-    recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
     sim_client_endpoints(world, world->prober, members);
     sim_client_disable_retries(world, world->prober); /* Retries would hide a lapse. */
+    return true;
+}
+
+bool sim_final_probes_are_in_flight(const struct sim_world *world)
+{
+    return world->served->recovery->final.in_flight > 0;
+}
+
+struct sim_recovery_answer sim_final_probes_ask(struct sim_world *world, uint64_t converged)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    recovery->final.question.members &= converged;
+    return sim_recovery_ask(world, recovery->final.question);
 }
 
 /* Slowness explains a late answer or an election, but not a refusal that comes at once. */
-static uint64_t members_with_slow_probes(const struct sim_world *world)
+uint64_t sim_final_probes_slow(const struct sim_world *world, struct sim_recovery_answer answer)
 {
     const struct sim_recovery *recovery = world->served->recovery;
     uint64_t slow = 0;
@@ -174,7 +178,7 @@ static uint64_t members_with_slow_probes(const struct sim_world *world)
             }
         }
     }
-    return slow;
+    return slow & answer.unrecovered;
 }
 
 /* A goroutine's hold cannot be ended. That of a leader hinders every member. */
@@ -189,29 +193,14 @@ static uint64_t held_members(struct sim_world *world)
     return leader != 0 && (held & recovery_bit(leader)) ? UINT64_MAX : held;
 }
 
-bool sim_final_probes_retry(struct sim_world *world)
+void sim_final_probes_restart(struct sim_world *world)
 {
-    struct sim_recovery *recovery = world->served->recovery;
-    bool is_probing = recovery->final.has_begun && !recovery->final.is_decided;
-    if (!is_probing || recovery->final.was_hindered || !recovery_remove_hindrances(world)) {
-        return false;
-    }
-
-    recovery->final.was_hindered = true;
-    recovery->final.question.repaired_ns = world->now_ns;
-    recovery->final.deadline_ns = world->now_ns + recovery_patience_ns(world);
-    return true;
+    world->served->recovery->final.question.repaired_ns = world->now_ns;
 }
 
-static void decide(struct sim_world *world, struct sim_recovery_answer answer)
+void sim_final_probes_decide(struct sim_world *world, struct sim_recovery_answer answer, bool was_hindered)
 {
-    struct sim_recovery *recovery = world->served->recovery;
-    uint64_t slow = answer.unrecovered & members_with_slow_probes(world);
-    if (slow != 0 && sim_final_probes_retry(world)) {
-        return;
-    }
-
-    if (recovery->final.was_hindered && answer.unrecovered == 0) {
+    if (was_hindered && answer.unrecovered == 0) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member served steadily only after the removal of a slow disk, link or clock that the "
                     "scenario had left in place");
@@ -220,53 +209,11 @@ static void decide(struct sim_world *world, struct sim_recovery_answer answer)
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "the store was out of space, so the final probes deleted a key instead of writing one");
     }
-    uint64_t excused = slow & held_members(world);
+    uint64_t excused = sim_final_probes_slow(world, answer) & held_members(world);
     if (excused != 0) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member did not answer in time while the scenario was still holding a goroutine");
     }
 
-    sim_recovery_decide(world, recovery->final.question, ~excused);
-    recovery->final.is_decided = true;
-}
-
-static void continue_reading(struct sim_world *world, uint64_t members)
-{
-    struct sim_recovery *recovery = world->served->recovery;
-    recovery->final.has_read = sim_final_reads_done(world, members);
-    recovery->final.is_reading = !recovery->final.has_read && world->final_reads.failed == 0;
-
-    /* The reads can wait minutes for a lease, and the probes need their chance afterwards. */
-    uint64_t needed_ns = world->now_ns + 2 * sim_recovery_period_ns(world);
-    if (recovery->final.has_read && recovery->final.deadline_ns < needed_ns) {
-        recovery->final.deadline_ns = needed_ns;
-    }
-}
-
-bool sim_final_probes_done(struct sim_world *world, uint64_t members)
-{
-    struct sim_recovery *recovery = world->served->recovery;
-    if (!recovery->final.has_begun) {
-        begin(world, members);
-    }
-    if (recovery->final.is_decided) {
-        return recovery->final.has_read || sim_final_reads_done(world, members);
-    }
-
-    recovery->final.question.members &= members; /* An exit has its own rules. */
-    struct sim_recovery_answer answer = sim_recovery_ask(world, recovery->final.question);
-    bool is_idle = recovery->final.in_flight == 0;
-    if (!recovery->final.has_read && is_idle && answer.failing == 0) {
-        continue_reading(world, members);
-    }
-    if (recovery->final.is_reading || !is_idle) {
-        return false;
-    }
-
-    if (answer.unrecovered == 0 || world->now_ns >= recovery->final.deadline_ns) {
-        decide(world, answer);
-    } else {
-        send_round(world);
-    }
-    return false;
+    sim_recovery_decide(world, world->served->recovery->final.question, ~excused);
 }

@@ -72,7 +72,7 @@ static uint64_t members_under(const struct sim_world *world, enum sim_fault_kind
     return members;
 }
 
-bool recovery_remove_hindrances(struct sim_world *world)
+bool sim_recovery_remove_hindrances(struct sim_world *world)
 {
     uint64_t disks = members_under(world, SIM_KIND_DISK_SLOW);
     uint64_t clocks = members_under(world, SIM_KIND_DRIFT) | members_under(world, SIM_KIND_FREEZE);

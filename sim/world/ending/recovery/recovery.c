@@ -69,18 +69,9 @@ uint64_t recovery_unit_ns(const struct sim_world *world)
     return election_ns > UNIT_MIN_NS ? election_ns : UNIT_MIN_NS;
 }
 
-uint64_t recovery_patience_ns(const struct sim_world *world)
+bool sim_recovery_has_probes(const struct sim_world *world)
 {
-    return RECOVERY_PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world);
-}
-
-uint64_t sim_recovery_allowance_ns(const struct sim_world *world)
-{
-    const struct sim_recovery *recovery = world->served->recovery;
-    if (!recovery->has_probes) {
-        return 0;
-    }
-    return (recovery->final.was_hindered ? 4 : 2) * recovery_patience_ns(world);
+    return world->served->recovery->has_probes;
 }
 
 bool sim_recovery_is_lossy(const struct sim_world *world)

@@ -32,8 +32,7 @@ void sim_recovery_free(struct sim_recovery *recovery);
 
 /* 10 s, or five election timeouts if those are longer. */
 uint64_t sim_recovery_period_ns(const struct sim_world *world);
-/* The time that probes may add to a run, beyond the scenario's limit. */
-uint64_t sim_recovery_allowance_ns(const struct sim_world *world);
+bool sim_recovery_has_probes(const struct sim_world *world);
 /* Whether the network is configured to lose or corrupt packets. */
 bool sim_recovery_is_lossy(const struct sim_world *world);
 /* Whether a link between members lacks the bandwidth to send its queue within a tenth of an election timeout. */
@@ -60,13 +59,24 @@ void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question q
 void sim_client_disable_retries(struct sim_world *world, uint32_t client);
 void sim_client_poll_leases(struct sim_world *world, uint32_t client);
 
-/* --- final_probes.c --- */
+/* --- final_probes.c: ending.c says when each is called --- */
 
-/* Poll this after healing, while `members` have converged, until it returns true. It makes the final reads, and probes
- * the members of a real server that have not shown their recovery since the last fault. */
-bool sim_final_probes_done(struct sim_world *world, uint64_t members);
-/* The probed members have failed. Once in a run, this removes the slow disks, links and clocks that outlast healing, and
- * returns true if there were any. The probes then begin again. */
-bool sim_final_probes_retry(struct sim_world *world);
+/* Chooses which of the `converged` members must show their recovery. Returns false if none must. */
+bool sim_final_probes_begin(struct sim_world *world, uint64_t converged);
+/* Sends the probes that are due. */
+void sim_final_probes_send(struct sim_world *world);
+bool sim_final_probes_are_in_flight(const struct sim_world *world);
+/* Members that are not `converged` have exited, which has its own rules, and are not asked about again. */
+struct sim_recovery_answer sim_final_probes_ask(struct sim_world *world, uint64_t converged);
+/* The unrecovered members whose failures a hindrance may explain. */
+uint64_t sim_final_probes_slow(const struct sim_world *world, struct sim_recovery_answer answer);
+/* Only the probes from now on count. */
+void sim_final_probes_restart(struct sim_world *world);
+void sim_final_probes_decide(struct sim_world *world, struct sim_recovery_answer answer, bool was_hindered);
+
+/* --- hindrances.c --- */
+
+/* Ends the slow disks, slow links and wrong clock rates that outlast healing. Returns false if there were none. */
+bool sim_recovery_remove_hindrances(struct sim_world *world);
 
 #endif

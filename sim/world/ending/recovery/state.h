@@ -6,7 +6,7 @@
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/ending/recovery/recovery.h"
 
-enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1, RECOVERY_PATIENCE_ELECTIONS = 30 };
+enum { RECOVERY_ACCESS_COUNT = SIM_ACCESS_WRITE + 1 };
 
 struct recovery_probe {
     uint64_t sent_ns;
@@ -40,12 +40,9 @@ struct sim_recovery {
     bool has_probes;
     struct {
         struct sim_recovery_question question;
-        uint64_t next_ns, deadline_ns;
+        uint64_t next_ns;
         uint32_t in_flight;
         uint32_t slots[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
-        bool has_begun, is_decided;
-        bool was_hindered;         /* The probes began again after recovery_remove_hindrances. */
-        bool is_reading, has_read; /* The final reads. */
     } final;
 };
 
@@ -56,14 +53,7 @@ static inline uint64_t recovery_bit(uint32_t member)
 
 /* The election timeout, or a second if that is longer. */
 uint64_t recovery_unit_ns(const struct sim_world *world);
-/* The time in which the final probes must see a whole period of service. */
-uint64_t recovery_patience_ns(const struct sim_world *world);
 /* The members that had kept a probe waiting for over a unit when the fault began. */
 uint64_t recovery_slow_before(const struct sim_world *world, enum sim_access access, uint64_t failed_ns);
-
-/* --- hindrances.c --- */
-
-/* Ends the slow disks, slow links and wrong clock rates that outlast healing. Returns false if there were none. */
-bool recovery_remove_hindrances(struct sim_world *world);
 
 #endif

@@ -1,0 +1,420 @@
+/* The end of a run, as one state machine. This file has the order of the phases and all of their deadlines. The files
+ * that it calls act and observe, and know neither.
+ *
+ *     SCRIPT ─▶ GRACE ─heal─▶ HELD ─▶ CONVERGE ─▶ PROBE ◀─▶ READ ─▶ SUSTAIN ─▶ COMPARE ─▶ DONE
+ *                                        │          │                             ▲
+ *                                        └──────────┴────────▶ READ_ONLY ─────────┘
+ *
+ *   phase       waits for                                        deadline
+ *   SCRIPT      the script's last task                           the scenario's time limit
+ *   GRACE       applications that were just stopped or started   10 s
+ *   HELD        the recovery in a trial of --exhaust             the trial's own; other runs skip it
+ *   CONVERGE    a leader, the final write and equal logs         the bound
+ *   PROBE       every member to serve                            the patience
+ *   READ        the final reads; a failed one returns to PROBE   that of the checkers which read
+ *   SUSTAIN     every member to serve for a whole period         the patience, which began with PROBE
+ *   READ_ONLY   the final reads, once nobody is to be probed     that of the checkers which read
+ *   COMPARE     nothing: the checkers see the final stores
+ *
+ * The bound is 30 election timeouts. It starts again while the slowest member advances, up to 20 times. Each phase
+ * after CONVERGE advances only while the members have converged, and the bound applies whenever they have not. The
+ * patience is 30 election timeouts and one period. If either runs out while members are probed, the hindrances that
+ * outlast healing are removed, once, and both start again. Healing also starts the scenario's time limit again.
+ *
+ * The final reads come as early as possible, because a lease that ended early looks expired a few seconds later. They
+ * wait for the first probes, because reading a whole store from a dead member is expensive. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/ending/ending.h"
+
+#include "sim/base/memory.h"
+#include "sim/world/client/final_reads.h"
+#include "sim/world/data/durations.h"
+#include "sim/world/ending/convergence.h"
+#include "sim/world/ending/evidence/grace.h"
+#include "sim/world/ending/heal.h"
+#include "sim/world/ending/recovery/recovery.h"
+#include "sim/world/inside.h"
+#include "sim/world/member_options.h"
+#include "sim/world/steps/steps.h"
+
+#include <assert.h>
+
+/* What a trial may add to the scenario's time limit, which was chosen for a run without the fault. */
+#define TRIAL_RECOVERY_NS UINT64_C(600000000000)
+/* With two election timeouts, this is how long a server may keep a request. */
+#define REQUEST_NS UINT64_C(5000000000)
+
+enum { BOUND_ELECTIONS = 30, BOUNDS_MAX = 20, PATIENCE_ELECTIONS = 30, LOOKS_PER_ELECTION = 10 };
+
+enum phase { SCRIPT, GRACE, HELD, CONVERGE, PROBE, READ, SUSTAIN, READ_ONLY, COMPARE, DONE };
+
+/* The end of the bound is the world's settle_deadline_ns, which is installed. */
+struct sim_ending {
+    enum phase phase;
+    uint64_t limit_ns;       /* The time limit, */
+    uint64_t limit_start_ns; /* which counts from here. */
+    uint64_t stop_deadline_ns, restart_deadline_ns; /* Of the grace. */
+    bool is_grace_over;
+    uint64_t bound_max_ns; /* Progress never moves the end of the bound beyond this. */
+    uint64_t patience_end_ns;
+    bool has_removed_hindrances;
+};
+
+struct sim_ending *sim_ending_new(const struct sim_options *options)
+{
+    struct sim_ending *ending = sim_allocate(sizeof *ending);
+    *ending = (struct sim_ending){.phase = SCRIPT, .limit_ns = options->limit_ns};
+    return ending;
+}
+
+static void enter(struct sim_world *world, enum phase phase)
+{
+    enum phase from = world->ending->phase;
+    assert(phase >= from || (from == READ && phase == PROBE));
+
+    world->ending->phase = phase;
+    world->is_settled = phase == DONE;
+    assert(world->is_healed == (phase >= HELD));
+}
+
+static bool is_probing(const struct sim_world *world)
+{
+    return world->ending->phase >= PROBE && world->ending->phase <= SUSTAIN;
+}
+
+/* --- deadlines --- */
+
+static uint64_t bound_ns(const struct sim_world *world)
+{
+    return BOUND_ELECTIONS * sim_longest_election_ns(world) + sim_data_allowance_ns(world);
+}
+
+static uint64_t patience_ns(const struct sim_world *world)
+{
+    return PATIENCE_ELECTIONS * sim_longest_election_ns(world) + sim_recovery_period_ns(world);
+}
+
+static void postpone(uint64_t *deadline_ns, uint64_t earliest_ns)
+{
+    if (*deadline_ns < earliest_ns) {
+        *deadline_ns = earliest_ns;
+    }
+}
+
+static void restart_bound(struct sim_world *world)
+{
+    world->settle_deadline_ns = world->now_ns + bound_ns(world);
+}
+
+static bool may_extend_bound(const struct sim_world *world)
+{
+    return world->now_ns + bound_ns(world) < world->ending->bound_max_ns;
+}
+
+/* The first bound begins when the messages and requests that have queued up can have been handled. */
+static void start_bound(struct sim_world *world)
+{
+    restart_bound(world);
+    postpone(&world->settle_deadline_ns, sim_network_backlog_ns(world) + bound_ns(world));
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        world->settle_deadline_ns += world->machines[number]->work_count * sim_request_cpu_ns(world);
+    }
+
+    world->ending->bound_max_ns = world->settle_deadline_ns + (BOUNDS_MAX - 1) * bound_ns(world);
+    world->settle_look_ns = world->now_ns;
+}
+
+uint64_t sim_ending_limit_ns(const struct sim_world *world)
+{
+    return world->ending->limit_ns;
+}
+
+static uint64_t grace_allowance_ns(const struct sim_world *world)
+{
+    if (world->ending->phase != GRACE) {
+        return 0;
+    }
+    if (world->steps) { /* Each fault can cost an application a run. */
+        return SIM_GRACE_NS + 2 * world->ending->limit_ns + TRIAL_RECOVERY_NS;
+    }
+    return SIM_GRACE_NS;
+}
+
+/* This also covers the probes of c:measure_failure. */
+static uint64_t probe_allowance_ns(const struct sim_world *world)
+{
+    if (!sim_recovery_has_probes(world)) {
+        return 0;
+    }
+    return (world->ending->has_removed_hindrances ? 4 : 2) * patience_ns(world);
+}
+
+bool sim_ending_is_late(const struct sim_world *world)
+{
+    const struct sim_ending *ending = world->ending;
+    uint64_t spent_ns = world->now_ns - ending->limit_start_ns;
+    if (spent_ns <= ending->limit_ns) {
+        return false;
+    }
+
+    uint64_t excess_ns = spent_ns - ending->limit_ns;
+    return excess_ns > grace_allowance_ns(world) && excess_ns > probe_allowance_ns(world);
+}
+
+bool sim_ending_may_restart_limit(const struct sim_world *world)
+{
+    return world->ending->phase < HELD && world->ending->limit_start_ns == 0;
+}
+
+void sim_ending_restart_limit(struct sim_world *world)
+{
+    world->ending->limit_start_ns = world->now_ns;
+    world->ending->limit_ns += world->steps ? TRIAL_RECOVERY_NS : 0;
+}
+
+/* --- GRACE, and healing --- */
+
+/* Its event makes the run take a step at a deadline. */
+static void wake(void *context)
+{
+    (void)context;
+}
+
+static void wait_until(struct sim_world *world, uint64_t deadline_ns)
+{
+    sim_loads_stop_all(world);
+    (void)sim_world_at(world, deadline_ns, wake, NULL);
+}
+
+static void begin_grace(struct sim_world *world)
+{
+    struct sim_ending *ending = world->ending;
+    enter(world, GRACE);
+    ending->stop_deadline_ns = world->now_ns + SIM_GRACE_NS;
+    ending->restart_deadline_ns = world->now_ns + sim_grace_probation_ns(world);
+
+    if (ending->restart_deadline_ns > world->now_ns) {
+        wait_until(world, ending->restart_deadline_ns);
+    }
+    if (sim_grace_has_stopping(world)) {
+        wait_until(world, ending->stop_deadline_ns);
+    }
+}
+
+bool sim_ending_may_heal(struct sim_world *world)
+{
+    struct sim_ending *ending = world->ending;
+    if (ending->phase == SCRIPT) {
+        begin_grace(world);
+    }
+    assert(ending->phase == GRACE);
+
+    if (!ending->is_grace_over) {
+        bool awaits_exit = world->now_ns < ending->stop_deadline_ns && sim_grace_has_stopping(world);
+        if (awaits_exit || world->now_ns < ending->restart_deadline_ns) {
+            return false;
+        }
+        sim_grace_conclude(world);
+        ending->is_grace_over = true;
+    }
+    return sim_steps_may_heal(world);
+}
+
+void sim_world_heal_all(struct sim_world *world)
+{
+    sim_heal_faults(world);
+    start_bound(world);
+    if (world->ending->phase < HELD) {
+        sim_ending_restart_limit(world);
+        enter(world, world->steps ? HELD : CONVERGE);
+    }
+}
+
+bool sim_ending_has_healed(const struct sim_world *world)
+{
+    return world->ending->phase >= HELD;
+}
+
+/* --- PROBE, READ and SUSTAIN --- */
+
+/* Returns true if there were hindrances, in which case the probes have another chance. */
+static bool maybe_remove_hindrances(struct sim_world *world)
+{
+    struct sim_ending *ending = world->ending;
+    if (!is_probing(world) || ending->has_removed_hindrances || !sim_recovery_remove_hindrances(world)) {
+        return false;
+    }
+
+    ending->has_removed_hindrances = true;
+    ending->patience_end_ns = world->now_ns + patience_ns(world);
+    sim_final_probes_restart(world);
+    return true;
+}
+
+static void continue_reading(struct sim_world *world, uint64_t members)
+{
+    if (!sim_final_reads_done(world, members)) {
+        enter(world, world->final_reads.failed == 0 ? READ : PROBE);
+        return;
+    }
+
+    /* The reads can wait minutes for a lease, and the probes need their chance afterwards. */
+    postpone(&world->ending->patience_end_ns, world->now_ns + 2 * sim_recovery_period_ns(world));
+    enter(world, SUSTAIN);
+}
+
+static void end_probing(struct sim_world *world, struct sim_recovery_answer answer)
+{
+    if (sim_final_probes_slow(world, answer) != 0 && maybe_remove_hindrances(world)) {
+        return;
+    }
+
+    sim_final_probes_decide(world, answer, world->ending->has_removed_hindrances);
+    enter(world, world->ending->phase == SUSTAIN ? COMPARE : READ_ONLY);
+}
+
+static void continue_probing(struct sim_world *world, uint64_t members)
+{
+    struct sim_ending *ending = world->ending;
+    struct sim_recovery_answer answer = sim_final_probes_ask(world, members);
+    if (sim_final_probes_are_in_flight(world)) {
+        return;
+    }
+
+    if (ending->phase != SUSTAIN && answer.failing == 0) {
+        continue_reading(world, members);
+    }
+    if (ending->phase == READ) {
+        return;
+    }
+
+    if (answer.unrecovered == 0 || world->now_ns >= ending->patience_end_ns) {
+        end_probing(world, answer);
+    } else {
+        sim_final_probes_send(world);
+    }
+}
+
+/* --- from CONVERGE to DONE --- */
+
+/* Takes the current phase one step further. The clusters have converged, or need not. */
+static void advance(struct sim_world *world, const struct sim_clusters *clusters)
+{
+    struct sim_ending *ending = world->ending;
+    uint64_t members = sim_clusters_converged_members(world, clusters);
+    if (ending->phase == CONVERGE) {
+        ending->patience_end_ns = world->now_ns + patience_ns(world);
+        enter(world, sim_final_probes_begin(world, members) ? PROBE : READ_ONLY);
+    }
+    if (ending->phase == READ_ONLY && sim_final_reads_done(world, members)) {
+        enter(world, COMPARE);
+    }
+    if (ending->phase == COMPARE) {
+        sim_clusters_compare(world, clusters);
+        enter(world, DONE);
+        return;
+    }
+
+    if (is_probing(world)) {
+        continue_probing(world, members);
+    }
+    restart_bound(world); /* Leases may expire meanwhile. */
+}
+
+/* The bound has ended, and `lagging` has not converged. */
+static void give_up(struct sim_world *world, const struct sim_clusters *clusters, const struct sim_cluster_view *lagging)
+{
+    if (maybe_remove_hindrances(world)) {
+        restart_bound(world);
+    } else if (!sim_cluster_must_elect(world, lagging)) {
+        advance(world, clusters);
+    } else {
+        bool is_total = !may_extend_bound(world);
+        sim_cluster_report_stall(world, lagging, (is_total ? BOUNDS_MAX : 1) * bound_ns(world), is_total);
+        enter(world, DONE);
+    }
+}
+
+/* Returns true if it has sent the final write, or the change of membership that follows it. */
+static bool maybe_write(struct sim_world *world, const struct sim_clusters *clusters, bool has_time)
+{
+    const struct sim_cluster_view *view = sim_clusters_find_writable(world, clusters);
+    bool is_first = sim_final_write_is_first(world);
+    if (!view || !(is_first || has_time)) {
+        return false;
+    }
+
+    /* The first may be lost with a leader, so there must be time for a second. There is no more than that, so that a
+     * cluster which answers none is found out. */
+    if (is_first) {
+        uint64_t request_ns = REQUEST_NS + 2 * world->options.cluster.election_ns;
+        postpone(&world->settle_deadline_ns, world->now_ns + bound_ns(world) + 2 * request_ns);
+    }
+    sim_final_write_send(world, view);
+    return true;
+}
+
+/* Moving or loading data advances no index, and takes as long as its size demands. */
+static void allow_for_data(struct sim_world *world)
+{
+    uint64_t deadline_ns = world->now_ns + bound_ns(world);
+    bool may_extend = deadline_ns > world->settle_deadline_ns && may_extend_bound(world);
+    for (uint32_t number = 1; may_extend && number <= world->member_count; number++) {
+        if (world->machines[number]->is_alive && sim_data_is_busy(world->machines[number])) {
+            world->settle_deadline_ns = deadline_ns;
+        }
+    }
+}
+
+static void look(struct sim_world *world)
+{
+    allow_for_data(world);
+    struct sim_clusters clusters;
+    sim_clusters_view(world, &clusters);
+    bool has_time = world->now_ns < world->settle_deadline_ns;
+    if ((has_time && sim_clusters_are_starting(world, &clusters)) || maybe_write(world, &clusters, has_time)) {
+        return;
+    }
+
+    const struct sim_cluster_view *lagging = sim_clusters_find_lagging(world, &clusters);
+    uint32_t rivals[2];
+    if (!lagging && sim_served_find_rivals(world, rivals) && world->final_reads.client == 0 && has_time) {
+        return; /* A deposed leader may not know it yet. */
+    }
+
+    if (!lagging) {
+        advance(world, &clusters);
+    } else if (may_extend_bound(world) && sim_cluster_is_progressing(world, lagging, clusters.applied > world->settle_applied)) {
+        postpone(&world->settle_deadline_ns, world->now_ns + bound_ns(world));
+    } else if (!has_time) {
+        give_up(world, &clusters, lagging);
+    }
+    world->settle_applied = clusters.applied;
+}
+
+bool sim_world_is_settled(struct sim_world *world)
+{
+    struct sim_ending *ending = world->ending;
+    if (ending->phase < HELD) {
+        return false;
+    }
+    if (ending->phase == HELD) {
+        if (!sim_steps_may_settle(world)) {
+            return false;
+        }
+        sim_world_heal_all(world); /* The trial's last fault may have followed the first healing. */
+        enter(world, CONVERGE);
+    }
+    if (ending->phase == DONE || check_first(world->check)) {
+        return true;
+    }
+
+    if (world->options.tolerance_exceeded) { /* Nothing is demanded of such a cluster. */
+        check_end(world->check, world->now_ns);
+        enter(world, DONE);
+    } else if (world->now_ns >= world->settle_look_ns) {
+        world->settle_look_ns = world->now_ns + world->options.cluster.election_ns / LOOKS_PER_ELECTION;
+        look(world);
+    }
+    return ending->phase == DONE;
+}
