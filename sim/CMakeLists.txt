@@ -44,5 +44,5 @@ endif()
 # In a program made by its own runs (FAULTLINE_PROFILE) gcc 12 inlines here what a script's task waits for, and
 # takes has_event (script/bindings/watch.c) to be always true: its digests would not be those of all other builds.
 if(FAULTLINE_PROFILE STREQUAL "use")
-    set_source_files_properties(script/run/run.c PROPERTIES COMPILE_OPTIONS "-fno-lto")
+    set_source_files_properties(script/run/life.c script/run/run.c script/run/tasks.c PROPERTIES COMPILE_OPTIONS "-fno-lto")
 endif()

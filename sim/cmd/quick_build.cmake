@@ -4,9 +4,9 @@
 
 # The simulation of cores, which gains from inlining across files.
 string(JOIN "|" hot "^core/" "^sim/(base|disk|trace|target|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
-    "^sim/world(/client|/faults|/memory|/network)?/[^/]*$")
+    "^sim/world(/client|/ending|/faults|/memory|/network)?/[^/]*$")
 # What takes long on large inputs, or runs at each step.
-set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/run.c")
+set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/(life|tasks).c")
 # What runs once per command or failure.
 string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|explain|image|shrink|world/plant)/"
     "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|etcd/config|host|kubernetes|members)/")

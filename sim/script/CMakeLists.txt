@@ -78,11 +78,14 @@ faultline_sources(sim
         reference.c
         run/input_names.c
         run/inputs.c
+        run/life.c
+        run/outcome.c
         run/planted_run.c
         run/progress.c
         run/relay.c
         run/run.c
         run/shared_boot.c
+        run/tasks.c
         run/trial_run.c
         sandbox/coroutine.c
         sandbox/pairs.c

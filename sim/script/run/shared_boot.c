@@ -37,13 +37,16 @@ void script_branch_point_open(lua_State *lua, const struct script_run *run)
     }
 }
 
-void script_boot_check(const struct script_run *run, struct script_outcome *out)
+bool script_boot_check(const struct script_run *run, struct script_stop *stop)
 {
-    if (run->scenario->seeds_per_boot > 1 && !run->has_ended_boot && out->verdict == SCRIPT_HELD) {
-        out->verdict = SCRIPT_WRONG;
-        (void)snprintf(out->error, sizeof out->error,
-                       "%.700s:%u: seeds_per_boot: the run never called c:end_boot(), so the seeds of a boot "
-                       "would all be the same run",
-                       run->start.source->path, (unsigned)run->start.line);
+    if (run->scenario->seeds_per_boot <= 1 || run->has_ended_boot) {
+        return true;
     }
+
+    stop->cause = SCRIPT_WRONG;
+    (void)snprintf(stop->text, sizeof stop->text,
+                   "%.700s:%u: seeds_per_boot: the run never called c:end_boot(), so the seeds of a boot "
+                   "would all be the same run",
+                   run->start.source->path, (unsigned)run->start.line);
+    return false;
 }

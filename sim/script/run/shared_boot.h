@@ -4,11 +4,12 @@
 #ifndef SIM_SCRIPT_RUN_SHARED_BOOT_H
 #define SIM_SCRIPT_RUN_SHARED_BOOT_H
 
-#include "sim/script/run/run.h"
+#include "sim/script/run/outcome.h"
 
 /* Defines the global `branch_point`, if the run's options ask for it. */
 void script_branch_point_open(lua_State *lua, const struct script_run *run);
-/* Call when the scenario's tasks have ended. Without c:end_boot(), a group's seeds would all be one run. */
-void script_boot_check(const struct script_run *run, struct script_outcome *out);
+/* Call when the scenario's tasks have ended. Without c:end_boot(), a group's seeds would all be one run, and
+ * this returns false. */
+bool script_boot_check(const struct script_run *run, struct script_stop *stop);
 
 #endif
