@@ -30,3 +30,4 @@ faultline_test_script(verdicts_strict_scenarios "campaign" verdicts/strict/scena
 faultline_test_script(verdicts_strict_commands "campaign;unsanitized" verdicts/strict/commands.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_strict_servers "server;unsanitized" verdicts/strict/servers.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_recorded "server;unsanitized" verdicts/recorded.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_diagram "sim" verdicts/diagram.sh ${PROJECT_SOURCE_DIR})
