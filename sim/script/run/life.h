@@ -11,6 +11,7 @@ void script_life_run(struct script_run *run, struct script_stop *stop);
 /* Continues a run that has its verdict, until c:measure_failure has its figures. */
 void script_life_finish_measuring(struct script_run *run);
 /* Gives a varied run its other random numbers, once `time_ns` has reached the branch. */
-void script_branch_if_due(const struct script_run *run, const struct script_variation *variation, uint64_t time_ns);
+void script_branch_if_due(const struct script_run *run, const struct script_variation *variation,
+                          uint64_t time_ns);
 
 #endif

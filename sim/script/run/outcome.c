@@ -45,7 +45,8 @@ static void check_bounds(const struct script_run *run)
             continue;
         }
 
-        double value = is_endless ? (double)INFINITY : script_bound_value(row, run->metrics, run->metric_count);
+        double value =
+            is_endless ? (double)INFINITY : script_bound_value(row, run->metrics, run->metric_count);
         if (!script_bound_binds(scenario, row, script_is_strict(run->state)) ||
             !script_bound_is_broken(row, value) ||
             !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
@@ -57,8 +58,9 @@ static void check_bounds(const struct script_run *run)
         script_bound_limits(row, &low, &high);
         struct check_finding *finding = check_finding_new(CHECK_EXPECT, sim_world_now(run->world), 0, NULL);
         finding->location = check_finding_text(finding, "%s:%u", scenario->file, (unsigned)row->line);
-        finding->rule = check_finding_text(finding, "expected %s of %.100s to be at %s %.12g", row->stat, row->of,
-                                           value > high ? "most" : "least", value > high ? high : low);
+        finding->rule =
+            check_finding_text(finding, "expected %s of %.100s to be at %s %.12g", row->stat, row->of,
+                               value > high ? "most" : "least", value > high ? high : low);
         finding->detail = is_endless ? " (found a member that never recovered)"
                                      : check_finding_text(finding, " (found %.12g)", value);
         check_report(sim_world_check(run->world), finding);
@@ -141,7 +143,8 @@ static void decide(const struct script_run *run, const struct script_stop *stop,
     }
 }
 
-void script_outcome_fill(const struct script_run *run, const struct script_stop *stop, struct script_outcome *out)
+void script_outcome_fill(const struct script_run *run, const struct script_stop *stop,
+                         struct script_outcome *out)
 {
     struct sim_world *world = run->world;
     struct check *check = sim_world_check(world);

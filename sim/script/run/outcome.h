@@ -15,7 +15,8 @@ struct script_stop {
 void script_stop_on_error(struct script_stop *stop, const struct script_state *state, const char *text);
 
 /* Concludes the world of a run that is over. */
-void script_outcome_fill(const struct script_run *run, const struct script_stop *stop, struct script_outcome *out);
+void script_outcome_fill(const struct script_run *run, const struct script_stop *stop,
+                         struct script_outcome *out);
 /* For an error before the run began, or after it was concluded. */
 void script_outcome_of_stop(const struct script_stop *stop, struct script_outcome *out);
 

@@ -292,7 +292,8 @@ static void violate(struct script_run *run, struct check_finding *take_finding)
         note_excused(run, signature);
     }
     if (!(check_plan_of(sim_world_check(run->world)).running & CHECK_BIT(EXPECT))) {
-        check_facts_waived(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
+        check_facts_waived(sim_world_check(run->world),
+                           "a failed expectation ended the run, and its checker is disabled");
     }
 }
 
@@ -342,13 +343,15 @@ static const char *ignored_failure(const struct script_run *run, const struct sc
     }
 
     int last = lua_isnil(task->thread, 1) ? 2 : 1;
-    bool is_error = (last == 2 && lua_type(task->thread, last) == LUA_TSTRING) ||
-                    (lua_checkstack(task->thread, 2) && script_reply_kind(task->thread, last) == SCRIPT_REPLY_ERROR);
+    bool is_error =
+        (last == 2 && lua_type(task->thread, last) == LUA_TSTRING) ||
+        (lua_checkstack(task->thread, 2) && script_reply_kind(task->thread, last) == SCRIPT_REPLY_ERROR);
     return is_error ? "run returned an error, but its result is ignored; use expect" : NULL;
 }
 
 /* Returns false if the result is a mistake in a strict scenario. */
-static bool accept_result(const struct script_run *run, const struct script_task *task, struct script_stop *stop)
+static bool accept_result(const struct script_run *run, const struct script_task *task,
+                          struct script_stop *stop)
 {
     const char *text = ignored_failure(run, task);
     if (!text) {

@@ -312,7 +312,8 @@ static uint32_t slowest(struct sim_world *world, const struct sim_cluster_view *
     return last;
 }
 
-void sim_cluster_report_stall(struct sim_world *world, const struct sim_cluster_view *view, uint64_t waited_ns, bool has_progressed)
+void sim_cluster_report_stall(struct sim_world *world, const struct sim_cluster_view *view,
+                              uint64_t waited_ns, bool has_progressed)
 {
     const struct raft_conf_state *newest = configuration_of(world, view->newest);
     char missing[160];
@@ -396,7 +397,8 @@ static bool is_receiving(const struct sim_world *world, uint32_t member)
 
 /* Members that advance together make progress only if a write has succeeded, since every futile election adds an entry
  * too. */
-bool sim_cluster_is_progressing(struct sim_world *world, const struct sim_cluster_view *view, bool has_advanced)
+bool sim_cluster_is_progressing(struct sim_world *world, const struct sim_cluster_view *view,
+                                bool has_advanced)
 {
     if (view->applied_low == view->applied_high) {
         return has_advanced && world->has_probed_write;
@@ -404,7 +406,8 @@ bool sim_cluster_is_progressing(struct sim_world *world, const struct sim_cluste
     return has_advanced || is_receiving(world, slowest(world, view));
 }
 
-const struct sim_cluster_view *sim_clusters_find_lagging(struct sim_world *world, const struct sim_clusters *clusters)
+const struct sim_cluster_view *sim_clusters_find_lagging(struct sim_world *world,
+                                                         const struct sim_clusters *clusters)
 {
     const struct sim_cluster_view *first_able = NULL;
     const struct sim_cluster_view *lagging = NULL;

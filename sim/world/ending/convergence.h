@@ -31,7 +31,8 @@ void sim_clusters_view(struct sim_world *world, struct sim_clusters *out);
 /* Whether a member has yet to learn its cluster or its voters. */
 bool sim_clusters_are_starting(struct sim_world *world, const struct sim_clusters *clusters);
 /* A cluster with a quorum that has not converged or not answered the final write, or NULL. */
-const struct sim_cluster_view *sim_clusters_find_lagging(struct sim_world *world, const struct sim_clusters *clusters);
+const struct sim_cluster_view *sim_clusters_find_lagging(struct sim_world *world,
+                                                         const struct sim_clusters *clusters);
 /* With bit n - 1 for member n. */
 uint64_t sim_clusters_converged_members(struct sim_world *world, const struct sim_clusters *clusters);
 
@@ -43,13 +44,14 @@ bool sim_final_write_is_first(struct sim_world *world);
 void sim_final_write_send(struct sim_world *world, const struct sim_cluster_view *view);
 
 /* `has_advanced`: the clusters' `applied` has grown since they were last viewed. */
-bool sim_cluster_is_progressing(struct sim_world *world, const struct sim_cluster_view *view, bool has_advanced);
+bool sim_cluster_is_progressing(struct sim_world *world, const struct sim_cluster_view *view,
+                                bool has_advanced);
 bool sim_cluster_must_elect(const struct sim_world *world, const struct sim_cluster_view *view);
 
 /* Each of these ends the checks. The first shows the final stores to the checkers, and the second violates `progress`.
  * `has_progressed`: the cluster did advance during the wait, but never converged. */
 void sim_clusters_compare(struct sim_world *world, const struct sim_clusters *clusters);
-void sim_cluster_report_stall(struct sim_world *world, const struct sim_cluster_view *view, uint64_t waited_ns,
-                              bool has_progressed);
+void sim_cluster_report_stall(struct sim_world *world, const struct sim_cluster_view *view,
+                              uint64_t waited_ns, bool has_progressed);
 
 #endif

@@ -51,8 +51,8 @@ enum phase { SCRIPT, GRACE, HELD, CONVERGE, PROBE, READ, SUSTAIN, READ_ONLY, COM
 /* The end of the bound is the world's settle_deadline_ns, which is installed. */
 struct sim_ending {
     enum phase phase;
-    uint64_t limit_ns;       /* The time limit, */
-    uint64_t limit_start_ns; /* which counts from here. */
+    uint64_t limit_ns;                              /* The time limit, */
+    uint64_t limit_start_ns;                        /* which counts from here. */
     uint64_t stop_deadline_ns, restart_deadline_ns; /* Of the grace. */
     bool is_grace_over;
     uint64_t bound_max_ns; /* Progress never moves the end of the bound beyond this. */
@@ -322,7 +322,8 @@ static void advance(struct sim_world *world, const struct sim_clusters *clusters
 }
 
 /* The bound has ended, and `lagging` has not converged. */
-static void give_up(struct sim_world *world, const struct sim_clusters *clusters, const struct sim_cluster_view *lagging)
+static void give_up(struct sim_world *world, const struct sim_clusters *clusters,
+                    const struct sim_cluster_view *lagging)
 {
     if (maybe_remove_hindrances(world)) {
         restart_bound(world);
@@ -372,7 +373,8 @@ static void look(struct sim_world *world)
     struct sim_clusters clusters;
     sim_clusters_view(world, &clusters);
     bool has_time = world->now_ns < world->settle_deadline_ns;
-    if ((has_time && sim_clusters_are_starting(world, &clusters)) || maybe_write(world, &clusters, has_time)) {
+    if ((has_time && sim_clusters_are_starting(world, &clusters)) ||
+        maybe_write(world, &clusters, has_time)) {
         return;
     }
 
@@ -384,7 +386,8 @@ static void look(struct sim_world *world)
 
     if (!lagging) {
         advance(world, &clusters);
-    } else if (may_extend_bound(world) && sim_cluster_is_progressing(world, lagging, clusters.applied > world->settle_applied)) {
+    } else if (may_extend_bound(world) &&
+               sim_cluster_is_progressing(world, lagging, clusters.applied > world->settle_applied)) {
         postpone(&world->settle_deadline_ns, world->now_ns + bound_ns(world));
     } else if (!has_time) {
         give_up(world, &clusters, lagging);
