@@ -106,6 +106,7 @@ faultline_sources(sim
         strict/settings.c
         strict/spies.c
         strict/spy_places.c
+        strict/units.c
         syntax/operands.c
         syntax/parser.c
         syntax/tree.c

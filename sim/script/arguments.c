@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/arguments.h"
 
-#include "sim/script/diagnostics/source.h"
 #include "sim/script/faults/kinds.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/mistakes.h"
+#include "sim/script/syntax/tree.h"
 #include "sim/script/value.h"
 
 #include <assert.h>
@@ -117,24 +117,12 @@ static void advise(const struct sim_fault_row *fault, const struct function *fun
 static bool is_other_result(lua_State *lua, const struct function *function, int index)
 {
     struct script_place place;
-    struct base_bytes first;
     if (function->count_max == 0 || script_object_at(lua, index, &script_member_class) ||
         script_object_at(lua, index, &script_app_class) || !script_where(lua, &place, NULL)) {
         return false;
     }
-    struct script_scanner scanner = {.text = base_buffer_view(&place.source->text), .line = 1};
-    if (!script_argument(scanner.text, place.line, function->name, &first)) {
-        return false;
-    }
-
-    scanner.at = (size_t)(first.data - scanner.text.data);
-    for (int written = 1; written <= function->count_max; written++) {
-        (void)script_scan_argument(&scanner);
-        if (scanner.text.data[scanner.at - 1] != ',') {
-            return true;
-        }
-    }
-    return false;
+    const struct script_node *call = script_tree_call_at(place.source->tree, place.line, function->name);
+    return call && !script_node_child(script_node_arguments(call), (uint32_t)function->count_max);
 }
 
 static void report_surplus(lua_State *lua, const struct function *function, int first)

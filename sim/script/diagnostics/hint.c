@@ -4,7 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/run/run.h"
-#include "sim/script/strict/calls.h"
+#include "sim/script/syntax/tree.h"
 
 #include <stdio.h>
 
@@ -207,15 +207,12 @@ static void hint_at_call(const struct script_place *place, char *out, size_t siz
 {
     static const char *const methods[] = {"members",  "leader",   "leaders", "followers",
                                           "minority", "majority", NULL};
-    struct script_scanner scanner;
-    struct script_token before = {.kind = SCRIPT_TOKEN_END};
-    script_scanner_init(&scanner, base_buffer_view(&place->source->text));
-    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
-         before = token, token = script_scan(&scanner)) {
-        if (token.line == place->line && script_token_is(&before, ".") &&
-            script_token_is_among(&token, methods)) {
-            (void)snprintf(out, size, ": did you mean c:%.*s()?", (int)token.text.size,
-                           (const char *)token.text.data);
+    const struct script_node *root = place->source->tree ? place->source->tree->root : NULL;
+    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+        const struct script_node *key = script_node_key(node, SCRIPT_NODE_INDEX);
+        if (script_node_is_among(key, SCRIPT_NODE_KEY, methods) && key->line == place->line) {
+            (void)snprintf(out, size, ": did you mean c:%.*s()?", (int)key->token.size,
+                           (const char *)key->token.data);
             return;
         }
     }

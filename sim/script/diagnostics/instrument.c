@@ -126,7 +126,7 @@ bool script_instrument(const struct script_tree *tree, size_t from, const char *
         }
     }
     if (with_spies) {
-        script_spies_place(tree->text, from, insert, &insertions);
+        script_spies_place(tree, insert, &insertions);
     }
     if (insertions.count == 0) {
         return false;

@@ -1,36 +1,39 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/strict/conditions.h"
 
-#include "sim/script/diagnostics/operand.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/run.h"
-#include "sim/script/strict/calls.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
+#include "sim/script/syntax/operands.h"
 
-static struct base_bytes condition_of(lua_State *lua, const char *call)
+/* Returns NULL if the source does not show it. */
+static const struct script_node *condition_of(lua_State *lua, const char *name)
 {
     struct script_place place;
-    struct base_bytes condition;
-    if (!script_where(lua, &place, NULL) ||
-        !script_argument(base_buffer_view(&place.source->text), place.line, call, &condition)) {
-        return base_bytes_of("");
+    if (!script_where(lua, &place, NULL)) {
+        return NULL;
     }
-    (void)script_operands_returned(condition, &condition);
-    return condition;
+
+    const struct script_node *call = script_tree_call_at(place.source->tree, place.line, name);
+    const struct script_node *first = call ? script_node_arguments(call)->first : NULL;
+    return script_node_has_kind(first, SCRIPT_NODE_FUNCTION) ? script_last_returned(first) : first;
 }
 
 /* Is the whole condition a method call? The scenario then cannot look at its result afterwards. */
 static bool is_method_call(lua_State *lua, const char *call)
 {
-    return script_suffix_of(condition_of(lua, call)).method.kind == SCRIPT_TOKEN_NAME;
+    return script_node_has_kind(condition_of(lua, call), SCRIPT_NODE_METHOD);
 }
 
 /* `expect(index[name])` fails for a missing entry, whatever the entries are. */
 static bool is_lookup(lua_State *lua, const char *call)
 {
-    struct base_bytes condition = condition_of(lua, call);
-    return condition.size > 0 && condition.data[condition.size - 1] == ']';
+    const struct script_node *result = condition_of(lua, call);
+    while (script_node_has_kind(result, SCRIPT_NODE_BINARY)) { /* `index and index[name]` */
+        result = result->first->next;
+    }
+    return script_node_has_kind(result, SCRIPT_NODE_INDEX) && !script_node_key(result, SCRIPT_NODE_INDEX);
 }
 
 /* An offset, a message, a TTL and the status of a test command are 0 after a success. */

@@ -46,39 +46,37 @@ void script_evaluated_note(lua_State *lua)
 }
 
 /* Triggers and claims have their own accounts of whether they ran. */
-static bool opens_conditional(const struct script_token *before, const struct script_token *token)
+static bool is_conditional(const struct script_node *node, uint32_t first_line)
 {
     static const char *const with_callback[] = {"at", "when", "claim", NULL};
-    return script_token_is(token, "if") ||
-           (script_token_is(token, "(") && script_token_is_among(before, with_callback));
+    for (node = node->parent; node && node->line >= first_line; node = node->parent) {
+        const struct script_node *callee = script_node_callee(node);
+        if (node->kind == SCRIPT_NODE_IF ||
+            (callee && script_node_is_among(callee, callee->kind, with_callback))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void script_evaluated_count(const struct script_run *run)
 {
     const struct script_evaluated *evaluated = run->evaluated;
-    if (!evaluated) {
+    if (!evaluated || !evaluated->source->tree) {
         return;
     }
 
-    struct script_scanner scanner;
-    struct script_token before = {.kind = SCRIPT_TOKEN_END};
-    int conditional_depth = 0;
-    script_scanner_init(&scanner, base_buffer_view(&evaluated->source->text));
-    for (struct script_token token = script_scan(&scanner);
-         token.kind != SCRIPT_TOKEN_END && token.line <= evaluated->last_line;
-         before = token, token = script_scan(&scanner)) {
+    const struct script_node *root = evaluated->source->tree->root;
+    for (const struct script_node *node = root; node && node->line <= evaluated->last_line;
+         node = script_node_after(node, root)) {
         struct script_assertion_call call;
-        if (token.line < evaluated->first_line) {
-            continue;
-        }
-        if (conditional_depth > 0 || opens_conditional(&before, &token)) {
-            conditional_depth += script_token_nests(&token);
-        } else if (script_assertion_call_read(&before, &token, scanner, &call) &&
-                   !base_bytes_equal(call.condition, base_bytes_of("false"))) {
+        if (node->line >= evaluated->first_line && script_assertion_call_read(node, &call) &&
+            !is_conditional(node, evaluated->first_line) &&
+            !script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false")) {
             char name[256];
-            (void)snprintf(name, sizeof name, "line %u of \"%.150s\"", (unsigned)token.line,
+            (void)snprintf(name, sizeof name, "line %u of \"%.150s\"", (unsigned)node->line,
                            run->scenario->name);
-            script_input_count(run, SCRIPT_INPUT_ASSERTION, name, evaluated->lines[token.line]);
+            script_input_count(run, SCRIPT_INPUT_ASSERTION, name, evaluated->lines[node->line]);
         }
     }
 }

@@ -4,7 +4,7 @@
  *
  *     a ~= b   becomes   a |spy__ ~= spy__(KIND)| b
  *
- * without parsing a or b. Both metamethods return the operand unchanged, and the second one checks the pair. The
+ * Both metamethods return the operand unchanged, and the second one checks the pair. The
  * source only selects the places; the values decide. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_SPIES_H
@@ -31,8 +31,8 @@ enum script_spy {
 /* `text` belongs at offset `at`. It ends an expression, or begins one. */
 typedef void (*script_spy_inserter)(void *context, size_t at, bool is_opening, const char *text);
 
-/* spy_places.c: visits the insertions for the source from offset `from` on. */
-void script_spies_place(struct base_bytes source, size_t from, script_spy_inserter insert, void *context);
+/* spy_places.c: visits the insertions for a source. */
+void script_spies_place(const struct script_tree *tree, script_spy_inserter insert, void *context);
 
 bool script_spy_set_has(enum script_spy set, struct base_bytes name);
 /* Pushes the value of SCRIPT_SPY. */

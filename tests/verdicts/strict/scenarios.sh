@@ -27,6 +27,11 @@ sed -n 's/ | /|/g; s/^== //p' "$here/mistakes.txt" | while IFS='|' read -r name 
         echo "end }"
     } >case.lua
     both case.lua "${statuses% *}" "${statuses#* }" "$text"
+
+    test_case "$name, twice in one file"
+    sed "1s/'case'/'again'/" case.lua | cat case.lua - >twice.lua
+    mv twice.lua case.lua
+    ends_saying "${statuses#* }" "$text" run case.lua --seeds 2 --jobs 1 --strict
 done
 
 while read -r name plain strict text; do
