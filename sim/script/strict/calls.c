@@ -20,6 +20,11 @@ bool script_calls_method(const struct script_node *node, const char *const *name
     return script_node_is_among(script_node_key(node, SCRIPT_NODE_METHOD), SCRIPT_NODE_KEY, names);
 }
 
+bool script_is_api_result(const struct script_node *value)
+{
+    return script_node_origin(value)->kind == SCRIPT_NODE_METHOD;
+}
+
 bool script_is_own_table(const struct script_node *value)
 {
     const struct script_node *origin = script_node_origin(value);

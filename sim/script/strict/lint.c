@@ -22,6 +22,13 @@ void script_lint_report(struct script_lint *lint, const char *path, uint32_t lin
     }
 }
 
+void script_lint_guess(struct script_lint *lint, uint32_t line, const char *text)
+{
+    if (lint->out) {
+        script_lint_report(lint, lint->source->path, line, "%s", text);
+    }
+}
+
 const struct script_node *script_lint_field(const struct script_node *table, const char *key)
 {
     if (table->kind != SCRIPT_NODE_TABLE) {
@@ -109,11 +116,22 @@ static bool is_api_field(const struct script_node *value, const char *const *nam
            !script_is_own_table(value->first);
 }
 
+/* The left side of `#list >= 0` or `load.failed >= 0`; else NULL. */
+static const struct script_node *count_in(const struct script_node *node)
+{
+    static const char *const counts[] = {"count", "ok", "failed", "unknown", "offered", NULL};
+    if (!script_node_is(node, SCRIPT_NODE_BINARY, ">=") ||
+        !script_node_is(node->first->next, SCRIPT_NODE_NUMBER, "0")) {
+        return NULL;
+    }
+    bool is_count = script_node_is(node->first, SCRIPT_NODE_UNARY, "#") || is_api_field(node->first, counts);
+    return is_count ? node->first : NULL;
+}
+
 static bool is_true_comparison(const struct script_tree *tree, const struct script_node *comparison)
 {
     static const char *const reflexive[] = {"==", "<=", ">=", NULL};
     static const char *const upper_bounds[] = {"<", "<=", NULL};
-    static const char *const counts[] = {"count", "ok", "failed", "unknown", "offered", NULL};
     const struct script_node *left = comparison->first;
     const struct script_node *right = left->next;
 
@@ -129,9 +147,8 @@ static bool is_true_comparison(const struct script_tree *tree, const struct scri
         return is_api_field(left, shares) && is_whole_above_one(right);
     }
 
-    bool is_count = script_node_is(left, SCRIPT_NODE_UNARY, "#") || is_api_field(left, counts);
-    return is_count && script_node_is(comparison, SCRIPT_NODE_BINARY, ">=") &&
-           script_node_is(right, SCRIPT_NODE_NUMBER, "0");
+    const struct script_node *count = count_in(comparison);
+    return count && (count->kind == SCRIPT_NODE_UNARY || script_is_api_result(count->first));
 }
 
 static bool differs_from_literal(const struct script_node *node)
@@ -196,6 +213,8 @@ static void lint_assertion(struct script_lint *lint, const struct script_asserti
     } else if (polls_constant(call)) {
         script_lint_report(lint, path, call->name->line,
                            "the condition cannot change: it reads only values that were copied earlier");
+    } else if (count_in(call->condition)) {
+        script_lint_guess(lint, call->name->line, "the assertion cannot fail if the field is a count");
     }
 }
 

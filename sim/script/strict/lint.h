@@ -19,6 +19,9 @@ struct script_lint {
 void script_lint_report(struct script_lint *lint, const char *path, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
+/* For what may be no mistake. It is only ever a warning. */
+void script_lint_guess(struct script_lint *lint, uint32_t line, const char *text);
+
 /* Each of these examines one node of the lint's source. */
 
 /* Finds assertions and bounds that hold whatever the values are, and keys that replace others. */

@@ -1,4 +1,5 @@
-/* A likely mistake in a scenario is an error in a strict run, and a warning in any other. */
+/* A mistake in a scenario is an error in a strict run, and a warning in any other. So it must be certain, or there must
+ * be a simple way to say what is meant, such as 3000*s. Any other guess is only ever a warning. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_MISTAKES_H
 #define SIM_SCRIPT_STRICT_MISTAKES_H

@@ -2,12 +2,15 @@
 #include "sim/script/strict/spies.h"
 
 #include "sim/base/nearest.h"
+#include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/run/run.h"
 #include "sim/script/strict/conditions.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
 
 #include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
 
 #define PAIR_TYPE "pair of operands"
 
@@ -15,6 +18,27 @@ enum { NAMES_MAX = BASE_STATUS_COUNT + 1 };
 
 /* Where the checks find the operands. */
 enum { RIGHT = 2, LEFT = 3 };
+
+struct pair {
+    enum script_spy kind;
+    bool is_certain;
+};
+
+__attribute__((format(printf, 3, 4))) static void report(lua_State *lua, bool is_certain, const char *format,
+                                                         ...)
+{
+    char text[400];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+
+    if (is_certain) {
+        script_mistake(lua, "%s", text);
+    } else if (script_state_of(lua)->run) {
+        script_warn(lua, text);
+    }
+}
 
 /* --- fixed sets --- */
 
@@ -64,7 +88,7 @@ static bool has_open_codes(const char *call)
 }
 
 /* A field of the scenario's own tables may have the same name, but then neither side is in the set. */
-static void check_name(lua_State *lua, enum script_spy set)
+static void check_name(lua_State *lua, enum script_spy set, bool is_certain)
 {
     static const char *const nouns[SCRIPT_SPY_COUNT] = {[SCRIPT_SPY_ROLE] = "role",
                                                         [SCRIPT_SPY_EVENT] = "event type",
@@ -83,10 +107,10 @@ static void check_name(lua_State *lua, enum script_spy set)
     const char *unknown = lua_tostring(lua, is_left_known ? RIGHT : LEFT);
     const char *nearest = sim_nearest(unknown, names, list_names(set, names));
     if (nearest) {
-        script_mistake(lua, "unknown %s \"%.60s\", did you mean \"%s\"?", nouns[set], unknown, nearest);
+        report(lua, is_certain, "unknown %s \"%.60s\", did you mean \"%s\"?", nouns[set], unknown, nearest);
     } else {
-        script_mistake(lua, "unknown %s \"%.60s\", expected one such as \"%s\"", nouns[set], unknown,
-                       set == SCRIPT_SPY_CODE ? "timeout" : names[0]);
+        report(lua, is_certain, "unknown %s \"%.60s\", expected one such as \"%s\"", nouns[set], unknown,
+               set == SCRIPT_SPY_CODE ? "timeout" : names[0]);
     }
 }
 
@@ -104,23 +128,30 @@ static bool is_reply(lua_State *lua, int index)
     return lua_istable(lua, index) && script_reply_kind(lua, index) != SCRIPT_REPLY_COUNT;
 }
 
-static void check_unequal(lua_State *lua)
+static bool is_of_api(lua_State *lua, int index)
+{
+    return lua_isuserdata(lua, index) || is_reply(lua, index);
+}
+
+static void check_unequal(lua_State *lua, bool is_certain)
 {
     if (lua_isboolean(lua, LEFT) && !lua_toboolean(lua, LEFT) && lua_isnil(lua, RIGHT) &&
         last_failed_call(lua)) {
-        script_mistake(lua, "a failed request returns false, which passes ~= nil; test the result itself");
+        report(lua, is_certain,
+               "a failed request returns false, which passes ~= nil; test the result itself");
     } else if (lua_iscfunction(lua, LEFT) && !lua_isfunction(lua, RIGHT)) {
         script_mistake(lua, "~= compares a method, so it is always true; call it, as in c:leader()");
     } else if (lua_toboolean(lua, LEFT) && lua_toboolean(lua, RIGHT) &&
                lua_type(lua, LEFT) != lua_type(lua, RIGHT)) {
-        script_mistake(lua, "the compared types, %s and %s, are never equal", type_name(lua, LEFT),
-                       type_name(lua, RIGHT));
+        bool has_object = is_of_api(lua, LEFT) || is_of_api(lua, RIGHT);
+        report(lua, is_certain || has_object, "the compared types, %s and %s, are never equal",
+               type_name(lua, LEFT), type_name(lua, RIGHT));
     } else if (is_reply(lua, LEFT) && is_reply(lua, RIGHT) && !lua_rawequal(lua, LEFT, RIGHT)) {
         script_mistake(lua, "two lists or replies are never equal, whatever they hold; compare their fields");
     }
 }
 
-static void check_order(lua_State *lua)
+static void check_order(lua_State *lua, bool is_certain)
 {
     if (lua_type(lua, LEFT) != LUA_TSTRING || !lua_isnumber(lua, LEFT) || !lua_isnumber(lua, RIGHT)) {
         return;
@@ -128,8 +159,9 @@ static void check_order(lua_State *lua)
 
     bool is_less = lua_tonumber(lua, LEFT) < lua_tonumber(lua, RIGHT);
     if (is_less != (lua_compare(lua, LEFT, RIGHT, LUA_OPLT) != 0)) {
-        script_mistake(lua, "\"%.30s\" and \"%.30s\" are ordered as text, unlike their numbers; use tonumber",
-                       lua_tostring(lua, LEFT), lua_tostring(lua, RIGHT));
+        report(lua, is_certain,
+               "\"%.30s\" and \"%.30s\" are ordered as text, unlike their numbers; use tonumber",
+               lua_tostring(lua, LEFT), lua_tostring(lua, RIGHT));
     }
 }
 
@@ -151,14 +183,15 @@ static bool is_expected_value(lua_State *lua)
     }
 }
 
-static void check_pair(lua_State *lua, enum script_spy kind)
+static void check_pair(lua_State *lua, struct pair pair)
 {
+    const enum script_spy kind = pair.kind;
     if (kind >= SCRIPT_SPY_ROLE) {
-        check_name(lua, kind);
+        check_name(lua, kind, pair.is_certain);
     } else if (kind == SCRIPT_SPY_UNEQUAL) {
-        check_unequal(lua);
+        check_unequal(lua, pair.is_certain);
     } else if (kind == SCRIPT_SPY_ORDER) {
-        check_order(lua);
+        check_order(lua, pair.is_certain);
     } else if (kind == SCRIPT_SPY_READS && lua_isboolean(lua, LEFT) && lua_isboolean(lua, RIGHT) &&
                last_failed_call(lua)) {
         script_mistake(lua, "the reads are equal because both failed; test that one of them succeeded");
@@ -184,11 +217,11 @@ static int keep_left(lua_State *lua)
     return 1;
 }
 
-/* spy(kind). The right operand may block or use the spy itself, so the left one moves into a new object. */
+/* spy(kind, is_certain). The right operand may block or use the spy itself, so the left one moves into a new object. */
 static int begin_pair(lua_State *lua)
 {
-    enum script_spy *kind = lua_newuserdatauv(lua, sizeof *kind, 1);
-    *kind = (enum script_spy)lua_tointeger(lua, 2);
+    struct pair *pair = lua_newuserdatauv(lua, sizeof *pair, 1);
+    *pair = (struct pair){(enum script_spy)lua_tointeger(lua, 2), lua_tointeger(lua, 3) != 0};
     (void)lua_getiuservalue(lua, 1, 1);
     (void)lua_setiuservalue(lua, -2, 1);
     luaL_setmetatable(lua, PAIR_TYPE);
@@ -198,10 +231,10 @@ static int begin_pair(lua_State *lua)
 /* pair | right */
 static int end_pair(lua_State *lua)
 {
-    const enum script_spy *kind = luaL_checkudata(lua, 1, PAIR_TYPE);
+    const struct pair *pair = luaL_checkudata(lua, 1, PAIR_TYPE);
     (void)lua_getiuservalue(lua, 1, 1);
     assert(lua_gettop(lua) == LEFT);
-    check_pair(lua, *kind);
+    check_pair(lua, *pair);
     lua_settop(lua, RIGHT);
     return 1;
 }

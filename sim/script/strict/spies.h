@@ -2,10 +2,13 @@
  *
  * The operator | binds just tighter than a comparison, and has a metamethod for operands of any type. So
  *
- *     a ~= b   becomes   a |spy__ ~= spy__(KIND)| b
+ *     a ~= b   becomes   a |spy__ ~= spy__(KIND, IS_CERTAIN)| b
  *
  * Both metamethods return the operand unchanged, and the second one checks the pair. The
- * source only selects the places; the values decide. */
+ * source only selects the places; the values decide.
+ *
+ * Some values are a mistake only if they come from the API, as when `false ~= nil` hides a failed request. Unless the
+ * source or the values show that, the spy only warns. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_SPIES_H
 #define SIM_SCRIPT_STRICT_SPIES_H

@@ -14,24 +14,24 @@ struct placer {
 };
 
 static void open_spy(const struct placer *placer, size_t at, const char *before, enum script_spy kind,
-                     const char *after)
+                     bool is_certain, const char *after)
 {
     char text[32];
-    (void)snprintf(text, sizeof text, "%s" SCRIPT_SPY "(%d)|%s", before, (int)kind, after);
+    (void)snprintf(text, sizeof text, "%s" SCRIPT_SPY "(%d,%d)|%s", before, (int)kind, is_certain, after);
     placer->insert(placer->context, at, true, text);
 }
 
 static void spy_on_value(const struct placer *placer, const struct script_node *value, enum script_spy kind)
 {
-    open_spy(placer, value->start, "(", kind, "(");
+    open_spy(placer, value->start, "(", kind, true, "(");
     placer->insert(placer->context, value->end, false, "))");
 }
 
 static void spy_on_comparison(const struct placer *placer, const struct script_node *comparison,
-                              enum script_spy kind)
+                              enum script_spy kind, bool is_certain)
 {
     placer->insert(placer->context, comparison->token_start, false, "|" SCRIPT_SPY);
-    open_spy(placer, comparison->token_start + comparison->token.size, "", kind, "");
+    open_spy(placer, comparison->token_start + comparison->token.size, "", kind, is_certain, "");
 }
 
 /* --- assertions --- */
@@ -85,9 +85,9 @@ static void spy_on_sides(const struct placer *placer, const struct script_node *
     const struct script_node *left = comparison->first;
     if (script_node_is_among(comparison, SCRIPT_NODE_BINARY, orders) &&
         left->next->kind == SCRIPT_NODE_STRING) {
-        spy_on_comparison(placer, comparison, SCRIPT_SPY_ORDER);
+        spy_on_comparison(placer, comparison, SCRIPT_SPY_ORDER, false); /* The order of texts may be meant. */
     } else if (script_node_is(comparison, SCRIPT_NODE_BINARY, "==") && is_read(left) && is_read(left->next)) {
-        spy_on_comparison(placer, comparison, SCRIPT_SPY_READS);
+        spy_on_comparison(placer, comparison, SCRIPT_SPY_READS, true);
     }
 }
 
@@ -185,7 +185,8 @@ static bool spy_on_name(const struct placer *placer, const struct script_node *c
         return false;
     }
 
-    spy_on_comparison(placer, comparison, set);
+    const struct script_node *field = script_node_key(script_node_origin(value), SCRIPT_NODE_INDEX);
+    spy_on_comparison(placer, comparison, set, script_node_is(field, SCRIPT_NODE_KEY, set_fields[set]));
     return true;
 }
 
@@ -238,7 +239,8 @@ static void spy_on_equality(const struct placer *placer, const struct script_nod
     }
     if (may_confuse_types(left, left->next) ||
         (is_difference_asserted(comparison) && !may_change_left(left, left->next))) {
-        spy_on_comparison(placer, comparison, SCRIPT_SPY_UNEQUAL);
+        spy_on_comparison(placer, comparison, SCRIPT_SPY_UNEQUAL,
+                          script_is_api_result(left) || script_is_api_result(left->next));
     }
 }
 

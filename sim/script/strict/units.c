@@ -88,9 +88,9 @@ static void lint_option(struct script_lint *lint, const struct script_node *key)
 
 /* In a sum, the later one decides. */
 enum unit {
-    UNIT_UNKNOWN,
+    UNIT_UNKNOWN, /* Only its name suggests a duration. */
     UNIT_SECONDS, /* It comes from the API. */
-    UNIT_OWN,     /* The script has scaled it, or keeps it in a table of its own. */
+    UNIT_OWN,     /* The script has scaled it. */
 };
 
 static bool names_duration(const struct script_node *node)
@@ -173,10 +173,16 @@ static void report_limit(struct script_lint *lint, uint32_t line, const struct s
     unsigned steps = 0;
     const enum unit unit = value ? unit_of(value, &steps) : UNIT_SECONDS;
     bool is_own_field = script_node_has_kind(value, SCRIPT_NODE_INDEX) && script_is_own_table(value->first);
-    if (unit != UNIT_OWN && !is_own_field) {
+    char text[120];
+    if (unit == UNIT_SECONDS) {
         script_lint_report(lint, lint->source->path, line,
                            "the limit %.*s has no unit, and so is in seconds; write *ms or *s",
                            (int)number->token.size, (const char *)number->token.data);
+    } else if (unit == UNIT_UNKNOWN && !is_own_field) {
+        (void)snprintf(text, sizeof text,
+                       "the limit %.*s has no unit; if the value is in seconds, write *ms or *s",
+                       (int)number->token.size, (const char *)number->token.data);
+        script_lint_guess(lint, line, text);
     }
 }
 

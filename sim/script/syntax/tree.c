@@ -60,11 +60,6 @@ bool script_node_contains(const struct script_node *outer, const struct script_n
     return node != NULL;
 }
 
-bool script_node_has_kind(const struct script_node *node, enum script_node_kind kind)
-{
-    return node && node->kind == kind;
-}
-
 bool script_node_is(const struct script_node *node, enum script_node_kind kind, const char *token)
 {
     return script_node_has_kind(node, kind) && base_bytes_equal(node->token, base_bytes_of(token));

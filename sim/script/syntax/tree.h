@@ -95,7 +95,11 @@ const struct script_node *script_node_function(const struct script_node *node);
 struct base_bytes script_node_text(const struct script_tree *tree, const struct script_node *node);
 bool script_node_contains(const struct script_node *outer, const struct script_node *node);
 
-bool script_node_has_kind(const struct script_node *node, enum script_node_kind kind);
+static inline bool script_node_has_kind(const struct script_node *node, enum script_node_kind kind)
+{
+    return node && node->kind == kind;
+}
+
 bool script_node_is(const struct script_node *node, enum script_node_kind kind, const char *token);
 /* `tokens` ends with NULL. */
 bool script_node_is_among(const struct script_node *node, enum script_node_kind kind,

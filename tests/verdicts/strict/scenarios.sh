@@ -7,10 +7,11 @@ here=$(realpath "$(dirname "$0")")
 . "$here/../../helpers.sh"
 cp -r "$here/cases/." .
 
-# both FILE PLAIN STRICT TEXT: the statuses without and with --strict. What only --strict refuses gets a warning.
+# both FILE PLAIN STRICT TEXT: the statuses without and with --strict. What only --strict refuses gets a warning,
+# and so does a guess, whose TEXT begins with "warning".
 both() {
     ends "$2" run "$1" --seeds 2 --jobs 1 -q
-    if [ "$2 $3" = "0 2" ]; then
+    if [ "$2 $3" = "0 2" ] || [ "${4%%:*}" = warning ]; then
         has "^$1:[0-9]*: warning: " said
     elif [ "$3" = 0 ] && grep warning said; then
         fail "a correct scenario got a warning"
