@@ -45,34 +45,70 @@ void script_evaluated_note(lua_State *lua)
     }
 }
 
-/* Triggers and claims have their own accounts of whether they ran. */
-static bool is_conditional(const struct script_node *node, uint32_t first_line)
+static bool is_for(const struct script_node *node)
 {
-    static const char *const with_callback[] = {"at", "when", "claim", NULL};
-    for (node = node->parent; node && node->line >= first_line; node = node->parent) {
-        const struct script_node *callee = script_node_callee(node);
-        if (node->kind == SCRIPT_NODE_IF ||
-            (callee && script_node_is_among(callee, callee->kind, with_callback))) {
+    return node->kind == SCRIPT_NODE_FOR_RANGE || node->kind == SCRIPT_NODE_FOR_IN;
+}
+
+static bool is_conditional(const struct script_node *node)
+{
+    return node->kind == SCRIPT_NODE_IF || node->kind == SCRIPT_NODE_WHILE || node->kind == SCRIPT_NODE_REPEAT ||
+           node->kind == SCRIPT_NODE_BINARY || node->kind == SCRIPT_NODE_FUNCTION;
+}
+
+/* The outermost `for` around the node, if nothing but such loops lies between it and the function; else NULL. */
+static const struct script_node *loop_around(const struct script_node *node, const struct script_node *function)
+{
+    const struct script_node *loop = NULL;
+    for (node = node->parent; node != function; node = node->parent) {
+        if (is_conditional(node)) {
+            return NULL;
+        }
+        if (is_for(node)) {
+            loop = node;
+        }
+    }
+    return loop;
+}
+
+static bool may_jump_over(const struct script_node *assertion, const struct script_node *loop,
+                          const struct script_node *function)
+{
+    for (const struct script_node *node = function; node != assertion; node = script_node_after(node, function)) {
+        bool is_break = script_node_is(node, SCRIPT_NODE_JUMP, "break");
+        bool is_jump = node->kind == SCRIPT_NODE_RETURN || node->kind == SCRIPT_NODE_JUMP;
+        if (is_jump && script_node_function(node) == function && (!is_break || script_node_contains(loop, node))) {
             return true;
         }
     }
     return false;
 }
 
+/* Lua tells only its lines. Of several functions on those, this takes the first. */
+static const struct script_node *find_function(const struct script_evaluated *evaluated)
+{
+    const struct script_node *root = evaluated->source->tree ? evaluated->source->tree->root : NULL;
+    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+        if (node->kind == SCRIPT_NODE_FUNCTION && node->first->line == evaluated->first_line &&
+            node->last_line == evaluated->last_line) {
+            return node;
+        }
+    }
+    return NULL;
+}
+
 void script_evaluated_count(const struct script_run *run)
 {
     const struct script_evaluated *evaluated = run->evaluated;
-    if (!evaluated || !evaluated->source->tree) {
-        return;
-    }
-
-    const struct script_node *root = evaluated->source->tree->root;
-    for (const struct script_node *node = root; node && node->line <= evaluated->last_line;
-         node = script_node_after(node, root)) {
+    const struct script_node *function = evaluated ? find_function(evaluated) : NULL;
+    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
         struct script_assertion_call call;
-        if (node->line >= evaluated->first_line && script_assertion_call_read(node, &call) &&
-            !is_conditional(node, evaluated->first_line) &&
-            !script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false")) {
+        if (!script_assertion_call_read(node, &call) || script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false")) {
+            continue;
+        }
+
+        const struct script_node *loop = loop_around(node, function);
+        if (loop && !may_jump_over(node, loop, function)) {
             char name[256];
             (void)snprintf(name, sizeof name, "line %u of \"%.150s\"", (unsigned)node->line,
                            run->scenario->name);

@@ -1,5 +1,5 @@
-/* The assertions in a strict scenario's `run` are inputs, which some run must evaluate. That catches a loop over an
- * empty list, an early return and a function that is never called. Those under an `if` are exempt. */
+/* A loop over an empty list asserts nothing. So an assertion in a `for` loop of a strict scenario's `run` is an input,
+ * which some run must evaluate, unless a condition or a jump shows that the author means to skip it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_EVALUATED_H
 #define SIM_SCRIPT_STRICT_EVALUATED_H

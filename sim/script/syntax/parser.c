@@ -592,11 +592,11 @@ static enum script_node_kind read_by_keyword(struct parser *parser, struct open_
         add(statement, read_list(parser, !is_at_block_end(parser) && !is_at(parser, ";")));
         return SCRIPT_NODE_RETURN;
     }
-    if (accept(parser, "break")) {
-        return SCRIPT_NODE_JUMP;
-    }
-    if (accept(parser, "goto")) {
-        (void)read_word(parser, SCRIPT_NODE_KEY);
+    if (accept(parser, "break") || accept(parser, "goto")) {
+        keep_token(parser, *statement);
+        if (script_token_is(&parser->previous, "goto")) {
+            (void)read_word(parser, SCRIPT_NODE_KEY);
+        }
         return SCRIPT_NODE_JUMP;
     }
     if (accept(parser, "::")) {

@@ -37,7 +37,7 @@ enum script_node_kind {
     SCRIPT_NODE_FOR_RANGE, /* LIST of the name, LIST of bounds, BLOCK; do */
     SCRIPT_NODE_FOR_IN,    /* LIST of names, LIST of values, BLOCK; do */
     SCRIPT_NODE_RETURN,    /* LIST of values */
-    SCRIPT_NODE_JUMP,      /* break or goto */
+    SCRIPT_NODE_JUMP,      /* ; break or goto */
     SCRIPT_NODE_LABEL,
 };
 
