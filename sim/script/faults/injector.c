@@ -6,6 +6,8 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/replies.h"
+#include "sim/world/ending/evidence/intent.h"
+#include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/stage.h"
 
@@ -82,6 +84,18 @@ static int is_another_damaged(lua_State *lua)
     return 1;
 }
 
+/* native.count_refusal(kind): a fault that was refused is idle. Only a strict run knows that it was meant to act. */
+static int count_refusal(lua_State *lua)
+{
+    struct sim_world *world = world_of(lua);
+    for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+        if (!sim_intent_is_inferred(world) && strcmp(sim_fault_kind_name(kind), lua_tostring(lua, 1)) == 0) {
+            sim_count_miss(world, kind);
+        }
+    }
+    return 0;
+}
+
 /* native.refuse(message): an error at the scenario's line. */
 static int refuse(lua_State *lua)
 {
@@ -97,6 +111,7 @@ static int refuse_value(lua_State *lua)
 void script_injector_push_natives(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"as_owner", call_as_owner},
+                                      {"count_refusal", count_refusal},
                                       {"machine", to_machine},
                                       {"list", to_list},
                                       {"incarnation", get_incarnation},

@@ -124,6 +124,10 @@ end
 ---@return function repair
 local function slow_down(_, options)
   local m, stage = native.machine(options.on, "c:inject: on"), options.stage
+  if type(options.factor) == "number" and options.factor < 1 then
+    native.wrong(options.factor, "c:inject: factor", "at least 1; 10 leaves a tenth of the speed")
+  end
+
   local slowdown = { machine = m, stage = stage, previous = native.slowdown(m, stage) }
   m:slow(options.factor, stage)
   slowdown.factor = native.slowdown(m, stage)
@@ -170,7 +174,10 @@ function cluster.inject(c, name, options)
   check_options("c:inject", options, kind.required, kind.optional or {})
 
   local repair, reason = kind.inject(c, options, row)
-  if not repair then return false, reason end
+  if not repair then
+    native.count_refusal(row.name)
+    return false, reason
+  end
 
   local fault, is_undone = { kind = row.name }, false
   function fault.undo()

@@ -52,12 +52,14 @@ static bool is_for(const struct script_node *node)
 
 static bool is_conditional(const struct script_node *node)
 {
-    return node->kind == SCRIPT_NODE_IF || node->kind == SCRIPT_NODE_WHILE || node->kind == SCRIPT_NODE_REPEAT ||
-           node->kind == SCRIPT_NODE_BINARY || node->kind == SCRIPT_NODE_FUNCTION;
+    return node->kind == SCRIPT_NODE_IF || node->kind == SCRIPT_NODE_WHILE ||
+           node->kind == SCRIPT_NODE_REPEAT || node->kind == SCRIPT_NODE_BINARY ||
+           node->kind == SCRIPT_NODE_FUNCTION;
 }
 
 /* The outermost `for` around the node, if nothing but such loops lies between it and the function; else NULL. */
-static const struct script_node *loop_around(const struct script_node *node, const struct script_node *function)
+static const struct script_node *loop_around(const struct script_node *node,
+                                             const struct script_node *function)
 {
     const struct script_node *loop = NULL;
     for (node = node->parent; node != function; node = node->parent) {
@@ -74,10 +76,12 @@ static const struct script_node *loop_around(const struct script_node *node, con
 static bool may_jump_over(const struct script_node *assertion, const struct script_node *loop,
                           const struct script_node *function)
 {
-    for (const struct script_node *node = function; node != assertion; node = script_node_after(node, function)) {
+    for (const struct script_node *node = function; node != assertion;
+         node = script_node_after(node, function)) {
         bool is_break = script_node_is(node, SCRIPT_NODE_JUMP, "break");
         bool is_jump = node->kind == SCRIPT_NODE_RETURN || node->kind == SCRIPT_NODE_JUMP;
-        if (is_jump && script_node_function(node) == function && (!is_break || script_node_contains(loop, node))) {
+        if (is_jump && script_node_function(node) == function &&
+            (!is_break || script_node_contains(loop, node))) {
             return true;
         }
     }
@@ -103,7 +107,8 @@ void script_evaluated_count(const struct script_run *run)
     const struct script_node *function = evaluated ? find_function(evaluated) : NULL;
     for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
         struct script_assertion_call call;
-        if (!script_assertion_call_read(node, &call) || script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false")) {
+        if (!script_assertion_call_read(node, &call) ||
+            script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false")) {
             continue;
         }
 
