@@ -281,17 +281,22 @@ static void continue_probing(struct sim_world *world, uint64_t members)
         return;
     }
 
-    if (ending->phase != SUSTAIN && answer.failing == 0) {
+    if (ending->phase == READ || (ending->phase == PROBE && answer.failing == 0)) {
         continue_reading(world, members);
     }
-    if (ending->phase == READ) {
-        return;
-    }
 
-    if (answer.unrecovered == 0 || world->now_ns >= ending->patience_end_ns) {
+    bool has_answer = answer.unrecovered == 0 || world->now_ns >= ending->patience_end_ns;
+    if (has_answer && ending->phase != READ) {
         end_probing(world, answer);
-    } else {
-        sim_final_probes_send(world);
+    }
+}
+
+/* This does not wait for convergence, which a member that stalls would prevent. A write would change what the final
+ * reads compare. */
+static void send_probes(struct sim_world *world)
+{
+    if (is_probing(world) && world->now_ns < world->ending->patience_end_ns) {
+        sim_final_probes_send(world, world->ending->phase != READ);
     }
 }
 
@@ -418,6 +423,7 @@ bool sim_world_is_settled(struct sim_world *world)
     } else if (world->now_ns >= world->settle_look_ns) {
         world->settle_look_ns = world->now_ns + world->options.cluster.election_ns / LOOKS_PER_ELECTION;
         look(world);
+        send_probes(world);
     }
     return ending->phase == DONE;
 }

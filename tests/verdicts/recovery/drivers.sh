@@ -31,12 +31,12 @@ has '^The leader fails  *over [0-9]* s .* not back$'
 test_case "members that accepted writes no longer do"
 measured 1 "$unrecovered: m[23] served 0 of [0-9]* writes" no-writes 'most members'
 
-for kind in dead no-reads flaps late-relapse unreliable-then-dead; do
+for kind in dead no-reads flaps freezes late-relapse unreliable-then-dead; do
     test_case "a measured follower: $kind"
     measured 1 "$unrecovered" $kind follower
 done
 
-for kind in dead relapse flaps brief-lapses no-writes slow-writes; do
+for kind in dead relapse flaps freezes brief-lapses no-writes slow-writes; do
     test_case "a follower at the end of a run: $kind"
     relay 1 "$unrecovered: m3" $kind restart-follower.lua
 done
@@ -46,6 +46,7 @@ measured 0 ' 2[01]\.[0-9] s$' warms-up follower
 measured 0 ' [67]\.[0-9] s$' stumbles follower
 measured 0 ' [01]\.[0-9]* s$' one-failure follower
 relay 0 '1 held' warms-up restart-follower.lua
+relay 0 '1 held' freezes-once restart-follower.lua
 
 test_case "a member need not serve better than before"
 measured 0 ' [01]\.[0-9]* s$' read-only follower
@@ -74,6 +75,8 @@ relay 0 '1 held' sound earlier-faults.lua
 
 test_case "a member that was always slow may stay so"
 relay 0 '1 held' distant restart-follower.lua
+relay 0 '1 held' sluggish restart-follower.lua
+relay 0 '1 held' sluggish untried.lua
 relay 0 'only the end of the run was checked' delayed hindered.lua --param hindrance=none
 relay 1 "$unrecovered: m3" delayed-after-restart hindered.lua --param hindrance=none
 

@@ -37,6 +37,12 @@ def answer(line):
         return b""
     if verb == b"PUT" and ((restarted and defect == "slow-writes") or (name == "m3" and defect == "distant")):
         time.sleep(4)
+    if restarted and defect == "freezes" and age % 17 > 5:
+        time.sleep(17 - age % 17)
+    if restarted and defect == "freezes-once" and 5 < age < 17:
+        time.sleep(17 - age)
+    if name == "m3" and defect == "sluggish":
+        time.sleep(1.2)
     always = {
         "every-third": count % 3 == 2,
         "read-only": name != "m1" and verb == b"PUT",

@@ -5,12 +5,14 @@
 #include "sim/world/ending/recovery/state.h"
 
 #include "core/raft/id_set.h"
+#include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/member_options.h"
 
 #include <assert.h>
+#include <stdlib.h>
 
 /* In thousandths of the period. A round interval could fall in step with a member that flaps. */
 enum { INTERVAL_THOUSANDTHS = 171, RETRY_THOUSANDTHS = 10 };
@@ -31,39 +33,47 @@ static bool is_late(const struct sim_world *world, uint32_t member, enum sim_acc
     return usual_ns != 0 && latency_ns > SLOWDOWN_MAX * usual_ns;
 }
 
-static void take_reply(struct sim_machine *member, enum sim_access access, enum base_status status)
+static void forget_call(struct sim_recovery *recovery, struct recovery_call *call)
 {
-    struct sim_world *world = member->world;
+    struct recovery_call **link = &recovery->final.calls;
+    while (*link != call) {
+        assert(*link);
+        link = &(*link)->next;
+    }
+    *link = call->next;
+    free(call);
+}
+
+static void take_reply(struct recovery_call *call, enum base_status status)
+{
+    struct sim_world *world = call->member->world;
     struct sim_recovery *recovery = world->served->recovery;
-    assert(recovery->final.in_flight > 0);
+    uint32_t member = call->member->number;
+    const struct recovery_probe *probe = &recovery->streams[call->access][member].probes[call->slot];
 
-    uint32_t slot = recovery->final.slots[access][member->number];
-    const struct recovery_probe *probes = recovery->streams[access][member->number].probes;
-
-    if (status == BASE_OK && is_late(world, member->number, access, world->now_ns - probes[slot].sent_ns)) {
+    uint64_t latency_ns = world->now_ns - probe->sent_ns;
+    if (status == BASE_OK && is_late(world, member, call->access, latency_ns)) {
         status = BASE_TIMEOUT;
+    }
+    if (status == BASE_OK) {
+        recovery_keep_shortest(&recovery->final.fastest_ns[call->access][member], latency_ns);
     }
 
     /* A short lapse would meet only one of the regular probes. */
-    if (status != BASE_OK && slot > 0 && probes[slot - 1].status == BASE_OK) {
+    bool follows_success = call->slot > 0 && probe[-1].ended_ns != UINT64_MAX && probe[-1].status == BASE_OK;
+    if (status != BASE_OK && follows_success) {
         recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * RETRY_THOUSANDTHS;
     }
 
-    recovery->final.in_flight--;
     world->is_out_of_space |= status == BASE_NO_SPACE;
-    sim_recovery_returned(world, member->number, access, slot, status);
+    sim_recovery_returned(world, member, call->access, call->slot, status);
+    forget_call(recovery, call);
 }
 
-static void on_read(void *context, const struct wire_response *response, bool is_unknown)
+static void on_reply(void *context, const struct wire_response *response, bool is_unknown)
 {
     (void)is_unknown;
-    take_reply(context, SIM_ACCESS_READ, response->status);
-}
-
-static void on_write(void *context, const struct wire_response *response, bool is_unknown)
-{
-    (void)is_unknown;
-    take_reply(context, SIM_ACCESS_WRITE, response->status);
+    take_reply(context, response->status);
 }
 
 static void send_probe(struct sim_world *world, uint32_t member, enum sim_access access)
@@ -78,23 +88,49 @@ static void send_probe(struct sim_world *world, uint32_t member, enum sim_access
         request.op.value = base_bytes_of("healed");
     }
 
-    recovery->final.in_flight++;
-    recovery->final.slots[access][member] = sim_recovery_sent(world, member, access);
-    sim_call_done done = access == SIM_ACCESS_READ ? on_read : on_write;
-    if (sim_client_call_at(world, world->prober, member, &request, done, world->machines[member]) == 0) {
-        take_reply(world->machines[member], access, BASE_UNAVAILABLE);
+    struct recovery_call *call = sim_allocate(sizeof *call);
+    *call = (struct recovery_call){.next = recovery->final.calls,
+                                   .member = world->machines[member],
+                                   .access = access,
+                                   .slot = sim_recovery_sent(world, member, access)};
+    recovery->final.calls = call;
+    if (sim_client_call_at(world, world->prober, member, &request, on_reply, call) == 0) {
+        take_reply(call, BASE_UNAVAILABLE);
     }
 }
 
-void sim_final_probes_send(struct sim_world *world)
+/* Whether a member is working on a probe at its own pace. Further probes could overload one that is always slow, and
+ * would then fail only because of each other. A member that has stalled gets no such consideration. */
+static bool is_any_working(const struct sim_world *world)
+{
+    const struct sim_recovery *recovery = world->served->recovery;
+    for (const struct recovery_call *call = recovery->final.calls; call; call = call->next) {
+        uint32_t member = call->member->number;
+        uint64_t age_ns = world->now_ns - recovery->streams[call->access][member].probes[call->slot].sent_ns;
+        uint64_t fastest_ns = recovery->final.fastest_ns[call->access][member];
+
+        bool is_at_own_pace = fastest_ns == 0 || age_ns <= SLOWDOWN_MAX * fastest_ns;
+        if (is_at_own_pace && !is_late(world, member, call->access, age_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sim_final_probes_send(struct sim_world *world, bool with_writes)
 {
     struct sim_recovery *recovery = world->served->recovery;
-    if (world->now_ns < recovery->final.next_ns) {
+    if (world->now_ns < recovery->final.next_ns || is_any_working(world)) {
+        return;
+    }
+    struct sim_recovery_answer answer = sim_recovery_ask(world, recovery->final.question);
+    if ((with_writes ? answer.unrecovered : answer.unrecovered_reads) == 0) {
         return;
     }
 
     recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * INTERVAL_THOUSANDTHS;
-    for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+    enum sim_access last = with_writes ? SIM_ACCESS_WRITE : SIM_ACCESS_READ;
+    for (enum sim_access access = SIM_ACCESS_READ; access <= last; access++) {
         for (uint32_t member = 1; member <= world->member_count; member++) {
             if (recovery->final.question.members & recovery_bit(member)) {
                 send_probe(world, member, access);
@@ -150,7 +186,7 @@ bool sim_final_probes_begin(struct sim_world *world, uint64_t converged)
 
 bool sim_final_probes_are_in_flight(const struct sim_world *world)
 {
-    return world->served->recovery->final.in_flight > 0;
+    return world->served->recovery->final.calls != NULL;
 }
 
 struct sim_recovery_answer sim_final_probes_ask(struct sim_world *world, uint64_t converged)

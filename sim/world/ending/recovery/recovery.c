@@ -54,6 +54,11 @@ void sim_recovery_free(struct sim_recovery *recovery)
             free(recovery->streams[access][member].probes);
         }
     }
+    while (recovery->final.calls) {
+        struct recovery_call *call = recovery->final.calls;
+        recovery->final.calls = call->next;
+        free(call);
+    }
     free(recovery);
 }
 
@@ -110,25 +115,18 @@ uint32_t sim_recovery_sent(struct sim_world *world, uint32_t member, enum sim_ac
     return stream->count++;
 }
 
-static void keep_shortest(uint64_t *shortest_ns, uint64_t latency_ns)
-{
-    if (*shortest_ns == 0 || latency_ns < *shortest_ns) {
-        *shortest_ns = latency_ns;
-    }
-}
-
 /* `member` is 0 if it is unknown. */
 static void note_success(struct sim_world *world, uint32_t member, enum sim_access access, uint64_t sent_ns)
 {
     struct sim_recovery *recovery = world->served->recovery;
-    keep_shortest(&recovery->fastest_ns[access], world->now_ns - sent_ns);
+    recovery_keep_shortest(&recovery->fastest_ns[access], world->now_ns - sent_ns);
     if (member == 0) {
         return;
     }
 
     recovery->served_ever[access] |= recovery_bit(member);
     if (sim_fault_total(world) == 0) {
-        keep_shortest(&recovery->streams[access][member].fastest_before_ns, world->now_ns - sent_ns);
+        recovery_keep_shortest(&recovery->streams[access][member].fastest_before_ns, world->now_ns - sent_ns);
     }
 }
 
@@ -291,6 +289,14 @@ static bool has_got_worse(const struct sim_world *world, enum sim_access access)
     return chance < chance_max && !recovery->has_retried_before;
 }
 
+/* Which members must serve this kind of request. The first row that applies decides:
+ *
+ *   etcd, a core, or reads that the final reads need   each, unless it served only the other kind before
+ *   several members serve it now                       each that has ever served it
+ *   several members served it before the fault         each of those
+ *   otherwise                                          any one member
+ *
+ * If requests were unreliable anyway, only a whole window of failures is a lapse. */
 static struct demand demand_of(const struct sim_world *world, struct sim_recovery_question question,
                                enum sim_access access)
 {
@@ -403,6 +409,7 @@ struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,
         for (uint32_t member = 1; member <= world->member_count; member++) {
             uint64_t bit = counted & recovery_bit(member);
             answer.unrecovered |= services[member].is_sustained ? 0 : bit;
+            answer.unrecovered_reads |= access == SIM_ACCESS_READ ? answer.unrecovered : 0;
             answer.failing |= services[member].is_serving ? 0 : bit;
             if (bit != 0 && services[member].since_ns > answer.recovered_ns) {
                 answer.recovered_ns = services[member].since_ns;

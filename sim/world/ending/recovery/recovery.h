@@ -1,6 +1,7 @@
 /* The definition of recovery, for c:measure_failure and for the end of a run.
  *
- * Probes send reads and writes to single members. A member has recovered once it has served the kinds of request that
+ * Probes send reads and writes to single members, at a fixed rate, so that a stall fails as many of them as a refusal of
+ * the same length. A member has recovered once it has served the kinds of request that
  * it served before the fault, for a whole period and without a lapse since:
  *
  *     x x x ok ok x x ok ok ok x ok ok ok ok
@@ -22,9 +23,10 @@ struct sim_recovery_question {
 
 struct sim_recovery_answer {
     uint64_t unrecovered;
-    uint64_t failing;      /* Those of them that are not merely waiting for the period to pass. */
-    uint64_t had_served;   /* Members with a successful probe before the fault, and no slow one. */
-    uint64_t recovered_ns; /* The start of the last member's period, if all have recovered. */
+    uint64_t unrecovered_reads; /* Those of them whose reads have not shown it. */
+    uint64_t failing;           /* Those of them that are not merely waiting for the period to pass. */
+    uint64_t had_served;        /* Members with a successful probe before the fault, and no slow one. */
+    uint64_t recovered_ns;      /* The start of the last member's period, if all have recovered. */
 };
 
 struct sim_recovery *sim_recovery_new(void);
@@ -63,8 +65,8 @@ void sim_client_poll_leases(struct sim_world *world, uint32_t client);
 
 /* Chooses which of the `converged` members must show their recovery. Returns false if none must. */
 bool sim_final_probes_begin(struct sim_world *world, uint64_t converged);
-/* Sends the probes that are due. */
-void sim_final_probes_send(struct sim_world *world);
+/* Sends a round of probes if one is due, and a member has yet to show its recovery. */
+void sim_final_probes_send(struct sim_world *world, bool with_writes);
 bool sim_final_probes_are_in_flight(const struct sim_world *world);
 /* Members that are not `converged` have exited, which has its own rules, and are not asked about again. */
 struct sim_recovery_answer sim_final_probes_ask(struct sim_world *world, uint64_t converged);

@@ -21,6 +21,14 @@ struct recovery_stream {
     uint64_t fastest_before_ns; /* Of any client, before the first fault; 0 without one. */
 };
 
+/* A final probe in flight. */
+struct recovery_call {
+    struct recovery_call *next;
+    struct sim_machine *member;
+    enum sim_access access;
+    uint32_t slot;
+};
+
 struct sim_recovery {
     struct recovery_stream streams[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
     /* The members that served any client before the first fault, and whether one of them then failed a request. */
@@ -41,14 +49,22 @@ struct sim_recovery {
     struct {
         struct sim_recovery_question question;
         uint64_t next_ns;
-        uint32_t in_flight;
-        uint32_t slots[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1];
+        struct recovery_call *calls;
+        uint64_t fastest_ns[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1]; /* 0 before the first success. */
     } final;
 };
 
 static inline uint64_t recovery_bit(uint32_t member)
 {
     return UINT64_C(1) << (member - 1);
+}
+
+/* A `shortest_ns` of 0 stands for none. */
+static inline void recovery_keep_shortest(uint64_t *shortest_ns, uint64_t latency_ns)
+{
+    if (*shortest_ns == 0 || latency_ns < *shortest_ns) {
+        *shortest_ns = latency_ns;
+    }
 }
 
 /* The election timeout, or a second if that is longer. */
