@@ -2,6 +2,7 @@
  * cluster from the log that one survivor has. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/backup.h"
+#include "sim/world/data/snapshot_file.h"
 #include "sim/world/inside.h"
 
 #include <assert.h>
@@ -68,6 +69,10 @@ void sim_disaster_started(const struct sim_machine *machine)
         restored.cluster_id = info.cluster_id;
         restored.index = info.index;
         restored.revision = info.revision;
+    }
+    if (restored.revision > 0 && sim_bolt_has_magic(machine->as_member.restore->file)) {
+        const struct bolt_file database = sim_bolt_open(machine->as_member.restore->file);
+        restored.bump = sim_snapshot_bump(&database, restored.bump);
     }
     check_restored(world->check, world->now_ns, machine->number, &restored);
 }

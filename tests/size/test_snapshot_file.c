@@ -52,6 +52,37 @@ Test(sim_snapshot_file, deleted_keys_are_absent_but_their_values_are_private)
     base_buffer_release(&bytes);
 }
 
+/* The store has a record at revision 3, unless it is empty, and has been compacted at `compacted`, unless that is NULL. */
+static int64_t bump_of(bool is_empty, const char *compacted, int64_t requested)
+{
+    const struct bolt_pair record = {BYTES(REVISION("\3")), BYTES("\x0a\1l\x10\3\x18\3\x20\1\x2a\3new")};
+    const struct bolt_pair mark = {BYTES("finishedCompactRev"),
+                                   {(const uint8_t *)compacted, SIM_REVISION_KEY_BYTES}};
+    struct bolt_writer writer = {.bytes.allocator = &check_memory, .page_bytes = 512};
+    uint8_t pages[2][BOLT_BUCKET_BYTES];
+    (void)base_buffer_extend(&writer.bytes, 2 * writer.page_bytes);
+    sim_bolt_add_page(&writer, BOLT_LEAF, &record, !is_empty, pages[0]);
+    sim_bolt_add_page(&writer, BOLT_LEAF, &mark, compacted != NULL, pages[1]);
+
+    const struct bolt_pair buckets[] = {{BYTES("key"), {pages[0], BOLT_BUCKET_BYTES}},
+                                        {BYTES("meta"), {pages[1], BOLT_BUCKET_BYTES}}};
+    sim_bolt_commit(&writer, buckets, 2);
+    const struct bolt_file database = sim_bolt_open(base_buffer_view(&writer.bytes));
+    int64_t bump = sim_snapshot_bump(&database, requested);
+    base_buffer_release(&writer.bytes);
+    return bump;
+}
+
+Test(sim_snapshot_file, a_bump_counts_from_the_newest_record)
+{
+    cr_assert_eq(bump_of(false, NULL, 50), 50);
+    cr_assert_eq(bump_of(true, NULL, 50), 49);
+    cr_assert_eq(bump_of(true, NULL, 0), 0);
+    cr_assert_eq(bump_of(false, REVISION("\2"), 50), 50);
+    cr_assert_eq(bump_of(false, REVISION("\7"), 50), 46);
+    cr_assert_eq(bump_of(false, REVISION("\7"), 2), 0);
+}
+
 Test(sim_snapshot_file, random_damage_is_refused_or_stays_within_the_file)
 {
     struct sim_random random;

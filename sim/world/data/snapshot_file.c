@@ -39,14 +39,27 @@ int64_t sim_snapshot_compacted(const struct bolt_file *database)
     return (int64_t)(scheduled > finished ? scheduled : finished);
 }
 
+/* 0 if there is no record. */
+static int64_t newest_record_revision(const struct bolt_file *database)
+{
+    return (int64_t)sim_bolt_number(sim_bolt_seek(database, sim_bolt_bucket(database, "key"), "\xff").key);
+}
+
 /* A compaction may have removed the newest record, if it was a deletion. */
 int64_t sim_snapshot_revision(const struct bolt_file *database)
 {
-    struct bolt_pair newest = sim_bolt_seek(database, sim_bolt_bucket(database, "key"), "\xff");
-    int64_t written = (int64_t)sim_bolt_number(newest.key);
+    int64_t written = newest_record_revision(database);
     int64_t compacted = sim_snapshot_compacted(database);
     int64_t revision = written > compacted ? written : compacted;
     return revision > 0 ? revision : 1;
+}
+
+/* etcdutl adds the bump to the newest record's revision (unsafeGetLatestRevision), which can be below the store's. */
+int64_t sim_snapshot_bump(const struct bolt_file *database, int64_t requested)
+{
+    uint64_t shortfall =
+        (uint64_t)sim_snapshot_revision(database) - (uint64_t)newest_record_revision(database);
+    return (uint64_t)requested > shortfall ? requested - (int64_t)shortfall : 0;
 }
 
 /* --- contents --- */

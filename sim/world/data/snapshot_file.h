@@ -26,6 +26,8 @@ struct sim_snapshot_file {
 
 bool sim_snapshot_has_checksum(struct base_bytes bytes);
 int64_t sim_snapshot_revision(const struct bolt_file *database);
+/* How far `snapshot restore --bump-revision` really moves that revision. */
+int64_t sim_snapshot_bump(const struct bolt_file *database, int64_t requested);
 /* 0 if it was never compacted. */
 int64_t sim_snapshot_compacted(const struct bolt_file *database);
 
