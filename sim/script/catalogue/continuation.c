@@ -1,5 +1,5 @@
 /* A bug that harms one lease, one watch or one reply leaves its checker enabled. Later findings about that lease or
- * watch belong to the bug. So does a failed expectation that relied on them (reliance.c), unless the catalogue lists it
+ * watch belong to the bug. So does a failed expectation that relied only on them (reliance.c), unless the catalogue lists it
  * as independent. A wrong history of one key stops that checker, and explains other checkers' findings about the key.
  *
  * A bug of the catalogue counts as a finding of every checker that its entry names. If one of those would end the run,
@@ -140,14 +140,11 @@ static const struct check_finding *find_in_catalogue(struct script_continuation 
 /* `machine` is that of the program whose assertion has failed, or 0 for the script. */
 static bool has_relied(const struct script_continuation *continuation, sim_machine_number machine)
 {
-    for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
-        const struct check_finding *accepted = continuation->accepted[slot];
-        if (machine != 0 ? script_reliance_reaches_program(continuation->reliance, machine, accepted)
-                         : script_reliance_includes(continuation->reliance, accepted)) {
-            return true;
-        }
+    const struct script_known_findings findings = {continuation->accepted, continuation->accepted_count};
+    if (machine != 0) {
+        return script_reliance_explains_program(continuation->reliance, machine, findings);
     }
-    return false;
+    return script_reliance_explains(continuation->reliance, findings);
 }
 
 static bool is_excused(const struct script_continuation *continuation, struct check_finding *failure)

@@ -1,4 +1,7 @@
-/* Each use of a key, lease or program is an input of the scenario, and a failure depends on those in its slice. */
+/* Each use of a key, lease or program is an input of the scenario, and a failure depends on those in its slice.
+ *
+ * A slice can include too much, as when a loop fills a table. So a failure is excused only if every use in its slice
+ * concerns a known finding: an imprecise slice then reports too much, and hides nothing. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/reliance.h"
 
@@ -27,6 +30,7 @@ struct use {
     uint64_t time_ns; /* Of a program's request. */
     bool is_detached; /* The key was put without a lease. */
     bool is_in_slice;
+    bool is_explained; /* It concerns one of the findings that it was last compared with. */
 };
 
 struct uses {
@@ -40,6 +44,7 @@ struct script_reliance {
     struct script_execution execution;
     struct uses script;
     struct uses programs;
+    bool is_slice_partial; /* So it excuses nothing. */
 };
 
 static struct script_reliance *reliance_of(lua_State *lua)
@@ -224,7 +229,7 @@ void script_reliance_failed(lua_State *lua, enum script_failure failure)
 {
     struct script_reliance *reliance = reliance_of(lua);
     if (reliance && check_first_known(sim_world_check(script_state_of(lua)->run->world))) {
-        script_slice(&reliance->execution, lua, failure, add_to_slice, &reliance->script);
+        reliance->is_slice_partial |= !script_slice(&reliance->execution, lua, failure, add_to_slice, &reliance->script);
     }
 }
 
@@ -235,7 +240,12 @@ void script_reliance_program_failed(lua_State *lua, sim_machine_number machine)
 
 void script_reliance_forget_failure(struct script_reliance *reliance)
 {
-    for (size_t i = 0; reliance && i < reliance->script.count; i++) {
+    if (!reliance) {
+        return;
+    }
+
+    reliance->is_slice_partial = false;
+    for (size_t i = 0; i < reliance->script.count; i++) {
         reliance->script.items[i].is_in_slice = false;
     }
 }
@@ -293,26 +303,51 @@ static struct uses subjects_of(const struct script_reliance *reliance, const str
     return subjects;
 }
 
-static bool has_program_used(const struct script_reliance *reliance, sim_machine_number machine,
-                             const struct uses *subjects)
+static bool is_of_program(const struct script_reliance *reliance, const struct use *use, uint64_t machine)
 {
-    sim_machine_number host = sim_host_of(reliance->world, machine);
-    for (size_t i = 0; i < reliance->programs.count; i++) {
-        const struct use *use = &reliance->programs.items[i];
-        if ((use->user == machine || use->user == host) && concerns(subjects, use)) {
-            return true;
-        }
-    }
-    return false;
+    return use->user == machine || use->user == sim_host_of(reliance->world, (sim_machine_number)machine);
 }
 
-bool script_reliance_reaches_program(const struct script_reliance *reliance, sim_machine_number machine,
-                                     const struct check_finding *finding)
+static void compare_program(struct script_reliance *reliance, uint64_t machine, const struct uses *subjects)
 {
-    struct uses subjects = subjects_of(reliance, finding);
-    bool is_reached = has_program_used(reliance, machine, &subjects);
-    free(subjects.items);
-    return is_reached;
+    for (size_t i = 0; i < reliance->programs.count; i++) {
+        struct use *use = &reliance->programs.items[i];
+        use->is_explained |= is_of_program(reliance, use, machine) && concerns(subjects, use);
+    }
+}
+
+static bool is_program_explained(const struct script_reliance *reliance, uint64_t machine)
+{
+    bool has_use = false;
+    for (size_t i = 0; i < reliance->programs.count; i++) {
+        const struct use *use = &reliance->programs.items[i];
+        if (is_of_program(reliance, use, machine)) {
+            if (!use->is_explained) {
+                return false;
+            }
+            has_use = true;
+        }
+    }
+    return has_use;
+}
+
+static void forget_comparisons(struct uses *uses)
+{
+    for (size_t i = 0; i < uses->count; i++) {
+        uses->items[i].is_explained = false;
+    }
+}
+
+bool script_reliance_explains_program(struct script_reliance *reliance, sim_machine_number machine,
+                                      struct script_known_findings findings)
+{
+    forget_comparisons(&reliance->programs);
+    for (size_t slot = 0; slot < findings.count; slot++) {
+        struct uses subjects = subjects_of(reliance, findings.items[slot]);
+        compare_program(reliance, machine, &subjects);
+        free(subjects.items);
+    }
+    return is_program_explained(reliance, machine);
 }
 
 /* A key that is written without its lease no longer depends on it, until it is attached again. */
@@ -327,19 +362,39 @@ static void follow_attachment(struct uses *subjects, const struct use *use)
     }
 }
 
-bool script_reliance_includes(const struct script_reliance *reliance, const struct check_finding *finding)
+static void compare_slice(struct script_reliance *reliance, const struct check_finding *finding)
 {
     struct uses subjects = subjects_of(reliance, finding);
-    bool is_included = false;
-    for (size_t i = 0; !is_included && i < reliance->script.count; i++) {
-        const struct use *use = &reliance->script.items[i];
+    for (size_t i = 0; i < reliance->script.count; i++) {
+        struct use *use = &reliance->script.items[i];
         follow_attachment(&subjects, use);
-        if (use->is_in_slice) {
-            is_included = use->kind == USE_PROGRAM
-                              ? has_program_used(reliance, (sim_machine_number)use->object, &subjects)
-                              : concerns(&subjects, use);
+        if (use->is_in_slice && use->kind == USE_PROGRAM) {
+            compare_program(reliance, use->object, &subjects);
+        } else if (use->is_in_slice) {
+            use->is_explained |= concerns(&subjects, use);
         }
     }
     free(subjects.items);
-    return is_included;
+}
+
+bool script_reliance_explains(struct script_reliance *reliance, struct script_known_findings findings)
+{
+    forget_comparisons(&reliance->script);
+    forget_comparisons(&reliance->programs);
+    for (size_t slot = 0; slot < findings.count; slot++) {
+        compare_slice(reliance, findings.items[slot]);
+    }
+
+    bool has_use = false;
+    for (size_t i = 0; i < reliance->script.count; i++) {
+        const struct use *use = &reliance->script.items[i];
+        if (!use->is_in_slice || use->kind == USE_TASK) { /* The task's own uses are in the slice too. */
+            continue;
+        }
+        if (!(use->kind == USE_PROGRAM ? is_program_explained(reliance, use->object) : use->is_explained)) {
+            return false;
+        }
+        has_use = true;
+    }
+    return has_use && !reliance->is_slice_partial;
 }

@@ -28,10 +28,16 @@ void script_reliance_program_failed(lua_State *lua, sim_machine_number machine);
 /* It has been reported. NULL is ignored. */
 void script_reliance_forget_failure(struct script_reliance *reliance);
 
-/* Whether that failure depends on the watch, lease or key of an earlier finding. */
-bool script_reliance_includes(const struct script_reliance *reliance, const struct check_finding *finding);
-/* Whether a program on this machine has used them. */
-bool script_reliance_reaches_program(const struct script_reliance *reliance, sim_machine_number machine,
-                                     const struct check_finding *finding);
+/* The findings that --known has accepted. */
+struct script_known_findings {
+    struct check_finding *const *items;
+    size_t count;
+};
+
+/* Whether that failure depends on some request, and each of those concerns the watch, lease or key of a finding. */
+bool script_reliance_explains(struct script_reliance *reliance, struct script_known_findings findings);
+/* The same for the requests of the programs on this machine. */
+bool script_reliance_explains_program(struct script_reliance *reliance, sim_machine_number machine,
+                                      struct script_known_findings findings);
 
 #endif

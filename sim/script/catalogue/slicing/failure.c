@@ -90,13 +90,13 @@ static void follow_failed_call(struct slice *slice, const struct script_term *ca
     }
 }
 
-void script_slice(const struct script_execution *execution, lua_State *lua, enum script_failure failure,
+bool script_slice(const struct script_execution *execution, lua_State *lua, enum script_failure failure,
                   script_slice_visitor visit, void *context)
 {
     const struct script_state *state = script_state_of(lua);
     struct script_frame frame;
     if (!lua_checkstack(lua, LUA_MINSTACK) || !script_frame_find(execution, lua, 0, &frame)) {
-        return;
+        return true;
     }
 
     struct slice slice = {.execution = execution,
@@ -117,4 +117,5 @@ void script_slice(const struct script_execution *execution, lua_State *lua, enum
 
     base_map_release(&slice.followed);
     base_arena_release(&slice.arena);
+    return slice_is_complete(&slice);
 }

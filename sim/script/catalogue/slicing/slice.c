@@ -35,10 +35,16 @@ static bool is_exhausted(const struct slice *slice)
     return slice->steps >= STEPS_MAX || slice->comparisons >= COMPARISONS_MAX;
 }
 
+bool slice_is_complete(const struct slice *slice)
+{
+    return !slice->was_too_deep && !is_exhausted(slice);
+}
+
 /* If it returns true, the caller decrements the depth afterwards. */
 static bool descend(struct slice *slice)
 {
     bool may_descend = slice->depth < DEPTH_MAX && !is_exhausted(slice);
+    slice->was_too_deep |= slice->depth >= DEPTH_MAX;
     slice->depth += may_descend;
     slice->steps += may_descend ? STEPS_PER_DESCENT : 0;
     return may_descend;

@@ -16,8 +16,9 @@ enum script_failure {
 /* It may be called several times with the same inputs. */
 typedef void (*script_slice_visitor)(void *context, struct script_inputs_range inputs);
 
-/* `lua` belongs to the current task, if there is one. */
-void script_slice(const struct script_execution *execution, lua_State *lua, enum script_failure failure,
+/* `lua` belongs to the current task, if there is one. Returns false if the search has reached one of its limits, so
+ * that inputs may be missing. */
+bool script_slice(const struct script_execution *execution, lua_State *lua, enum script_failure failure,
                   script_slice_visitor visit, void *context);
 
 #endif

@@ -16,6 +16,7 @@ struct slice {
     const struct script_term *terms[SCRIPT_SOURCES_MAX];
     struct base_map followed;
     unsigned depth, steps;
+    bool was_too_deep;
     uint64_t comparisons; /* In searches among terms and executions. */
 };
 
@@ -61,6 +62,7 @@ struct slice_period slice_period_of_assignment(struct slice *slice,
 /* --- slice.c --- */
 
 const struct script_term *slice_terms(struct slice *slice, uint32_t source);
+bool slice_is_complete(const struct slice *slice);
 bool slice_is_at(const struct script_term *term, struct script_line at);
 /* Whether the term has the line and the name of the frame's call. */
 bool slice_can_be(const struct script_term *term, const struct script_frame *frame);
