@@ -35,6 +35,20 @@ END
     ends_saying "$wanted" "$pattern" run case.lua --known shipped --server etcd --server-binary "$etcd"
 done
 
+test_case "a seed that shares its boot is traced as itself"
+cat >shared.lua <<'END'
+scenario "shared" { seeds_per_boot = 3, cluster = { members = 1 }, run = function(c)
+  local cli = c:client()
+  local revision = cli:txn { success = { { "put", "k", 1 }, { "delete", "k", "\0" } } }.revision
+  c:end_boot()
+  cli:put("k", 2); cli:compact(revision); sleep(300*ms)
+  cli:watch("k", { rev = revision }); sleep(1*s)
+  expect(cli:get(choose_evenly("key", { "k", "k", "a" })) == "x")
+end }
+END
+ends_saying 1 '3 seeds, 1 violated' run shared.lua --seeds 3 --jobs 1 --known shipped --server etcd --server-binary "$etcd"
+says 'excused this failure'
+
 # after_stale_read STATUS PATTERN KEY
 after_stale_read() {
     sed "s/reader:get(\"door\")/if & == 'open' then expect(reader:get('$3') == 'ajar') end/" \

@@ -44,6 +44,7 @@ struct script_reliance {
     struct script_execution execution;
     struct uses script;
     struct uses programs;
+    bool is_traced, needs_trace;
     bool is_slice_partial; /* So it excuses nothing. */
 };
 
@@ -68,7 +69,7 @@ static void trace_closure(const struct script_state *state, const void *closure)
     }
 }
 
-struct script_reliance *script_reliance_new(const struct script_run *run)
+struct script_reliance *script_reliance_new(const struct script_run *run, bool is_traced)
 {
     static const struct script_tracer tracer = {trace, trace_closure};
     struct script_reliance *reliance = sim_allocate(sizeof *reliance);
@@ -76,8 +77,16 @@ struct script_reliance *script_reliance_new(const struct script_run *run)
     reliance->script.arena = run->arena;
     reliance->programs.arena = run->arena;
     script_execution_init(&reliance->execution, run->arena);
-    script_state_trace(run->state, &tracer);
+    reliance->is_traced = is_traced;
+    if (is_traced) {
+        script_state_trace(run->state, &tracer);
+    }
     return reliance;
+}
+
+bool script_reliance_needs_trace(const struct script_reliance *reliance)
+{
+    return reliance && reliance->needs_trace;
 }
 
 void script_reliance_free(struct script_reliance *reliance)
@@ -146,8 +155,10 @@ static void attribute(lua_State *lua, struct script_reliance *reliance, size_t f
     for (size_t i = first; i < reliance->script.count; i++) {
         reliance->script.items[i].user = task ? task->number : 0;
     }
-    script_execution_input(&reliance->execution, lua,
-                           (struct script_inputs_range){first, reliance->script.count});
+    if (reliance->is_traced) {
+        script_execution_input(&reliance->execution, lua,
+                               (struct script_inputs_range){first, reliance->script.count});
+    }
 }
 
 void script_reliance_use(lua_State *lua, const struct wire_request *request)
@@ -228,8 +239,14 @@ static void add_to_slice(void *context, struct script_inputs_range inputs)
 void script_reliance_failed(lua_State *lua, enum script_failure failure)
 {
     struct script_reliance *reliance = reliance_of(lua);
-    if (reliance && check_first_known(sim_world_check(script_state_of(lua)->run->world))) {
-        reliance->is_slice_partial |= !script_slice(&reliance->execution, lua, failure, add_to_slice, &reliance->script);
+    if (!reliance || !check_first_known(sim_world_check(script_state_of(lua)->run->world))) {
+        return;
+    }
+
+    reliance->needs_trace = true;
+    if (!reliance->is_traced ||
+        !script_slice(&reliance->execution, lua, failure, add_to_slice, &reliance->script)) {
+        reliance->is_slice_partial = true;
     }
 }
 

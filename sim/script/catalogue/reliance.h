@@ -5,8 +5,11 @@
 
 #include "sim/script/catalogue/slicing/slice.h"
 
-/* Nothing is recorded unless the run has one of these. */
-struct script_reliance *script_reliance_new(const struct script_run *run);
+/* Nothing is recorded unless the run has one of these. Tracing Lua is slow, but without it no failure of the script
+ * can be excused. */
+struct script_reliance *script_reliance_new(const struct script_run *run, bool is_traced);
+/* Whether the script has failed after a known finding. NULL is allowed. */
+bool script_reliance_needs_trace(const struct script_reliance *reliance);
 /* NULL is ignored. */
 void script_reliance_free(struct script_reliance *reliance);
 

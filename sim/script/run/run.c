@@ -61,6 +61,7 @@ struct setup {
     const struct script_run_options *options;
     struct script_worlds *worlds;
     struct script_run *run;
+    bool is_traced; /* For --known: see sim/script/catalogue/reliance.h. */
 };
 
 /* What the file has drawn to make this world comes first in its trace. */
@@ -123,7 +124,7 @@ static int set_up(lua_State *lua)
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
     }
     if (script_target(lua)->checks.known) {
-        run->reliance = script_reliance_new(run);
+        run->reliance = script_reliance_new(run, setup->is_traced);
         run->continuation = script_continuation_new(run->world, setup->evidence,
                                                       script_catalogue_bugs(script_target(lua)), run->reliance);
     }
@@ -311,8 +312,9 @@ static void note_inputs(const struct script_file *file, const struct script_run_
     }
 }
 
-static void attempt(const struct script_file *file, uint32_t number, const struct script_run_options *options,
-                    struct script_worlds **worlds, struct script_outcome *out)
+/* Returns true if the script has failed after a known finding, which only a traced run can excuse. */
+static bool attempt(const struct script_file *file, uint32_t number, const struct script_run_options *options,
+                    bool is_traced, struct script_worlds **worlds, struct script_outcome *out)
 {
     void *before = script_locale_enter();
     *worlds = *worlds ? *worlds : worlds_new();
@@ -325,7 +327,8 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
                                      .wanted = number,
                                      .point = options->point,
                                      .options = &(*worlds)->options};
-    struct setup setup = {.reading = &reading, .options = options, .worlds = *worlds, .run = &run};
+    struct setup setup = {
+        .reading = &reading, .options = options, .worlds = *worlds, .run = &run, .is_traced = is_traced};
     run.tasks_end = &run.tasks;
     run.ready_end = &run.ready;
     run.state = script_state_new(script_file_sources(file), options->params, options->param_count,
@@ -352,6 +355,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     }
     script_unmask(&run, setup.evidence, out);
     complete_measurement(&run, out);
+    bool needs_trace = script_reliance_needs_trace(run.reliance);
     script_continuation_free(run.continuation);
     run.reliance = NULL;
     script_evidence_free(setup.evidence);
@@ -380,6 +384,57 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     script_log_tail_free(run.log_tail);
     script_intercept_free(run.intercept);
     script_locale_leave(before);
+    return needs_trace;
+}
+
+/* Whether a second attempt would be the same run, and nobody has seen the first. */
+static bool can_repeat(const struct script_file *file, const struct script_run_options *options)
+{
+    bool is_watched = options->sink || options->tape || options->observer || options->disks || options->step_log;
+    bool is_steered = options->variation || options->plant || options->trial || options->at_branch_point;
+    return !is_watched && !is_steered && !sim_target_can(script_file_target(file), SIM_CAN_NATIVE);
+}
+
+/* A run that shares its boot learns its seed only at the end of that. */
+struct boot_end {
+    const struct script_run_options *options;
+    uint64_t seed;
+};
+
+static uint64_t keep_seed(void *context)
+{
+    struct boot_end *end = context;
+    end->seed = end->options->at_boot_end(end->options->context);
+    return end->seed;
+}
+
+/* Few runs need their Lua traced, so those run twice. */
+static void run_decided(const struct script_file *file, uint32_t number, const struct script_run_options *options,
+                        struct script_worlds **worlds, struct script_outcome *out)
+{
+    if (!can_repeat(file, options)) {
+        (void)attempt(file, number, options, true, worlds, out);
+        return;
+    }
+
+    struct boot_end boot_end = {options, options->seed};
+    struct script_run_options own = *options;
+    own.at_boot_end = options->at_boot_end ? keep_seed : NULL;
+    own.context = &boot_end;
+    if (!attempt(file, number, &own, false, worlds, out)) {
+        return;
+    }
+
+    own.at_boot_end = NULL;
+    own.seed = boot_end.seed;
+    sim_budget_begin();
+    struct script_outcome traced;
+    if (attempt(file, number, &own, true, worlds, &traced)) {
+        script_outcome_release(out);
+        *out = traced;
+    } else { /* A server has diverged. That must not make the failure disappear. */
+        script_outcome_release(&traced);
+    }
 }
 
 /* A run that finds a busy loop starts again with a mark for it: see sim/base/preemption.h. */
@@ -388,7 +443,7 @@ static void run_marked(const struct script_file *file, uint32_t number, const st
 {
     struct sim_preemption *preemption = sim_target_or_default(script_file_target(file))->preemption;
     if (!preemption) {
-        attempt(file, number, options, worlds, out);
+        run_decided(file, number, options, worlds, out);
         return;
     }
     struct script_relay relay;
@@ -402,7 +457,7 @@ static void run_marked(const struct script_file *file, uint32_t number, const st
     for (;;) {
         preemption->must_repeat = false;
         relay.seen_count = 0;
-        attempt(file, number, &relayed, worlds, out);
+        run_decided(file, number, &relayed, worlds, out);
         if (!preemption->must_repeat) {
             break;
         }
