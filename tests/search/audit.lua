@@ -23,6 +23,19 @@ function FLAWS.lost_role(_, m)
   end
 end
 
+function FLAWS.unhealthy(swarm, m)
+  local c, http = swarm.c, swarm.c.http
+  swarm.c = setmetatable({}, { __index = function(_, name)
+    return function(_, ...) return c[name](c, ...) end
+  end })
+  function swarm.c.http(_, method, url, ...)
+    if method == "GET" and url:find(c:endpoints { m }, 1, true) then
+      return { status = 503, body = '{"health":"false","reason":"RAFT NO LEADER"}\n' }
+    end
+    return http(c, method, url, ...)
+  end
+end
+
 scenario "audit" { seeds = 1, cluster = { heartbeat = 500*ms, election = 2500*ms }, run = function(c)
   c:await_healthy()
   local swarm = { c = c, world = { cluster = {} } }

@@ -12,7 +12,12 @@ on_etcd 0 '1 held' run swarm/audit.lua
 on_etcd 0 '1 held' run swarm/audit.lua --param flaw=writes
 on_etcd 1 'healthy members raise no alarm' run swarm/audit.lua --param flaw=alarm --known shipped
 on_etcd 1 'a healthy member answers a request for its alarms' run swarm/audit.lua --param flaw=silence
+has 'for its alarms (m.): found alarm list ← [a-z]'
 on_etcd 1 'members agree on their accounts' run swarm/audit.lua --param flaw=lost_role
+has 'their accounts: found that m. has .*role reader'
+on_etcd 1 'for its health (m.): found GET /[a-z].* ← 503 {"health":"false","reason":"RAFT NO LEADER"}' \
+    run swarm/audit.lua --param flaw=unhealthy
+has '^  *expect: .*for its health (mN)$'
 
 test_case "a configuration without the gateway is no finding"
 echo 'enable-grpc-gateway: false' >etcd.yml

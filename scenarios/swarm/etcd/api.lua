@@ -75,16 +75,30 @@ function api.has_gateway(swarm)
   return is_gateway_on ~= false
 end
 
+--- A request and its reply on one line, for the report of a failure.
+---@param request string
+---@param reply table|false|nil from c:http
+---@param err? faultline.error|string
+---@return string
+function api.exchange_text(request, reply, err)
+  local BODY_MAX = 200
+  if not reply then return ("%s ← %s"):format(request, type(err) == "table" and err.code or tostring(err)) end
+  local body = (reply.body or ""):gsub("%s+", " "):gsub(" $", "")
+  return ("%s ← %d %s"):format(request, reply.status, body:sub(1, BODY_MAX))
+end
+
 ---@param c faultline.cluster
 ---@param m faultline.member
 ---@param path string after /v3/
 ---@param body table
 ---@param token? string
+---@param exchange? { text: string? } receives the request and its reply
 ---@return table|false reply
-function api.post_as(c, m, path, body, token)
+function api.post_as(c, m, path, body, token, exchange)
   local text = next(body) and json.encode(body) or "{}"
   local options = { body = text, headers = { Authorization = token }, timeout = 3*s }
-  local reply = c:http("POST", c:endpoints { m } .. "/v3/" .. path, options)
+  local reply, err = c:http("POST", c:endpoints { m } .. "/v3/" .. path, options)
+  if exchange then exchange.text = api.exchange_text(("POST /v3/%s %s"):format(path, text), reply, err) end
   return reply and reply.status == 200 and reply.json or false
 end
 

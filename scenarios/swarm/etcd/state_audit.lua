@@ -34,53 +34,60 @@ end
 ---@param swarm swarm.state
 ---@param m faultline.member
 ---@return string? text all users with their roles, and all roles with their permissions
+---@return string? exchange the last request and its reply, if that was no answer
 function state_audit.accounts(swarm, m)
   local token, lines = swarm.world.cluster.auth and api.log_in(swarm.c, m, "root", "root") or nil, {}
+  local exchange = {}
   for kind, field in pairs { user = "name", role = "role" } do
-    local list = api.post_as(swarm.c, m, ("auth/%s/list"):format(kind), {}, token)
-    if not list then return nil end
+    local list = api.post_as(swarm.c, m, ("auth/%s/list"):format(kind), {}, token, exchange)
+    if not list then return nil, exchange.text end
     for _, name in ipairs(list[kind .. "s"] or {}) do
-      local details = api.post_as(swarm.c, m, ("auth/%s/get"):format(kind), { [field] = name }, token)
-      if not details then return nil end
+      local details = api.post_as(swarm.c, m, ("auth/%s/get"):format(kind), { [field] = name }, token, exchange)
+      if not details then return nil, exchange.text end
       table.insert(lines, ("%s %s %s"):format(kind, name, json.encode(details.roles or details.perm or {})))
     end
   end
   return sorted_text(lines)
 end
 
--- Each of these returns a text that must be the same on all voters, or nothing if the voter gave no answer.
----@type table<string, fun(audit: swarm.audit, voter: swarm.auditee): string|false|nil>
+-- Each of these returns a text that must be the same on all voters, or else nil and the request and reply that failed.
+---@type table<string, fun(audit: swarm.audit, voter: swarm.auditee): string?, string?>
 local views = {}
 
 -- Only the quota explains an alarm: the fuzzer damages no data unnoticed, and a sequence clears the alarms it raises.
 function views.alarms(audit, voter)
-  local alarms, lines = voter.cli:alarms(), {}
-  for i, alarm in ipairs(alarms or {}) do
+  local alarms, err = voter.cli:alarms()
+  if not alarms then return nil, api.exchange_text("alarm list", nil, err) end
+  local lines = {}
+  for i, alarm in ipairs(alarms) do
     local has_quota = audit.swarm.world.cluster.quota or api.has_flag(audit.swarm.c, "quota-backend")
     expect(alarm.alarm == "no space" and has_quota, "healthy members raise no alarm")
     lines[i], audit.has_alarm = tostring(alarm.id), true
   end
-  return alarms and sorted_text(lines)
+  return sorted_text(lines)
 end
 
 -- The hash covers the other keys. After a complaint, the checkers get all of them, and can then name the wrong one.
 function views.keys(audit, voter)
   local reads_all = audit.is_repeated and not (cluster_description() or {}).data -- That is too much for one reply.
-  local records = voter.cli:range("\0", "\0", { limit = not reads_all and SAMPLED_KEYS or nil })
-  if not records then return nil end
+  local records, err = voter.cli:range("\0", "\0", { limit = not reads_all and SAMPLED_KEYS or nil })
+  if not records then return nil, api.exchange_text("get of all keys", nil, err) end
   audit.revision = records.revision
   return ("%d keys at revision %d"):format(records.count, records.revision)
 end
 
 function views.leases(_, voter)
-  local ids = voter.cli:leases()
-  return ids and sorted_text(ids)
+  local ids, err = voter.cli:leases()
+  if not ids then return nil, api.exchange_text("lease list", nil, err) end
+  return sorted_text(ids)
 end
 
 function views.members(_, voter)
-  local members, lines = voter.cli:members(), {}
-  for i, listed in ipairs(members or {}) do lines[i] = listed.id .. "=" .. listed.name end
-  return members and sorted_text(lines)
+  local members, err = voter.cli:members()
+  if not members then return nil, api.exchange_text("member list", nil, err) end
+  local lines = {}
+  for i, listed in ipairs(members) do lines[i] = listed.id .. "=" .. listed.name end
+  return sorted_text(lines)
 end
 
 function views.accounts(audit, voter)
@@ -93,17 +100,19 @@ function views.hashes(audit, voter)
   local c = audit.swarm.c
   local token = audit.swarm.world.cluster.auth and api.log_in(c, voter.m, "root", "root") or nil
   local options = { body = "{}", headers = { Authorization = token } }
-  local reply = c:http("POST", c:endpoints { voter.m } .. "/v3/maintenance/hashkv", options)
+  local reply, err = c:http("POST", c:endpoints { voter.m } .. "/v3/maintenance/hashkv", options)
   if reply and reply.status == NOT_FOUND then return "" end
-  return reply and reply.status == 200 and ("%s after %s"):format(reply.json.hash, reply.json.compact_revision)
+  if reply and reply.status == 200 then return ("%s after %s"):format(reply.json.hash, reply.json.compact_revision) end
+  return nil, api.exchange_text("POST /v3/maintenance/hashkv {}", reply, err)
 end
 
 function views.health(audit, voter)
   if not audit.has_gateway then return "" end
   local c = audit.swarm.c
   local path = audit.has_alarm and "/livez" or audit.health_path
-  local reply = c:http("GET", c:endpoints { voter.m } .. path)
-  return reply and (reply.status == 200 or reply.status == NOT_FOUND) and ""
+  local reply, err = c:http("GET", c:endpoints { voter.m } .. path)
+  if reply and (reply.status == 200 or reply.status == NOT_FOUND) then return "" end
+  return nil, api.exchange_text("GET " .. path, reply, err)
 end
 
 -- A corruption alarm makes the other requests fail, and the linearizable read lets a voter catch up for the rest.
@@ -113,22 +122,26 @@ local VIEW_ORDER = { "alarms", "keys", "leases", "members", "accounts", "hashes"
 ---@param audit swarm.audit
 ---@param name string
 ---@return string? complaint
+---@return string? evidence
 local function compare(audit, name)
   local first
   for _, voter in ipairs(audit.voters) do
-    local view = views[name](audit, voter)
+    local view, exchange = views[name](audit, voter)
     first = first or view
     for _ = 1, RETRIES do
       local later = view and view ~= first and views[name](audit, audit.voters[1])
       if not later or later == first then break end
       first = later
-      if view ~= first then view = views[name](audit, voter) end
+      if view ~= first then view, exchange = views[name](audit, voter) end
     end
 
-    if not view then return ("a healthy member answers a request for its %s (%s)"):format(name, voter.m.name) end
+    if not view then
+      return ("a healthy member answers a request for its %s (%s)"):format(name, voter.m.name), exchange
+    end
     if view ~= first then
-      note(("%s has %s, but %s has %s"):format(audit.voters[1].m.name, first, voter.m.name, view))
-      return "members agree on their " .. name
+      local difference = ("%s has %s, but %s has %s"):format(audit.voters[1].m.name, first, voter.m.name, view)
+      note(difference)
+      return "members agree on their " .. name, "that " .. difference
     end
   end
 end
@@ -136,22 +149,28 @@ end
 -- A watch that is still catching up may ignore a request for progress. One that has caught up may not.
 ---@param audit swarm.audit
 ---@return string? complaint
+---@return string? evidence
 local function probe_watches(audit)
   local watches = {}
   for i, voter in ipairs(audit.voters) do
-    watches[i] = voter.cli:watch(KEY .. "/idle", { rev = audit.revision })
-    if not watches[i] then return ("a healthy member opens a watch (%s)"):format(voter.m.name) end
+    local watch, err = voter.cli:watch(KEY .. "/idle", { rev = audit.revision })
+    if not watch then
+      return ("a healthy member opens a watch (%s)"):format(voter.m.name), api.exchange_text("watch", nil, err)
+    end
+    watches[i] = watch
     watches[i]:progress()
   end
   sleep(150*ms) -- etcd serves the watches that are behind every 100 ms.
 
-  local revision, complaint = audit.voters[1].cli:put(KEY, now()), nil
-  if not revision then complaint = "a healthy member accepts a put" end
+  local complaint, evidence
+  local revision, err = audit.voters[1].cli:put(KEY, now())
+  if not revision then complaint, evidence = "a healthy member accepts a put", api.exchange_text("put", nil, err) end
   for i, watch in ipairs(watches) do
     local deadline = now() + 1*s
     while not complaint and watch.revision < revision do
       if now() > deadline then
         complaint = ("a healthy member answers a request for progress (%s)"):format(audit.voters[i].m.name)
+        evidence = ("progress to revision %s, expected %d"):format(watch.revision, revision)
       end
       watch:progress()
       watch:next { within = 20*ms }
@@ -159,7 +178,7 @@ local function probe_watches(audit)
     end
     watch:cancel()
   end
-  return complaint
+  return complaint, evidence
 end
 
 ---@type table<faultline.member, faultline.client> a new client would cost a handshake and a login
@@ -194,13 +213,14 @@ end
 
 ---@param audit swarm.audit
 ---@return string? complaint
+---@return string? evidence
 local function inspect(audit)
   audit.voters, audit.has_alarm = running_voters(audit.swarm.c), false
   if #audit.voters == 0 then return "a healthy cluster has a leader that lists its members" end
   audit.has_gateway = api.has_gateway(audit.swarm)
   for _, name in ipairs(VIEW_ORDER) do
-    local complaint = compare(audit, name)
-    if complaint then return complaint end
+    local complaint, evidence = compare(audit, name)
+    if complaint then return complaint, evidence end
   end
   if not audit.has_alarm then return probe_watches(audit) end -- Only a write makes progress visible.
 end
@@ -213,14 +233,14 @@ function state_audit.run(swarm)
   }
   note("audit")
   local deadline, pause = now() + PATIENCE, 100*ms
-  local complaint = inspect(audit)
+  local complaint, evidence = inspect(audit)
   while complaint and now() < deadline do
     note("the audit repeats, and expects that " .. complaint)
     sleep(pause)
     audit.is_repeated, pause = true, math.min(2 * pause, 5*s)
-    complaint = inspect(audit)
+    complaint, evidence = inspect(audit)
   end
-  expect(not complaint, complaint)
+  expect(not complaint, evidence and complaint .. ": found " .. evidence or complaint)
 end
 
 return state_audit
