@@ -18,6 +18,7 @@
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
+#include "sim/shrink/omissions.h"
 #include "sim/shrink/pins.h"
 
 #include <errno.h>
@@ -225,6 +226,55 @@ static void print_smaller(const struct shrinking *shrinking, const struct campai
     campaign_pins_release(&pins);
 }
 
+static void print_omissions(const struct shrinking *shrinking, const struct campaign_shrink_options *options,
+                            const struct campaign_omissions *omissions)
+{
+    const struct script_faults *faults = &omissions->faults;
+    fprintf(stderr, "The seed's own run also fails with %" PRIu32 " of its %" PRIu32 " fault%s:\n",
+            omissions->kept_count, faults->count, faults->count == 1 ? "" : "s");
+    for (uint32_t slot = 0; slot < faults->count; slot++) {
+        const struct script_fault *fault = &faults->items[slot];
+        if (!fault->is_omitted) {
+            fprintf(stderr, "%4" PRIu32 "  %s (%s:%" PRIu32 ")\n", slot + 1, fault->text, fault->file, fault->line);
+        }
+    }
+
+    const char *lead = " --without ";
+    fputs("replay it with\n  ", stderr);
+    campaign_print_replay(stderr, &shrinking->plan.options, options->scenario, options->seed);
+    for (uint32_t slot = 0; slot < faults->count; slot++) {
+        if (faults->items[slot].is_omitted) {
+            fprintf(stderr, "%s%" PRIu32, lead, slot + 1);
+            lead = ",";
+        }
+    }
+    fputc('\n', stderr);
+}
+
+/* Returns false if no fault can be removed. */
+static bool print_fewer_faults(const struct shrinking *shrinking, const struct campaign_shrink_options *options,
+                               const struct campaign_shrink *shrink, uint64_t began_ns)
+{
+    struct campaign_omissions omissions;
+    campaign_omissions_init(&omissions, options, began_ns + options->limit_ns);
+    bool has_removed = omissions.kept_count < omissions.faults.count;
+    if (has_removed) {
+        print_omissions(shrinking, options, &omissions);
+        if (omissions.kept_count == 0 && shrink->violation.judge == CHECK_EXPECT) {
+            fputs("So either the failure needs no fault, or its assertion expects the effect of one.\n", stderr);
+        }
+    }
+    if (omissions.faults.count > 0) {
+        fprintf(stderr, "%" PRIu32 " fault%s → %" PRIu32 "; %" PRIu64 " runs in %.1f s%s\n", omissions.faults.count,
+                omissions.faults.count == 1 ? "" : "s", omissions.kept_count, omissions.run_count,
+                (double)(campaign_real_ns() - began_ns) / 1e9,
+                omissions.is_late || shrink->is_late ? ", stopped by --time" : "");
+    }
+    print_lost("faultline shrink: warning: ", omissions.lost_count, stderr);
+    campaign_omissions_release(&omissions);
+    return has_removed;
+}
+
 static void show_progress(void *context, const struct campaign_schedule *schedule, uint64_t runs)
 {
     (void)context;
@@ -251,7 +301,7 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
     uint64_t real_ns = campaign_real_ns() - began_ns;
     fputs(is_watched ? "\r\033[K" : "", stderr);
     int status = explain(shrinking, unit->scenario, &shrink);
-    if (shrink.end == CAMPAIGN_SHRINK_UNTOLD) {
+    if (shrink.end == CAMPAIGN_SHRINK_UNTOLD && !print_fewer_faults(shrinking, &options, &shrink, began_ns)) {
         print_smaller(shrinking, &options, &shrink);
     }
     if (shrink.end == CAMPAIGN_SHRUNK) {
@@ -293,7 +343,7 @@ static int shrink(struct shrinking *shrinking)
 static const char notes[] =
     "Writes the smallest scenario found that violates the same property; statistics go to standard error.\n"
     "Exit status: 1 scenario written; 0 the seed holds; 2 invalid input; 3 the recorded schedule\n"
-    "does not reproduce the failure (simpler parameters that do are printed, if any).\n";
+    "does not reproduce the failure (a replay with fewer faults or simpler parameters is printed, if any fails).\n";
 
 int cmd_shrink(int argc, char **argv)
 {

@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         control.c
         family.c
+        omissions.c
         pins.c
         reduce.c
         schedule.c

@@ -185,7 +185,9 @@ static void draw(struct search *search)
     free(pins->params);
     pins->params = params;
     if (search->trials.signature[0] == '\0' && outcome.verdict == SCRIPT_VIOLATED) { /* The original run. */
-        script_outcome_signature(&outcome, search->trials.signature);
+        struct check_finding *finding = script_outcome_finding(&outcome);
+        campaign_trials_seek(&search->trials, finding);
+        check_finding_free(finding);
     }
     script_outcome_release(&outcome);
     script_worlds_free(worlds);

@@ -742,7 +742,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
         search.trials.slack_ns += UINT64_C(3600000000000);
     }
     campaign_trial_demand(shrink->violation.sentence, search.trials.demand);
-    check_finding_signature(shrink->finding, search.trials.signature);
+    campaign_trials_seek(&search.trials, shrink->finding);
     /* Candidates have another name and file, but must pass the same known findings. */
     struct sim_target target = *search.trials.target;
     struct check_known known = target.checks.known ? *target.checks.known : (struct check_known){0};
@@ -751,8 +751,11 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     target.checks.known = &known;
     search.trials.target = known.count > 0 ? &target : search.trials.target;
     size_t shifts = sim_target_can(search.trials.target, SIM_CAN_PROCESSES) ? SHIFTS : 0;
-    if (try_row(&search, 1, make_same) != 0 && try_row(&search, shifts, make_shifted) == shifts) {
+    bool is_reproduced = try_row(&search, 1, make_same) == 0;
+    search.trials.stop_ns = stop_ns - options->limit_ns / 3 * 2; /* The rest is for removing faults instead. */
+    if (!is_reproduced && try_row(&search, shifts, make_shifted) == shifts) {
         shrink->end = CAMPAIGN_SHRINK_UNTOLD;
+        shrink->is_late = search.trials.is_late;
         shrink->lost_count = search.trials.lost_count;
         (void)snprintf(shrink->why, sizeof shrink->why, "%s",
                        untold[0] ? untold : "the failure depends on more than the script's recorded actions");

@@ -57,6 +57,21 @@ void campaign_trial_demand(const char *sentence, char out[CAMPAIGN_TRIAL_DEMAND]
     out[size] = '\0';
 }
 
+/* A candidate is another file, so an assertion is known by its expression and message, without its line. */
+static void sign(const struct check_finding *finding, char out[CHECK_SIGNATURE_MAX])
+{
+    struct check_finding unplaced = *finding;
+    if (finding->checker == CHECK_EXPECT) {
+        unplaced.location = NULL;
+    }
+    check_finding_signature(&unplaced, out);
+}
+
+void campaign_trials_seek(struct campaign_trials *trials, const struct check_finding *finding)
+{
+    sign(finding, trials->signature);
+}
+
 bool campaign_trial_breaks(const struct campaign_trials *trials, const struct script_outcome *outcome)
 {
     char demand[CAMPAIGN_TRIAL_DEMAND];
@@ -68,17 +83,18 @@ bool campaign_trial_breaks(const struct campaign_trials *trials, const struct sc
     if (outcome->verdict != SCRIPT_VIOLATED || outcome->violation.judge != trials->judge) {
         return false;
     }
-    /* A deployment's own findings have a rule. Their details name the pod and its causes, which may change. */
-    bool has_rule = sim_target_or_default(trials->target)->deployment && outcome->finding && outcome->finding->rule &&
-                    !outcome->finding->location;
-    if (trials->judge != CHECK_EXPECT || has_rule) {
+    struct check_finding *finding = script_outcome_finding(outcome);
+    bool is_same = false;
+    if (trials->judge != CHECK_EXPECT || (finding->rule && trials->signature[0] != '\0')) {
         char signature[CHECK_SIGNATURE_MAX];
-        script_outcome_signature(outcome, signature);
-        return trials->signature[0] == '\0' || strcmp(signature, trials->signature) == 0;
+        sign(finding, signature);
+        is_same = trials->signature[0] == '\0' || strcmp(signature, trials->signature) == 0;
+    } else { /* A wait that has timed out has no rule, only its sentence. */
+        campaign_trial_demand(outcome->violation.sentence, demand);
+        is_same = strncmp(demand, trials->demand, trials->is_begun ? strlen(trials->demand) : sizeof demand) == 0;
     }
-    campaign_trial_demand(outcome->violation.sentence, demand);
-    size_t size = trials->is_begun ? strlen(trials->demand) : sizeof demand;
-    return strncmp(demand, trials->demand, size) == 0;
+    check_finding_free(finding);
+    return is_same;
 }
 
 /* --- in a worker --- */

@@ -10,7 +10,7 @@ enum { CAMPAIGN_TRIAL_DEMAND = 400 };
 
 struct campaign_trials {
     enum check_judge judge;
-    char demand[CAMPAIGN_TRIAL_DEMAND]; /* CHECK_EXPECT: which; see campaign_trial_demand. */
+    char demand[CAMPAIGN_TRIAL_DEMAND]; /* CHECK_EXPECT without a rule: see campaign_trial_demand. */
     bool is_begun;                      /* Such a demand is one that begins like this. */
     uint64_t seed;
     uint64_t slack_ns; /* How long after the script's end the judge may take. */
@@ -20,7 +20,7 @@ struct campaign_trials {
     bool is_late; /* One that was asked for was not made. */
     uint64_t lost_count; /* Trials without a verdict: the worker died, or the run timed out. */
     const struct sim_target *target;
-    char signature[256]; /* What any other checker's violation must have; "" accepts each. */
+    char signature[256]; /* What a violation with a rule must have; "" accepts each. */
     bool avoids_checkpoints;
 };
 
@@ -46,6 +46,8 @@ size_t campaign_trial_first(struct campaign_trials *trials, size_t count, campai
 size_t campaign_trial_count(struct campaign_trials *trials, size_t count, campaign_trial_make make,
                             void *context, bool is_lenient);
 
+/* Sets the signature that candidates must have. */
+void campaign_trials_seek(struct campaign_trials *trials, const struct check_finding *finding);
 /* Has a run broken the promise that these are about? */
 bool campaign_trial_breaks(const struct campaign_trials *trials, const struct script_outcome *outcome);
 

@@ -50,6 +50,19 @@ shrunk expect 1 2 keyed.lua
 shrunk persisted 1 3 lies.lua --scenario "three disks lie"
 shrunk persisted 2 3 lies.lua --scenario "three disks lie" --param rate=10
 
+# The request's error is the assertion's second argument.
+shrunk expect 1 3 refused.lua
+grep -q 'isolate' "$work/small.lua" || complain "found no isolation, expected the cause of the timeout"
+
+# Without a schedule, faults are removed from the seed's own run.
+status 3 shrink tallied.lua --seed 1
+grep -q 'also fails with 2 of its 9 faults' "$work/said" || complain "found no fewer faults: $(cat "$work/said")"
+grep -q -- '--without 1,2,4,5,6,8,9$' "$work/said" || complain "found others, expected the pauses: $(cat "$work/said")"
+line=$(sed -n 's/^  .*faultline.\{0,1\} replay /replay /p' "$work/said")
+eval "status 1 $line"
+grep -q 'a write succeeds' "$work/said" || complain "found another failure without those faults"
+eval "status 0 $line,3"
+
 # What no schedule tells is told by a smaller world.
 status 3 shrink counted.lua --seed 1
 grep -q 'its recorded schedule does not' "$work/said" || complain "found no reason, expected why there is no schedule"

@@ -326,6 +326,8 @@ local function quote(call, ...)
   if not is_live then native.fail "an assertion depends on a value computed by the script" end
   local rest = {}
   for i = 1, select("#", ...) do rest[i] = ", " .. write((select(i, ...))) end
+  -- In expect(cli:put(k, v)), the request's error follows. The recorded call returns its own.
+  if (call == "expect" or call == "assert") and type((...)) == "table" then rest = {} end
   local head = #left > 0 and "local " .. concat(left, ", ") .. " = " .. concat(right, ", ") .. "; " or ""
   return head .. call .. "(" .. expression .. concat(rest) .. ")"
 end
