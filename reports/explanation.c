@@ -91,6 +91,10 @@ static void put_fault(const struct writer *writer, uint32_t slot)
     fputs(" (", writer->out);
     put_text(writer, is_own ? "line" : fault->file);
     fprintf(writer->out, "%c%" PRIu32 "): ", is_own ? ' ' : ':', fault->line);
+    if (test->without.tried == 0) {
+        fprintf(writer->out, "not tested%s\n", writer->is_markdown ? " |" : "");
+        return;
+    }
     put_counts(writer, &test->without);
     fprintf(writer->out, "; with it: %" PRIu32 " of %" PRIu32 "%s\n", test->with.failed, test->with.runs,
             writer->is_markdown ? " |" : "");
@@ -121,6 +125,7 @@ static void put_faults(const struct writer *writer)
 {
     const struct explanation *explanation = writer->explanation;
     uint32_t open = 0;
+    uint32_t masked = 0;
     heading(writer, "Which faults were needed");
     if (explanation->faults.count == 0) {
         fputs("The run injected no fault before the violation.\n", writer->out);
@@ -129,16 +134,21 @@ static void put_faults(const struct writer *writer)
     markup(writer, "| Fault | Time | Verdict | Reruns with the same violation |\n|---|---|---|---|\n");
     for (uint32_t i = 0; i < explanation->faults.count; i++) {
         put_fault(writer, i);
-        open += explanation->tests[i].verdict == EXPLAIN_OPEN;
+        bool is_masked = explain_is_masked(&explanation->tests[i]);
+        masked += is_masked;
+        open += explanation->tests[i].verdict == EXPLAIN_OPEN && !is_masked;
     }
     markup(writer, "\n");
     if (explanation->reduced.runs > 0) {
         put_reduced(writer);
     }
+    if (masked > 0) {
+        fprintf(writer->out, "%" PRIu32 " undecided: every run without the fault fails differently.\n", masked);
+    }
     if (open > 0 && explanation->has_tested_faults) {
         fprintf(writer->out,
-                "%" PRIu32 " undecided: too few continuations fail even with the fault. Raise --runs, or "
-                "explain the output of faultline shrink.\n",
+                "%" PRIu32 " undecided: too few continuations fail with the fault, or hold without it. Raise "
+                "--runs, or reduce the run with faultline shrink.\n",
                 open);
     }
 }
@@ -237,8 +247,9 @@ static void put_limits(const struct writer *writer)
 {
     const struct explanation *explanation = writer->explanation;
     if (explanation->is_stopped) {
+        const char *limit = explanation->is_over_budget ? "its budget, which --runs lifts," : "--time";
         fprintf(writer->out, "\nStopped by %s after %" PRIu64 " runs. Left open: %s%s.\n",
-                campaign_stop_signal() ? campaign_stop_name(campaign_stop_signal()) : "--time",
+                campaign_stop_signal() ? campaign_stop_name(campaign_stop_signal()) : limit,
                 explanation->runs, explanation->has_tested_faults ? "" : "the faults marked undecided, and ",
                 explanation->point_count < 2 ? "when the violation became inevitable"
                                              : "a more precise decisive interval");

@@ -12,6 +12,8 @@ void explain_sample_all(struct explanation *explanation, struct explain_sample *
 void explain_repeat(struct explanation *explanation, const struct explain_sample *sample, uint64_t seed);
 /* How many more runs fit into the budget of a step that began at this cost. */
 uint64_t explain_runs_left(const struct explanation *explanation, uint64_t began_us);
+/* How many more fit into the whole budget, beyond which sampling stops. With --runs, there is none. */
+uint64_t explain_runs_left_in_all(const struct explanation *explanation);
 /* The size of each of `count` samples that share a step's budget. */
 uint32_t explain_sample_size(const struct explanation *explanation, uint32_t count, uint32_t least,
                              uint32_t most);

@@ -74,7 +74,8 @@ struct explanation {
     uint64_t runs;
     uint64_t lost;    /* Runs without a verdict. */
     uint64_t cost_us; /* Estimated, so that the answer does not depend on the machine. */
-    bool is_stopped;  /* By the time limit or a signal. */
+    bool is_stopped;  /* By the time limit, a signal, */
+    bool is_over_budget; /* or the estimated cost. */
     bool has_tested_faults;
     struct explain_functions functions;
 };
@@ -83,6 +84,8 @@ struct explanation {
 void explain_init(struct explanation *explanation, const struct explain_options *options,
                   const struct script_outcome *outcome, const struct script_faults *faults);
 void explain_release(struct explanation *explanation);
+/* Is the test undecided because every run without its fault fails in another way? */
+bool explain_is_masked(const struct explain_test *test);
 /* The estimated probability of the violation at a point. */
 double explain_probability(const struct explain_sample *point);
 

@@ -7,23 +7,29 @@
 #include <stdlib.h>
 
 /* A fault is needed if it makes the violation FACTOR times as likely. */
-enum { FACTOR = 4, RUNS_MAX = 5120 };
+enum { FACTOR = 4, RUNS_MAX = 5120, MASKED_RUNS = 4 };
 /* Strict, because many faults are tested and each is tested repeatedly. 6 of 6 against 0 of 6 passes. */
 #define SIGNIFICANCE 0.002
+
+/* A run that fails in another way may have ended before the violation could occur, and so shows nothing. */
+static uint32_t conclusive_runs(const struct explain_sample *without)
+{
+    return without->runs - without->other;
+}
 
 /* Fisher's exact test, one-sided: the chance of so few failures without a fault that has no effect. */
 static double p_value(const struct explain_test *test)
 {
+    uint32_t runs = conclusive_runs(&test->without);
     uint32_t failed = test->with.failed + test->without.failed;
     uint32_t least = failed > test->with.runs ? failed - test->with.runs : 0;
     double weight = 1;
     double tail = 0;
     double all = 0;
-    for (uint32_t k = least; k <= failed && k <= test->without.runs; k++) {
+    for (uint32_t k = least; k <= failed && k <= runs; k++) {
         all += weight;
         tail = (tail + (k <= test->without.failed ? weight : 0)) / all;
-        weight *= (double)(test->without.runs - k) * (failed - k) /
-                  ((double)(k + 1) * (test->with.runs + k + 1 - failed)) / all;
+        weight *= (double)(runs - k) * (failed - k) / ((double)(k + 1) * (test->with.runs + k + 1 - failed)) / all;
         all = 1; /* Normalizing at each step avoids overflow. */
     }
     return tail;
@@ -32,15 +38,20 @@ static double p_value(const struct explain_test *test)
 static enum explain_verdict decide(const struct explain_test *test)
 {
     const struct explain_sample *without = &test->without;
+    uint32_t runs = conclusive_runs(without);
     uint64_t scaled = (uint64_t)without->failed * FACTOR;
-    if (scaled * test->with.runs <= (uint64_t)test->with.failed * without->runs &&
-        p_value(test) < SIGNIFICANCE) {
+    bool is_much_rarer = scaled * test->with.runs <= (uint64_t)test->with.failed * runs;
+    if (is_much_rarer && p_value(test) < SIGNIFICANCE) {
         return EXPLAIN_NEEDED;
     }
-    bool is_comparable =
-        scaled > without->runs || scaled * test->with.runs > (uint64_t)test->with.failed * without->runs;
+    bool is_comparable = scaled > runs || !is_much_rarer;
     return without->failing_seed == 0 || (without->failed >= 2 && is_comparable) ? EXPLAIN_NOT_NEEDED
                                                                                  : EXPLAIN_OPEN;
+}
+
+bool explain_is_masked(const struct explain_test *test)
+{
+    return test->verdict == EXPLAIN_OPEN && test->without.other > 0 && conclusive_runs(&test->without) == 0;
 }
 
 static void run_tests(struct explanation *explanation)
@@ -60,25 +71,26 @@ static void run_tests(struct explanation *explanation)
     free(samples);
 }
 
-/* Doubles the samples of open tests, latest first, as far as `left` runs allow. */
-static bool extend(struct explanation *explanation, uint64_t left, bool only_promising)
+/* Doubles the samples of open tests, latest first, as far as the step's budget allows. Too few runs cannot reach
+ * significance, so a test that is nearly done may use what is left of the whole budget. */
+static bool extend(struct explanation *explanation, bool only_promising)
 {
-    bool has_more = false;
+    uint64_t step_left = explain_runs_left(explanation, 0);
+    uint64_t total_left = explain_runs_left_in_all(explanation);
+    uint64_t spent = 0;
     for (uint32_t i = explanation->faults.count; i-- > 0;) {
         struct explain_test *test = &explanation->tests[i];
         uint32_t size = test->without.wanted;
-        /* Too few runs cannot reach significance, so finish those regardless of the budget. */
         bool is_nearly_done = size < 10 && 2 * test->with.failed > size;
-        uint64_t cost = is_nearly_done ? 0 : 2 * (uint64_t)size;
         bool is_promising = test->with.failed + test->without.failed > 0;
-        if (test->verdict == EXPLAIN_OPEN && size < RUNS_MAX && cost <= left &&
-            (is_promising || !only_promising)) {
+        bool is_hopeless = size >= RUNS_MAX || (size >= MASKED_RUNS && explain_is_masked(test));
+        bool is_affordable = spent + 2 * (uint64_t)size <= (is_nearly_done ? total_left : step_left);
+        if (test->verdict == EXPLAIN_OPEN && !is_hopeless && is_affordable && (is_promising || !only_promising)) {
             test->with.wanted = test->without.wanted = 2 * size;
-            left -= cost;
-            has_more = true;
+            spent += 2 * (uint64_t)size;
         }
     }
-    return has_more;
+    return spent > 0;
 }
 
 /* Also removes the unneeded faults in [first, end), if the violation survives that. */
@@ -138,8 +150,7 @@ void explain_test_faults(struct explanation *explanation)
     }
     for (bool has_more = true; has_more && !explanation->is_stopped;) {
         run_tests(explanation);
-        uint64_t left = explain_runs_left(explanation, 0);
-        has_more = extend(explanation, left, true) || extend(explanation, left, false);
+        has_more = extend(explanation, true) || extend(explanation, false);
     }
     find_spare(explanation);
 }

@@ -9,7 +9,8 @@
 
 #include <stdlib.h>
 
-enum { BUDGET_US = 4000000, SERVER_BUDGET_US = 55000000, USUAL_RUNS = 20, GROUP_MAX = 20 };
+/* Each step aims at its budget, and all together stop at STEPS times that. */
+enum { STEPS = 3, BUDGET_US = 4000000, SERVER_BUDGET_US = 55000000, USUAL_RUNS = 20, GROUP_MAX = 20 };
 /* A continuation gets twice the original time plus this, which covers a few waits that time out. */
 #define SLACK_NS UINT64_C(120000000000)
 
@@ -42,15 +43,24 @@ static uint64_t original_cost_us(const struct explanation *explanation)
     return cost_us(explanation, explanation->outcome->time_ns, explanation->outcome->events);
 }
 
-uint64_t explain_runs_left(const struct explanation *explanation, uint64_t began_us)
+static uint64_t runs_left(const struct explanation *explanation, uint64_t steps, uint64_t spent_us)
 {
-    uint64_t budget_us = is_server(explanation) ? SERVER_BUDGET_US : BUDGET_US;
-    uint64_t spent_us = explanation->cost_us - began_us;
+    uint64_t budget_us = steps * (is_server(explanation) ? SERVER_BUDGET_US : BUDGET_US);
     uint64_t run_us = (explanation->cost_us + original_cost_us(explanation)) / (explanation->runs + 1) + 1;
     if (explanation->options.runs > USUAL_RUNS) {
         budget_us = budget_us * explanation->options.runs / USUAL_RUNS;
     }
     return spent_us < budget_us ? (budget_us - spent_us) / run_us : 0;
+}
+
+uint64_t explain_runs_left(const struct explanation *explanation, uint64_t began_us)
+{
+    return runs_left(explanation, 1, explanation->cost_us - began_us);
+}
+
+uint64_t explain_runs_left_in_all(const struct explanation *explanation)
+{
+    return explanation->options.runs > 0 ? UINT64_MAX : runs_left(explanation, STEPS, explanation->cost_us);
 }
 
 uint32_t explain_sample_size(const struct explanation *explanation, uint32_t count, uint32_t least,
@@ -209,7 +219,16 @@ void explain_sample_all(struct explanation *explanation, struct explain_sample *
     size_t total = 0;
     bool may_share = is_server(explanation) && !explanation->options.avoids_checkpoints;
     uint32_t group = may_share ? group_size(explanation, samples, count) : 1;
+    uint64_t affordable = explain_runs_left_in_all(explanation);
+    bool is_over_budget = false;
     for (size_t i = 0; i < count; i++) {
+        uint32_t missing = samples[i]->wanted > samples[i]->tried ? samples[i]->wanted - samples[i]->tried : 0;
+        is_over_budget = missing > affordable;
+        if (is_over_budget) {
+            break;
+        }
+        affordable -= missing;
+
         /* Without a fault, the original random choices (seed 0) are an experiment too. */
         bool omits = samples[i]->without > 0 || samples[i]->without == EXPLAIN_SPARE;
         uint32_t size = samples[i]->time_ns > 0 ? group : 1;
@@ -230,8 +249,10 @@ void explain_sample_all(struct explanation *explanation, struct explain_sample *
         .done = done,
         .lost = lost,
         .is_over = is_over};
-    if (total > 0 && (is_over(&batch) || campaign_pool_run(&pool) < total)) {
+    if (total > 0 && (explanation->is_stopped || is_over(&batch) || campaign_pool_run(&pool) < total)) {
         explanation->is_stopped = true;
+    } else if (is_over_budget && !explanation->is_stopped) {
+        explanation->is_stopped = explanation->is_over_budget = true;
     }
     free(batch.trials);
 }
