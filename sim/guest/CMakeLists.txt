@@ -22,6 +22,7 @@ faultline_sources(sim
         process/event.c
         process/journal.c
         process/json.c
+        process/last_lines.c
         process/lockstep.c
         process/process.c
         process/watchdog.c

@@ -32,6 +32,23 @@ static bool has(const char *label, const char *word)
     return false;
 }
 
+enum { KIND_COUNT = sizeof kinds / sizeof kinds[0] };
+
+/* Returns KIND_COUNT if no row applies. */
+static size_t row_of(const char *label)
+{
+    size_t row = 0;
+    while (row < KIND_COUNT && !(label && has(label, kinds[row].word))) {
+        row++;
+    }
+    return row;
+}
+
+bool guest_label_is_known(const char *label)
+{
+    return row_of(label) < KIND_COUNT;
+}
+
 enum raft_message_type guest_label_type(const char *label)
 {
     static const char *const answers[] = {"res", "reply", "answer", "ack"};
@@ -39,10 +56,9 @@ enum raft_message_type guest_label_type(const char *label)
     for (size_t i = 0; label && i < sizeof answers / sizeof answers[0]; i++) {
         is_answer |= has(label, answers[i]);
     }
-    for (size_t i = 0; label && i < sizeof kinds / sizeof kinds[0]; i++) {
-        if (has(label, kinds[i].word)) {
-            return is_answer ? kinds[i].answer : kinds[i].request;
-        }
+    size_t row = row_of(label);
+    if (row < KIND_COUNT) {
+        return is_answer ? kinds[row].answer : kinds[row].request;
     }
     return RAFT_MSG_APP;
 }

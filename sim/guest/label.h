@@ -7,5 +7,6 @@
 
 /* An unknown or NULL label counts as an append. */
 enum raft_message_type guest_label_type(const char *label);
+bool guest_label_is_known(const char *label);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "core/base/status.h"
 #include "core/wire/wire.h"
+#include "sim/base/unknown_message.h"
 #include "sim/world/options.h"
 
 #include <assert.h>
@@ -97,8 +98,8 @@ const char *sim_role_text(enum raft_role role)
 
 const char *sim_message_text(enum raft_message_type type)
 {
-    assert(type < RAFT_MSG_COUNT);
-    return message_names[type];
+    assert(type <= RAFT_MSG_COUNT);
+    return (int)type == SIM_UNKNOWN_MESSAGE ? "a message" : message_names[type];
 }
 
 static void put_char(struct line *line, char c)
@@ -190,7 +191,8 @@ static void put_value(struct line *line, const struct sim_recorder *recorder, en
         put_named(line, value, 4, value < 4 ? role_names[value] : "");
         break;
     case SIM_FIELD_MESSAGE:
-        put_named(line, value, RAFT_MSG_COUNT, value < RAFT_MSG_COUNT ? message_names[value] : "");
+        put_named(line, value, SIM_UNKNOWN_MESSAGE + 1,
+                  value <= SIM_UNKNOWN_MESSAGE ? sim_message_text((enum raft_message_type)value) : "");
         break;
     case SIM_FIELD_WIRE:
         put_named(line, value, WIRE_KIND_COUNT,

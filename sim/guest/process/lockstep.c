@@ -6,6 +6,7 @@
 #include "sim/guest/load.h"
 #include "sim/guest/process/event.h"
 #include "sim/guest/process/journal.h"
+#include "sim/guest/process/last_lines.h"
 #include "sim/guest/process/process.h"
 #include "sim/guest/state.h"
 
@@ -89,8 +90,12 @@ static void died(struct node *node)
 {
     char words[420];
     char text[500];
+    struct guest_last_lines last;
     node->is_broken = true;
-    guest_process_last_words(node->process, words, sizeof words);
+    guest_process_last_lines(node->process, &last, words, sizeof words);
+    for (uint32_t slot = 0; slot < last.count; slot++) {
+        node->host->log(node->host->context, last.lines[slot]);
+    }
     (void)snprintf(text, sizeof text, "the process died: %s", words);
     node->host->stop(node->host->context, text);
 }

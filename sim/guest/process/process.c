@@ -2,6 +2,7 @@
 #define _GNU_SOURCE /* memfd_create, environ */
 #include "sim/guest/process/process.h"
 
+#include "sim/guest/process/last_lines.h"
 #include "sim/guest/process/watchdog.h"
 
 #include <errno.h>
@@ -17,7 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { EXCERPT_BYTES = 200, LINE_BYTES_MAX = (256 << 20) - 4096 };
+enum { LINE_BYTES_MAX = (256 << 20) - 4096 };
 
 struct guest_process {
     pid_t pid;
@@ -191,32 +192,26 @@ static void describe_exit(struct guest_process *process, char *out, size_t size)
     }
 }
 
-static void flatten_lines(char *text)
+static void read_last_lines(const struct guest_process *process, struct guest_last_lines *out)
 {
-    for (; *text; text++) {
-        if (*text == '\n') {
-            *text = text[1] ? '/' : '\0';
-        }
-    }
+    off_t size = lseek(process->errors, 0, SEEK_END);
+    off_t from = size > GUEST_TAIL_BYTES ? size - GUEST_TAIL_BYTES : 0;
+    ssize_t read_size = pread(process->errors, out->text, GUEST_TAIL_BYTES, from);
+    out->text[read_size > 0 ? read_size : 0] = '\0';
+    guest_last_lines_select(out);
+}
+
+void guest_process_last_lines(struct guest_process *process, struct guest_last_lines *lines, char *out,
+                              size_t size)
+{
+    char how[64];
+    describe_exit(process, how, sizeof how);
+    read_last_lines(process, lines);
+    (void)snprintf(out, size, "%s%s%s", how, lines->error ? " after: " : "", lines->error ? lines->error : "");
 }
 
 void guest_process_last_words(struct guest_process *process, char *out, size_t size)
 {
-    char how[64];
-    char first[EXCERPT_BYTES + 1];
-    char last[EXCERPT_BYTES + 1];
-    describe_exit(process, how, sizeof how);
-    off_t all = lseek(process->errors, 0, SEEK_END);
-    ssize_t head = pread(process->errors, first, EXCERPT_BYTES, 0);
-    first[head > 0 ? head : 0] = '\0';
-    last[0] = '\0';
-    if (all > EXCERPT_BYTES) {
-        off_t from = all - EXCERPT_BYTES > EXCERPT_BYTES ? all - EXCERPT_BYTES : EXCERPT_BYTES;
-        ssize_t tail = pread(process->errors, last, EXCERPT_BYTES, from);
-        last[tail > 0 ? tail : 0] = '\0';
-    }
-    flatten_lines(first);
-    flatten_lines(last);
-    (void)snprintf(out, size, "%s%s%s%s%s", how, first[0] ? "; stderr: " : "", first, last[0] ? " … " : "",
-                   last);
+    struct guest_last_lines lines;
+    guest_process_last_lines(process, &lines, out, size);
 }

@@ -23,7 +23,11 @@ enum guest_process_answer {
 /* Writes a line ending in '\n' and reads the reply, which is valid until the next call. */
 enum guest_process_answer guest_process_ask(struct guest_process *process, struct base_bytes line,
                                             struct base_bytes *answer);
-/* Describes the exit status, with the start and end of standard error. */
+/* Describes the exit status, with the line of standard error that names the failure. */
 void guest_process_last_words(struct guest_process *process, char *out, size_t size);
+/* The same, and also gives the lines around it. */
+struct guest_last_lines;
+void guest_process_last_lines(struct guest_process *process, struct guest_last_lines *lines, char *out,
+                              size_t size);
 
 #endif

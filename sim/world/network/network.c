@@ -27,6 +27,7 @@
  * own and draws while it is on. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/counts.h"
+#include "sim/base/unknown_message.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/faults/text.h"
 #include "sim/world/network/flow_control.h"
@@ -128,7 +129,7 @@ static void emit_send(struct sim_world *world, const struct sim_frame *frame)
         const struct raft_message *raft = &message->raft;
         world->recorder.message = raft;
         sim_emit(world, SIM_EVENT_SEND, frame->from,
-                 (uint64_t[]){frame->to, raft->type, raft->term, raft->index, raft->commit});
+                 (uint64_t[]){frame->to, sim_event_message_type(raft), raft->term, raft->index, raft->commit});
     } else {
         sim_emit(world, SIM_EVENT_SEND_STREAM, frame->from, (uint64_t[]){frame->to, message->kind});
     }
