@@ -143,7 +143,8 @@ static void put_faults(const struct writer *writer)
         put_reduced(writer);
     }
     if (masked > 0) {
-        fprintf(writer->out, "%" PRIu32 " undecided: every run without the fault fails differently.\n", masked);
+        fprintf(writer->out, "%" PRIu32 " undecided: every run without the fault fails differently.\n",
+                masked);
     }
     if (open > 0 && explanation->has_tested_faults) {
         fprintf(writer->out,

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/fault_marks.h"
 
-#include "reports/html/svg.h"
-
-#include <string.h>
+#include "sim/campaign/timeline/row_kind.h"
 
 json_t *report_fault_marks(const char *activity)
 {
@@ -16,16 +14,18 @@ json_t *report_fault_marks(const char *activity)
 
 const char *report_fault_marks_class(const json_t *marks, const struct campaign_event *row)
 {
-    const char *by_text = report_svg_class(row->text);
-    if (!json_is_array(marks)) {
-        return by_text;
+    enum campaign_row_kind kind = campaign_row_kind_of(row);
+    if (kind == CAMPAIGN_ROW_LEADER) {
+        return "leader";
     }
-    /* The closing row on the cluster's state repeats the number of the row before. */
-    bool is_event = strncmp(row->text, "now ", 4) != 0;
+    if (!json_is_array(marks)) {
+        return kind == CAMPAIGN_ROW_FAULT ? "fault" : "mark";
+    }
+    bool is_event = kind != CAMPAIGN_ROW_STATE;
     for (size_t i = 0; is_event && i < json_array_size(marks); i++) {
         if ((uint64_t)json_integer_value(json_array_get(marks, i)) == row->number) {
             return "fault";
         }
     }
-    return strcmp(by_text, "leader") == 0 ? by_text : "mark";
+    return "mark";
 }

@@ -10,6 +10,7 @@
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/row_kind.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -29,8 +30,7 @@ static void write_timeline(const struct campaign_failure *failure, FILE *out)
         campaign_text_time(event->time_ns, when);
         fprintf(out, "<li class=\"%s\"><span class=\"when\">%.*s s</span><span class=\"who\">",
                 report_fault_marks_class(marks, event), (int)(strlen(when) - 10 + digits), when);
-        report_text_escape(out,
-                           event->machine == 0 && strncmp(event->text, "now ", 4) == 0 ? "" : event->member);
+        report_text_escape(out, campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE ? "" : event->member);
         fputs("</span><span>", out);
         report_text_escape(out, event->text);
         fputs("</span></li>\n", out);

@@ -24,7 +24,8 @@
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/trace/event_text.h"
-#include "sim/world/faults/impairments.h"
+#include "sim/campaign/timeline/row_kind.h"
+#include "sim/script/run/account.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -212,7 +213,7 @@ static json_t *words(void)
     for (int i = RAFT_FOLLOWER; i <= RAFT_PRE_CANDIDATE; i++) {
         json_array_append_new(roles, json_string(sim_role_text((enum raft_role)i)));
     }
-    for (int i = 0; i < RAFT_MSG_COUNT; i++) {
+    for (int i = 0; i <= SIM_UNKNOWN_MESSAGE; i++) {
         json_array_append_new(messages, json_string(sim_message_text((enum raft_message_type)i)));
     }
     for (int i = 0; i < WIRE_KIND_COUNT; i++) {
@@ -277,8 +278,9 @@ static json_t *story(const struct campaign_failure *failure)
     json_t *all = json_array();
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
-        json_array_append_new(all, json_pack("[I,I,s,o]", (json_int_t)event->time_ns, (json_int_t)event->number,
-                                             event->member, own_text(report_text_clean(event->text))));
+        json_array_append_new(all, json_pack("[I,I,s,o,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
+                                             event->member, own_text(report_text_clean(event->text)),
+                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE));
     }
     return all;
 }
@@ -319,17 +321,34 @@ static json_t *parted(const struct report_parted *parted)
     return one;
 }
 
-static json_t *impairments(const struct report_page *page)
+/* The page draws cuts, and members that are down or paused, from the events. */
+static bool is_shaded(const struct sim_fault_span *period, uint32_t machine)
+{
+    enum sim_fault_undo undo = sim_fault_row(period->kind)->undo;
+    bool is_down = undo == SIM_UNDO_RESTART || undo == SIM_UNDO_KUBERNETES;
+    bool is_cut = undo == SIM_UNDO_HEAL && period->kind != SIM_KIND_PORT_CUT;
+    bool is_paused_member = undo == SIM_UNDO_RESUME && machine <= SIM_MEMBERS_MAX;
+    return !is_down && !is_cut && !is_paused_member && period->to_ns > period->from_ns;
+}
+
+/* A shade for each lane of each period. Lane 0 is the whole network's. */
+static json_t *shades(const struct report_page *page)
 {
     const struct script_outcome *outcome = page->run->outcome;
-    uint64_t count = outcome->impairments ? outcome->impairments->count : 0;
+    uint64_t count = outcome->account ? outcome->account->period_count : 0;
     uint64_t most = page->survey->outline_max;
     json_t *all = json_array();
     for (uint64_t i = count > most ? count - most : 0; i < count; i++) {
-        const struct sim_impairment *one = &outcome->impairments->items[i];
-        uint64_t to_ns = one->to_ns < outcome->time_ns ? one->to_ns : outcome->time_ns;
-        json_array_append_new(all, json_pack("{sI sI si ss}", "from", (json_int_t)one->from_ns, "to",
-                                             (json_int_t)to_ns, "machine", (int)one->machine, "text", one->text));
+        const struct sim_fault_span *period = &outcome->account->periods[i];
+        uint64_t to_ns = period->to_ns < outcome->time_ns ? period->to_ns : outcome->time_ns;
+        uint32_t machine = sim_machine_set_next(&period->machines, 0);
+        do {
+            if (is_shaded(period, machine)) {
+                json_array_append_new(all, json_pack("{sI sI si ss}", "from", (json_int_t)period->from_ns, "to",
+                                                     (json_int_t)to_ns, "machine", (int)machine, "text", period->label));
+            }
+            machine = sim_machine_set_next(&period->machines, machine);
+        } while (machine != 0);
     }
     return all;
 }
@@ -352,7 +371,7 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "failure", failure(run));
     json_object_set_new(all, "drawn", drawn(run->outcome));
     json_object_set_new(all, "story", story(run->failure));
-    json_object_set_new(all, "impairments", impairments(page));
+    json_object_set_new(all, "impairments", shades(page));
     json_object_set_new(all, "fault_events", report_fault_marks(run->outcome->activity));
     json_object_set_new(all, "activity", report_activity_for_page(run->outcome->activity));
     json_object_set_new(all, "explanation", run->explanation ? report_explanation_object(run) : json_null());

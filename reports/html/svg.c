@@ -7,6 +7,7 @@
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/units.h"
 
 #include <assert.h>
@@ -77,7 +78,7 @@ static size_t lanes_of(const struct campaign_failure *failure, uint32_t lanes[LA
     for (size_t i = 0; i < failure->event_count; i++) {
         uint32_t machine = failure->events[i].machine;
         size_t place = 0;
-        if (strncmp(failure->events[i].text, "now ", 4) == 0) {
+        if (campaign_row_kind_of(&failure->events[i]) == CAMPAIGN_ROW_STATE) {
             continue;
         }
         while (place < count && lanes[place] < machine) {
@@ -106,15 +107,7 @@ static const char *name_of(const struct campaign_failure *failure, uint32_t mach
 
 const char *report_svg_class(const char *text)
 {
-    static const char *const faults[] = {"crashes", "power off", "paused", "stopped", "disk ", "cut ", "hold ",
-                                         "bits rot", "wall clock", "fsync", "refuses", "all links", "link "};
-    for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++) {
-        bool is_done = strncmp(faults[i], "fsync", 5) == 0 && !strstr(text, "failed");
-        if (strncmp(text, faults[i], strlen(faults[i])) == 0 && !is_done) {
-            return "fault";
-        }
-    }
-    return strncmp(text, "leads", 5) == 0 ? "leader" : "mark";
+    return report_fault_marks_class(NULL, &(struct campaign_event){.text = (char *)(uintptr_t)text});
 }
 
 void report_svg_seeds(const struct campaign_metric *metric, FILE *out)
@@ -177,7 +170,7 @@ void report_svg_timeline(const struct campaign_failure *failure, FILE *out)
         while (lane < lane_count && lanes[lane] != event->machine) {
             lane++;
         }
-        if (lane == lane_count || strncmp(event->text, "now ", 4) == 0) {
+        if (lane == lane_count || campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE) {
             continue; /* How things stand is no event. */
         }
         double part = span_ns == 0 ? 0 : (double)(event->time_ns - first_ns) / (double)span_ns;

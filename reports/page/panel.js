@@ -224,7 +224,7 @@ function fillStory(list) {
     child(row, "span", place < timelineRows.length ? place + 1 : "", place < timelineRows.length ? "badge" : "");
     const slot = slotOfNumber(number);
     row.role = "option";
-    if (slot >= 0 && !text.startsWith("now ")) {
+    if (slot >= 0 && !isStateRow(about.story[place])) {
       row.dataset.slot = slot;
     }
     child(row, "span", secondsText(time, 3), "when");

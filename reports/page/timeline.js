@@ -6,8 +6,13 @@ const BADGE_FONT = "600 10.5px system-ui, sans-serif";
 const CAPTION_FONT = "11px system-ui, sans-serif";
 const CAPTION_MIN = 56; /* Pixels; a shorter caption would say nothing. */
 
-/* The last row, "now …", is the cluster's state and no event. A row of several machines names them all. */
-const timelineRows = (about.story ?? []).filter(([, , member, text]) => !(member === "world" && text.startsWith("now ")))
+/* The last row is the cluster's state and no event. Diagrams in older results files do not mark it. */
+function isStateRow([, , member, text, isState]) {
+  return isState ?? (member === "world" && text.startsWith("now "));
+}
+
+/* A row of several machines names them all. */
+const timelineRows = (about.story ?? []).filter((row) => !isStateRow(row))
   .map(([time, number, member, text], place) => {
     const source = text.match(/ ← .*, from (m\d+)/)?.[1];
     return { time, number, text, place: place + 1, names: member.split(" "), source, caption: captionOf(text, source) };

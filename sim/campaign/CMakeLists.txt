@@ -59,12 +59,14 @@ faultline_sources(sim
         stuck.c
         text.c
         text_stream.c
+        timeline/account.c
         timeline/calls.c
         timeline/causes.c
         timeline/cluster_state.c
         timeline/commits.c
         timeline/relevant.c
         timeline/ring.c
+        timeline/row_kind.c
         timeline/subject.c
         timeline/timeline.c
         timeline/witness.c

@@ -35,6 +35,7 @@ static void put_events(struct base_buffer *buffer, const struct campaign_event *
         base_put_u64(buffer, events[i].time_ns);
         base_put_u64(buffer, events[i].number);
         base_put_u32(buffer, events[i].machine);
+        base_put_u8(buffer, (uint8_t)events[i].kind);
         base_put_bytes(buffer, base_bytes_of(events[i].member));
         base_put_bytes(buffer, base_bytes_of(events[i].text));
     }
@@ -60,6 +61,7 @@ static void get_events(struct base_reader *reader, struct campaign_failure *fail
         event->time_ns = base_get_u64(reader);
         event->number = base_get_u64(reader);
         event->machine = base_get_u32(reader);
+        event->kind = (enum campaign_row_kind)base_get_u8(reader);
         char *member = get_text(reader);
         assert(strlen(member) < sizeof event->member);
         memcpy(event->member, member, strlen(member) + 1);
@@ -156,7 +158,7 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
     struct script_outcome outcome = {0};
     campaign_run_again(tally->file, tally->scenario->number, &options, 0, &worlds, &outcome);
     size_t count = 0;
-    story.impairments = outcome.impairments;
+    story.account = outcome.account;
     struct campaign_event *events = campaign_story_take(&story, &count);
     put_events(result, events, has_timeline(failure) ? count : 0);
     base_put_bytes(result, base_bytes_of(""));

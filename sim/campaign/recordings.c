@@ -7,8 +7,8 @@
 #include "sim/base/private_values.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/result.h"
+#include "sim/script/run/account.h"
 #include "sim/target/target.h"
-#include "sim/world/faults/impairments.h"
 
 #include <assert.h>
 #include <stdatomic.h>
@@ -43,7 +43,7 @@ struct slot {
     struct entry *first, **end;
     struct sim_private_values private_values; /* The process that plays it back must hide them too. */
     struct base_bytes outcome;
-    struct base_bytes impairments; /* The items; a result lacks them. */
+    struct base_bytes account; /* A result lacks it. */
     struct {
         uint64_t id;
         uint32_t number;
@@ -228,10 +228,10 @@ static void complete(struct slot *slot, const struct script_outcome *outcome)
     slot->outcome = (struct base_bytes){keep(slot, bytes.data, bytes.size), bytes.size};
     base_buffer_release(&bytes);
 
-    slot->impairments = (struct base_bytes){0};
-    if (outcome->impairments) {
-        size_t size = outcome->impairments->count * sizeof(struct sim_impairment);
-        slot->impairments = (struct base_bytes){keep(slot, outcome->impairments->items, size), size};
+    slot->account = (struct base_bytes){0};
+    if (outcome->account) {
+        size_t size = script_account_size(outcome->account);
+        slot->account = (struct base_bytes){keep(slot, outcome->account, size), size};
     }
 
     const struct sim_private_values *values = sim_private_values_in_use();
@@ -337,11 +337,8 @@ static struct script_outcome outcome_of(const struct slot *slot)
         own_text(&outcome->drawn[i].value);
     }
 
-    const struct base_bytes items = slot->impairments;
-    if (items.size > 0) {
-        outcome->impairments = campaign_alloc(sizeof *outcome->impairments);
-        outcome->impairments->items = memcpy(campaign_alloc(items.size), items.data, items.size);
-        outcome->impairments->count = (uint32_t)(items.size / sizeof(struct sim_impairment));
+    if (slot->account.size > 0) {
+        outcome->account = memcpy(campaign_alloc(slot->account.size), slot->account.data, slot->account.size);
     }
     return result.outcome;
 }

@@ -213,7 +213,7 @@ static int explain_failure(const struct command *command, struct campaign_tally 
                                    .explanation = &explanation};
     campaign_story_init(&timeline, failure);
     bool repeats = rerun(command, &run, &timeline.sink);
-    timeline.impairments = outcome->impairments;
+    timeline.account = outcome->account;
     failure->events = campaign_story_take(&timeline, &failure->event_count);
     campaign_story_release(&timeline);
     if (!repeats) {

@@ -19,6 +19,7 @@
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
@@ -45,7 +46,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EXPORTS_MAX = 8, ROWS = 40, TEXT_MAX = 2048 };
+enum { EXPORTS_MAX = 8, ROWS = 40, SEARCHED_ROWS = 4096, TEXT_MAX = 2048 };
 
 struct replay {
     struct cmd_plan plan; /* First: shared setters take it. */
@@ -472,7 +473,7 @@ static void look_at_failure(struct replay *replay, const struct campaign_unit *u
     campaign_story_init(&story, failure);
     replay->looked_at = failure;
     run(replay, unit, &story.sink, &outcome);
-    story.impairments = outcome.impairments;
+    story.account = outcome.account;
     failure->events = campaign_story_take(&story, &failure->event_count);
     script_outcome_release(&outcome);
     campaign_story_release(&story);
@@ -547,15 +548,55 @@ static int write_files(struct replay *replay, const struct campaign_plan *plan)
     return failed ? CMD_WRONG : CMD_HELD;
 }
 
+/* Keeps the rows from `first` up to `end`. */
+static void trim(struct overview *overview, size_t first, size_t end)
+{
+    for (size_t slot = 0; slot < overview->count; slot++) {
+        if (slot < first || slot >= end) {
+            free(overview->events[slot].text);
+        }
+    }
+    memmove(overview->events, overview->events + first, (end - first) * sizeof *overview->events);
+    overview->count = end - first;
+}
+
+/* Keeps the last rows. A run that has measured a gap in writes is about that gap, so it keeps those from the
+ * measured fault to the gap's end. */
+static void select_rows(struct overview *overview, const struct script_account *account)
+{
+    const struct script_write_gap *gap = account ? &account->landmarks.write_gap : NULL;
+    if (!gap || gap->to_ns == gap->from_ns) {
+        trim(overview, overview->count > ROWS ? overview->count - ROWS : 0, overview->count);
+        return;
+    }
+
+    uint64_t from_ns = gap->fault_ns < gap->from_ns ? gap->fault_ns : gap->from_ns;
+    size_t first = 0;
+    while (first < overview->count && overview->events[first].time_ns < from_ns) {
+        first++;
+    }
+    size_t end = first;
+    while (end < overview->count && overview->events[end].time_ns <= gap->to_ns &&
+           end - first < ROWS - CAMPAIGN_GAP_ROWS) {
+        end++;
+    }
+    trim(overview, first, end);
+
+    overview->events =
+        campaign_resize(overview->events, (overview->count + CAMPAIGN_GAP_ROWS) * sizeof *overview->events);
+    overview->count = campaign_account_merge_gap(gap, overview->events, overview->count);
+}
+
 static struct overview run_keeping_last_events(struct replay *replay, const struct campaign_unit *unit,
                                                struct script_outcome *outcome)
 {
     struct campaign_ring ring;
-    campaign_ring_init(&ring, ROWS, campaign_overview(), UINT64_MAX);
+    campaign_ring_init(&ring, SEARCHED_ROWS, campaign_overview(), UINT64_MAX);
     run(replay, unit, &ring.sink, outcome);
     struct overview overview = {.total = ring.offered};
     overview.events = campaign_ring_take_events(&ring, &overview.count);
     campaign_ring_release(&ring);
+    select_rows(&overview, outcome->account);
     return overview;
 }
 

@@ -72,9 +72,9 @@ struct explanation {
     size_t event_count;
     uint64_t events_omitted;
     uint64_t runs;
-    uint64_t lost;    /* Runs without a verdict. */
-    uint64_t cost_us; /* Estimated, so that the answer does not depend on the machine. */
-    bool is_stopped;  /* By the time limit, a signal, */
+    uint64_t lost;       /* Runs without a verdict. */
+    uint64_t cost_us;    /* Estimated, so that the answer does not depend on the machine. */
+    bool is_stopped;     /* By the time limit, a signal, */
     bool is_over_budget; /* or the estimated cost. */
     bool has_tested_faults;
     struct explain_functions functions;

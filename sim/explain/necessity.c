@@ -29,7 +29,8 @@ static double p_value(const struct explain_test *test)
     for (uint32_t k = least; k <= failed && k <= runs; k++) {
         all += weight;
         tail = (tail + (k <= test->without.failed ? weight : 0)) / all;
-        weight *= (double)(runs - k) * (failed - k) / ((double)(k + 1) * (test->with.runs + k + 1 - failed)) / all;
+        weight *=
+            (double)(runs - k) * (failed - k) / ((double)(k + 1) * (test->with.runs + k + 1 - failed)) / all;
         all = 1; /* Normalizing at each step avoids overflow. */
     }
     return tail;
@@ -85,7 +86,8 @@ static bool extend(struct explanation *explanation, bool only_promising)
         bool is_promising = test->with.failed + test->without.failed > 0;
         bool is_hopeless = size >= RUNS_MAX || (size >= MASKED_RUNS && explain_is_masked(test));
         bool is_affordable = spent + 2 * (uint64_t)size <= (is_nearly_done ? total_left : step_left);
-        if (test->verdict == EXPLAIN_OPEN && !is_hopeless && is_affordable && (is_promising || !only_promising)) {
+        if (test->verdict == EXPLAIN_OPEN && !is_hopeless && is_affordable &&
+            (is_promising || !only_promising)) {
             test->with.wanted = test->without.wanted = 2 * size;
             spent += 2 * (uint64_t)size;
         }

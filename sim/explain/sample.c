@@ -222,7 +222,8 @@ void explain_sample_all(struct explanation *explanation, struct explain_sample *
     uint64_t affordable = explain_runs_left_in_all(explanation);
     bool is_over_budget = false;
     for (size_t i = 0; i < count; i++) {
-        uint32_t missing = samples[i]->wanted > samples[i]->tried ? samples[i]->wanted - samples[i]->tried : 0;
+        uint32_t missing =
+            samples[i]->wanted > samples[i]->tried ? samples[i]->wanted - samples[i]->tried : 0;
         is_over_budget = missing > affordable;
         if (is_over_budget) {
             break;

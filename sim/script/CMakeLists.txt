@@ -77,6 +77,7 @@ faultline_sources(sim
         params.c
         reference.c
         run/input_names.c
+        run/account.c
         run/inputs.c
         run/life.c
         run/outcome.c

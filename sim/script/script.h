@@ -229,7 +229,10 @@ struct script_outcome {
     struct sim_coverage *coverage; /* NULL: the run did not come so far. */
     struct script_param *drawn;    /* What param() answered, by name, in order of first use. */
     struct check_plan checkers;    /* All zero if the run did not start. */
-    struct sim_impairments *impairments; /* NULL unless the run had a sink or a variation. */
+    union {
+        struct script_account *account;      /* NULL unless the run had a sink. */
+        struct sim_impairments *impairments; /* Its released name. */
+    };
     struct check_limit *limits;
     uint32_t limit_count;
     const char *inputs; /* Of a violation on a real server: see sim_target.inputs. Otherwise NULL. */

@@ -33,14 +33,15 @@ static void run(const struct search *search, const struct script_variation *vari
                 struct script_worlds **worlds, struct script_outcome *outcome)
 {
     const struct campaign_shrink_options *options = search->options;
-    const struct script_run_options run_options = {
-        .seed = options->seed,
-        .point = options->scenario->point,
-        .params = options->params,
-        .param_count = options->param_count,
-        .until_ns = variation->faults ? 2 * search->violation.time_ns + SLACK_NS : 0,
-        .variation = variation,
-        .steps = &campaign_worker_steps};
+    const struct script_run_options run_options = {.seed = options->seed,
+                                                   .point = options->scenario->point,
+                                                   .params = options->params,
+                                                   .param_count = options->param_count,
+                                                   .until_ns = variation->faults
+                                                                   ? 2 * search->violation.time_ns + SLACK_NS
+                                                                   : 0,
+                                                   .variation = variation,
+                                                   .steps = &campaign_worker_steps};
     script_run(options->file, options->scenario->number, &run_options, worlds, outcome);
 }
 
@@ -82,8 +83,8 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     (void)omit(search, task, &faults);
 
     struct script_outcome outcome;
-    run(search, &(struct script_variation){.faults = &faults, .violation = search->violation.sentence}, &worlds,
-        &outcome);
+    run(search, &(struct script_variation){.faults = &faults, .violation = search->violation.sentence},
+        &worlds, &outcome);
     base_put_u8(result, (uint8_t)classify(search, &outcome));
     script_outcome_release(&outcome);
     free(faults.items);
@@ -187,8 +188,8 @@ static bool run_original(struct search *search)
     return fails;
 }
 
-void campaign_omissions_init(struct campaign_omissions *omissions, const struct campaign_shrink_options *options,
-                             uint64_t stop_ns)
+void campaign_omissions_init(struct campaign_omissions *omissions,
+                             const struct campaign_shrink_options *options, uint64_t stop_ns)
 {
     struct search search = {.omissions = omissions, .options = options, .stop_ns = stop_ns};
     *omissions = (struct campaign_omissions){.run_count = 1};

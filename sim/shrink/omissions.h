@@ -8,7 +8,8 @@
 #include "sim/shrink/shrink.h"
 
 struct campaign_omissions {
-    struct script_faults faults; /* Of the original run, numbered as by `explain`. The result marks them is_omitted. */
+    struct script_faults
+        faults; /* Of the original run, numbered as by `explain`. The result marks them is_omitted. */
     uint32_t kept_count;
     uint64_t run_count;
     uint64_t lost_count; /* Trials without a verdict. */
@@ -16,8 +17,8 @@ struct campaign_omissions {
 };
 
 /* Trials end at `stop_ns` of real time. */
-void campaign_omissions_init(struct campaign_omissions *omissions, const struct campaign_shrink_options *options,
-                             uint64_t stop_ns);
+void campaign_omissions_init(struct campaign_omissions *omissions,
+                             const struct campaign_shrink_options *options, uint64_t stop_ns);
 void campaign_omissions_release(struct campaign_omissions *omissions);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include "core/base/status.h"
 #include "core/wire/wire.h"
-#include "sim/base/unknown_message.h"
 #include "sim/world/options.h"
 
 #include <assert.h>

@@ -7,6 +7,9 @@
 #include "sim/trace/call_text.h"
 #include "sim/trace/record.h"
 
+/* In events, the type of an external core's message whose label names none. */
+enum { SIM_UNKNOWN_MESSAGE = RAFT_MSG_COUNT };
+
 /* "leader" … ; "MsgApp" … . */
 const char *sim_role_text(enum raft_role role);
 const char *sim_message_text(enum raft_message_type type);

@@ -36,9 +36,9 @@ faultline_sources(sim
         ending/recovery/hindrances.c
         ending/recovery/recovery.c
         export.c
+        faults/amounts.c
         faults/counts.c
         faults/faults.c
-        faults/impairments.c
         faults/link_owners.c
         faults/patterns.c
         faults/record.c

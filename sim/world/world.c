@@ -239,6 +239,7 @@ static void clock_make(struct sim_machine *machine)
     int64_t drift_ppm = (int64_t)draw - (int64_t)world->options.drift_ppm;
     uint64_t offset_ns = sim_random_below(&random, UINT64_C(1000000000000));
     sim_clock_init(&machine->clock, world->now_ns, offset_ns, drift_ppm);
+    sim_amounts_note_clock(machine);
 }
 
 /* Memory of an earlier machine of the same kind, or new. */
@@ -456,6 +457,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
         world->target->begin_run(world);
     }
     world->now_ns = 0;
+    sim_amounts_note_link(world, 0, 0, &options->network);
     world->machine_count = SIM_MEMBERS_MAX;
     world->member_count = 0;
     memset(world->machines, 0, (SIM_MEMBERS_MAX + 1) * sizeof *world->machines);

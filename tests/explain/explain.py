@@ -51,7 +51,7 @@ class Explain(unittest.TestCase):
         self.assertTrue(result["certain"])
         self.assertRegex(self.text, r"without the clock drift on m. \(line 15\): 0 of 10 fail")
         state = result["timeline"][-1]["what"]
-        self.assertRegex(state, "cut:.*CPU slowdown.*clock drift")
+        self.assertRegex(state, r"m. is cut off; m. is slow \(CPU 2x\); the clock of m. drifts \(-80%\)")
         self.assertNotIn("stall", state)
         self.assertEqual(result, self.explain(HERE / "drift.lua", "--runs", 10, "--jobs", 3, "--md"))
         self.assertIn("| needed | without the partition", self.text)
@@ -100,6 +100,12 @@ class Explain(unittest.TestCase):
         faults = self.explain(path, "--runs", 8)["faults"]
         self.assertEqual([(1, False), (2, True)], [(fault["line"], fault["needed"]) for fault in faults])
 
+    def test_a_fault_is_not_needed_if_runs_without_it_fail_differently(self):
+        path = self.write("c[1]:crash()\nif c[1].alive then error('unprepared') end\nsleep(1) expect(false)")
+        (fault,) = self.explain(path, "--runs", 8)["faults"]
+        self.assertEqual((None, 0, 8), (fault["needed"], fault["failed"], fault["other"]))
+        self.assertIn("1 undecided: every run without the fault fails differently", self.text)
+
     def test_time_limit(self):
         result = self.explain(HERE / "drift.lua", "--time", "1us")
         self.assertEqual({None}, {fault["needed"] for fault in result["faults"]})
@@ -124,7 +130,7 @@ class Explain(unittest.TestCase):
             leader:crash() liar:power_off() liar:restart() away:restart() sleep(10)"""
         )
         text = self.call(1, "run", path, "--seeds", 10, "--fail-fast", "--checks", "completeness")
-        self.assertRegex(text, r"(?s)acknowledged by (m.) \(index \d+\)\n.*ignored disk syncs on \1")
+        self.assertRegex(text, r"(?s)acknowledged by (m.) \(index \d+\)\n.*the disk of \1 ignores syncs")
 
     @unittest.skipUnless(LIBRAFT.exists(), "the libraft adapter is not built")
     def test_libraft(self):
@@ -134,7 +140,7 @@ class Explain(unittest.TestCase):
         if probe.returncode == 0:
             self.skipTest("this libraft has the fix")
         self.assertTrue(self.explain(SCENARIOS / "cores/raft.lua", "--runs", 8, target=target)["faults"][0]["needed"])
-        self.assertRegex(self.text, r"(?s)world +cut .*acknowledged by m. \(index \d+, but its log ended in term")
+        self.assertRegex(self.text, r"(?s)world +m[^\n]* (cut off|split from|cannot reach).*acknowledged by m. \(index \d+, but its log ended in term")
 
     @unittest.skipUnless(os.environ.get("FAULTLINE_DEEP") == "1", "needs FAULTLINE_DEEP=1")
     def test_etcd(self):

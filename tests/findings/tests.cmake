@@ -1,3 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_test_script(findings_signatures "server" findings/signatures.sh $<TARGET_FILE:faultline>)
 faultline_test_script(findings_timelines "server" findings/timelines.sh $<TARGET_FILE:faultline>)
+faultline_test_script(findings_programs "server" findings/programs.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(findings_observed "campaign;script" findings/observed.sh $<TARGET_FILE:faultline>)

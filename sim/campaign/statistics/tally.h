@@ -68,6 +68,14 @@ struct campaign_sometimes {
         *instead; /* Never true: what a run was like when it was asked. NULL: not looked for. */
 };
 
+enum campaign_row_kind {
+    CAMPAIGN_ROW_UNTYPED, /* Results files store only a row's text; see campaign_row_kind_of. */
+    CAMPAIGN_ROW_EVENT,
+    CAMPAIGN_ROW_FAULT,
+    CAMPAIGN_ROW_LEADER, /* A member begins to lead. */
+    CAMPAIGN_ROW_STATE   /* The last row, which is no event. It repeats the number of the row before. */
+};
+
 /* A row of the table a failure is shown with. */
 struct campaign_event {
     uint64_t time_ns;
@@ -75,6 +83,7 @@ struct campaign_event {
     uint32_t machine;
     char member[16]; /* As people call it: "m3", "c1", "world". */
     char *text;
+    enum campaign_row_kind kind;
 };
 
 enum campaign_failure_kind {

@@ -5,9 +5,10 @@
 #include "sim/campaign/timeline/causes.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/calls.h"
-#include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/witness.h"
 
 #include <assert.h>
@@ -31,7 +32,9 @@ struct row {
     uint32_t machine_count;
     uint32_t times; /* Repeats by the same machine; the last is kept. */
     uint32_t distance;
-    const struct sim_event *end; /* Of a fault, if it has ended. */
+    const char *end_words;       /* If its fault has ended: "restarted at", */
+    uint64_t end_ns;             /* when, */
+    const struct sim_event *end; /* and by which event, unless that is NULL. */
     bool is_suspect;
 };
 
@@ -111,7 +114,12 @@ static bool is_leading(const struct row *row)
 static bool touches(const struct row *row, uint64_t machine)
 {
     const struct sim_event *event = &row->kept->event;
+    const struct sim_fault_span *period = row->kept->period;
     bool is_link = event->machine == 0 && row->kept->reason == CAMPAIGN_OF_FAULT;
+    if (is_link && period) {
+        return sim_machine_set_has(&period->machines, (uint32_t)machine) ||
+               sim_machine_set_has(&period->peers, (uint32_t)machine);
+    }
     if (is_link && (event->fields[0] == machine || event->fields[1] == machine)) {
         return true;
     }
@@ -283,7 +291,7 @@ static void step_to_faults(struct walk *walk)
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         bool is_one = row->kept->reason == CAMPAIGN_OF_FAULT && row->kept->event.kind != SIM_EVENT_DISK_LOST;
-        if (is_one && campaign_standing_is_in_force(walk->timeline->standing, row->kept->event.number)) {
+        if (is_one && campaign_account_is_in_effect(walk->timeline, row->kept)) {
             lower_distance(row, in_force++);
         }
         if (is_one && sim_is_app_number(row->kept->event.machine)) {
@@ -328,7 +336,7 @@ static void step_to_losses(struct walk *walk)
         }
         if (event->kind == SIM_EVENT_POWER_OFF ||
             (event->kind == SIM_EVENT_CRASH && row->machine_count > 1) ||
-            strncmp(row->kept->text, "bits rot", strlen("bits rot")) == 0) {
+            (row->kept->period && row->kept->period->kind == SIM_KIND_BIT_FLIP)) {
             lower_distance(row, damage++);
         } else if (event->kind == SIM_EVENT_CRASH) {
             lower_distance(row, crash++);
@@ -348,31 +356,59 @@ static void step_to_operations(struct walk *walk)
     }
 }
 
-/* What to call the end of a fault of this kind; NULL if `end` is not one. */
-static const char *ending(enum sim_event_kind kind, enum sim_event_kind end)
+/* The machine's next event of this kind, or NULL. */
+static const struct sim_event *find_next(const struct campaign_story *timeline,
+                                         const struct campaign_kept *row, enum sim_event_kind kind)
 {
-    bool is_down = kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF || kind == SIM_EVENT_STOPPED;
-    return is_down && end == SIM_EVENT_RESTART                  ? "restarted"
-           : kind == SIM_EVENT_PAUSE && end == SIM_EVENT_RESUME ? "resumed"
-           : kind == SIM_EVENT_CUT && end == SIM_EVENT_HEAL     ? "healed"
-           : kind == SIM_EVENT_HOLD && end == SIM_EVENT_RELEASE ? "released"
-                                                                : NULL;
-}
-
-/* Links change in groups, whose rows name only the first, so a group ends when it is no longer in force. */
-static const struct sim_event *find_end(const struct campaign_story *timeline, const struct row *row)
-{
-    const struct sim_event *fault = &row->kept->event;
-    if (row->kept->reason != CAMPAIGN_OF_FAULT || row->machine_count > 1 ||
-        campaign_standing_is_in_force(timeline->standing, fault->number)) {
-        return NULL;
-    }
-    for (const struct campaign_kept *next = row->kept; next < timeline->kept + timeline->kept_count; next++) {
-        if (next->event.machine == fault->machine && ending(fault->kind, next->event.kind)) {
+    for (const struct campaign_kept *next = row; next < timeline->kept + timeline->kept_count; next++) {
+        if (next->event.machine == row->event.machine && next->event.kind == kind) {
             return &next->event;
         }
     }
     return NULL;
+}
+
+/* The record says when a fault ended. Its row says how only if an event shows that: a pause may end with a crash, and
+ * an application that is down when the scenario ends is never restarted. */
+static void find_end(const struct campaign_story *timeline, struct row *row)
+{
+    const struct sim_fault_span *period = row->kept->period;
+    enum sim_event_kind kind = row->kept->event.kind;
+    if (row->kept->reason != CAMPAIGN_OF_FAULT || row->machine_count > 1) {
+        return;
+    }
+    if (kind == SIM_EVENT_STOPPED) { /* An exit is no fault, so the record lacks it. */
+        row->end = find_next(timeline, row->kept, SIM_EVENT_RESTART);
+        row->end_words = row->end ? "restarted at" : NULL;
+        row->end_ns = row->end ? row->end->time_ns : 0;
+        return;
+    }
+    if (!period || period->to_ns > timeline->until_ns || sim_fault_row(period->kind)->undo == SIM_UNDO_NONE) {
+        return;
+    }
+
+    bool is_down = kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF;
+    const struct sim_event *end =
+        find_next(timeline, row->kept, is_down ? SIM_EVENT_RESTART : SIM_EVENT_RESUME);
+    row->end_ns = period->to_ns;
+    if (end && end->time_ns == period->to_ns) {
+        row->end = end;
+        row->end_words = is_down ? "restarted at" : "resumed at";
+    } else if (!is_down) {
+        row->end_words = "until";
+    }
+}
+
+/* Selects the landmarks: all faults, and the latest of the others. */
+static void step_to_landmarks(struct walk *walk)
+{
+    uint32_t count = 0;
+    for (size_t i = walk->count; i > 0; i--) {
+        struct row *row = &walk->rows[i - 1];
+        if (row->kept->is_landmark) {
+            lower_distance(row, row->kept->reason == CAMPAIGN_OF_FAULT ? 0 : count++ / 4);
+        }
+    }
 }
 
 static void step_to_the_rest(struct walk *walk)
@@ -453,6 +489,20 @@ static size_t step_to_suspects(struct walk *walk)
 
 /* --- output --- */
 
+/* A fault that caused no event has the number of the next one. */
+static int compare_numbers(const void *a, const void *b)
+{
+    const struct campaign_kept *left = ((const struct row *)a)->kept;
+    const struct campaign_kept *right = ((const struct row *)b)->kept;
+    if (left->event.number != right->event.number) {
+        return left->event.number < right->event.number ? -1 : 1;
+    }
+    if (left->period && right->period) {
+        return (left > right) - (left < right);
+    }
+    return (right->period != NULL) - (left->period != NULL);
+}
+
 static int compare_distances(const void *a, const void *b)
 {
     const struct row *left = a;
@@ -460,15 +510,7 @@ static int compare_distances(const void *a, const void *b)
     if (left->distance != right->distance) {
         return left->distance < right->distance ? -1 : 1;
     }
-    return (left->kept->event.number < right->kept->event.number) -
-           (left->kept->event.number > right->kept->event.number);
-}
-
-static int compare_numbers(const void *a, const void *b)
-{
-    uint64_t left = ((const struct row *)a)->kept->event.number;
-    uint64_t right = ((const struct row *)b)->kept->event.number;
-    return (left > right) - (left < right);
+    return compare_numbers(b, a);
 }
 
 static int compare_machines(const void *a, const void *b)
@@ -519,15 +561,15 @@ static struct campaign_event event_of_row(struct row *row)
                                  kept->trigger, kept->trigger_member);
     }
     assert(used < size);
-    if (row->end) {
-        (void)snprintf(text + used, size - used, " (%s at %" PRIu64 ".%03" PRIu64 "s)",
-                       ending(kept->event.kind, row->end->kind), row->end->time_ns / 1000000000,
-                       row->end->time_ns / 1000000 % 1000);
+    if (row->end_words) {
+        (void)snprintf(text + used, size - used, " (%s %" PRIu64 ".%03" PRIu64 "s)", row->end_words,
+                       row->end_ns / 1000000000, row->end_ns / 1000000 % 1000);
     }
     struct campaign_event event = {.time_ns = row->kept->event.time_ns,
                                    .number = row->kept->event.number,
                                    .machine = row->kept->event.machine,
-                                   .text = text};
+                                   .text = text,
+                                   .kind = campaign_row_kind_of_event(&kept->event)};
     name_machines(row, event.member);
     return event;
 }
@@ -549,6 +591,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     step_to_calls(&walk);
     step_to_operations(&walk);
     step_to_the_rest(&walk);
+    step_to_landmarks(&walk);
     for (size_t i = 0; i < timeline->open_count; i++) {
         add(&walk, &timeline->open[i]);
         if (timeline->open[i].reason == CAMPAIGN_OF_OBJECT || !timeline->has_object) {
@@ -575,9 +618,11 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     }
     qsort(walk.rows, count, sizeof walk.rows[0], compare_numbers);
     for (size_t i = 0; i < count; i++) {
-        walk.rows[i].end = find_end(timeline, &walk.rows[i]);
-        for (size_t later = i + 1; later < count; later++) { /* It may have a row of its own. */
-            walk.rows[i].end = walk.rows[i].end == &walk.rows[later].kept->event ? NULL : walk.rows[i].end;
+        find_end(timeline, &walk.rows[i]);
+        for (size_t later = i + 1; later < count; later++) {
+            if (walk.rows[i].end == &walk.rows[later].kept->event) { /* It has a row of its own. */
+                walk.rows[i].end_words = NULL;
+            }
         }
         rows[i] = event_of_row(&walk.rows[i]);
     }

@@ -28,6 +28,8 @@ struct campaign_commits {
         uint64_t log_term;
         struct ack sent;
         struct ack received; /* By its leader. */
+        uint64_t last_term; /* Of its last entry; 0 unless an event has shown it since the log last shrank. */
+        uint64_t campaign;  /* The term in which it has voted for itself, if its log is unchanged since. */
     } members[SIM_MEMBERS_MAX + 1];
     struct commit recent[KEPT];
     uint64_t count;
@@ -37,6 +39,7 @@ struct campaign_commits {
     } applied[KEPT];
     struct commit named;       /* Covers what the violation names. */
     struct commit overwritten; /* Another entry was later applied at one of its indexes. */
+    bool has_acks;             /* The system's messages show which entries they acknowledge. */
     bool has_revision;         /* `named` was found by revision, which is more exact than by key. */
 };
 
@@ -54,6 +57,7 @@ static void learn_ack(struct campaign_commits *commits, const struct sim_event *
     if (ack.member > SIM_MEMBERS_MAX) {
         return;
     }
+    commits->has_acks |= ack.index > 0;
     struct ack *sent = &commits->members[ack.member].sent;
     struct ack *best = is_sent ? sent : &commits->members[ack.member].received;
     if (is_sent) {
@@ -131,10 +135,49 @@ static void learn_reply(struct campaign_story *timeline, const struct sim_event 
     }
 }
 
+static void learn_last_term(struct campaign_commits *commits, const struct sim_event *event)
+{
+    enum sim_event_kind kind = event->kind;
+    if (event->machine > SIM_MEMBERS_MAX) {
+        return;
+    }
+    if (kind == SIM_EVENT_VOTE && event->fields[1] == event->machine) {
+        commits->members[event->machine].campaign = event->fields[0];
+    } else if (kind == SIM_EVENT_APPEND || kind == SIM_EVENT_TRUNCATE || kind == SIM_EVENT_SNAPSHOT ||
+               kind == SIM_EVENT_START || kind == SIM_EVENT_RESTART) {
+        commits->members[event->machine].last_term = kind == SIM_EVENT_APPEND ? event->fields[1] : 0;
+        commits->members[event->machine].campaign = 0;
+    }
+}
+
+/* A server's entries are seen only some time after it has appended them. */
+bool campaign_commits_vote_text(const struct campaign_story *timeline, const struct sim_event *vote,
+                                char *out, size_t size)
+{
+    const struct campaign_commits *commits = timeline->commits;
+    uint64_t term = vote->fields[0];
+    uint64_t candidate = vote->fields[1];
+    if (timeline->has_log || candidate > SIM_MEMBERS_MAX || commits->members[candidate].campaign != term) {
+        return false;
+    }
+
+    uint64_t own_term = commits->members[vote->machine].last_term;
+    uint64_t other_term = commits->members[candidate].last_term;
+    if (other_term == 0 || other_term >= own_term) {
+        return false;
+    }
+    (void)snprintf(out, size,
+                   "votes for m%" PRIu64 " in term %" PRIu64 ", although its log ends in term %" PRIu64
+                   " and m%" PRIu64 "'s in term %" PRIu64,
+                   candidate, term, own_term, candidate, other_term);
+    return true;
+}
+
 void campaign_commits_learn(struct campaign_story *timeline, const struct sim_event *event)
 {
     struct campaign_commits *commits = timeline->commits;
     const struct sim_recorder *recorder = timeline->sink.recorder;
+    learn_last_term(commits, event);
     if (event->machine > SIM_MEMBERS_MAX) {
         if (event->kind == SIM_EVENT_RETURN && timeline->judge == CHECK_DURABILITY && recorder &&
             recorder->asked) {
@@ -156,12 +199,15 @@ void campaign_commits_learn(struct campaign_story *timeline, const struct sim_ev
     }
 }
 
-static void describe(const struct commit *commit, char text[TEXT_MAX])
+static void describe(const struct commit *commit, bool has_acks, char text[TEXT_MAX])
 {
-    size_t used =
-        (size_t)snprintf(text, TEXT_MAX,
-                         "commits up to entry %" PRIu64 " in term %" PRIu64 ", acknowledged by%s",
-                         commit->last, commit->term, commit->ack_count == 0 ? " no other member" : "");
+    size_t used = (size_t)snprintf(text, TEXT_MAX, "commits up to entry %" PRIu64 " in term %" PRIu64,
+                                   commit->last, commit->term);
+    if (!has_acks) {
+        return;
+    }
+    used += (size_t)snprintf(text + used, TEXT_MAX - used, ", acknowledged by%s",
+                             commit->ack_count == 0 ? " no other member" : "");
     for (uint32_t i = 0; i < commit->ack_count; i++) {
         const struct ack *ack = &commit->acks[i];
         char stale[64] = "";
@@ -186,7 +232,7 @@ bool campaign_commits_row(const struct campaign_story *timeline, struct campaign
         return false;
     }
     if (commit->last > 0) {
-        describe(commit, text);
+        describe(commit, commits->has_acks, text);
     }
     *row = (struct campaign_event){.time_ns = commit->event.time_ns,
                                    .number = commit->event.number,

@@ -4,6 +4,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/text.h"
 
 #include <assert.h>
@@ -56,7 +57,8 @@ static void keep(void *context, const struct sim_event *event)
     *row = (struct campaign_event){.time_ns = event->time_ns,
                                    .number = event->number,
                                    .machine = event->machine,
-                                   .text = text};
+                                   .text = text,
+                                   .kind = campaign_row_kind_of_event(event)};
     campaign_names_machine(event->machine, row->member);
     campaign_service_names_label(ring->services, row->member);
     ring->count++;

@@ -4,6 +4,7 @@
 #include "sim/base/error_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
+#include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cluster_state.h"
@@ -11,7 +12,7 @@
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
-#include "sim/world/faults/impairments.h"
+#include "sim/world/faults/text.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -26,8 +27,7 @@ enum {
     LOSS_SIZE = 200,
     KEPT_MAX = 1 << 15,
     LOSSES_MAX = 256,
-    OPEN_MAX = 64,
-    STATE_MAX = 2000
+    OPEN_MAX = 64
 };
 
 static bool is_of_links(enum sim_event_kind kind)
@@ -340,6 +340,13 @@ static bool is_notable_vote(struct campaign_story *timeline, const struct sim_ev
     return event->fields[1] != 0 || is_lost;
 }
 
+static void keep_vote(struct campaign_story *timeline, const struct sim_event *event)
+{
+    char text[TEXT_MAX];
+    bool is_for_older_log = campaign_commits_vote_text(timeline, event, text, sizeof text);
+    keep(timeline, CAMPAIGN_OF_VOTE, event, is_for_older_log ? text : NULL)->is_landmark = is_for_older_log;
+}
+
 static void keep_log(struct campaign_story *timeline, const struct sim_event *event)
 {
     char text[TEXT_MAX];
@@ -370,6 +377,14 @@ static void keep_log(struct campaign_story *timeline, const struct sim_event *ev
                                    .machine = event->machine,
                                    .text = campaign_text_copy(text)};
     campaign_names_machine(event->machine, row->member);
+}
+
+/* An external core's output becomes notes. Those of the step in which it fails are its last lines. */
+static bool is_last_output(const struct campaign_story *timeline, const struct sim_event *event)
+{
+    return event->kind == SIM_EVENT_NOTE && timeline->judge == CHECK_ASSERTION && !timeline->has_log &&
+           event->time_ns == timeline->until_ns && event->machine <= SIM_MEMBERS_MAX &&
+           campaign_subject_has(&timeline->subject.machines, event->machine);
 }
 
 /* Moves the log lines between the `count` rows, in order. Returns the new count. */
@@ -421,10 +436,11 @@ static void take(void *context, const struct sim_event *event)
     struct campaign_story *timeline = context;
     const struct sim_recorder *recorder = timeline->sink.recorder;
     campaign_names_learn(&timeline->names, event);
-    bool is_void = recorder && recorder->words && strcmp(recorder->words, "disk is unchanged") == 0;
+    bool is_void = recorder && recorder->words && strcmp(recorder->words, SIM_DISK_UNCHANGED) == 0;
     if (event->time_ns > timeline->until_ns || is_void) {
         return;
     }
+    timeline->has_roles |= event->kind == SIM_EVENT_ROLE;
     campaign_witness_learn(timeline->witness, event);
     campaign_commits_learn(timeline, event);
     campaign_service_names_learn(&timeline->services, event);
@@ -452,6 +468,8 @@ static void take(void *context, const struct sim_event *event)
         timeline->has_log = true;
         campaign_calls_learn(timeline->calls, event);
         keep_log(timeline, event);
+    } else if (is_last_output(timeline, event)) {
+        keep_log(timeline, event);
     } else if (event->kind == SIM_EVENT_RECEIVE && event->fields[1] == RAFT_MSG_SNAP && timeline->has_log) {
         char text[TEXT_MAX];
         (void)snprintf(text, sizeof text, "receives a snapshot from m%" PRIu64, event->fields[0]);
@@ -462,7 +480,7 @@ static void take(void *context, const struct sim_event *event)
         keep_revocation(timeline, event);
     } else if (event->kind == SIM_EVENT_VOTE) {
         if (is_notable_vote(timeline, event)) {
-            keep(timeline, CAMPAIGN_OF_VOTE, event, NULL);
+            keep_vote(timeline, event);
         }
     } else if (is_of_leader(timeline, event)) {
         keep(timeline, CAMPAIGN_OF_LEADER, event, NULL);
@@ -552,50 +570,31 @@ static size_t merge_commit(const struct campaign_story *timeline, struct campaig
     return count;
 }
 
-/* The leaders and all faults in force. */
-static void describe_state(const struct campaign_story *timeline, char text[STATE_MAX])
-{
-    uint32_t omitted = 0;
-    campaign_standing_print(timeline->standing, text);
-    size_t used = strlen(text);
-    for (uint32_t i = 0; timeline->impairments && i < timeline->impairments->count; i++) {
-        const struct sim_impairment *one = &timeline->impairments->items[i];
-        if (one->from_ns > timeline->until_ns || one->to_ns <= timeline->until_ns) {
-            continue;
-        }
-        if (used + 2 * sizeof one->text < STATE_MAX) {
-            used += (size_t)snprintf(text + used, STATE_MAX - used, "; %s", one->text);
-        } else {
-            (void)snprintf(text + used, STATE_MAX - used, "; and %" PRIu32 " more", ++omitted);
-        }
-    }
-    if (timeline->services && timeline->standing->member_count == 0) { /* Only members have a leader. */
-        const char *rest = strstr(text, "; ") ? strstr(text, "; ") + 2 : "no fault is in effect";
-        memmove(text + strlen("now "), rest, strlen(rest) + 1);
-    }
-}
-
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
     struct campaign_event *events =
         campaign_alloc((CAMPAIGN_STORY_ROWS + CAMPAIGN_SUSPECT_ROWS + CAMPAIGN_LOG_ROWS +
-                        campaign_witness_rows_max(timeline->witness) + 1) *
+                        campaign_witness_rows_max(timeline->witness) + CAMPAIGN_GAP_ROWS + 1) *
                        sizeof events[0]);
+    campaign_account_apply(timeline);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
     size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1 + CAMPAIGN_SUSPECT_ROWS);
     taken = campaign_witness_merge(timeline->witness, events, merge_log(timeline, events, taken));
     taken = merge_commit(timeline, events, taken);
+    if (campaign_account_has_gap(timeline)) {
+        taken = campaign_account_merge_gap(&timeline->account->landmarks.write_gap, events, taken);
+    }
     if (taken > 0) {
-        char text[STATE_MAX];
-        describe_state(timeline, text);
         events[taken] = (struct campaign_event){.time_ns = timeline->until_ns,
                                                 .number = events[taken - 1].number,
-                                                .text = campaign_text_copy(text)};
+                                                .text = campaign_account_state(timeline),
+                                                .kind = CAMPAIGN_ROW_STATE};
         campaign_names_machine(0, events[taken].member);
         taken++;
     }
     for (struct campaign_event *row = events; row < events + taken; row++) {
+        row->kind = row->kind == CAMPAIGN_ROW_UNTYPED ? CAMPAIGN_ROW_EVENT : row->kind;
         campaign_service_names_label(timeline->services, row->member);
         row->text =
             row->machine == 0 ? campaign_service_names_rewrite(timeline->services, row->text) : row->text;

@@ -32,6 +32,9 @@ struct campaign_kept {
     uint32_t suspicion;      /* Bits of enum campaign_suspicion. */
     char *trigger;           /* The injection point of a triggered fault, or NULL, */
     uint32_t trigger_member; /* and who passed it. */
+    const struct sim_fault_span
+        *period;      /* Of the fault that it announces, in the run's account; may be NULL. */
+    bool is_landmark; /* It is evidence, however much has happened since. */
 };
 
 struct campaign_story {
@@ -58,18 +61,23 @@ struct campaign_story {
     size_t fatal_count; /* Of those, the lines from the fatal error on. */
     bool has_log;       /* The members are server processes. */
     struct campaign_commits *commits;
-    /* Borrowed from the run's outcome. Set it before campaign_story_take to list all faults in force. */
-    const struct sim_impairments *impairments;
+    /* Borrowed from the run's outcome. Set it before campaign_story_take; see account.h. */
+    union {
+        const struct script_account *account;
+        const struct sim_impairments *impairments; /* Its released name. */
+    };
     struct campaign_anomaly *anomaly; /* Deprecated: always NULL. */
     struct campaign_calls *calls;
     struct campaign_service_names *services; /* NULL without a Compose file. */
     struct campaign_witness *witness;
+    bool has_roles; /* A member has shown its role. */
 };
 
 /* `failure` is borrowed for the call. */
 void campaign_story_init(struct campaign_story *timeline, const struct campaign_failure *failure);
 void campaign_story_release(struct campaign_story *timeline);
-/* At most CAMPAIGN_STORY_ROWS rows plus suspects, log lines, a commit and the witness, oldest first, for campaign_events_free. */
+/* At most CAMPAIGN_STORY_ROWS rows plus suspects, log lines, a commit, a gap in writes and the witness, oldest
+ * first, for campaign_events_free. The timeline takes no more events afterwards. */
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count);
 
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/guest/effects/effect_apply.h"
 
-#include "sim/base/unknown_message.h"
 #include "sim/guest/label.h"
 #include "sim/guest/membership.h"
 #include "sim/guest/state_report.h"
@@ -27,7 +26,7 @@ static void do_send(struct guest *guest, const struct guest_effect *effect)
                      .to = effect->to,
                      .term = effect->term,
                      .index = effect->index,
-                     .reject_hint = guest_label_is_known(effect->label) ? 0 : SIM_UNKNOWN_MESSAGE_HINT,
+                     .reject_hint = guest_label_is_known(effect->label) ? 0 : GUEST_UNKNOWN_LABEL_HINT,
                      .context = {.data = effect->message.data, .size = effect->message.size}},
         };
         guest_membership_connect(guest, effect->to);

@@ -68,7 +68,8 @@ void guest_last_lines_select(struct guest_last_lines *all)
     }
     uint32_t error = find_error(lines, count);
     uint32_t first = count > GUEST_LAST_LINES ? count - GUEST_LAST_LINES : 0;
-    for (uint32_t slot = error < first ? error : first; slot < count && all->count < GUEST_LAST_LINES; slot++) {
+    for (uint32_t slot = error < first ? error : first; slot < count && all->count < GUEST_LAST_LINES;
+         slot++) {
         all->lines[all->count++] = lines[slot];
     }
     all->error = lines[error];

@@ -207,7 +207,8 @@ void guest_process_last_lines(struct guest_process *process, struct guest_last_l
     char how[64];
     describe_exit(process, how, sizeof how);
     read_last_lines(process, lines);
-    (void)snprintf(out, size, "%s%s%s", how, lines->error ? " after: " : "", lines->error ? lines->error : "");
+    (void)snprintf(out, size, "%s%s%s", how, lines->error ? " after: " : "",
+                   lines->error ? lines->error : "");
 }
 
 void guest_process_last_words(struct guest_process *process, char *out, size_t size)

@@ -9,6 +9,7 @@
 #include "sim/script/assertions.h"
 #include "sim/script/catalogue/reliance.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/account.h"
 #include "sim/script/text.h"
 #include "sim/world/member_options.h"
 
@@ -62,6 +63,15 @@ static int push_captures(lua_State *lua, struct base_bytes line, struct base_byt
     return lua_gettop(lua) - top;
 }
 
+/* The line's note will be the next event, since callbacks run later. */
+static void mark_match(const struct script_run *run, uint32_t machine, uint32_t pattern)
+{
+    if (run->landmarks) {
+        uint64_t event = sim_world_recorder(run->world)->count + 1;
+        script_landmarks_match(run->landmarks, (struct script_match){machine, pattern, event});
+    }
+}
+
 static bool start_callbacks(lua_State *lua, struct delivery *delivery)
 {
     const struct sim_app_report *report = delivery->report;
@@ -80,6 +90,7 @@ static bool start_callbacks(lua_State *lua, struct delivery *delivery)
             task->place = delivery->place;
             task->has_only_output = true;
             has_matched = true;
+            mark_match(delivery->run, report->app, (uint32_t)i);
         }
         lua_settop(lua, rules);
     }

@@ -5,7 +5,7 @@
 #include "sim/script/bindings/member.h"
 #include "sim/script/faults/kinds.h"
 #include "sim/script/object.h"
-#include "sim/world/faults/impairments.h"
+#include "sim/world/faults/amounts.h"
 #include "sim/world/programs/application.h"
 
 #include <assert.h>
@@ -94,7 +94,7 @@ static void append_arguments(lua_State *lua, int first, int last, char out[TEXT_
     }
 }
 
-/* Returns NULL if only the impairments that the call starts can tell. Of several rows, the last is the most specific. */
+/* Returns NULL if only the amounts that the call starts can tell. Of several rows, the last is the most specific. */
 static const struct sim_fault_row *explained_row(lua_State *lua, const struct method *method)
 {
     for (enum sim_fault_kind kind = SIM_KIND_COUNT; kind-- > 0;) {
@@ -210,6 +210,21 @@ static int skip(lua_State *lua, const struct method *method)
     return strcmp(method->name, "restart") == 0 ? call_tolerantly(lua) : 0;
 }
 
+/* Names the amounts that have begun since `serial`. The script's line has their sizes. */
+static void append_amounts(const struct sim_world *world, uint64_t serial, char out[TEXT_MAX])
+{
+    const struct sim_fault_amounts *amounts = sim_fault_amounts(world);
+    for (uint32_t slot = 0; slot < amounts->count; slot++) {
+        const struct sim_fault_amount *amount = &amounts->items[slot];
+        if (amount->serial > serial && amount->to_ns > sim_world_now(world) && !amount->is_repair) {
+            char name[TEXT_MAX];
+            sim_amount_name(world, amount, name, sizeof name);
+            append(out, out[0] != '\0' ? " and " : "");
+            append(out, name);
+        }
+    }
+}
+
 static int call_fault(lua_State *lua)
 {
     struct script_intercept *intercept = lua_touserdata(lua, lua_upvalueindex(2));
@@ -217,23 +232,15 @@ static int call_fault(lua_State *lua)
     const struct script_variation *variation = &intercept->variation;
     struct script_run *run = script_run_check(lua, method->name);
     struct script_fault fault = identify(lua, intercept, run, method);
-    struct sim_impairments *impairments = run->impairments;
     if (is_omitted(intercept, &fault)) {
         return skip(lua, method);
     }
     const struct sim_fault_row *row = explained_row(lua, method);
     describe(lua, row ? row->explanation : "", fault.text);
-    sim_impairments_update(impairments, run->world); /* A new machine's drift is not due to this call. */
-    uint32_t before = impairments->count;
+    uint64_t serial = sim_fault_amounts(run->world)->serial;
     int results = variation->faults ? call_tolerantly(lua) : call_original(lua);
-    sim_impairments_update(impairments, run->world);
-    for (uint32_t i = before; i < impairments->count && (!row || row->options); i++) {
-        append(fault.text, fault.text[0] != '\0' ? " and " : "");
-        append(fault.text, impairments->items[i].text);
-        char *amount = strstr(fault.text, " ("); /* The script's line has it. */
-        if (amount) {
-            *amount = '\0';
-        }
+    if (!row || row->options) {
+        append_amounts(run->world, serial, fault.text);
     }
     if (variation->record && fault.text[0] != '\0' && !find(variation->record, &fault)) {
         (void)add(variation->record, &fault);
@@ -336,13 +343,11 @@ struct script_intercept *script_intercept_new(struct script_state *state,
                                                "await_converged", "expect",        "eventually",
                                                "always"};
     struct script_intercept *intercept = sim_allocate(sizeof *intercept);
-    if (variation) {
-        intercept->variation = *variation;
-    }
+    intercept->variation = *variation;
     intercept->lua = state->lua;
     script_fault_each_method(wrap_fault, intercept);
     wrap_fault(intercept, &script_cluster_class, "start"); /* It undoes a crash, as m:restart does. */
-    for (size_t i = 0; variation && i < sizeof operations / sizeof operations[0]; i++) {
+    for (size_t i = 0; i < sizeof operations / sizeof operations[0]; i++) {
         wrap(state->lua, intercept, operations[i].class, operations[i].name, call_operation, i);
     }
     for (size_t i = 0; intercept->variation.faults && i < sizeof expectations / sizeof expectations[0]; i++) {

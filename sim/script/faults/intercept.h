@@ -8,7 +8,7 @@
 
 struct script_intercept;
 
-/* Call before the scenario's file runs. `variation` is borrowed and may be NULL. */
+/* Call before the scenario's file runs. `variation` is borrowed. */
 struct script_intercept *script_intercept_new(struct script_state *state,
                                               const struct script_variation *variation);
 /* Records or removes the faults that the scenario's options configure. */

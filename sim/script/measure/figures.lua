@@ -14,18 +14,19 @@ local function successes(probe, to, is_counted)
 end
 
 ---Requests are only samples, so a time without a success is a gap only if it exceeds the resolution.
----@type fun(times: number[], from: number, to: number, resolution: number): number, integer
+---Returns the longest gap, the number of gaps, and when the longest began.
+---@type fun(times: number[], from: number, to: number, resolution: number): number, integer, number
 local function longest_gap(times, from, to, resolution)
-  local longest, count, last = 0, 0, from
+  local longest, count, last, began = 0, 0, from, from
   for i = 1, #times + 1 do
     local time = times[i] or to
     if time > from and time - last > resolution then
-      longest = math.max(longest, time - last)
+      if time - last > longest then longest, began = time - last, last end
       count = count + 1
     end
     last = time
   end
-  return longest, count
+  return longest, count, began
 end
 
 ---An application cannot bypass its Service, as the clients of single members do.
@@ -39,7 +40,8 @@ local function record_gap(probe, name, from, to)
   local is_write = name == "write"
   local times = successes(probe, to, function(request) return ends_gap(request, is_write) end)
   local resolution = 2 * probe.interval * (is_write and 1 or 2)
-  local longest, count = longest_gap(times, from, to, resolution)
+  local longest, count, began = longest_gap(times, from, to, resolution)
+  if is_write then native.mark_write_gap(began, began + longest, began < (times[#times] or began), from) end
   if longest == 0 then native.check_resolution(name .. "_gap", resolution) end
   probes.record(probe, name .. "_gap", longest)
   if is_write then probes.record(probe, "write_stops", count) end

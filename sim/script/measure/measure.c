@@ -4,6 +4,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/prelude.h"
+#include "sim/script/run/account.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/world/data/durations.h"
@@ -55,7 +56,11 @@ static int fault_spans(lua_State *lua)
 /* native.set_measuring(is_measuring) */
 static int set_measuring(lua_State *lua)
 {
-    script_state_of(lua)->run->is_measuring = lua_toboolean(lua, 1);
+    struct script_run *run = script_state_of(lua)->run;
+    run->is_measuring = lua_toboolean(lua, 1);
+    if (run->landmarks && !run->is_measuring) {
+        run->landmarks->figures_last = sim_world_recorder(run->world)->count;
+    }
     return 0;
 }
 
@@ -175,6 +180,21 @@ static int check_resolution(lua_State *lua)
     return 0;
 }
 
+/* native.mark_write_gap(from, to, has_ended, start of the fault): call it before recording any figure. */
+static int mark_write_gap(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    if (run->landmarks) {
+        run->landmarks->figures_first = sim_world_recorder(run->world)->count + 1;
+        run->landmarks->write_gap =
+            (struct script_write_gap){.from_ns = (uint64_t)(lua_tonumber(lua, 1) * 1e9 + 0.5),
+                                      .to_ns = (uint64_t)(lua_tonumber(lua, 2) * 1e9 + 0.5),
+                                      .has_ended = lua_toboolean(lua, 3),
+                                      .fault_ns = (uint64_t)(lua_tonumber(lua, 4) * 1e9 + 0.5)};
+    }
+    return 0;
+}
+
 /* native.poll_leases(client) */
 static int poll_leases(lua_State *lua)
 {
@@ -214,6 +234,7 @@ int script_measure_load(lua_State *lua)
                                        {"disable_retries", disable_retries},
                                        {"fault_spans", fault_spans},
                                        {"guaranteed", guaranteed},
+                                       {"mark_write_gap", mark_write_gap},
                                        {"poll_leases", poll_leases},
                                        {"recovery", recovery},
                                        {"returned", returned},

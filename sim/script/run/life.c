@@ -12,7 +12,6 @@
 #include "sim/world/client/load.h"
 #include "sim/world/ending/ending.h"
 #include "sim/world/ending/recovery/recovery.h"
-#include "sim/world/faults/impairments.h"
 #include "sim/world/steps/steps.h"
 
 #include <stdio.h>
@@ -72,9 +71,6 @@ static bool heal(struct script_run *run, struct script_stop *stop)
     script_settings_check_faults(run);
     sim_loads_stop_all(run->world);
     sim_world_heal_all(run->world);
-    if (run->impairments) {
-        sim_impairments_update(run->impairments, run->world);
-    }
     if (run->options->tape) {
         script_tape_end(run->options->tape, sim_world_now(run->world), true);
     }

@@ -13,7 +13,6 @@
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 #include "sim/world/activity/activity.h"
-#include "sim/world/faults/impairments.h"
 
 #include <assert.h>
 #include <math.h>
@@ -195,8 +194,8 @@ void script_outcome_release(struct script_outcome *outcome)
         free((void *)(uintptr_t)outcome->drawn[i].name);
         free((void *)(uintptr_t)outcome->drawn[i].value);
     }
-    sim_impairments_free(outcome->impairments);
-    outcome->impairments = NULL;
+    free(outcome->account);
+    outcome->account = NULL;
     check_finding_free(outcome->finding);
     outcome->finding = NULL;
     free(outcome->drawn);

@@ -21,6 +21,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
+#include "sim/script/run/account.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/last_check.h"
 #include "sim/script/run/life.h"
@@ -38,7 +39,6 @@
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/export.h"
-#include "sim/world/faults/impairments.h"
 #include "sim/world/native.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/programs/services.h"
@@ -131,7 +131,6 @@ static int set_up(lua_State *lua)
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
                       (struct check_subject){scenario->name, scenario->file, script_target(lua)->name});
-    run->impairments = run->intercept ? sim_impairments_new(run->world) : NULL;
     sim_trap_watch(run->world);
     run->boots = base_arena_alloc(run->arena, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
     memset(run->boots, 0, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
@@ -334,7 +333,9 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     run.state = script_state_new(script_file_sources(file), options->params, options->param_count,
                                  script_boot_seed(run.scenario, options->seed));
     script_search_set_seed(run.state->lua, options->seed, run.scenario->seeds_per_boot);
-    if (options->sink || options->variation) {
+    struct script_landmarks landmarks = {0};
+    run.landmarks = options->sink ? &landmarks : NULL;
+    if (options->variation) {
         run.intercept = script_intercept_new(run.state, options->variation);
     }
     if (options->tape) {
@@ -364,7 +365,9 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     }
     sim_random_branch(0, NULL);
     sim_random_diverge(0);
-    out->impairments = run.impairments;
+    if (run.landmarks && out->digest[0] != '\0') {
+        out->account = script_account_new(run.world, run.landmarks);
+    }
     if (options->tape && !options->tape->is_ended) {
         script_tape_end(options->tape, out->time_ns, false);
     }

@@ -92,8 +92,8 @@ struct script_run {
     struct script_metric *metrics;
     uint32_t sometimes_count, sometimes_capacity;
     struct script_sometimes *sometimes;
-    struct script_intercept *intercept; /* Both are NULL unless the run has a sink or a variation. */
-    struct sim_impairments *impairments;
+    struct script_intercept *intercept; /* NULL unless the run has a variation. */
+    struct script_landmarks *landmarks; /* NULL unless the run has a sink. */
     const struct script_scenario *scenario;
     const struct script_run_options *options;
     uint64_t until_ns; /* That of the options, unless a branch point has changed it. */

@@ -254,6 +254,7 @@ const char *sim_member_stall_timer(struct sim_world *world, sim_machine_number m
         machine->as_member.stalled_local_ns = begin_gap(machine);
     }
     machine->as_member.stalled_until_ns = world->now_ns + duration_ns;
+    sim_amounts_note_timer(machine, machine->as_member.stalled_until_ns);
     sim_disturb(machine, machine->as_member.stalled_until_ns);
     sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK,
                   machine->as_member.stalled_until_ns);
@@ -288,6 +289,7 @@ const char *sim_member_stall_disk(struct sim_world *world, sim_machine_number me
     } else {
         sim_disk_stall_part(machine->disk, (enum sim_disk_part)part, duration_ns);
     }
+    sim_amounts_note_disk(machine);
     sim_disk_settle(machine->disk);
     return NULL;
 }
@@ -297,15 +299,21 @@ const struct sim_disk_behaviour *sim_member_disk(const struct sim_world *world, 
     return sim_disk_behaviour(sim_machine_at(world, member)->disk);
 }
 
+static bool changes_pace(const struct sim_disk_behaviour *before, const struct sim_disk_behaviour *after)
+{
+    return !sim_delays_are_same(&before->write, &after->write) ||
+           !sim_delays_are_same(&before->sync, &after->sync);
+}
+
 void sim_member_set_disk(struct sim_world *world, sim_machine_number member,
                          const struct sim_disk_behaviour *behaviour)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
     char words[SIM_FAULT_WORDS];
-    sim_disk_words(sim_disk_behaviour(machine->disk), behaviour, words);
-    sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, "disk behaves differently", words);
     const struct sim_disk_behaviour *before = sim_disk_behaviour(machine->disk);
-    if (is_harmful(behaviour) || (!is_harmful(before) && !strstr(words, "is unchanged"))) {
+    sim_disk_words(before, behaviour, words);
+    sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, "disk behaves differently", words);
+    if (is_harmful(behaviour) || (!is_harmful(before) && changes_pace(before, behaviour))) {
         sim_cover(machine, SIM_FAULT_DISK);
     } else { /* It ends a fault, or changes nothing. */
         sim_note_disk_fault_end(machine);
@@ -407,6 +415,7 @@ static void clock_changed(struct sim_machine *machine, const char *words)
     struct sim_world *world = machine->world;
     sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
     world->recorder.span_ns = 0;
+    sim_amounts_note_clock(machine);
     sim_cover(machine, SIM_FAULT_CLOCK);
     sim_machine_changed(machine, SIM_CHANGE_CLOCK);
     bool has_timers = !machine->disk || sim_world_can(world, SIM_CAN_INTERNALS);

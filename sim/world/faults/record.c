@@ -23,6 +23,7 @@ void sim_fault_record_free(struct sim_fault_record *record)
 {
     sim_link_owners_release(&record->link_owners);
     free(record->entries);
+    free(record->amounts.items);
     free(record->events);
     free(record->event_numbers);
     free(record->spans);
@@ -150,6 +151,7 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
         (void)sim_use_simulation(world, "the fault ", sim_fault_kind_name(entry.kind));
     }
     entry.from_ns = world->now_ns;
+    entry.event = world->recorder.count + 1;
     entry.owner = owner_for(world, sim_fault_row(entry.kind)->undo);
     assert(entry.to_ns >= entry.from_ns);
     sim_machine_set_add(&entry.machines, entry.machine);
@@ -246,6 +248,7 @@ void sim_fault_undo(struct sim_world *world, enum sim_fault_undo undo, uint32_t 
 void sim_fault_end_link_settings(struct sim_world *world, uint32_t from, uint32_t to)
 {
     assert(from != 0 && to != 0);
+    sim_amounts_end(world, from, to);
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         if (sim_fault_row(kind)->undo == SIM_UNDO_SETTING) {
             sim_fault_set(world, kind, from, to, false);
@@ -287,14 +290,6 @@ void sim_fault_partition(struct sim_world *world, const uint32_t *groups, uint32
 
 /* --- settings --- */
 
-static bool is_slower(const struct sim_dist *delay, const struct sim_dist *usual)
-{
-    static const uint64_t median = UINT64_MAX / 2;
-    static const uint64_t tail = UINT64_MAX / 100 * 99;
-    return sim_dist_at(delay, median) > sim_dist_at(usual, median) ||
-           sim_dist_at(delay, tail) > sim_dist_at(usual, tail);
-}
-
 static bool is_degraded(const struct sim_link_options *link, const struct sim_link_options *usual)
 {
     bool is_narrow = link->bandwidth_bytes > 0 &&
@@ -310,10 +305,11 @@ void sim_fault_note_link(struct sim_world *world, uint32_t from, uint32_t to)
     struct sim_link_options link;
     sim_link_options(world, from, to, &link);
     sim_fault_set(world, from == 0 ? SIM_KIND_STORM : SIM_KIND_LATE, from, to,
-                  is_slower(&link.latency, &usual->latency));
+                  sim_delay_is_longer(&link.latency, &usual->latency));
     sim_fault_set(world, SIM_KIND_LOSS, from, to, link.loss_ppm > usual->loss_ppm);
     sim_fault_set(world, SIM_KIND_BAD_LINK, from, to, is_degraded(&link, usual));
     sim_fault_set(world, SIM_KIND_MTU, from, to, sim_link_mtu(&link) < sim_link_mtu(usual));
+    sim_amounts_note_link(world, from, to, &link);
 }
 
 void sim_fault_note_disk(struct sim_machine *machine)
@@ -321,7 +317,8 @@ void sim_fault_note_disk(struct sim_machine *machine)
     struct sim_world *world = machine->world;
     const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
     const struct sim_disk_options *usual = &world->options.disk;
-    bool is_slow = is_slower(&disk->write, &usual->write) || is_slower(&disk->sync, &usual->sync);
+    bool is_slow =
+        sim_delay_is_longer(&disk->write, &usual->write) || sim_delay_is_longer(&disk->sync, &usual->sync);
     bool fails = disk->read_error_ppm != 0 || disk->write_error_ppm != 0 || disk->sync_error_ppm != 0;
     sim_fault_set(world, SIM_KIND_DISK_SLOW, machine->number, 0, is_slow);
     sim_fault_set(world, SIM_KIND_DISK_ERROR, machine->number, 0, fails);
@@ -329,6 +326,7 @@ void sim_fault_note_disk(struct sim_machine *machine)
     sim_fault_set(world, SIM_KIND_DISK_FULL, machine->number, 0, disk->full_bytes != 0);
     sim_fault_set(world, SIM_KIND_MISDIRECT, machine->number, 0, disk->misdirect_ppm != 0);
     sim_fault_set(world, SIM_KIND_DISK_LIE, machine->number, 0, disk->is_lying);
+    sim_amounts_note_disk(machine);
 }
 
 void sim_fault_note_speed(struct sim_machine *machine)
@@ -338,6 +336,7 @@ void sim_fault_note_speed(struct sim_machine *machine)
         is_slow |= machine->as_member.stages[stage].slow_thousandths > SIM_USUAL_PACE;
     }
     sim_fault_set(machine->world, SIM_KIND_SLOW, machine->number, 0, is_slow);
+    sim_amounts_note_speed(machine);
 }
 
 void sim_fault_note_start(struct sim_machine *machine)
@@ -357,6 +356,20 @@ void sim_fault_note_start(struct sim_machine *machine)
     for (uint32_t number = 1; number <= initial_count && number <= world->member_count; number++) {
         if (!world->machines[number]->has_started) {
             sim_fault_begin(world->machines[number], SIM_KIND_NOT_STARTED);
+        }
+    }
+}
+
+void sim_fault_note_link_amounts(struct sim_world *world)
+{
+    const struct sim_fault_amounts *amounts = &world->faults->amounts;
+    for (uint32_t slot = 0; slot < amounts->count; slot++) {
+        const struct sim_fault_amount amount = amounts->items[slot];
+        bool is_of_links = amount.machine == 0 || amount.peer != 0;
+        if (is_of_links && amount.to_ns > world->now_ns) {
+            struct sim_link_options link;
+            sim_link_options(world, amount.machine, amount.peer, &link);
+            sim_amounts_note_link(world, amount.machine, amount.peer, &link);
         }
     }
 }
@@ -381,6 +394,13 @@ void sim_fault_note_healing(struct sim_world *world)
     for (uint32_t number = 1; number <= world->member_count; number++) {
         sim_fault_note_disk(world->machines[number]);
         sim_fault_note_speed(world->machines[number]);
+        sim_amounts_note_timer(world->machines[number], 0);
+    }
+    sim_fault_note_link_amounts(world);
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->role == SIM_ROLE_APPLICATION && !machine->is_alive) {
+            sim_amounts_end(world, machine->number, 0);
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 #define SIM_WORLD_FAULTS_RECORD_H
 
 #include "sim/trace/record.h"
+#include "sim/world/faults/amounts.h"
 #include "sim/world/faults/link_owners.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/options.h"
@@ -21,6 +22,7 @@ struct sim_fault_entry {
     uint32_t machine, peer; /* 0 for none; both are 0 for a partition and for the whole network. */
     struct sim_machine_set machines, peers;
     uint32_t owner; /* Of a fault that healing ends, as in link_owners.h; otherwise 0. */
+    uint64_t event; /* The number of the next event when it began. */
 };
 
 /* An event that may announce a fault. Some kinds announce repairs too, which only the spans tell apart. */
@@ -35,10 +37,11 @@ struct sim_fault_record {
     struct sim_fault_entry *entries; /* By start. */
     uint32_t count, capacity;
     uint64_t dropped_count;
+    struct sim_fault_amounts amounts;
     struct sim_fault_event *events;
     uint32_t event_count, event_capacity;
     uint64_t *event_numbers;      /* The last result of sim_fault_events. */
-    struct sim_fault_span *spans; /* The last result of sim_fault_spans. */
+    struct sim_fault_span *spans; /* The last result of sim_fault_spans or sim_fault_periods. */
     /* Counters go on when the entries are full. */
     uint64_t injected[SIM_KIND_COUNT];
     uint64_t voided[SIM_KIND_COUNT]; /* Of those, how many turned out to have nothing to act on. */
@@ -84,6 +87,8 @@ void sim_fault_note_disk(struct sim_machine *machine);
 void sim_fault_note_speed(struct sim_machine *machine);
 /* Initial members that are left behind by this start interrupt the bootstrap. */
 void sim_fault_note_start(struct sim_machine *machine);
+/* The settings of any number of links have been reset. */
+void sim_fault_note_link_amounts(struct sim_world *world);
 /* The final healing has reset the settings of all links, disks and processors. */
 void sim_fault_note_healing(struct sim_world *world);
 

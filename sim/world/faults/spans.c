@@ -46,6 +46,16 @@ uint32_t sim_machine_set_count(const struct sim_machine_set *set)
                       __builtin_popcountll(set->applications));
 }
 
+uint32_t sim_machine_set_next(const struct sim_machine_set *set, uint32_t machine)
+{
+    for (uint32_t next = machine + 1; next <= SIM_NUMBER_MAX; next++) {
+        if (sim_client_number(next) <= 64 && sim_machine_set_has(set, next)) {
+            return next;
+        }
+    }
+    return 0;
+}
+
 static bool are_equal(const struct sim_machine_set *a, const struct sim_machine_set *b)
 {
     return a->members == b->members && a->clients == b->clients && a->applications == b->applications;
@@ -81,7 +91,8 @@ static bool maybe_merge(struct sim_fault_span *span, const struct sim_fault_span
 {
     bool is_whole = span->kind == SIM_KIND_PARTITION || sim_machine_set_count(&span->machines) == 0 ||
                     sim_machine_set_count(&other->machines) == 0;
-    if (span->kind != other->kind || span->to_ns != other->to_ns || is_whole) {
+    if (span->kind != other->kind || span->to_ns != other->to_ns || is_whole ||
+        strcmp(span->amount, other->amount) != 0) {
         return false;
     }
     if (merge == SAME_MACHINES && are_equal(&span->machines, &other->machines)) {
@@ -155,14 +166,14 @@ static uint32_t name_machines(const struct sim_world *world, struct sim_machine_
     return count;
 }
 
-static void label(const struct sim_world *world, struct sim_fault_span *span)
+/* `at` is a label of the table of faults. */
+static void label(const struct sim_world *world, struct sim_fault_span *span, const char *at)
 {
     static const char link[] = "traffic from $ to &";
     char victims[NAMES_BYTES];
     char peers[NAMES_BYTES];
     uint32_t count = name_machines(world, span->machines, victims);
     (void)name_machines(world, span->peers, peers);
-    const char *at = sim_fault_row(span->kind)->label;
     if (count == 0 && strncmp(at, link, strlen(link)) == 0) {
         (void)snprintf(span->label, sizeof span->label, "all traffic");
         at += strlen(link);
@@ -179,33 +190,122 @@ static void label(const struct sim_world *world, struct sim_fault_span *span)
             append(span->label, sizeof span->label, at, 1);
         }
     }
+
+    if (span->amount[0] != '\0') {
+        size_t used = strlen(span->label);
+        (void)snprintf(span->label + used, sizeof span->label - used, " (%s)", span->amount);
+    }
+}
+
+/* --- spans and periods --- */
+
+static struct sim_fault_span *make_room(struct sim_fault_record *record, uint32_t count)
+{
+    record->spans = sim_resize(record->spans, (count + 1) * sizeof *record->spans);
+    memset(record->spans, 0, (count + 1) * sizeof *record->spans);
+    return record->spans;
+}
+
+static bool has_span(const struct sim_fault_record *record, uint32_t slot)
+{
+    return sim_fault_row(record->entries[slot].kind)->label && !is_part_of_previous(record, slot);
+}
+
+static struct sim_fault_span span_of(const struct sim_fault_entry *entry)
+{
+    return (struct sim_fault_span){.from_ns = entry->from_ns,
+                                   .to_ns = entry->to_ns,
+                                   .kind = entry->kind,
+                                   .mode = entry->mode,
+                                   .machines = entry->machines,
+                                   .peers = entry->peers};
+}
+
+/* The spans are in the order of their starts. Returns how many are left. */
+static uint32_t merge_simultaneous(struct sim_fault_span *spans, uint32_t count)
+{
+    count = merge_all(spans, count, SAME_MACHINES);
+    count = merge_all(spans, count, SAME_PEERS);
+    return merge_all(spans, count, REVERSED_CUT);
 }
 
 const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint32_t *count)
 {
     struct sim_fault_record *record = world->faults;
-    struct sim_fault_span *spans = sim_resize(record->spans, (record->count + 1) * sizeof *spans);
-    memset(spans, 0, (record->count + 1) * sizeof *spans);
-    record->spans = spans;
+    struct sim_fault_span *spans = make_room(record, record->count);
     *count = 0;
     for (uint32_t slot = 0; slot < record->count; slot++) {
-        const struct sim_fault_entry *entry = &record->entries[slot];
-        if (sim_fault_row(entry->kind)->label && !is_part_of_previous(record, slot)) {
-            spans[(*count)++] = (struct sim_fault_span){.from_ns = entry->from_ns,
-                                                        .to_ns = entry->to_ns,
-                                                        .kind = entry->kind,
-                                                        .mode = entry->mode,
-                                                        .machines = entry->machines,
-                                                        .peers = entry->peers};
+        if (has_span(record, slot)) {
+            spans[(*count)++] = span_of(&record->entries[slot]);
         }
     }
-    *count = merge_all(spans, *count, SAME_MACHINES);
-    *count = merge_all(spans, *count, SAME_PEERS);
-    *count = merge_all(spans, *count, REVERSED_CUT);
+    *count = merge_simultaneous(spans, *count);
     for (uint32_t slot = 0; slot < *count; slot++) {
-        label(world, &spans[slot]);
+        label(world, &spans[slot], sim_fault_row(spans[slot].kind)->label);
     }
     return spans;
+}
+
+/* A partition first heals the links that it no longer cuts, and the record does not follow those events. `*next` is
+ * where the search begins, since entries are visited in order. */
+static uint64_t first_event(const struct sim_fault_record *record, const struct sim_fault_entry *entry,
+                            uint32_t *next)
+{
+    while (*next < record->event_count && record->events[*next].number < entry->event) {
+        ++*next;
+    }
+    bool has_event = *next < record->event_count && record->events[*next].time_ns == entry->from_ns;
+    return has_event && entry->kind == SIM_KIND_PARTITION ? record->events[*next].number : entry->event;
+}
+
+static uint32_t periods_of_entries(const struct sim_fault_record *record, struct sim_fault_span *out)
+{
+    uint32_t count = 0;
+    uint32_t next_event = 0;
+    for (uint32_t slot = 0; slot < record->count; slot++) {
+        const struct sim_fault_entry *entry = &record->entries[slot];
+        if (has_span(record, slot) && !sim_amounts_cover(entry->kind)) {
+            out[count] = span_of(entry);
+            out[count++].event = first_event(record, entry, &next_event);
+        }
+    }
+    return merge_simultaneous(out, count);
+}
+
+static uint32_t periods_of_amounts(const struct sim_fault_amounts *amounts, struct sim_fault_span *out)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < amounts->count; slot++) {
+        const struct sim_fault_amount *amount = &amounts->items[slot];
+        if (amount->to_ns == amount->from_ns) {
+            continue;
+        }
+        struct sim_fault_span *period = &out[count++];
+        *period =
+            (struct sim_fault_span){.from_ns = amount->from_ns, .to_ns = amount->to_ns, .kind = amount->kind};
+        sim_machine_set_add(&period->machines, amount->machine);
+        sim_machine_set_add(&period->peers, amount->peer);
+        memcpy(period->amount, amount->text, sizeof period->amount);
+    }
+    return merge_simultaneous(out, count);
+}
+
+const struct sim_fault_span *sim_fault_periods(const struct sim_world *world, uint32_t *count)
+{
+    struct sim_fault_record *record = world->faults;
+    struct sim_fault_span *periods = make_room(record, record->count + record->amounts.count);
+    *count = periods_of_entries(record, periods);
+    *count += periods_of_amounts(&record->amounts, periods + *count);
+    for (uint32_t slot = 0; slot < *count; slot++) {
+        const struct sim_fault_row *row = sim_fault_row(periods[slot].kind);
+        label(world, &periods[slot], row->state ? row->state : row->label);
+    }
+    return periods;
+}
+
+bool sim_fault_periods_are_all(const struct sim_world *world)
+{
+    return world->faults->dropped_count == 0 && !world->faults->amounts.has_dropped;
 }
 
 /* The events of links have no machine. */

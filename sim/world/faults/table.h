@@ -103,8 +103,9 @@ struct sim_fault_row {
     /* A kind without a label has a counter, but no spans of its own. `$` stands for the victims and `&` for their
      * peers. Of [one|several], the number of victims chooses. */
     const char *label;
+    const char *state; /* The same while it lasts, if the label only says how it begins. */
     /* For `explain`. A digit stands for that argument of the call, and * for all but the object. Without it, the
-     * call is a fault only if it starts an impairment, since `m:slow(1)` is a repair. */
+     * call is a fault only if it starts an amount (amounts.h), since `m:slow(1)` is a repair. */
     const char *explanation;
     const char *options; /* If set, `explanation` applies only to calls with one of these options. */
 

@@ -55,7 +55,7 @@ static void add_share(struct list *list, uint32_t before_ppm, uint32_t after_ppm
     add(list, "%s %" PRIu32 "%s %% of its %s", verb, after_ppm / 10000, decimals, whats);
 }
 
-static bool are_same(const struct sim_dist *a, const struct sim_dist *b)
+bool sim_delays_are_same(const struct sim_dist *a, const struct sim_dist *b)
 {
     return a->kind == b->kind && a->a_ns == b->a_ns && a->b == b->b && a->points == b->points;
 }
@@ -64,7 +64,7 @@ static void add_pace(struct list *list, const struct sim_dist *before, const str
                      const char *what)
 {
     char median[SIM_SPAN_TEXT];
-    if (!are_same(before, after)) {
+    if (!sim_delays_are_same(before, after)) {
         sim_span_text(sim_dist_at(after, UINT64_C(1) << 63), median);
         add(list, "takes %s per %s", median, what);
     }
@@ -89,7 +89,7 @@ void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_di
     add_pace(&list, &before->write, &after->write, "write");
     add_pace(&list, &before->sync, &after->sync, "sync");
     if (list.used == 0) {
-        add(&list, "is unchanged");
+        (void)snprintf(out, SIM_FAULT_WORDS, SIM_DISK_UNCHANGED);
     }
 }
 

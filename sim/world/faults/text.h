@@ -9,6 +9,11 @@
 
 enum { SIM_FAULT_WORDS = 240 };
 
+/* The words of a call that has changed nothing, which timelines leave out. */
+#define SIM_DISK_UNCHANGED "disk is unchanged"
+
+bool sim_delays_are_same(const struct sim_dist *a, const struct sim_dist *b);
+
 /* "disk starts ignoring syncs": what is different between the two. */
 void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_disk_behaviour *after,
                     char out[SIM_FAULT_WORDS]);

@@ -4,7 +4,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
-#include "sim/base/unknown_message.h"
+#include "sim/world/network/message_type.h"
 #include "sim/world/network/retransmission.h"
 
 #include <string.h>
@@ -75,7 +75,8 @@ static void emit_receive(struct sim_machine *machine, const struct sim_frame *fr
         const struct raft_message *raft = &frame->message->raft;
         world->recorder.message = raft;
         sim_emit(world, SIM_EVENT_RECEIVE, machine->number,
-                 (uint64_t[]){frame->from, sim_event_message_type(raft), raft->term, raft->index, raft->commit});
+                 (uint64_t[]){frame->from, sim_event_message_type(raft), raft->term, raft->index,
+                              raft->commit});
     } else {
         sim_emit(world, SIM_EVENT_RECEIVE_STREAM, machine->number,
                  (uint64_t[]){frame->from, frame->message->kind});

@@ -27,11 +27,11 @@
  * own and draws while it is on. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/counts.h"
-#include "sim/base/unknown_message.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/faults/text.h"
 #include "sim/world/network/flow_control.h"
 #include "sim/world/network/port_cut.h"
+#include "sim/world/network/message_type.h"
 #include "sim/world/network/retransmission.h"
 #include "sim/world/network/sites.h"
 

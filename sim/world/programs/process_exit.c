@@ -49,6 +49,7 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     }
     sim_fault_undo(world, SIM_UNDO_RESUME, machine->number);
     sim_fault_set(world, SIM_KIND_STALL, machine->number, 0, false);
+    sim_amounts_note_timer(machine, 0);
     machine->is_alive = false;
     machine->is_paused = false;
     machine->is_stopping = false;

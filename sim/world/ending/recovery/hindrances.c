@@ -34,6 +34,7 @@ static bool restore_links(struct sim_world *world)
     }
 
     sim_flow_follow_bandwidth(world);
+    sim_fault_note_link_amounts(world);
     return has_restored;
 }
 

@@ -1,0 +1,349 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/campaign/timeline/account.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/cluster_state.h"
+#include "sim/trace/call_text.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { STATE_FAULTS_MAX = 20 };
+
+static bool knows_faults(const struct campaign_story *timeline)
+{
+    return timeline->account && timeline->account->has_all_faults;
+}
+
+static bool is_open_at(const struct sim_fault_span *period, uint64_t time_ns)
+{
+    return period->from_ns <= time_ns && time_ns < period->to_ns;
+}
+
+/* --- rows --- */
+
+static bool is_event_of_link(enum sim_event_kind kind)
+{
+    return kind == SIM_EVENT_CUT || kind == SIM_EVENT_HEAL || kind == SIM_EVENT_HOLD ||
+           kind == SIM_EVENT_RELEASE;
+}
+
+/* A blocked port has an event that names the port, which says more. */
+static bool has_own_row(const struct sim_fault_span *period)
+{
+    enum sim_fault_undo undo = sim_fault_row(period->kind)->undo;
+    return undo == SIM_UNDO_RELEASE || (undo == SIM_UNDO_HEAL && period->kind != SIM_KIND_PORT_CUT);
+}
+
+static bool may_announce(enum sim_event_kind event, enum sim_fault_kind fault)
+{
+    static const struct {
+        enum sim_event_kind event;
+        enum sim_fault_kind fault;
+    } pairs[] = {{SIM_EVENT_CRASH, SIM_KIND_CRASH},         {SIM_EVENT_CRASH, SIM_KIND_RECREATE},
+                 {SIM_EVENT_POWER_OFF, SIM_KIND_POWER_OFF}, {SIM_EVENT_POWER_OFF, SIM_KIND_NODE_LOSS},
+                 {SIM_EVENT_PAUSE, SIM_KIND_PAUSE},         {SIM_EVENT_FAULT, SIM_KIND_BIT_FLIP}};
+    for (size_t slot = 0; slot < sizeof pairs / sizeof pairs[0]; slot++) {
+        if (pairs[slot].event == event && pairs[slot].fault == fault) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The record learns of a fault just before or just after its event. */
+static const struct sim_fault_span *period_of(const struct script_account *account,
+                                              const struct sim_event *event)
+{
+    for (uint32_t slot = account->period_count; slot-- > 0;) {
+        const struct sim_fault_span *period = &account->periods[slot];
+        if (period->from_ns == event->time_ns && may_announce(event->kind, period->kind) &&
+            period->event <= event->number + 1 && sim_machine_set_has(&period->machines, event->machine)) {
+            return period;
+        }
+    }
+    return NULL;
+}
+
+static struct campaign_kept row_of(const struct sim_fault_span *period)
+{
+    bool is_hold = sim_fault_row(period->kind)->undo == SIM_UNDO_RELEASE;
+    return (struct campaign_kept){.event = {.time_ns = period->from_ns,
+                                            .number = period->event,
+                                            .kind = is_hold ? SIM_EVENT_HOLD : SIM_EVENT_CUT},
+                                  .reason = CAMPAIGN_OF_FAULT,
+                                  .text = campaign_text_copy(period->label),
+                                  .period = period};
+}
+
+static int compare_rows(const void *a, const void *b)
+{
+    const struct campaign_kept *left = a;
+    const struct campaign_kept *right = b;
+    if (left->event.number != right->event.number) {
+        return left->event.number < right->event.number ? -1 : 1;
+    }
+    /* A fault of links that were cut already has no event, and so has the number of the next. */
+    bool is_left_own = left->period && has_own_row(left->period);
+    bool is_right_own = right->period && has_own_row(right->period);
+    if (is_left_own && is_right_own) {
+        return (left->period > right->period) - (left->period < right->period);
+    }
+    return is_right_own - is_left_own;
+}
+
+/* The rows of the same instant inherit the injection point of a link's event. */
+static void pass_trigger(const struct campaign_kept *link, struct campaign_kept *rows, size_t count)
+{
+    for (struct campaign_kept *row = rows; link->trigger && row < rows + count; row++) {
+        if (row->event.time_ns == link->event.time_ns && !row->trigger) {
+            row->suspicion = link->suspicion;
+            row->trigger = campaign_text_copy(link->trigger);
+            row->trigger_member = link->trigger_member;
+        }
+    }
+}
+
+static void apply_periods(struct campaign_story *timeline)
+{
+    const struct script_account *account = timeline->account;
+    struct campaign_kept *rows =
+        campaign_alloc((timeline->kept_count + account->period_count + 1) * sizeof *rows);
+    size_t count = 0;
+    for (uint32_t slot = 0; slot < account->period_count; slot++) {
+        const struct sim_fault_span *period = &account->periods[slot];
+        if (has_own_row(period) && period->from_ns <= timeline->until_ns) {
+            rows[count++] = row_of(period);
+        }
+    }
+
+    const size_t own_count = count;
+    for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {
+        if (is_event_of_link(kept->event.kind)) {
+            pass_trigger(kept, rows, own_count);
+            free(kept->trigger);
+            free(kept->text);
+        } else {
+            kept->period = kept->reason == CAMPAIGN_OF_FAULT ? period_of(account, &kept->event) : NULL;
+            rows[count++] = *kept;
+        }
+    }
+
+    qsort(rows, count, sizeof *rows, compare_rows);
+    free(timeline->kept);
+    timeline->kept = rows;
+    timeline->kept_count = count;
+}
+
+/* A scenario's invariant is usually about the last line of each kind from each machine. */
+static void mark_matches(struct campaign_story *timeline)
+{
+    const struct script_landmarks *landmarks = &timeline->account->landmarks;
+    for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {
+        for (uint32_t slot = 0; kept->event.kind == SIM_EVENT_NOTE && slot < landmarks->match_count; slot++) {
+            kept->is_landmark |= landmarks->matches[slot].event == kept->event.number;
+        }
+    }
+}
+
+bool campaign_account_has_gap(const struct campaign_story *timeline)
+{
+    const struct script_write_gap *gap = timeline->account ? &timeline->account->landmarks.write_gap : NULL;
+    return gap && timeline->judge == CHECK_EXPECT && gap->from_ns < gap->to_ns &&
+           gap->to_ns <= timeline->until_ns;
+}
+
+/* A measurement fails long after its gap, and its last events are only the notes of its figures. */
+static void mark_gap(struct campaign_story *timeline)
+{
+    const struct script_landmarks *landmarks = &timeline->account->landmarks;
+    const struct script_write_gap *gap = &landmarks->write_gap;
+    uint64_t from_ns = gap->fault_ns < gap->from_ns ? gap->fault_ns : gap->from_ns;
+    size_t count = 0;
+    for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {
+        const struct sim_event *event = &kept->event;
+        if (event->kind == SIM_EVENT_NOTE && event->machine == 0 &&
+            event->number >= landmarks->figures_first && event->number <= landmarks->figures_last) {
+            free(kept->text);
+            continue;
+        }
+
+        bool is_fault = kept->reason == CAMPAIGN_OF_FAULT && event->kind != SIM_EVENT_DISK_LOST;
+        bool is_inside = event->time_ns >= from_ns && event->time_ns <= gap->to_ns;
+        kept->is_landmark |= is_inside && (is_fault || kept->reason == CAMPAIGN_OF_LEADER);
+        timeline->kept[count++] = *kept;
+    }
+    timeline->kept_count = count;
+}
+
+void campaign_account_apply(struct campaign_story *timeline)
+{
+    if (knows_faults(timeline)) {
+        apply_periods(timeline);
+    }
+    if (timeline->account && timeline->judge == CHECK_EXPECT) {
+        mark_matches(timeline);
+    }
+    if (campaign_account_has_gap(timeline)) {
+        mark_gap(timeline);
+    }
+}
+
+bool campaign_account_is_in_effect(const struct campaign_story *timeline, const struct campaign_kept *row)
+{
+    if (row->period) {
+        return is_open_at(row->period, timeline->until_ns);
+    }
+    return campaign_standing_is_in_force(timeline->standing, row->event.number);
+}
+
+/* --- the state --- */
+
+struct clauses {
+    FILE *out;
+    uint32_t count;
+};
+
+static FILE *next_clause(struct clauses *clauses)
+{
+    fputs(clauses->count++ == 0 ? "now " : "; ", clauses->out);
+    return clauses->out;
+}
+
+/* Not every server shows its roles, so "no leader" needs a member that has shown one. */
+static void put_leaders(const struct campaign_story *timeline, struct clauses *clauses)
+{
+    const struct campaign_standing *standing = timeline->standing;
+    uint32_t count = 0;
+    for (uint32_t member = 1; member <= standing->member_count; member++) {
+        if (!standing->members[member].is_leader) {
+            continue;
+        }
+        fprintf(count == 0 ? next_clause(clauses) : clauses->out, "%sm%" PRIu32 " leads",
+                count > 0 ? ", " : "", member);
+        if (standing->members[member].term != 0) {
+            fprintf(clauses->out, " term %" PRIu64, standing->members[member].term);
+        }
+        count++;
+    }
+    if (count == 0 && timeline->has_roles) {
+        fputs("there is no leader", next_clause(clauses));
+    }
+}
+
+static bool is_down_by_fault(const struct campaign_story *timeline, uint32_t member)
+{
+    for (uint32_t slot = 0; knows_faults(timeline) && slot < timeline->account->period_count; slot++) {
+        const struct sim_fault_span *period = &timeline->account->periods[slot];
+        bool kills =
+            may_announce(SIM_EVENT_CRASH, period->kind) || may_announce(SIM_EVENT_POWER_OFF, period->kind);
+        if (kills && is_open_at(period, timeline->until_ns) &&
+            sim_machine_set_has(&period->machines, member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A member may also exit by itself. */
+static void put_exits(const struct campaign_story *timeline, struct clauses *clauses)
+{
+    for (uint32_t member = 1; member <= timeline->standing->member_count; member++) {
+        if (timeline->standing->members[member].is_down && !is_down_by_fault(timeline, member)) {
+            fprintf(next_clause(clauses), "m%" PRIu32 " is down", member);
+        }
+    }
+}
+
+/* Two owners may have injected the same fault. */
+static bool repeats_earlier(const struct campaign_story *timeline, const struct sim_fault_span *period)
+{
+    for (const struct sim_fault_span *other = timeline->account->periods; other < period; other++) {
+        if (is_open_at(other, timeline->until_ns) && strcmp(other->label, period->label) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void put_faults(const struct campaign_story *timeline, struct clauses *clauses)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < timeline->account->period_count; slot++) {
+        const struct sim_fault_span *period = &timeline->account->periods[slot];
+        if (!is_open_at(period, timeline->until_ns) || repeats_earlier(timeline, period)) {
+            continue;
+        }
+        if (++count <= STATE_FAULTS_MAX) {
+            fputs(period->label, next_clause(clauses));
+        }
+    }
+    if (count > STATE_FAULTS_MAX) {
+        fprintf(next_clause(clauses), "and %" PRIu32 " more", count - STATE_FAULTS_MAX);
+    }
+    if (clauses->count == 0) {
+        fputs("no fault is in effect", next_clause(clauses));
+    }
+}
+
+char *campaign_account_state(const struct campaign_story *timeline)
+{
+    if (!timeline->account) {
+        char *text = campaign_alloc(CAMPAIGN_STANDING_TEXT);
+        campaign_standing_print(timeline->standing, text);
+        return text;
+    }
+
+    char *text = NULL;
+    size_t size = 0;
+    struct clauses clauses = {.out = open_memstream(&text, &size)};
+    if (!clauses.out) {
+        abort();
+    }
+    put_leaders(timeline, &clauses);
+    put_exits(timeline, &clauses);
+    if (knows_faults(timeline)) {
+        put_faults(timeline, &clauses);
+    } else {
+        fputs("the faults in effect are unknown, since the run had too many to record",
+              next_clause(&clauses));
+    }
+    (void)fclose(clauses.out);
+    return text;
+}
+
+/* --- the gap in writes --- */
+
+/* The row is no event, so it has no number. */
+static size_t insert(struct campaign_event *rows, size_t count, uint64_t time_ns, const char *text)
+{
+    size_t slot = 0;
+    while (slot < count && rows[slot].time_ns <= time_ns) {
+        slot++;
+    }
+    memmove(rows + slot + 1, rows + slot, (count - slot) * sizeof *rows);
+    rows[slot] = (struct campaign_event){.time_ns = time_ns,
+                                         .text = campaign_text_copy(text),
+                                         .kind = CAMPAIGN_ROW_EVENT};
+    campaign_names_machine(0, rows[slot].member);
+    return count + 1;
+}
+
+size_t campaign_account_merge_gap(const struct script_write_gap *gap, struct campaign_event *rows,
+                                  size_t count)
+{
+    if (gap->to_ns == gap->from_ns) {
+        return count;
+    }
+    char length[SIM_SPAN_TEXT];
+    char text[80];
+    sim_span_text(gap->to_ns - gap->from_ns, length);
+    (void)snprintf(text, sizeof text,
+                   gap->has_ended ? "writes resume after %s"
+                                  : "the measurement ends, after %s without a write",
+                   length);
+    return insert(rows, insert(rows, count, gap->from_ns, "writes stop"), gap->to_ns, text);
+}

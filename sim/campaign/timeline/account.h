@@ -1,0 +1,28 @@
+/* The parts of a timeline that come from the run's account (sim/script/run/account.h) rather than from its events:
+ * cuts in the words of the record of faults, when faults ended, and which are in effect at the end.
+ *
+ * A timeline has no account if a C program feeds it by hand, and no faults if the run had too many. Its rows then name
+ * single links, and give no ends. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_TIMELINE_ACCOUNT_H
+#define SIM_CAMPAIGN_TIMELINE_ACCOUNT_H
+
+#include "sim/campaign/timeline/timeline.h"
+#include "sim/script/run/account.h"
+
+/* Call it once, after the run. It replaces the kept events of cuts and holds with a row for each fault, gives the other
+ * faults their periods, and marks the landmarks. */
+void campaign_account_apply(struct campaign_story *timeline);
+/* Is the row's fault still in effect at the timeline's end? */
+bool campaign_account_is_in_effect(const struct campaign_story *timeline, const struct campaign_kept *row);
+/* The last row's text, for free(): "now m3 leads term 4; m2 is cut off". */
+char *campaign_account_state(const struct campaign_story *timeline);
+
+enum { CAMPAIGN_GAP_ROWS = 2 };
+/* Is the failure an assertion after a measurement that found a gap in writes? */
+bool campaign_account_has_gap(const struct campaign_story *timeline);
+/* Inserts when writes stopped and resumed into `rows`, which has room for CAMPAIGN_GAP_ROWS more. Returns the new count. */
+size_t campaign_account_merge_gap(const struct script_write_gap *gap, struct campaign_event *rows,
+                                  size_t count);
+
+#endif
