@@ -122,7 +122,7 @@ scenario "a change of members is taken back" {
     local cli = c:client { endpoints = { old }, timeout = 2*s }
     for i = 1, 30 do cli:put("k" .. i % 5, tostring(i)) end
     for _, m in ipairs(c:followers()) do c:cut(old, m) end
-    spawn(function() local _ = c:add_member { start = false, within = 5*s } end)
+    spawn(function() c:add_member { start = false } end)
     c:await_leader { other_than = old }
     sleep(random(0.0, 2.0))
     c:heal()

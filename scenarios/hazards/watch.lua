@@ -89,7 +89,7 @@ scenario "watch: a laggard is watched for the future" {
       c:heal()
       local stop = now() + 2*s
       while now() < stop do
-        for i = 1, 6 do watches[i]:next { within = 20*ms } end
+        for i = 1, 6 do local _ = watches[i]:next { within = 20*ms } end
       end
       for i = 1, 6 do watches[i]:cancel() end
     end

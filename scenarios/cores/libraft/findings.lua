@@ -83,7 +83,7 @@ scenario "5: to take back a change of members after a snapshot ends the process"
     local cli = c:client { endpoints = { old } }
     for i = 1, 10 do cli:put("a", tostring(i)) end
     for _, m in ipairs(c:followers()) do c:cut(old, m) end
-    spawn(function() local _ = c:add_member { start = false, within = 5*s } end)
+    spawn(function() c:add_member { start = false } end)
     c:await_leader { other_than = old }
     c:heal()
     c:client():put("b", "1")

@@ -10,6 +10,6 @@ scenario "a watch starts at a deletion whose compaction was interrupted" {
     local client = c:client()
     client:put("a", "again")
     sleep(300*ms)
-    client:watch("a", { rev = revision }):next { within = 1*s }
+    local _ = client:watch("a", { rev = revision }):next { within = 1*s } -- The watch checker decides.
   end,
 }

@@ -9,6 +9,6 @@ scenario "a watch starts at a compacted revision that changed a key twice" {
     expect(client:put("k", "later"))
     expect(client:compact(reply.revision))
     sleep(300*ms)
-    client:watch("k", { rev = reply.revision }):next { within = 1*s }
+    local _ = client:watch("k", { rev = reply.revision }):next { within = 1*s } -- The watch checker decides.
   end,
 }

@@ -9,6 +9,6 @@ scenario "a write overtakes the confirmation of a watch" {
     at("before:func mvcc.(*watchStream).Rev", { nth = 1, hold = 200*ms }, function()
       spawn(function() writer:put("k", "new") end)
     end)
-    watcher:watch("k"):next { within = 1*s }
+    local _ = watcher:watch("k"):next { within = 1*s } -- The watch checker decides.
   end,
 }

@@ -87,8 +87,8 @@ local function backoff_reset(swarm, _, m)
     sleep(length)
     m:restart()
     sleep(2 * E + 1*s) -- Let the member start serving.
-    local asked, _, err = now(), cli:get("habit")
-    local is_found = now() - asked < 5*s and not (err and err.code == "timeout")
+    local asked, value, err = now(), cli:get("habit")
+    local is_found = now() - asked < 5*s and not (value == false and err.code == "timeout")
     expect(is_found or length > 1*s or not m.alive, "the client reconnects promptly after a short outage")
   end
   setup.resume(swarm)

@@ -44,7 +44,7 @@ after_known 1 'c:await_leader' 'client:get("k") c:leader():crash() c:await_leade
 test_case "a script error is excused only if it concerns the key"
 after_known 2 'gett' 'client:get("k")\n client:gett("other")'
 after_known 0 'excused this failure: later.lua:17: attempt' 'expect(#client:get("k") == 1)'
-! grep 'checking stopped' out || fail "the final checks did not follow the error"
+! grep 'checking stopped' said || fail "the final checks did not follow the error"
 
 test_case "a key that has left the lease is not excused"
 after_known 1 'expected client:get' 'client:put("k", "new") expect(client:get("k") == "v")'
