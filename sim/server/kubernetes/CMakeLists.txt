@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(faultline_server PRIVATE access.c dns.c evidence.c loops.c pods.c policies.c probes.c proxy.c storage.c)
+target_sources(faultline_server PRIVATE access.c causes.c dns.c loops.c pods.c policies.c probes.c proxy.c storage.c)

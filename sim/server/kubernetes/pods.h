@@ -103,7 +103,7 @@ bool server_pod_is_initialising(const struct server_node *node);
 bool server_pod_continue(struct server_node *node);
 void server_pod_changed(const struct server_node *node, enum sim_change change);
 
-/* evidence.c. The first three accept any machine. */
+/* causes.c. The first three accept any machine. */
 
 /* A line of its container, with values hidden. */
 void server_pod_see_output(const struct server_node *node, const char *line);
