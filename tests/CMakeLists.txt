@@ -131,7 +131,7 @@ target_link_libraries(view PRIVATE PkgConfig::FAULTLINE_JANSSON)
 
 include(linux/tests.cmake)
 faultline_test(sim . SOURCES disk_rig.c test_clock.c test_disk.c test_disk_random.c test_disk_wal.c test_dist.c
-    test_fault_spans.c test_memory.c test_queue.c test_random.c test_record.c test_trace.c test_world.c)
+    test_fault_spans.c test_memory.c test_queue.c test_random.c test_record.c test_text.c test_trace.c test_world.c)
 faultline_test_program(sim_affinity sim SOURCES sim/affinity.c)
 target_link_options(sim_affinity PRIVATE
     LINKER:--wrap=sched_getcpu,--wrap=sched_getaffinity,--wrap=sched_setaffinity,--wrap=clock_gettime,--wrap=fopen)

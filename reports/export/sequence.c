@@ -3,6 +3,7 @@
 
 #include "core/raft/types.h"
 #include "reports/text.h"
+#include "sim/base/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
@@ -56,13 +57,13 @@ static bool is_shown(const struct report_sequence *sequence, const struct sim_ev
 /* The arrow's label, such as "MsgApp, term 3, index 7". */
 static void describe_message(const struct sim_event *event, struct row *row)
 {
-    int used =
-        snprintf(row->text, TEXT_MAX, "%s", sim_message_text((enum raft_message_type)event->fields[1]));
+    struct sim_text text = sim_text_in(row->text, TEXT_MAX);
+    sim_text_add(&text, "%s", sim_message_text((enum raft_message_type)event->fields[1]));
     if (event->fields[2] > 0) {
-        used += snprintf(row->text + used, TEXT_MAX - (size_t)used, ", term %" PRIu64, event->fields[2]);
+        sim_text_add(&text, ", term %" PRIu64, event->fields[2]);
     }
     if (event->fields[3] > 0) {
-        (void)snprintf(row->text + used, TEXT_MAX - (size_t)used, ", index %" PRIu64, event->fields[3]);
+        sim_text_add(&text, ", index %" PRIu64, event->fields[3]);
     }
 }
 

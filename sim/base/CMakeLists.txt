@@ -19,6 +19,7 @@ faultline_sources(sim
         private_values.c
         random.c
         tcp_congestion.c
+        text.c
         trim.c
     HEADERS
         affinity.h

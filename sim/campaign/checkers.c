@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/checkers.h"
 
+#include "sim/base/text.h"
+
 #include <string.h>
 
 void campaign_checkers_add(struct check_plan *sum, struct check_plan plan)
@@ -25,18 +27,13 @@ uint64_t campaign_checkers_absent(struct check_plan plan)
     return campaign_checkers_are_known(plan) ? CHECK_ALL & ~plan.running : 0;
 }
 
-static void append(char out[CAMPAIGN_CHECKERS_TEXT_MAX], const char *separator, const char *text)
-{
-    size_t used = strlen(out);
-    (void)snprintf(out + used, CAMPAIGN_CHECKERS_TEXT_MAX - used, "%s%s", used > 0 ? separator : "", text);
-}
-
 static void append_names(char out[CAMPAIGN_CHECKERS_TEXT_MAX], uint64_t checkers)
 {
     const char *separator = ": ";
     for (int checker = 0; checker < CHECK_COUNT; checker++) {
         if (checkers >> checker & 1) {
-            append(out, separator, check_info((enum check_judge)checker)->name);
+            sim_text_append_item(out, CAMPAIGN_CHECKERS_TEXT_MAX, separator, "%s",
+                                 check_info((enum check_judge)checker)->name);
             separator = ", ";
         }
     }
@@ -63,7 +60,7 @@ static const char *describe(struct check_plan plan, unsigned counted, char out[C
         if (count > 0) {
             char label[48];
             (void)snprintf(label, sizeof label, "%d %s", count, labels[i]);
-            append(out, "; ", label);
+            sim_text_append_item(out, CAMPAIGN_CHECKERS_TEXT_MAX, "; ", "%s", label);
             append_names(out, counted >> i & 1 ? 0 : groups[i]);
         }
     }

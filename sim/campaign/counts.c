@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/counts.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/reached.h"
@@ -12,7 +13,6 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 uint64_t campaign_count(const struct campaign_tally *tallies, size_t tally_count, const char *name,
@@ -126,17 +126,6 @@ void campaign_operations_print(FILE *out, const char *indent, const struct campa
     fputc('\n', out);
 }
 
-static void append(char line[SCRIPT_TEXT_MAX], const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void append(char line[SCRIPT_TEXT_MAX], const char *format, ...)
-{
-    size_t used = strlen(line);
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(line + used, SCRIPT_TEXT_MAX - used, format, arguments);
-    va_end(arguments);
-}
-
 static char *new_line(struct campaign_count_lines *lines)
 {
     assert(lines->count < CAMPAIGN_COUNT_LINES_MAX);
@@ -173,12 +162,13 @@ static void add_faults(const struct campaign_tally *tallies, size_t tally_count,
         return;
     }
     char *line = new_line(lines);
-    append(line, "faults injected:%s", count == 0 ? " none" : "");
+    sim_text_append(line, SCRIPT_TEXT_MAX, "faults injected:%s", count == 0 ? " none" : "");
     for (size_t i = 0; i < count; i++) {
-        append(line, "%s %" PRIu64 " %s", i > 0 ? "," : "", faults[i].count, faults[i].kind);
+        sim_text_append(line, SCRIPT_TEXT_MAX, "%s %" PRIu64 " %s", i > 0 ? "," : "", faults[i].count,
+                        faults[i].kind);
     }
     if (count > 0 && idle > 0) {
-        append(line, "; %" PRIu64 " run%s had none", idle, idle == 1 ? "" : "s");
+        sim_text_append(line, SCRIPT_TEXT_MAX, "; %" PRIu64 " run%s had none", idle, idle == 1 ? "" : "s");
     }
 }
 
@@ -189,13 +179,14 @@ static void add_plants(const struct campaign_tally *tallies, size_t tally_count,
         bool was_asked = false;
         uint64_t planted = campaign_count(tallies, tally_count, plant_kinds[kind].planted, &was_asked);
         if (was_asked) {
-            append(new_line(lines), "%s: %" PRIu64 " planted, %" PRIu64 " detected", plant_kinds[kind].name,
-                   planted, campaign_count(tallies, tally_count, plant_kinds[kind].detected, NULL));
+            sim_text_append(new_line(lines), SCRIPT_TEXT_MAX, "%s: %" PRIu64 " planted, %" PRIu64 " detected",
+                            plant_kinds[kind].name, planted,
+                            campaign_count(tallies, tally_count, plant_kinds[kind].detected, NULL));
         }
     }
     if (campaign_lacks_plants(tallies, tally_count)) {
-        append(new_line(lines),
-               "not judged: no run offered a place for such a failure, or none held without it");
+        sim_text_append(new_line(lines), SCRIPT_TEXT_MAX,
+                        "not judged: no run offered a place for such a failure, or none held without it");
     }
 }
 
@@ -220,7 +211,7 @@ static void add_idle(const struct campaign_tally *tallies, size_t tally_count, c
             if (!is_counted && !is_listed) {
                 const char *before = line ? "," : lead;
                 line = line ? line : new_line(lines);
-                append(line, "%s %s", before, count + strlen(idle));
+                sim_text_append(line, SCRIPT_TEXT_MAX, "%s %s", before, count + strlen(idle));
             }
         }
     }
@@ -250,16 +241,17 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
     out->count = 0;
     add_faults(tallies, tally_count, out);
     if (has_assertions) {
-        append(new_line(out), CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
+        sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
     const char *warning = campaign_reached_warning(tallies, tally_count);
     if (warning) {
-        append(new_line(out), "%s", warning);
+        sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "%s", warning);
     }
     const char *unused = campaign_unused_input(tallies, tally_count);
     if (unused) {
         char text[SCRIPT_TEXT_MAX];
-        append(new_line(out), "unused input: %s", campaign_input_text(unused, text));
+        sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "unused input: %s",
+                        campaign_input_text(unused, text));
     }
     add_idle(tallies, tally_count, SIM_IDLE_GUARANTEE, SIM_USED_GUARANTEE,
              "guarantees not judged, since no scenario tested them:", out);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/failure_text.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/prose.h"
@@ -10,9 +11,8 @@
 
 static void append(char *line, size_t capacity, const char *before, const char *text)
 {
-    size_t used = strlen(line);
     if (text[0] != '\0') {
-        (void)snprintf(line + used, capacity - used, "%s%s", used > 0 ? before : "", text);
+        sim_text_append_item(line, capacity, before, "%s", text);
     }
 }
 

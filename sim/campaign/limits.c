@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/limits.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/signature.h"
@@ -145,11 +146,10 @@ const char *campaign_examined_text(const struct campaign_tally *tally, char *out
     const char *separator = ": ";
     (void)snprintf(out, size, "examined");
     for (int checker = 0; checker < CHECK_COUNT; checker++) {
-        size_t used = strlen(out);
         if (tally->checkers.running >> checker & 1) {
-            (void)snprintf(out + used, size - used, "%s%s %" PRIu64 " %s", separator,
-                           check_info((enum check_judge)checker)->name, tally->armed[checker],
-                           check_evidence_name((enum check_judge)checker));
+            sim_text_append(out, size, "%s%s %" PRIu64 " %s", separator,
+                            check_info((enum check_judge)checker)->name, tally->armed[checker],
+                            check_evidence_name((enum check_judge)checker));
             separator = "; ";
         }
     }

@@ -6,6 +6,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/shard.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/text.h"
 
 #include <inttypes.h>
@@ -74,12 +75,12 @@ bool cmd_shard_is_auto(const char *text)
 
 static void explain_no_scheduler(char error[CMD_SHARD_ERROR_MAX])
 {
-    size_t used = (size_t)snprintf(error, CMD_SHARD_ERROR_MAX, "found none of");
+    struct sim_text text = sim_text_in(error, CMD_SHARD_ERROR_MAX);
+    sim_text_add(&text, "found none of");
     for (int i = 0; i < SCHEDULERS; i++) {
-        used += (size_t)snprintf(error + used, CMD_SHARD_ERROR_MAX - used, " %s", schedulers[i].number);
+        sim_text_add(&text, " %s", schedulers[i].number);
     }
-    (void)snprintf(error + used, CMD_SHARD_ERROR_MAX - used,
-                   " in the environment; outside CI or a scheduler, use I/N");
+    sim_text_add(&text, " in the environment; outside CI or a scheduler, use I/N");
 }
 
 bool cmd_shard_auto(const char *text, uint32_t *shard, uint32_t *count, char error[CMD_SHARD_ERROR_MAX])

@@ -7,6 +7,7 @@
 #include "sim/image/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -128,9 +129,8 @@ static bool refuse_platform(const char *name, char error[IMAGE_ERROR_MAX])
 /* "v1", "etcd:v1" and "example.org/etcd:v1" all select the last. */
 static int note_tag(struct choice *choice, const char *own, const char *tag)
 {
-    size_t used = strlen(choice->tags);
     if (own && own[0] != '\0') {
-        (void)snprintf(choice->tags + used, sizeof choice->tags - used, "%s%s", used > 0 ? ", " : "", own);
+        sim_text_append_item(choice->tags, sizeof choice->tags, ", ", "%s", own);
     }
     if (!own || !tag || strlen(own) < strlen(tag)) {
         return 0;

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/nearest.h"
+#include "sim/base/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,8 +48,7 @@ static uint32_t list_matches(const struct symbols *symbols, const char *ending, 
              at++) {
             if (at->is_own == is_own && (strcmp(at->name, ending) == 0 || ends_with_part(at->name, ending)) &&
                 count++ < SUGGESTION_COUNT_MAX) {
-                size_t used = strlen(out);
-                (void)snprintf(out + used, size - used, "%s%.150s", count > 1 ? ", " : "", at->name);
+                sim_text_append(out, size, "%s%.150s", count > 1 ? ", " : "", at->name);
             }
         }
     }

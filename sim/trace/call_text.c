@@ -3,76 +3,60 @@
 
 #include "core/wire/auth.h"
 #include "sim/base/private_values.h"
+#include "sim/base/text.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 enum { KEY_MAX = 40, VALUE_MAX = 24, QUOTED_MAX = 64, JSON_MAX = 130 };
 
-/* An output buffer that truncates on overflow. */
-struct line {
-    char *out;
-    size_t used;
-};
-
-__attribute__((format(printf, 2, 3))) static void put(struct line *line, const char *format, ...)
-{
-    size_t left = SIM_CALL_TEXT - line->used;
-    va_list arguments;
-    va_start(arguments, format);
-    int size = vsnprintf(line->out + line->used, left, format, arguments);
-    va_end(arguments);
-    line->used += size < (int)left ? (size_t)size : left - 1;
-}
-
 /* Quote user bytes, escaping embedded quotation marks. */
-static void put_quoted(struct line *line, struct base_bytes bytes, size_t max)
+static void put_quoted(struct sim_text *line, struct base_bytes bytes, size_t max)
 {
     char text[QUOTED_MAX];
     size_t at = 0;
     size_t shown = 0;
-    put(line, "\"");
+    sim_text_add(line, "\"");
     while (at < bytes.size && shown < max) {
         size_t step = check_utf8_size(bytes.data + at, bytes.size - at);
         step = step > 0 ? step : 1;
         if (bytes.data[at] == '"' || bytes.data[at] == '\\') {
-            put(line, "\\%c", bytes.data[at]);
+            sim_text_add(line, "\\%c", bytes.data[at]);
         } else if (bytes.data[at] == '\n') {
-            put(line, "\\n");
+            sim_text_add(line, "\\n");
         } else {
             shown += check_utf8_print(text, sizeof text, bytes.data + at, step) - 1;
-            put(line, "%s", text);
+            sim_text_add(line, "%s", text);
         }
         at += step;
         shown++;
     }
-    put(line, "%s\"", at < bytes.size ? "…" : "");
+    sim_text_add(line, "%s\"", at < bytes.size ? "…" : "");
 }
 
-static void put_operation(struct line *line, const struct kv_op *op)
+static void put_operation(struct sim_text *line, const struct kv_op *op)
 {
     static const char *const verbs[] = {
         [KV_RANGE] = "get", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete", [KV_TXN] = "txn"};
-    put(line, "%s ", verbs[op->kind]);
+    sim_text_add(line, "%s ", verbs[op->kind]);
     put_quoted(line, op->key, KEY_MAX);
     if (op->range_end.size == 1 && op->range_end.data[0] == 0) {
-        put(line, " and all later keys");
+        sim_text_add(line, " and all later keys");
     } else if (op->range_end.size > 0) {
-        put(line, " to ");
+        sim_text_add(line, " to ");
         put_quoted(line, op->range_end, KEY_MAX);
     }
     if (op->kind == KV_PUT) {
-        put(line, " = ");
+        sim_text_add(line, " = ");
         put_quoted(line, sim_value_shown(op->value), VALUE_MAX);
     }
     if (op->lease != 0) {
-        put(line, " lease %" PRIx64, (uint64_t)op->lease);
+        sim_text_add(line, " lease %" PRIx64, (uint64_t)op->lease);
     }
     if (op->kind == KV_RANGE && op->revision > 0) {
-        put(line, " at revision %" PRId64, op->revision);
+        sim_text_add(line, " at revision %" PRId64, op->revision);
     }
 }
 
@@ -86,61 +70,61 @@ static const struct kv_op *first_write(const struct kv_op *ops, uint32_t count)
     return NULL;
 }
 
-static void put_comparison(struct line *line, const struct kv_compare *compare)
+static void put_comparison(struct sim_text *line, const struct kv_compare *compare)
 {
     static const char *const targets[] = {[KV_COMPARE_VERSION] = "version",
                                           [KV_COMPARE_CREATE] = "create revision",
                                           [KV_COMPARE_MOD] = "mod revision"};
     static const char *const relations[] = {
         [KV_EQUAL] = "=", [KV_NOT_EQUAL] = "!=", [KV_LESS] = "<", [KV_GREATER] = ">"};
-    put(line, "%s", compare->range_end.size > 0 ? "the range from " : "");
+    sim_text_add(line, "%s", compare->range_end.size > 0 ? "the range from " : "");
     put_quoted(line, compare->key, KEY_MAX);
     if (compare->target == KV_COMPARE_VALUE) {
-        put(line, " %s ", relations[compare->relation]);
+        sim_text_add(line, " %s ", relations[compare->relation]);
         put_quoted(line, sim_value_shown(compare->value), VALUE_MAX);
     } else if (compare->target == KV_COMPARE_LEASE) {
-        put(line, " has lease %s %" PRIx64, relations[compare->relation], (uint64_t)compare->number);
+        sim_text_add(line, " has lease %s %" PRIx64, relations[compare->relation], (uint64_t)compare->number);
     } else if (compare->relation == KV_EQUAL && compare->number == 0) {
-        put(line, " is absent");
+        sim_text_add(line, " is absent");
     } else {
-        put(line, " has %s %s %" PRId64, targets[compare->target], relations[compare->relation],
-            compare->number);
+        sim_text_add(line, " has %s %s %" PRId64, targets[compare->target], relations[compare->relation],
+                     compare->number);
     }
 }
 
 /* Summarize a transaction by its first comparison, its first operation and its first write. */
-static void put_transaction(struct line *line, const struct kv_txn *txn)
+static void put_transaction(struct sim_text *line, const struct kv_txn *txn)
 {
-    put(line, "txn");
+    sim_text_add(line, "txn");
     if (txn->compare_count > 0) {
-        put(line, " if ");
+        sim_text_add(line, " if ");
         put_comparison(line, &txn->compares[0]);
     }
     if (txn->compare_count > 1) {
-        put(line, " and %" PRIu32 " more", txn->compare_count - 1);
+        sim_text_add(line, " and %" PRIu32 " more", txn->compare_count - 1);
     }
     if (txn->success_count == 0) {
         return;
     }
-    put(line, ": ");
+    sim_text_add(line, ": ");
     if (txn->success[0].kind == KV_TXN) {
-        put(line, "txn");
+        sim_text_add(line, "txn");
     } else {
         put_operation(line, &txn->success[0]);
     }
     const struct kv_op *write = first_write(txn->success, txn->success_count);
     uint32_t shown = write && write != txn->success ? 2 : 1;
     if (shown == 2) {
-        put(line, ", ");
+        sim_text_add(line, ", ");
         put_operation(line, write);
     }
     if (txn->success_count > shown) {
-        put(line, ", and %" PRIu32 " more", txn->success_count - shown);
+        sim_text_add(line, ", and %" PRIu32 " more", txn->success_count - shown);
     }
 }
 
 /* Describe a request other than a key-value operation. */
-static void put_request(struct line *line, const struct wire_request *request)
+static void put_request(struct sim_text *line, const struct wire_request *request)
 {
     static const char *const verbs[WIRE_REQUEST_KIND_COUNT] = {
         [WIRE_COMPACT] = "compact",
@@ -167,23 +151,23 @@ static void put_request(struct line *line, const struct wire_request *request)
         [WIRE_DEFRAGMENT] = "defragment",
     };
     const char *verb = verbs[request->kind];
-    put(line, "%s", verb ? verb : wire_request_text(request->kind));
+    sim_text_add(line, "%s", verb ? verb : wire_request_text(request->kind));
     if (request->kind == WIRE_WATCH_CREATE) {
-        put(line, " ");
+        sim_text_add(line, " ");
         put_quoted(line, request->op.key, KEY_MAX);
     }
     if (request->lease != 0) {
-        put(line, " %" PRIx64, (uint64_t)request->lease);
+        sim_text_add(line, " %" PRIx64, (uint64_t)request->lease);
     }
     if (request->kind == WIRE_LEASE_GRANT) {
-        put(line, " for %" PRId64 " s", request->ttl_s);
+        sim_text_add(line, " for %" PRId64 " s", request->ttl_s);
     }
     if (request->kind == WIRE_COMPACT) {
-        put(line, " up to revision %" PRId64, request->revision);
+        sim_text_add(line, " up to revision %" PRId64, request->revision);
     }
 }
 
-static void put_auth(struct line *line, const struct wire_auth_change *change)
+static void put_auth(struct sim_text *line, const struct wire_auth_change *change)
 {
     static const char *const verbs[WIRE_AUTH_COUNT] = {"add",    "remove", "set the password of",
                                                        "add",    "remove", "grant",
@@ -192,24 +176,24 @@ static void put_auth(struct line *line, const struct wire_auth_change *change)
     const char *link = change->action == WIRE_AUTH_GRANT_ROLE || change->action == WIRE_AUTH_GRANT_PERMISSION
                            ? " to"
                            : " from";
-    put(line, "%s", verbs[change->action]);
+    sim_text_add(line, "%s", verbs[change->action]);
     if (change->action >= WIRE_AUTH_GRANT_PERMISSION) {
-        put(line, " %s on ", accesses[change->access & WIRE_ACCESS_BOTH]);
+        sim_text_add(line, " %s on ", accesses[change->access & WIRE_ACCESS_BOTH]);
         put_quoted(line, change->key, KEY_MAX);
-        put(line, "%s%s", change->range_end.size > 0 ? " (a range)" : "", link);
+        sim_text_add(line, "%s%s", change->range_end.size > 0 ? " (a range)" : "", link);
     }
     if (change->role.size > 0) {
-        put(line, " role ");
+        sim_text_add(line, " role ");
         put_quoted(line, change->role, KEY_MAX);
     }
     if (change->user.size > 0) {
-        put(line, "%s user ", change->role.size > 0 ? link : "");
+        sim_text_add(line, "%s user ", change->role.size > 0 ? link : "");
         put_quoted(line, change->user, KEY_MAX);
     }
 }
 
 /* Shows the first element of a JSON array, or all of any other JSON, with less punctuation. */
-static void put_json(struct line *line, struct base_bytes json, bool is_first_only, size_t max)
+static void put_json(struct sim_text *line, struct base_bytes json, bool is_first_only, size_t max)
 {
     char text[SIM_CALL_TEXT] = "";
     char shown[SIM_CALL_TEXT];
@@ -233,19 +217,18 @@ static void put_json(struct line *line, struct base_bytes json, bool is_first_on
         }
     }
     (void)check_utf8_print(shown, sizeof shown, (const unsigned char *)text, size);
-    put(line, "%s%s", shown, size == max && depth > 0 ? "…" : "");
+    sim_text_add(line, "%s%s", shown, size == max && depth > 0 ? "…" : "");
 }
 
 void sim_call_text(const struct wire_request *request, char out[SIM_CALL_TEXT])
 {
-    struct line line = {.out = out};
+    struct sim_text line = sim_text_in(out, SIM_CALL_TEXT);
     struct wire_auth_change change;
-    out[0] = '\0';
     if (wire_auth_read(request, &change)) {
         put_auth(&line, &change);
     } else if (request->kind == WIRE_OPERATION) {
-        put(&line, "%.*s ", (int)request->operation.function.size,
-            (const char *)request->operation.function.data);
+        sim_text_add(&line, "%.*s ", (int)request->operation.function.size,
+                     (const char *)request->operation.function.data);
         put_json(&line, request->operation.arguments, true, JSON_MAX);
     } else if (request->kind != WIRE_KV) {
         put_request(&line, request);
@@ -261,54 +244,53 @@ void sim_call_name(const struct wire_request *request, uint64_t call, char text[
     struct wire_auth_change change;
     if (request->kind == WIRE_OPERATION && !wire_auth_read(request, &change)) {
         char rest[SIM_CALL_TEXT];
-        struct line line = {.out = text};
         memcpy(rest, text, strlen(text) + 1);
-        put(&line, "T%" PRIu64 " %s", call, rest);
+        struct sim_text line = sim_text_in(text, SIM_CALL_TEXT);
+        sim_text_add(&line, "T%" PRIu64 " %s", call, rest);
     }
 }
 
 /* Describe the result of a read, a comparison or a grant. */
-static void put_found(struct line *line, const struct wire_request *request,
+static void put_found(struct sim_text *line, const struct wire_request *request,
                       const struct wire_response *response)
 {
     const struct kv_result *result = &response->result;
     bool is_plain = request->kind == WIRE_KV && request->op.kind != KV_TXN;
     if (response->lease != 0) {
-        put(line, ", lease %" PRIx64, (uint64_t)response->lease);
+        sim_text_add(line, ", lease %" PRIx64, (uint64_t)response->lease);
     } else if (request->kind == WIRE_KV && !is_plain && request->op.txn &&
                request->op.txn->compare_count > 0) {
-        put(line, ", comparison %s", result->succeeded ? "held" : "failed");
+        sim_text_add(line, ", comparison %s", result->succeeded ? "held" : "failed");
     } else if (is_plain && request->op.kind == KV_DELETE_RANGE) {
-        put(line, ", %" PRId64 " deleted", result->count);
+        sim_text_add(line, ", %" PRId64 " deleted", result->count);
     } else if (is_plain && request->op.kind == KV_RANGE && result->record_count > 0) {
-        put(line, ", ");
+        sim_text_add(line, ", ");
         put_quoted(line, sim_value_shown(result->records[0].value), VALUE_MAX);
         if (result->record_count > 1) {
-            put(line, " and %" PRIu32 " more", result->record_count - 1);
+            sim_text_add(line, " and %" PRIu32 " more", result->record_count - 1);
         }
     } else if (is_plain && request->op.kind == KV_RANGE && result->count == 0) {
-        put(line, ", not found");
+        sim_text_add(line, ", not found");
     } else if (is_plain && request->op.kind == KV_RANGE) {
-        put(line, ", %" PRId64 " keys", result->count);
+        sim_text_add(line, ", %" PRId64 " keys", result->count);
     }
 }
 
 void sim_answer_text(const struct wire_request *request, const struct wire_response *response,
                      bool is_unknown, uint64_t took_ns, char out[SIM_CALL_TEXT])
 {
-    struct line line = {.out = out};
+    struct sim_text line = sim_text_in(out, SIM_CALL_TEXT);
     char span[SIM_SPAN_TEXT];
-    out[0] = '\0';
-    put(&line, "%s", base_status_text(response->status));
+    sim_text_add(&line, "%s", base_status_text(response->status));
     if (response->status == BASE_OK) {
         put_found(&line, request, response);
         if (response->revision > 0) {
-            put(&line, ", revision %" PRId64, response->revision);
+            sim_text_add(&line, ", revision %" PRId64, response->revision);
         }
     }
     if (request->kind == WIRE_OPERATION && response->data.size > 0 &&
         !base_bytes_equal(response->data, base_bytes_of("null"))) {
-        put(&line, ", ");
+        sim_text_add(&line, ", ");
         if (response->status == BASE_OK) {
             put_json(&line, response->data, false, JSON_MAX);
         } else {
@@ -316,11 +298,11 @@ void sim_answer_text(const struct wire_request *request, const struct wire_respo
         }
     }
     if (is_unknown) {
-        put(&line, ", outcome unknown");
+        sim_text_add(&line, ", outcome unknown");
     }
     if (took_ns > 0) {
         sim_span_text(took_ns, span);
-        put(&line, ", %s", span);
+        sim_text_add(&line, ", %s", span);
     }
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/bootstrap.h"
 
+#include "sim/base/text.h"
 #include "sim/world/inside.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/services.h"
@@ -48,10 +49,9 @@ void sim_srv_publish(struct sim_world *world, struct sim_srv_set *set)
     assert(set->count <= SIM_SRV_RECORDS_MAX);
     set->older = world->srv_sets;
     world->srv_sets = set;
-    size_t used = (size_t)snprintf(text, sizeof text, "SRV records of %s:%s", set->name,
-                                   set->count == 0 ? " none" : "");
-    for (uint32_t i = 0; i < set->count && used < sizeof text; i++) {
-        used += (size_t)snprintf(text + used, sizeof text - used, " %s:%u", set->hosts[i], set->ports[i]);
+    (void)snprintf(text, sizeof text, "SRV records of %s:%s", set->name, set->count == 0 ? " none" : "");
+    for (uint32_t i = 0; i < set->count; i++) {
+        sim_text_append(text, sizeof text, " %s:%u", set->hosts[i], set->ports[i]);
     }
     sim_emit_text(world, SIM_EVENT_NOTE, 0, NULL, base_bytes_of(text));
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/deployment.h"
 
+#include "sim/base/text.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
@@ -121,18 +122,17 @@ static const char *refuse_unless_found(struct sim_machine *machine, const char *
     (void)sim_use_simulation(machine->world, "damage to files", "");
 
     char names[160] = "";
-    size_t used = 0;
     const char *name = NULL;
     for (uint32_t slot = 0; (name = sim_disk_name_at(machine->disk, slot)) != NULL; slot++) {
         if (sim_disk_file_matches(machine->disk, slot, part)) {
             return NULL;
         }
-        if (used < sizeof names && sim_disk_file_matches(machine->disk, slot, "")) {
-            used += (size_t)snprintf(names + used, sizeof names - used, "%s/%s", used > 0 ? ", " : "", name);
+        if (sim_disk_file_matches(machine->disk, slot, "")) {
+            sim_text_append_item(names, sizeof names, ", ", "/%s", name);
         }
     }
     return sim_refuse(machine->world, "found no path with \"%.40s\" on %s, which has: %s", part,
-                      machine->name, used > 0 ? names : "no files");
+                      machine->name, names[0] != '\0' ? names : "no files");
 }
 
 const char *sim_member_damage(struct sim_world *world, sim_machine_number member, const char *part,

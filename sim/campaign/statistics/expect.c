@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/expect.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/statistics/interval.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/script/bounds.h"
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -271,59 +271,41 @@ bool campaign_expect_is_sure(const struct campaign_tally *tally, const struct sc
 
 /* --- messages --- */
 
-struct sentence {
-    char *out;
-    size_t size;
-    size_t used;
-};
-
-static void add(struct sentence *sentence, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void add(struct sentence *sentence, const char *format, ...)
-{
-    size_t left = sentence->size - sentence->used;
-    va_list arguments;
-    va_start(arguments, format);
-    int more = vsnprintf(sentence->out + sentence->used, left, format, arguments);
-    va_end(arguments);
-    sentence->used += more > 0 && (size_t)more < left ? (size_t)more : left - 1;
-}
-
 /* Appends "expect p99 of latency" and what it is compared with. */
-static void add_subject(struct sentence *sentence, const struct campaign_tally *tally,
+static void add_subject(struct sim_text *sentence, const struct campaign_tally *tally,
                         const struct script_expect *expect)
 {
     if (expect->curve) {
-        add(sentence, "expect %s of %s from %s: found ", expect->stat, expect->of,
-            expect->curve->title ? expect->curve->title : "the published curve");
+        sim_text_add(sentence, "expect %s of %s from %s: found ", expect->stat, expect->of,
+                     expect->curve->title ? expect->curve->title : "the published curve");
     } else if (expect->other) {
         const char *top = expect->is_under ? expect->other : tally->scenario->name;
         const char *bottom = expect->is_under ? tally->scenario->name : expect->other;
         const char *top_point = strrchr(top, '[');
         const char *bottom_point = strrchr(bottom, '[');
-        add(sentence, "expect %s of %s at %s relative to %s: found ", expect->stat, expect->of,
-            top_point ? top_point : top, bottom_point ? bottom_point : bottom);
+        sim_text_add(sentence, "expect %s of %s at %s relative to %s: found ", expect->stat, expect->of,
+                     top_point ? top_point : top, bottom_point ? bottom_point : bottom);
     } else {
-        add(sentence, "expect %s of %s: found ", expect->stat, expect->of);
+        sim_text_add(sentence, "expect %s of %s: found ", expect->stat, expect->of);
     }
 }
 
-static void add_expected(struct sentence *sentence, const struct script_expect *expect)
+static void add_expected(struct sim_text *sentence, const struct script_expect *expect)
 {
     if (expect->near == expect->near) {
-        add(sentence, ", expected %.12g within %.4g%%%s", expect->near, expect->within * 100,
-            expect->is_published ? " as published" : "");
+        sim_text_add(sentence, ", expected %.12g within %.4g%%%s", expect->near, expect->within * 100,
+                     expect->is_published ? " as published" : "");
     } else if (expect->min == expect->min && expect->max == expect->max) {
-        add(sentence, ", expected %.12g to %.12g", expect->min, expect->max);
+        sim_text_add(sentence, ", expected %.12g to %.12g", expect->min, expect->max);
     } else if (expect->min == expect->min) {
-        add(sentence, ", expected at least %.12g", expect->min);
+        sim_text_add(sentence, ", expected at least %.12g", expect->min);
     } else {
-        add(sentence, ", expected at most %.12g", expect->max);
+        sim_text_add(sentence, ", expected at most %.12g", expect->max);
     }
 }
 
 /* Appends the confidence interval and the number of censored runs. */
-static void add_interval(struct sentence *sentence, const struct campaign_tally *tally,
+static void add_interval(struct sim_text *sentence, const struct campaign_tally *tally,
                          const struct script_expect *expect)
 {
     struct campaign_interval interval;
@@ -333,42 +315,42 @@ static void add_interval(struct sentence *sentence, const struct campaign_tally 
     }
     uint64_t censored = campaign_censored(pair.top) + (pair.bottom ? campaign_censored(pair.bottom) : 0);
     if (interval.low == (double)-INFINITY) {
-        add(sentence, "; 95 %% CI: at most %.4g", interval.high);
+        sim_text_add(sentence, "; 95 %% CI: at most %.4g", interval.high);
     } else if (interval.high == (double)INFINITY) {
-        add(sentence, "; 95 %% CI: at least %.4g", interval.low);
+        sim_text_add(sentence, "; 95 %% CI: at least %.4g", interval.low);
     } else {
-        add(sentence, "; 95 %% CI: %.4g to %.4g", interval.low, interval.high);
+        sim_text_add(sentence, "; 95 %% CI: %.4g to %.4g", interval.low, interval.high);
     }
     if (censored > 0) {
-        add(sentence, ", allowing for %" PRIu64 " failed run%s", censored, censored == 1 ? "" : "s");
+        sim_text_add(sentence, ", allowing for %" PRIu64 " failed run%s", censored, censored == 1 ? "" : "s");
     }
 }
 
 void campaign_expect_say(const struct campaign_tally *tally, const struct script_expect *expect, char *out,
                          size_t size)
 {
-    struct sentence sentence = {.out = out, .size = size};
+    struct sim_text sentence = sim_text_in(out, size);
     double value = campaign_expect_found(tally, expect);
     add_subject(&sentence, tally, expect);
     if (value == value) {
-        add(&sentence, "%.12g", value);
+        sim_text_add(&sentence, "%.12g", value);
         add_expected(&sentence, expect);
         add_interval(&sentence, tally, expect);
         if (expect->parts) {
-            add(&sentence, "; because %s", expect->parts);
+            sim_text_add(&sentence, "; because %s", expect->parts);
         }
         const struct campaign_point *worst = campaign_worst_of(tally, expect);
         if (worst && campaign_expect_state(tally, expect) == CAMPAIGN_UNMET) {
-            add(&sentence, "; worst: seed %" PRIu64, worst->seed);
+            sim_text_add(&sentence, "; worst: seed %" PRIu64, worst->seed);
         }
     } else if (expect->other && !other_of(tally, expect)) {
-        add(&sentence, "no such run, expected both points in the campaign");
+        sim_text_add(&sentence, "no such run, expected both points in the campaign");
     } else {
-        add(&sentence, "no value");
+        sim_text_add(&sentence, "no value");
     }
     const char *nearest =
         campaign_tally_metric(tally, expect->of) ? NULL : campaign_nearest_metric(tally, expect->of);
     if (nearest && campaign_lacks_metric(tally)) {
-        add(&sentence, "; did you mean \"%s\"?", nearest);
+        sim_text_add(&sentence, "; did you mean \"%s\"?", nearest);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/calls.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/cluster_state.h"
 
@@ -216,8 +217,7 @@ void campaign_call_add_recipient(const struct campaign_story *timeline, const st
     uint32_t member = only_recipient(timeline->calls, event->machine, event->time_ns - recorder->took_ns);
     bool is_down = timeline->standing->members[member].is_down;
     if (member != 0 && (is_down || timeline->standing->members[member].is_paused)) {
-        size_t used = strlen(text);
-        (void)snprintf(text + used, size - used, ", sent to m%" PRIu32 ", which is %s", member,
-                       is_down ? "down" : "paused");
+        sim_text_append(text, size, ", sent to m%" PRIu32 ", which is %s", member,
+                        is_down ? "down" : "paused");
     }
 }

@@ -2,9 +2,9 @@
 #include "sim/campaign/timeline/cluster_state.h"
 
 #include "core/raft/types.h"
+#include "sim/base/text.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 static void add_cut(struct campaign_standing *standing, const struct sim_event *event)
@@ -79,45 +79,28 @@ bool campaign_standing_is_in_force(const struct campaign_standing *standing, uin
     return false;
 }
 
-struct line {
-    char *out;
-    size_t used;
-};
-
-static void put(struct line *line, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void put(struct line *line, const char *format, ...)
-{
-    size_t left = CAMPAIGN_STANDING_TEXT - line->used;
-    va_list arguments;
-    va_start(arguments, format);
-    int size = vsnprintf(line->out + line->used, left, format, arguments);
-    va_end(arguments);
-    line->used += size < (int)left ? (size_t)size : left - 1;
-}
-
 /* "; m2 m4 are down" */
-static void put_members(struct line *line, const struct campaign_standing *standing, bool is_down)
+static void put_members(struct sim_text *line, const struct campaign_standing *standing, bool is_down)
 {
     uint32_t count = 0;
     for (uint32_t i = 1; i <= standing->member_count; i++) {
         bool is_one = is_down ? standing->members[i].is_down : standing->members[i].is_paused;
         if (is_one) {
-            put(line, "%s m%" PRIu32, count++ == 0 ? ";" : "", i);
+            sim_text_add(line, "%s m%" PRIu32, count++ == 0 ? ";" : "", i);
         }
     }
     if (count > 0) {
-        put(line, " %s %s", count == 1 ? "is" : "are", is_down ? "down" : "paused");
+        sim_text_add(line, " %s %s", count == 1 ? "is" : "are", is_down ? "down" : "paused");
     }
 }
 
-static void put_machine(struct line *line, uint32_t number)
+static void put_machine(struct sim_text *line, uint32_t number)
 {
-    put(line, " %c%" PRIu32, sim_machine_letter(number), sim_client_number(number));
+    sim_text_add(line, " %c%" PRIu32, sim_machine_letter(number), sim_client_number(number));
 }
 
 /* "; cut: m1 to m2 m3, m2 to m1". Cuts are directional. */
-static void put_cuts(struct line *line, const struct campaign_standing *standing)
+static void put_cuts(struct sim_text *line, const struct campaign_standing *standing)
 {
     bool is_first = true;
     for (uint32_t i = 0; i < standing->cut_count; i++) {
@@ -129,9 +112,9 @@ static void put_cuts(struct line *line, const struct campaign_standing *standing
         if (is_known) {
             continue;
         }
-        put(line, is_first ? "; cut:" : ",");
+        sim_text_add(line, is_first ? "; cut:" : ",");
         put_machine(line, from);
-        put(line, " to");
+        sim_text_add(line, " to");
         for (uint32_t other = i; other < standing->cut_count; other++) {
             if (standing->cuts[other].from == from) {
                 put_machine(line, standing->cuts[other].to);
@@ -143,19 +126,19 @@ static void put_cuts(struct line *line, const struct campaign_standing *standing
 
 void campaign_standing_print(const struct campaign_standing *standing, char out[CAMPAIGN_STANDING_TEXT])
 {
-    struct line line = {.out = out};
+    struct sim_text line = sim_text_in(out, CAMPAIGN_STANDING_TEXT);
     uint32_t leaders = 0;
-    put(&line, "now ");
+    sim_text_add(&line, "now ");
     for (uint32_t i = 1; i <= standing->member_count; i++) {
         if (standing->members[i].is_leader) {
-            put(&line, "%sm%" PRIu32 " leads", leaders++ > 0 ? ", " : "", i);
+            sim_text_add(&line, "%sm%" PRIu32 " leads", leaders++ > 0 ? ", " : "", i);
             if (standing->members[i].term != 0) {
-                put(&line, " term %" PRIu64, standing->members[i].term);
+                sim_text_add(&line, " term %" PRIu64, standing->members[i].term);
             }
         }
     }
     if (leaders == 0) {
-        put(&line, "there is no leader");
+        sim_text_add(&line, "there is no leader");
     }
     put_members(&line, standing, true);
     put_members(&line, standing, false);

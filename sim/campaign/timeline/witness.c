@@ -8,13 +8,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/witness.h"
 
+#include "sim/base/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/trace/call_text.h"
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -189,19 +189,10 @@ struct campaign_witness_span campaign_witness_span(const struct campaign_witness
 
 /* --- rows --- */
 
-__attribute__((format(printf, 2, 3))) static void put(char text[TEXT_BYTES], const char *format, ...)
-{
-    size_t used = strlen(text);
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(text + used, TEXT_BYTES - used, format, arguments);
-    va_end(arguments);
-}
-
 static void put_time(char text[TEXT_BYTES], const char *before, uint64_t time_ns)
 {
-    put(text, "%s%" PRIu64 ".%03" PRIu64 "s", before, time_ns / SECOND_NS,
-        time_ns % SECOND_NS / MILLISECOND_NS);
+    sim_text_append(text, TEXT_BYTES, "%s%" PRIu64 ".%03" PRIu64 "s", before, time_ns / SECOND_NS,
+                    time_ns % SECOND_NS / MILLISECOND_NS);
 }
 
 static void put_duration(char text[TEXT_BYTES], const char *before, const struct check_witness *operation)
@@ -209,7 +200,7 @@ static void put_duration(char text[TEXT_BYTES], const char *before, const struct
     char span[SIM_SPAN_TEXT];
     if (operation->sent_ns != 0 && operation->returned_ns > operation->sent_ns) {
         sim_span_text(operation->returned_ns - operation->sent_ns, span);
-        put(text, "%s%s", before, span);
+        sim_text_append(text, TEXT_BYTES, "%s%s", before, span);
     }
 }
 
@@ -218,32 +209,34 @@ static void put_access(char text[TEXT_BYTES], const struct check_witness *operat
 {
     bool is_swap = strcmp(operation->action, "cas") == 0;
     if (strcmp(operation->action, "get") == 0) {
-        put(text, "get %s ← ok, %s", operation->key, operation->value ? operation->value : "not found");
+        sim_text_append(text, TEXT_BYTES, "get %s ← ok, %s", operation->key,
+                        operation->value ? operation->value : "not found");
         return;
     }
     if (is_swap && operation->expected) {
-        put(text, "txn if %s = %s: ", operation->key, operation->expected);
+        sim_text_append(text, TEXT_BYTES, "txn if %s = %s: ", operation->key, operation->expected);
     } else if (is_swap) {
-        put(text, "txn if %s is absent: ", operation->key);
+        sim_text_append(text, TEXT_BYTES, "txn if %s is absent: ", operation->key);
     }
     if (operation->value) {
-        put(text, "put %s = %s", operation->key, operation->value);
+        sim_text_append(text, TEXT_BYTES, "put %s = %s", operation->key, operation->value);
     } else {
-        put(text, "delete %s", operation->key);
+        sim_text_append(text, TEXT_BYTES, "delete %s", operation->key);
     }
     if (operation->outcome == CHECK_TXN_UNKNOWN) {
-        put(text, " ← outcome unknown");
+        sim_text_append(text, TEXT_BYTES, " ← outcome unknown");
     } else if (is_swap) {
-        put(text, " ← ok, comparison %s", operation->outcome == CHECK_TXN_OK ? "held" : "failed");
+        sim_text_append(text, TEXT_BYTES, " ← ok, comparison %s",
+                        operation->outcome == CHECK_TXN_OK ? "held" : "failed");
     } else {
-        put(text, " ← %s", operation->outcome == CHECK_TXN_OK ? "ok" : "rejected");
+        sim_text_append(text, TEXT_BYTES, " ← %s", operation->outcome == CHECK_TXN_OK ? "ok" : "rejected");
     }
 }
 
 static void put_operation(char text[TEXT_BYTES], const struct check_witness *operation)
 {
     if (operation->text) {
-        put(text, "%s", operation->text);
+        sim_text_append(text, TEXT_BYTES, "%s", operation->text);
     } else {
         put_access(text, operation);
     }
@@ -253,13 +246,13 @@ static void put_transaction(char text[TEXT_BYTES], const struct check_witness *o
 {
     static const char *const outcomes[] = {
         [CHECK_TXN_UNKNOWN] = " (outcome unknown)", [CHECK_TXN_OK] = "", [CHECK_TXN_FAILED] = " (failed)"};
-    put(text, "T%" PRIu64, operation->id);
+    sim_text_append(text, TEXT_BYTES, "T%" PRIu64, operation->id);
     if (operation->member != 0) {
-        put(text, " on m%" PRIu32, operation->member);
+        sim_text_append(text, TEXT_BYTES, " on m%" PRIu32, operation->member);
     }
-    put(text, ": ");
+    sim_text_append(text, TEXT_BYTES, ": ");
     put_operation(text, operation);
-    put(text, "%s", outcomes[operation->outcome]);
+    sim_text_append(text, TEXT_BYTES, "%s", outcomes[operation->outcome]);
     put_duration(text, ", took ", operation);
 }
 
@@ -269,20 +262,21 @@ static void put_entry(char text[TEXT_BYTES], const struct entry *entry)
     if (operation->id != 0) {
         put_transaction(text, operation);
     } else if (entry->call_count == 1) {
-        put(text, "%.*s", (int)entry->source_at, entry->call_text);
+        sim_text_append(text, TEXT_BYTES, "%.*s", (int)entry->source_at, entry->call_text);
         if (operation->sent_ns > entry->invoked_ns + MILLISECOND_NS) {
             put_time(text, ", sent at ", operation->sent_ns);
         }
-        put(text, "%s", entry->call_text + entry->source_at);
+        sim_text_append(text, TEXT_BYTES, "%s", entry->call_text + entry->source_at);
         if (entry->is_abridged) {
-            put(text, "; ");
+            sim_text_append(text, TEXT_BYTES, "; ");
             put_operation(text, operation);
         }
     } else {
         put_operation(text, operation);
         put_duration(text, ", ", operation);
         if (operation->member != 0) {
-            put(text, ", %s m%" PRIu32, operation->returned_ns != 0 ? "from" : "sent to", operation->member);
+            sim_text_append(text, TEXT_BYTES, ", %s m%" PRIu32,
+                            operation->returned_ns != 0 ? "from" : "sent to", operation->member);
         }
         if (entry->call_count == 0 && entry->abandoned_ns != 0) {
             put_time(text, ", a late reply: the client gave up at ", entry->abandoned_ns);
@@ -360,7 +354,8 @@ size_t campaign_witness_merge(const struct campaign_witness *witness, struct cam
                                            .number = witness->last_number};
         char text[TEXT_BYTES] = "";
         if (from->label && from->reason) {
-            put(text, "T%" PRIu64 " → T%" PRIu64 " (%s): %s", from->id, next->id, from->label, from->reason);
+            sim_text_append(text, TEXT_BYTES, "T%" PRIu64 " → T%" PRIu64 " (%s): %s", from->id, next->id,
+                            from->label, from->reason);
             total = insert_row(rows, total, row, text);
         }
     }

@@ -6,6 +6,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/finding/finding.h"
 
+#include "sim/base/text.h"
+
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
@@ -18,8 +20,7 @@ enum { PART_BYTES = 1024, BODY_MIN = 140, FRAME_MAX = 128, BUG_MAX = 240 };
 static void append(char part[PART_BYTES], const char *before, const char *text, const char *after)
 {
     if (text) {
-        size_t used = strlen(part);
-        (void)snprintf(part + used, PART_BYTES - used, "%s%s%s", before, text, after);
+        sim_text_append(part, PART_BYTES, "%s%s%s", before, text, after);
     }
 }
 

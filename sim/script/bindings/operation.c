@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/operation.h"
 
+#include "sim/base/text.h"
 #include "sim/check/models/levels.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
@@ -82,8 +83,7 @@ int script_check_level(lua_State *lua)
         lua_type(lua, 2) == LUA_TSTRING ? check_level_find(lua_tostring(lua, 2)) : NULL;
     char names[640] = "a consistency model:";
     for (uint32_t i = 0; !level && check_level_at(i); i++) {
-        size_t used = strlen(names);
-        (void)snprintf(names + used, sizeof names - used, "%s %s", i > 0 ? "," : "", check_level_at(i)->name);
+        sim_text_append(names, sizeof names, "%s %s", i > 0 ? "," : "", check_level_at(i)->name);
     }
     if (!level) {
         script_argument_error(lua, 2, call, names);

@@ -2,6 +2,7 @@
 #include "sim/script/diagnostics/expect_values.h"
 
 #include "sim/base/private_values.h"
+#include "sim/base/text.h"
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -445,8 +446,7 @@ static void look_at_value(lua_State *lua, int index, int behind, struct side *si
     }
     print_value(lua, index, side->text);
     if (behind > 0 && type == LUA_TBOOLEAN && script_found_error(lua, behind, "\"", error)) {
-        size_t used = strlen(side->text);
-        (void)snprintf(side->text + used, sizeof side->text - used, ", %s", error);
+        sim_text_append(side->text, sizeof side->text, ", %s", error);
     }
 }
 
@@ -502,10 +502,8 @@ static void add_side(struct values *values, struct side *side, const struct side
         add_difference(side, other);
     }
     if (differs) {
-        size_t used = strlen(side->text);
         bool has_vowel = strchr("aeiou", side->type[0]) != NULL;
-        (void)snprintf(side->text + used, sizeof side->text - used, ", %s %.40s", has_vowel ? "an" : "a",
-                       side->type);
+        sim_text_append(side->text, sizeof side->text, ", %s %.40s", has_vowel ? "an" : "a", side->type);
         if (!side->is_shown) {
             char text[160];
             (void)snprintf(text, sizeof text, "%.*s%s",

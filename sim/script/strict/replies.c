@@ -2,6 +2,7 @@
 #include "sim/script/strict/replies.h"
 
 #include "sim/base/nearest.h"
+#include "sim/base/text.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/strict/mistakes.h"
 
@@ -77,9 +78,7 @@ static int on_missing_field(lua_State *lua)
         (void)snprintf(advice, sizeof advice, ", did you mean \"%.60s\"?", nearest);
     }
     for (size_t i = 0; i < count && !nearest; i++) {
-        size_t used = strlen(advice);
-        (void)snprintf(advice + used, sizeof advice - used, ", %s%s", i == 0 ? "expected one of: " : "",
-                       names[i]);
+        sim_text_append(advice, sizeof advice, ", %s%s", i == 0 ? "expected one of: " : "", names[i]);
     }
     script_mistake(lua, "unknown field \"%.60s\" of %s%s", name, lua_tostring(lua, lua_upvalueindex(1)),
                    advice);

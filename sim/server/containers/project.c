@@ -6,6 +6,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/mounts.h"
@@ -101,8 +102,7 @@ static bool refuse_missing(const struct server_project *project, const struct se
     do {
         size_t size = compose_first_path_size(path);
         const char *quote = strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789_-./") < size ? "'" : "";
-        size_t used = strlen(files);
-        (void)snprintf(files + used, sizeof files - used, " -f %s%.*s%s", quote, (int)size, path, quote);
+        sim_text_append(files, sizeof files, " -f %s%.*s%s", quote, (int)size, path, quote);
         path += size;
     } while (*path++ == ':');
     const char *name = service->spec->image;

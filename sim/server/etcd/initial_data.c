@@ -4,6 +4,7 @@
 #include "sim/server/etcd/initial_data.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/check/client/initial_store.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/world/data/fill.h"
@@ -146,9 +147,8 @@ static void add_meta(struct bolt_writer *writer, const struct sim_snapshot_file 
 
     char voters[(SIM_MEMBERS_MAX + 1) * sizeof "18446744073709551615"] = "{\"voters\":[";
     for (uint32_t slot = 0; slot < founders->count; slot++) {
-        size_t used = strlen(voters);
-        (void)snprintf(voters + used, sizeof voters - used, "%" PRIu64 "%s", founders->items[slot].id,
-                       slot + 1 < founders->count ? "," : "]}");
+        sim_text_append(voters, sizeof voters, "%" PRIu64 "%s", founders->items[slot].id,
+                        slot + 1 < founders->count ? "," : "]}");
     }
     const uint8_t index[8] = {[7] = (uint8_t)founders->count};
     const uint8_t term[8] = {[7] = 1};

@@ -11,6 +11,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/exits/crash.h"
 
+#include "sim/base/text.h"
 #include "sim/check/signature.h"
 
 #include <signal.h>
@@ -171,10 +172,8 @@ static bool see_native(struct server_crash *crash, const char *line, uint64_t no
         begin(crash, SERVER_CRASH_COMPLETE, false, now_ns);
         set_message(crash, "uncaught ", thrown, strlen(thrown));
     } else if (what && after_prefix(crash->message, "uncaught ")) {
-        size_t used = strlen(crash->message);
-        (void)snprintf(crash->message + used, sizeof crash->message - used, ": %s", what);
-        used = strlen(crash->whole_message);
-        (void)snprintf(crash->whole_message + used, sizeof crash->whole_message - used, ": %s", what);
+        sim_text_append(crash->message, sizeof crash->message, ": %s", what);
+        sim_text_append(crash->whole_message, sizeof crash->whole_message, ": %s", what);
     } else if (after_prefix(line, "#  SIG")) {
         begin(crash, SERVER_CRASH_COMPLETE, false, now_ns);
         set_message(crash, "fatal error in the JVM: ", line + 3, strcspn(line + 3, " "));

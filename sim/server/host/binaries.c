@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/host/binaries.h"
 
+#include "sim/base/text.h"
 #include "sim/server/driver.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/identity.h"
@@ -27,9 +28,9 @@ const struct server_binary *server_binary_named(const struct server_binaries *bi
 
 void server_binaries_list(const struct server_binaries *binaries, char *out, size_t size)
 {
-    size_t used = 0;
-    for (uint32_t i = 0; i < binaries->count && used < size; i++) {
-        used += (size_t)snprintf(out + used, size - used, "%s%s", i > 0 ? ", " : "", binaries->items[i].name);
+    struct sim_text text = sim_text_in(out, size);
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        sim_text_add(&text, "%s%s", i > 0 ? ", " : "", binaries->items[i].name);
     }
 }
 

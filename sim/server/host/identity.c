@@ -3,6 +3,7 @@
 #include "sim/server/host/identity.h"
 
 #include "core/base/hash.h"
+#include "sim/base/text.h"
 #include "sim/server/driver.h"
 #include "sim/server/host/images.h"
 #include "sim/server/host/inputs.h"
@@ -107,11 +108,8 @@ bool server_identity_add_server(struct server_binaries *binaries, const struct s
 static void add_identity(struct server_binaries *binaries, const char *description, const char *label,
                          const char *hash)
 {
-    size_t used = strlen(binaries->identity);
-    (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, ", %s sha256:%s", description,
-                   hash);
-    used = strlen(binaries->build);
-    (void)snprintf(binaries->build + used, sizeof binaries->build - used, ",%s+%.12s", label, hash);
+    sim_text_append(binaries->identity, sizeof binaries->identity, ", %s sha256:%s", description, hash);
+    sim_text_append(binaries->build, sizeof binaries->build, ",%s+%.12s", label, hash);
 }
 
 void server_identity_add(struct server_binaries *binaries, const char *description, const char *label,

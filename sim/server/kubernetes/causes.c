@@ -5,6 +5,7 @@
 #define _GNU_SOURCE
 #include "sim/server/kubernetes/network.h"
 
+#include "sim/base/text.h"
 #include "sim/server/containers/inside.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/members/members.h"
@@ -59,10 +60,8 @@ void pod_last_output(const struct sim_machine *machine, char out[SIM_POD_TEXT_MA
         const char *at = strstr(line, keys[i]);
         json_t *value =
             at ? json_loads(at + strlen(keys[i]), JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK, NULL) : NULL;
-        size_t used = strlen(text);
         if (json_is_string(value)) {
-            (void)snprintf(text + used, sizeof text - used, "%s%s", used > 0 ? ": " : "",
-                           json_string_value(value));
+            sim_text_append_item(text, sizeof text, ": ", "%s", json_string_value(value));
         }
         json_decref(value);
     }

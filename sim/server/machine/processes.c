@@ -11,6 +11,7 @@
 #include "sim/server/machine/processes.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/linux/control.h"
 #include "sim/server/host/lock_sites.h"
 
@@ -149,8 +150,7 @@ enum { NAMES_BYTES = 200 };
 static void add_name(void *context, const char *command)
 {
     char *names = context;
-    size_t used = strlen(names);
-    (void)snprintf(names + used, NAMES_BYTES - used, "%s\"%.50s\"", used > 0 ? ", " : "", command);
+    sim_text_append_item(names, NAMES_BYTES, ", ", "\"%.50s\"", command);
 }
 
 static const char *choose(struct server_node *node, const struct sim_process_choice *choice,

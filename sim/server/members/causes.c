@@ -6,6 +6,7 @@
 #include "sim/server/members/members.h"
 
 #include "sim/base/environment.h"
+#include "sim/base/text.h"
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
 #include "sim/linux/inspect.h"
@@ -298,7 +299,7 @@ static bool describe(const struct sim_world *world, int kind, const struct check
                            server_service_name(server_service_of(machine), 0), machine->name, cause.text);
         }
     }
-    (void)snprintf(out + strlen(out), CHECK_LIMIT_TEXT_MAX - strlen(out), "%s", others);
+    sim_text_append(out, CHECK_LIMIT_TEXT_MAX, "%s", others);
     return out[0] != '\0';
 }
 
@@ -340,9 +341,8 @@ static const char *describe_networks(const struct sim_machine *machine, char out
                    server_service_name(service, 0));
     for (uint32_t i = 0; i < service->spec->network_count; i++) {
         const char *key = service->spec->networks[i].key;
-        size_t used = strlen(out);
-        (void)snprintf(out + used, NETWORKS_TEXT_MAX - used, "%s%s", i == 0 ? " on " : ", ",
-                       key ? key : service->spec->networks[i].name);
+        sim_text_append(out, NETWORKS_TEXT_MAX, "%s%s", i == 0 ? " on " : ", ",
+                        key ? key : service->spec->networks[i].name);
     }
     return out;
 }

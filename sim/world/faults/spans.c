@@ -4,6 +4,7 @@
 #include "sim/world/faults/spans.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 
@@ -192,8 +193,7 @@ static void label(const struct sim_world *world, struct sim_fault_span *span, co
     }
 
     if (span->amount[0] != '\0') {
-        size_t used = strlen(span->label);
-        (void)snprintf(span->label + used, sizeof span->label - used, " (%s)", span->amount);
+        sim_text_append(span->label, sizeof span->label, " (%s)", span->amount);
     }
 }
 

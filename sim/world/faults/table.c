@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/table.h"
 
+#include "sim/base/text.h"
+
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
@@ -67,12 +69,10 @@ const char *sim_fault_user_name(uint32_t user)
 
 void sim_fault_names(uint32_t users, char *out, size_t size)
 {
-    size_t used = 0;
-    assert(size > 0);
-    out[0] = '\0';
-    for (const struct sim_fault_row *row = rows; row < rows + SIM_KIND_COUNT && used < size; row++) {
+    struct sim_text text = sim_text_in(out, size);
+    for (const struct sim_fault_row *row = rows; row < rows + SIM_KIND_COUNT; row++) {
         if (row->users & users) {
-            used += (size_t)snprintf(out + used, size - used, "%s%s", used > 0 ? "," : "", row->name);
+            sim_text_add(&text, "%s%s", text.length > 0 ? "," : "", row->name);
         }
     }
 }

@@ -7,6 +7,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/disk/strict.h"
 
 #include <assert.h>
@@ -111,9 +112,7 @@ static void describe(struct steps_request *request, struct sim_disk *disk,
     }
     if (change->new_name) {
         const char *slash = strrchr(change->new_name, '/');
-        size_t used = strlen(step->subject);
-        (void)snprintf(step->subject + used, sizeof step->subject - used, " to %s",
-                       slash ? slash + 1 : change->new_name);
+        sim_text_append(step->subject, sizeof step->subject, " to %s", slash ? slash + 1 : change->new_name);
     }
 }
 

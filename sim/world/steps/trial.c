@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/steps/trial.h"
 
+#include "sim/base/text.h"
 #include "sim/disk/watcher.h"
 #include "sim/world/faults/table.h"
 #include "sim/world/options.h"
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -36,51 +36,41 @@ bool sim_step_fault_kills(enum sim_step_fault kind)
 
 /* --- printing --- */
 
-__attribute__((format(printf, 2, 3))) static void append(char text[SIM_TRIAL_TEXT_BYTES], const char *format,
-                                                         ...)
-{
-    size_t used = strlen(text);
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(text + used, SIM_TRIAL_TEXT_BYTES - used, format, arguments);
-    va_end(arguments);
-}
-
 static void print_fault(const struct sim_trial_fault *fault, char text[SIM_TRIAL_TEXT_BYTES])
 {
-    append(text, "%s", sim_step_fault_name(fault->kind));
+    sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "%s", sim_step_fault_name(fault->kind));
     if (fault->keep >= SIM_KEEP_MIXTURE) {
-        append(text, "/mix%" PRIu32, fault->keep - SIM_KEEP_MIXTURE + 1);
+        sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "/mix%" PRIu32, fault->keep - SIM_KEEP_MIXTURE + 1);
     } else if (sim_step_fault_cuts_power(fault->kind)) {
-        append(text, "%s", keep_names[fault->keep]);
+        sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "%s", keep_names[fault->keep]);
     }
-    append(text, "@%s:", fault->machine);
+    sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "@%s:", fault->machine);
     if (sim_step_fault_kills(fault->kind)) {
-        append(text, "%s-", fault->is_before ? "before" : "after");
+        sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "%s-", fault->is_before ? "before" : "after");
     }
-    append(text, "%" PRIu32, fault->step);
+    sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "%" PRIu32, fault->step);
 }
 
 void sim_trial_print(const struct sim_trial *trial, char text[SIM_TRIAL_TEXT_BYTES])
 {
     text[0] = '\0';
     if (trial->fault_count == 0) {
-        append(text, SIM_TRIAL_NONE);
+        sim_text_append(text, SIM_TRIAL_TEXT_BYTES, SIM_TRIAL_NONE);
         return;
     }
     for (uint32_t level = 0; level < trial->fault_count; level++) {
-        append(text, "%s", level > 0 ? "," : "");
+        sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "%s", level > 0 ? "," : "");
         print_fault(&trial->faults[level], text);
     }
     const char *lead = ",down=";
     for (uint32_t bit = 0; bit < SIM_MEMBERS_MAX; bit++) {
         if (trial->down_members >> bit & 1) {
-            append(text, "%sm%" PRIu32, lead, bit + 1);
+            sim_text_append(text, SIM_TRIAL_TEXT_BYTES, "%sm%" PRIu32, lead, bit + 1);
             lead = "+";
         }
     }
     if (trial->wipes) {
-        append(text, ",wipe");
+        sim_text_append(text, SIM_TRIAL_TEXT_BYTES, ",wipe");
     }
 }
 

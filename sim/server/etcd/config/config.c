@@ -13,6 +13,7 @@
 #include "sim/server/etcd/config/config.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/server/etcd/config/document.h"
 #include "sim/server/etcd/config/file.h"
 #include "sim/server/etcd/config/trial.h"
@@ -235,9 +236,7 @@ void etcd_config_close(struct server *server)
 
 static void list_setting(char *list, size_t size, const struct etcd_setting *setting)
 {
-    size_t used = strlen(list);
-    (void)snprintf(list + used, size - used, "%s%s (line %u)", used > 0 ? ", " : "", setting->name,
-                   setting->line);
+    sim_text_append_item(list, size, ", ", "%s (line %u)", setting->name, setting->line);
 }
 
 static void take_for_core(const struct etcd_setting *setting, json_t *options, struct server_core_config *out)
@@ -290,23 +289,23 @@ static void note_settings(const struct server_node *node, const char *verb, enum
 {
     const struct etcd_config *config = node->server->config;
     char names[CHECK_LIMIT_TEXT_MAX - 40];
-    size_t used = 0;
+    struct sim_text text = sim_text_in(names, sizeof names);
     for (uint32_t i = 0; i < config->file.count; i++) {
         const struct etcd_setting *setting = &config->file.settings[i];
         if (config->fates[i] < first || config->fates[i] > last) {
             continue;
         }
         const char *name = setting->section ? setting->name : setting->key;
-        if (used + strlen(name) + sizeof ",  (line 65536)" > sizeof names) {
+        if (text.length + strlen(name) + sizeof ",  (line 65536)" > sizeof names) {
             note(node, verb, names);
-            used = 0;
+            text = sim_text_in(names, sizeof names);
         }
-        used += (size_t)snprintf(names + used, sizeof names - used, "%s%s", used > 0 ? ", " : "", name);
+        sim_text_add(&text, "%s%s", text.length > 0 ? ", " : "", name);
         if (first == OPTION || first == IGNORED) {
-            used += (size_t)snprintf(names + used, sizeof names - used, " (line %u)", setting->line);
+            sim_text_add(&text, " (line %u)", setting->line);
         }
     }
-    if (used > 0) {
+    if (text.length > 0) {
         note(node, verb, names);
     }
 }

@@ -4,6 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/config/document.h"
 
+#include "sim/base/text.h"
 #include "sim/server/state.h"
 
 #include <ctype.h>
@@ -125,9 +126,7 @@ static bool add_setting(struct reading *reading, const struct section *section, 
     }
     if (node->kind == YAML_LIST) {
         for (const struct yaml_item *item = node->items; item; item = item->next) {
-            size_t used = strlen(value);
-            (void)snprintf(value + used, sizeof value - used, "%s%s", used > 0 ? "," : "",
-                           text_of(item->value));
+            sim_text_append_item(value, sizeof value, ",", "%s", text_of(item->value));
         }
     }
     struct etcd_setting *setting =

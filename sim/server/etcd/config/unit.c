@@ -8,6 +8,7 @@
 #include "sim/server/etcd/config/file.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/server/machine/arguments.h"
 
 #include <limits.h>
@@ -46,8 +47,7 @@ static uint32_t line_of(const json_t *item)
 
 static void append(char out[TEXT_BYTES], const char *text, size_t size)
 {
-    size_t used = strlen(out);
-    (void)snprintf(out + used, TEXT_BYTES - used, "%.*s", (int)size, text);
+    sim_text_append(out, TEXT_BYTES, "%.*s", (int)size, text);
 }
 
 /* --- lines --- */
