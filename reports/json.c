@@ -59,6 +59,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/states.h"
 #include "sim/check/ledger.h"
+#include "sim/check/tallies.h"
 #include "sim/check/verdict.h"
 #include "sim/world/plant/kinds.h"
 
@@ -325,8 +326,8 @@ static json_t *operations(const struct campaign_tally *tally)
         }
     }
     return json_pack("{s:o, s:o, s:o, s:o}", "recorded",
-                     number(campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL)), "checked",
-                     number(campaign_count(tally, 1, CHECK_OPERATIONS_CHECKED, NULL)), "exempt",
+                     number(campaign_count_of(tally, 1, CHECK_TALLY_OPERATIONS_RECORDED, "", NULL)), "checked",
+                     number(campaign_count_of(tally, 1, CHECK_TALLY_OPERATIONS_CHECKED, "", NULL)), "exempt",
                      number(campaign_exempt_operations(tally)), "exempt_by_reason", reasons);
 }
 
@@ -356,10 +357,10 @@ static void add_counts(json_t *one, const struct campaign_tally *tally)
     }
     json_object_set_new(one, "faults", faults);
     add_states(one, tally);
-    if (campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL) > 0) {
+    if (campaign_count_of(tally, 1, CHECK_TALLY_OPERATIONS_RECORDED, "", NULL) > 0) {
         json_object_set_new(one, "operations", operations(tally));
     }
-    uint64_t assertions = campaign_count(tally, 1, CHECK_ASSERTIONS_READ, &is_known);
+    uint64_t assertions = campaign_count_of(tally, 1, CHECK_TALLY_ASSERTIONS_READ, "", &is_known);
     if (is_known) {
         json_object_set_new(one, "assertions_read", number(assertions));
     }

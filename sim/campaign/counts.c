@@ -6,6 +6,7 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/reached.h"
 #include "sim/check/ledger.h"
+#include "sim/check/tallies.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/ending/evidence/used.h"
 #include "sim/world/faults/counts.h"
@@ -34,6 +35,12 @@ uint64_t campaign_count(const struct campaign_tally *tallies, size_t tally_count
     return sum;
 }
 
+uint64_t campaign_count_of(const struct campaign_tally *tallies, size_t tally_count,
+                           enum check_tally_kind kind, const char *subject, bool *is_known)
+{
+    return campaign_count(tallies, tally_count, check_tally_name(kind, subject).text, is_known);
+}
+
 static void add_fault(struct campaign_fault_count *all, size_t *count, struct campaign_fault_count one)
 {
     size_t slot = 0;
@@ -50,7 +57,6 @@ static void add_fault(struct campaign_fault_count *all, size_t *count, struct ca
 size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_count,
                              struct campaign_fault_count out[CAMPAIGN_FAULT_KINDS_MAX])
 {
-    const size_t prefix = strlen(SIM_FAULT_PREFIX);
     size_t count = 0;
     for (uint32_t fault = 0; sim_coverage_name(fault); fault++) {
         for (size_t i = 0; i < tally_count && sim_is_injected(fault); i++) {
@@ -62,8 +68,9 @@ size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
         for (size_t i = 0; i < tally->count_count; i++) {
             const struct check_limit *one = &tally->counts[i].limit;
-            if (strncmp(one->text, SIM_FAULT_PREFIX, prefix) == 0) {
-                add_fault(out, &count, (struct campaign_fault_count){one->text + prefix, one->count});
+            const char *kind = check_tally_subject(one->text, CHECK_TALLY_FAULT);
+            if (kind) {
+                add_fault(out, &count, (struct campaign_fault_count){kind, one->count});
             }
         }
     }
@@ -74,7 +81,7 @@ bool campaign_lacks_faults(const struct campaign_tally *tally)
 {
     uint64_t judged = tally->runs - tally->inapplicable;
     return judged > 0 && tally->held + tally->known + tally->shown == judged &&
-           campaign_count(tally, 1, SIM_RUNS_WITHOUT_FAULT, NULL) >= judged;
+           campaign_count_of(tally, 1, CHECK_TALLY_RUNS_WITHOUT_FAULT, "", NULL) >= judged;
 }
 
 bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_count)
@@ -91,8 +98,7 @@ bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_co
 
 const char *campaign_exempt_reason(const struct check_limit *count)
 {
-    const size_t prefix = strlen(CHECK_OPERATIONS_EXEMPT);
-    return strncmp(count->text, CHECK_OPERATIONS_EXEMPT, prefix) == 0 ? count->text + prefix : NULL;
+    return check_tally_subject(count->text, CHECK_TALLY_OPERATIONS_EXEMPT);
 }
 
 uint64_t campaign_exempt_operations(const struct campaign_tally *tally)
@@ -110,12 +116,12 @@ uint64_t campaign_exempt_operations(const struct campaign_tally *tally)
 
 void campaign_operations_print(FILE *out, const char *indent, const struct campaign_tally *tally)
 {
-    uint64_t recorded = campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL);
+    uint64_t recorded = campaign_count_of(tally, 1, CHECK_TALLY_OPERATIONS_RECORDED, "", NULL);
     if (recorded == 0) {
         return;
     }
     fprintf(out, "%soperations: %" PRIu64 " recorded, %" PRIu64 " checked, %" PRIu64 " exempt", indent,
-            recorded, campaign_count(tally, 1, CHECK_OPERATIONS_CHECKED, NULL),
+            recorded, campaign_count_of(tally, 1, CHECK_TALLY_OPERATIONS_CHECKED, "", NULL),
             campaign_exempt_operations(tally));
     for (size_t i = 0; i < tally->count_count; i++) {
         const struct check_limit *one = &tally->counts[i].limit;
@@ -138,9 +144,8 @@ static size_t count_by_kind(const struct campaign_tally *tallies, size_t tally_c
 {
     size_t count = 0;
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
-        char name[64];
-        (void)snprintf(name, sizeof name, SIM_KIND_PREFIX "%s", sim_fault_kind_name(kind));
-        uint64_t total = campaign_count(tallies, tally_count, name, NULL);
+        uint64_t total =
+            campaign_count_of(tallies, tally_count, CHECK_TALLY_INJECTED, sim_fault_kind_name(kind), NULL);
         if (total > 0) {
             out[count++] = (struct campaign_fault_count){sim_fault_kind_name(kind), total};
         }
@@ -157,7 +162,7 @@ static void add_faults(const struct campaign_tally *tallies, size_t tally_count,
         0) { /* Results files before 0.7.0 have only these, as has a network that is lossy throughout. */
         count = campaign_fault_counts(tallies, tally_count, faults);
     }
-    uint64_t idle = campaign_count(tallies, tally_count, SIM_RUNS_WITHOUT_FAULT, NULL);
+    uint64_t idle = campaign_count_of(tallies, tally_count, CHECK_TALLY_RUNS_WITHOUT_FAULT, "", NULL);
     if (count == 0 && idle == 0) {
         return;
     }
@@ -192,26 +197,25 @@ static void add_plants(const struct campaign_tally *tallies, size_t tally_count,
 
 /* Lists what has a count under `idle` and none under `used`. That fails no campaign, but its report must not suggest
  * that these were tested. */
-static void add_idle(const struct campaign_tally *tallies, size_t tally_count, const char *idle,
-                     const char *used, const char *lead, struct campaign_count_lines *lines)
+static void add_idle(const struct campaign_tally *tallies, size_t tally_count, enum check_tally_kind idle,
+                     enum check_tally_kind used, const char *lead, struct campaign_count_lines *lines)
 {
     char *line = NULL;
     for (size_t slot = 0; slot < tally_count; slot++) {
         for (size_t i = 0; i < tallies[slot].count_count; i++) {
             const char *count = tallies[slot].counts[i].limit.text;
-            if (strncmp(count, idle, strlen(idle)) != 0) {
+            const char *subject = check_tally_subject(count, idle);
+            if (!subject) {
                 continue;
             }
-            char other[CHECK_LIMIT_TEXT_MAX + 32];
             bool is_counted = false;
             bool is_listed = false;
-            (void)snprintf(other, sizeof other, "%s%s", used, count + strlen(idle));
-            (void)campaign_count(tallies, tally_count, other, &is_counted);
+            (void)campaign_count_of(tallies, tally_count, used, subject, &is_counted);
             (void)campaign_count(tallies, slot, count, &is_listed);
             if (!is_counted && !is_listed) {
                 const char *before = line ? "," : lead;
                 line = line ? line : new_line(lines);
-                sim_text_append(line, SCRIPT_TEXT_MAX, "%s %s", before, count + strlen(idle));
+                sim_text_append(line, SCRIPT_TEXT_MAX, "%s %s", before, subject);
             }
         }
     }
@@ -220,7 +224,7 @@ static void add_idle(const struct campaign_tally *tallies, size_t tally_count, c
 static void add_objectives(const struct campaign_tally *tallies, size_t tally_count,
                            struct campaign_count_lines *lines)
 {
-    add_idle(tallies, tally_count, SCRIPT_IDLE_OBJECTIVE, SCRIPT_USED_OBJECTIVE,
+    add_idle(tallies, tally_count, CHECK_TALLY_IDLE_OBJECTIVE, CHECK_TALLY_USED_OBJECTIVE,
              "objectives of --cluster that no run checked:", lines);
 }
 
@@ -237,7 +241,8 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
                           struct campaign_count_lines *out)
 {
     bool has_assertions = false;
-    uint64_t assertions = campaign_count(tallies, tally_count, CHECK_ASSERTIONS_READ, &has_assertions);
+    uint64_t assertions =
+        campaign_count_of(tallies, tally_count, CHECK_TALLY_ASSERTIONS_READ, "", &has_assertions);
     out->count = 0;
     add_faults(tallies, tally_count, out);
     if (has_assertions) {
@@ -253,9 +258,9 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "unused input: %s",
                         campaign_input_text(unused, text));
     }
-    add_idle(tallies, tally_count, SIM_IDLE_GUARANTEE, SIM_USED_GUARANTEE,
+    add_idle(tallies, tally_count, CHECK_TALLY_IDLE_GUARANTEE, CHECK_TALLY_USED_GUARANTEE,
              "guarantees not judged, since no scenario tested them:", out);
-    add_idle(tallies, tally_count, SCRIPT_IDLE_POINT, script_input_prefix(SCRIPT_INPUT_POINT),
+    add_idle(tallies, tally_count, CHECK_TALLY_IDLE_POINT, CHECK_TALLY_USED_POINT,
              "injection points that never fired:", out);
     add_objectives(tallies, tally_count, out);
     add_plants(tallies, tally_count, out);

@@ -4,6 +4,7 @@
 #define SIM_CAMPAIGN_COUNTS_H
 
 #include "sim/campaign/statistics/tally.h"
+#include "sim/check/tallies.h"
 
 #include <stdio.h>
 
@@ -24,6 +25,8 @@ struct campaign_count_lines {
 /* The sum of the count with this name. `is_known`, which may be NULL, says whether any run had it. */
 uint64_t campaign_count(const struct campaign_tally *tallies, size_t tally_count, const char *name,
                         bool *is_known);
+uint64_t campaign_count_of(const struct campaign_tally *tallies, size_t tally_count,
+                           enum check_tally_kind kind, const char *subject, bool *is_known);
 /* The kinds that took effect. Returns how many there are. */
 size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_count,
                              struct campaign_fault_count out[CAMPAIGN_FAULT_KINDS_MAX]);

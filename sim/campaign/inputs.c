@@ -2,6 +2,7 @@
 #include "sim/campaign/inputs.h"
 
 #include "sim/campaign/counts.h"
+#include "sim/check/tallies.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/progress.h"
 
@@ -53,8 +54,8 @@ const char *campaign_unused_input(const struct campaign_tally *tallies, size_t t
 /* A failure ends a run early, possibly before its use of an input. The campaign does not hold anyway. */
 static bool is_cut_short(const struct campaign *campaign)
 {
-    uint64_t finished =
-        campaign_count(campaign->tallies, campaign->tally_count, SCRIPT_FINISHED_AFTER_KNOWN, NULL);
+    uint64_t finished = campaign_count_of(campaign->tallies, campaign->tally_count,
+                                          CHECK_TALLY_FINISHED_AFTER_KNOWN, "", NULL);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         finished += campaign->tallies[i].held + campaign->tallies[i].shown;
     }

@@ -3,16 +3,12 @@
 
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/tallies.h"
 #include "sim/world/programs/services.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-static bool starts_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
 
 static int compare_names(const void *a, const void *b)
 {
@@ -27,9 +23,10 @@ struct campaign_reached *campaign_reached(const struct campaign_tally *tallies, 
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
         for (size_t i = 0; i < tally->count_count; i++) {
             const struct check_limit *one = &tally->counts[i].limit;
-            if (starts_with(one->text, SIM_REACHED_PREFIX)) {
+            const char *name = check_tally_subject(one->text, CHECK_TALLY_REACHED);
+            if (name) {
                 all = campaign_grow(all, found, sizeof *all);
-                all[found++] = (struct campaign_reached){one->text + strlen(SIM_REACHED_PREFIX), one->count};
+                all[found++] = (struct campaign_reached){name, one->count};
             }
         }
     }
@@ -56,15 +53,15 @@ const char *campaign_reached_warning(const struct campaign_tally *tallies, size_
         }
         for (size_t i = 0; i < tally->count_count; i++) {
             const struct check_limit *one = &tally->counts[i].limit;
-            bool is_health = starts_with(one->text, SIM_REACHED_HEALTH);
-            if (!is_health && one->count > 0 && starts_with(one->text, SIM_REACHED_PREFIX)) {
+            bool is_health = check_tally_subject(one->text, CHECK_TALLY_REACHED_HEALTH) != NULL;
+            if (!is_health && one->count > 0 && check_tally_subject(one->text, CHECK_TALLY_REACHED)) {
                 return NULL;
             }
             has_health |= is_health;
         }
     }
-    if (campaign_count(tallies, tally_count, SIM_SERVICES_STARTED, NULL) == 0 ||
-        campaign_count(tallies, tally_count, SIM_SERVICES_AS_MEMBERS, NULL) > 0) {
+    if (campaign_count_of(tallies, tally_count, CHECK_TALLY_SERVICES_STARTED, "", NULL) == 0 ||
+        campaign_count_of(tallies, tally_count, CHECK_TALLY_SERVICES_AS_MEMBERS, "", NULL) > 0) {
         return NULL;
     }
     return has_health

@@ -2,6 +2,7 @@
 #include "sim/campaign/states.h"
 
 #include "sim/check/states.h"
+#include "sim/check/tallies.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,8 +11,7 @@ enum { UNREACHED_LINES_MAX = 12 };
 
 const char *campaign_state_name(const struct check_limit *count)
 {
-    const size_t prefix = strlen(CHECK_STATE_PREFIX);
-    return strncmp(count->text, CHECK_STATE_PREFIX, prefix) == 0 ? count->text + prefix : NULL;
+    return check_tally_subject(count->text, CHECK_TALLY_STATE);
 }
 
 void campaign_states_print(FILE *out, const char *indent, const struct campaign_tally *tally, bool lists_all)

@@ -69,6 +69,7 @@ faultline_sources(sim
         histories/witness.c
         ledger.c
         limits.c
+        tallies.c
         liveness/catchup.c
         liveness/fault_free.c
         liveness/leader_stability.c

@@ -2,6 +2,7 @@
 #include "sim/check/ledger.h"
 
 #include "sim/check/client/state.h"
+#include "sim/check/tallies.h"
 #include "sim/check/verdict.h"
 #include "sim/check/workloads/operations.h"
 
@@ -17,16 +18,16 @@ struct check_ledger {
     struct account accounts[CHECK_ACCOUNT_COUNT];
 };
 
-static const char *const tallies[CHECK_EXEMPT_COUNT] = {
-    [CHECK_EXEMPT_NONE] = CHECK_OPERATIONS_CHECKED,
-    [CHECK_EXEMPT_DISABLED] = CHECK_OPERATIONS_EXEMPT "checker disabled or unsupported",
-    [CHECK_EXEMPT_CUSTOM] = CHECK_OPERATIONS_EXEMPT "custom operation",
-    [CHECK_EXEMPT_DATA_LOSS] = CHECK_OPERATIONS_EXEMPT "after permitted data loss",
-    [CHECK_EXEMPT_NEW_HISTORY] = CHECK_OPERATIONS_EXEMPT "after a restore or forced restart",
-    [CHECK_EXEMPT_UNOBSERVED] = CHECK_OPERATIONS_EXEMPT "key open to an unobserved client",
-    [CHECK_EXEMPT_UNKNOWN_STATE] = CHECK_OPERATIONS_EXEMPT "earlier contents unknown",
-    [CHECK_EXEMPT_NO_REGISTER] = CHECK_OPERATIONS_EXEMPT "needs revisions",
-    [CHECK_EXEMPT_CAPACITY] = CHECK_OPERATIONS_EXEMPT "beyond the checkers' memory",
+static const char *const reasons[CHECK_EXEMPT_COUNT] = {
+    [CHECK_EXEMPT_NONE] = "",
+    [CHECK_EXEMPT_DISABLED] = "checker disabled or unsupported",
+    [CHECK_EXEMPT_CUSTOM] = "custom operation",
+    [CHECK_EXEMPT_DATA_LOSS] = "after permitted data loss",
+    [CHECK_EXEMPT_NEW_HISTORY] = "after a restore or forced restart",
+    [CHECK_EXEMPT_UNOBSERVED] = "key open to an unobserved client",
+    [CHECK_EXEMPT_UNKNOWN_STATE] = "earlier contents unknown",
+    [CHECK_EXEMPT_NO_REGISTER] = "needs revisions",
+    [CHECK_EXEMPT_CAPACITY] = "beyond the checkers' memory",
 };
 
 void check_ledger_reset(struct check *check)
@@ -114,11 +115,13 @@ static void require_balance(struct check *check, const struct account *account)
 static void add_tallies(struct check *check, const struct account *account)
 {
     if (account->recorded > 0) {
-        check_tally(check, CHECK_OPERATIONS_RECORDED, account->recorded);
+        check_tally_add(check, CHECK_TALLY_OPERATIONS_RECORDED, "", account->recorded);
     }
     for (int reason = 0; reason < CHECK_EXEMPT_COUNT; reason++) {
         if (account->settled[reason] > 0) {
-            check_tally(check, tallies[reason], account->settled[reason]);
+            bool is_exempt = reason != CHECK_EXEMPT_NONE;
+            check_tally_add(check, is_exempt ? CHECK_TALLY_OPERATIONS_EXEMPT : CHECK_TALLY_OPERATIONS_CHECKED,
+                            reasons[reason], account->settled[reason]);
         }
     }
 }

@@ -14,11 +14,6 @@
 
 #include "sim/check/check.h"
 
-/* The names of its tallies. That of an exemption is its reason, after the prefix. */
-#define CHECK_OPERATIONS_RECORDED "operations recorded"
-#define CHECK_OPERATIONS_CHECKED "operations checked"
-#define CHECK_OPERATIONS_EXEMPT "operations exempt: "
-
 /* The ways into the checkers. Each must balance by itself. */
 enum check_account {
     CHECK_ACCOUNT_APPLIED, /* Calls, compared with the applied entries. */

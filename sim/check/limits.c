@@ -4,6 +4,7 @@
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
 #include "sim/check/states.h"
+#include "sim/check/tallies.h"
 #include "sim/check/utf8.h"
 #include "sim/check/verdict.h"
 
@@ -43,7 +44,8 @@ void check_tally(struct check *check, const char *name, uint64_t count)
 
 void check_state(struct check *check, const char *name, bool is_reached)
 {
-    struct check_limit limit = {.kind = CHECK_LIMIT_TALLY, .text = CHECK_STATE_PREFIX};
+    struct check_limit limit = {.kind = CHECK_LIMIT_TALLY};
+    memcpy(limit.text, check_tally_name(CHECK_TALLY_STATE, "").text, sizeof limit.text);
     size_t used = strlen(limit.text);
     (void)check_utf8_print(limit.text + used, sizeof limit.text - used, (const unsigned char *)name,
                            strlen(name));

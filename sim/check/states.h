@@ -6,8 +6,6 @@
 
 #include "sim/check/check.h"
 
-#define CHECK_STATE_PREFIX "state: "
-
 enum { CHECK_STATE_NAME_MAX = 200 };
 
 /* With false, it only makes the state known to the reports. Its cost is linear in the number of the run's counts. */

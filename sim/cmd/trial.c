@@ -2,6 +2,7 @@
 #include "sim/cmd/trial.h"
 
 #include "sim/campaign/campaign.h"
+#include "sim/check/tallies.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/plan.h"
 #include "sim/script/run/inputs.h"
@@ -33,10 +34,11 @@ static void on_run(void *context, const struct campaign_unit *unit, uint64_t see
         if (outcome->limits[i].kind != CHECK_LIMIT_TALLY) {
             continue;
         }
-        if (strncmp(count, SCRIPT_WANTS_COMPOSE, strlen(SCRIPT_WANTS_COMPOSE)) == 0) {
-            add_compose_file(trial, unit->scenario->file, count + strlen(SCRIPT_WANTS_COMPOSE));
+        const char *compose = check_tally_subject(count, CHECK_TALLY_WANTS_COMPOSE);
+        if (compose) {
+            add_compose_file(trial, unit->scenario->file, compose);
         }
-        trial->wants_faults |= strcmp(count, SCRIPT_WANTS_FAULTS) == 0;
+        trial->wants_faults |= check_tally_subject(count, CHECK_TALLY_WANTS_FAULTS) != NULL;
     }
     if (trial->error[0] == '\0' && outcome->verdict != SCRIPT_INAPPLICABLE) {
         (void)snprintf(trial->error, sizeof trial->error, "%s",

@@ -7,9 +7,6 @@
 
 struct sim_world;
 
-/* The count (check_tally) of a server's simulated run that a native one could not repeat. */
-#define SIM_NEEDS_SIMULATION "needs the simulation"
-
 /* The run uses something that only the simulation has, such as "the fault skew". A native run then does not apply, and
  * the result is false. A simulated run only notes it. */
 bool sim_use_simulation(struct sim_world *world, const char *what, const char *name);

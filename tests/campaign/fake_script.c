@@ -173,10 +173,10 @@ static void add_counts(struct script_outcome *out, const char *words, uint64_t s
         const char *word, *name;
         uint64_t count;
     } counts[] = {
-        {"param ", script_input_prefix(SCRIPT_INPUT_PARAM), 0},
-        {"nemesis ", script_input_prefix(SCRIPT_INPUT_INJECTOR), 0},
+        {"param ", "used param: ", 0},
+        {"nemesis ", "used injector: ", 0},
         {"plant ", plant_kinds[0].planted, 0},
-        {"faultless ", SIM_RUNS_WITHOUT_FAULT, 1},
+        {"faultless ", "fuzz runs without a fault", 1},
     };
     for (size_t i = 0; i < sizeof counts / sizeof counts[0] && !out->limits; i++) {
         if (hits(words, counts[i].word, seed)) {

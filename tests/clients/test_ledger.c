@@ -83,8 +83,8 @@ Test(clients_ledger, a_reply_that_is_too_late_is_exempt)
     box_get(1, "k", "v", 0, 2, 2);
     box_reply(put, (struct wire_response){.revision = 2});
     cr_assert_null(box_why_unchecked());
-    cr_assert_eq(tally(CHECK_OPERATIONS_RECORDED), 2);
-    cr_assert_eq(tally(CHECK_OPERATIONS_CHECKED), 1);
+    cr_assert_eq(tally("operations recorded"), 2);
+    cr_assert_eq(tally("operations checked"), 1);
 }
 
 Test(clients_ledger, failed_swaps_among_many_lost_writes_are_decided)
@@ -98,7 +98,7 @@ Test(clients_ledger, failed_swaps_among_many_lost_writes_are_decided)
     }
     box_expect_silence();
     cr_assert_null(box_why_unchecked());
-    cr_assert_eq(tally(CHECK_OPERATIONS_CHECKED), 1000);
+    cr_assert_eq(tally("operations checked"), 1000);
 }
 
 Test(clients_ledger, a_witness_has_the_first_of_three_reads_and_nothing_older)

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/exhaust/task.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/tallies.h"
 
 #include <stdlib.h>
 
@@ -43,7 +44,7 @@ enum exhaust_status exhaust_status_if_held(const struct script_outcome *outcome)
         if (strcmp(outcome->limits[i].text, EXHAUST_NEEDED_WIPE) == 0) {
             return EXHAUST_NEEDS_WIPE;
         }
-        if (strcmp(outcome->limits[i].text, SIM_TRIAL_ENDED_EARLY) == 0) {
+        if (check_tally_subject(outcome->limits[i].text, CHECK_TALLY_TRIAL_ENDED_EARLY) != NULL) {
             status = EXHAUST_CUT_SHORT;
         }
     }

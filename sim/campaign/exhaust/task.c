@@ -5,6 +5,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/watchdog.h"
+#include "sim/check/tallies.h"
 #include "sim/target/target.h"
 #include "sim/world/faults/counts.h"
 
@@ -156,7 +157,7 @@ void exhaust_run_task(const struct exhaust_tasks *tasks, uint64_t task, struct s
     }
     if (strcmp(trial_text, SIM_TRIAL_NONE) == 0) {
         /* If --time ends the campaign after these runs, no step has been checked. */
-        add_limit(outcome, CHECK_LIMIT_TALLY, 0, SIM_RUNS_WITHOUT_FAULT);
+        add_limit(outcome, CHECK_LIMIT_TALLY, 0, check_tally_name(CHECK_TALLY_RUNS_WITHOUT_FAULT, "").text);
     }
     if (outcome->verdict == SCRIPT_HELD && !scenario->exhaust->listings[chain.trial->listing].has_trials) {
         outcome->verdict = SCRIPT_UNJUDGED;

@@ -9,6 +9,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/statistics/worst.h"
+#include "sim/check/tallies.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 #include "sim/world/native.h"
@@ -294,7 +295,7 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .finding = kind == CAMPAIGN_PARTED ? NULL : script_outcome_finding(outcome),
     };
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
-        failure->needs_simulation |= strcmp(outcome->limits[i].text, SIM_NEEDS_SIMULATION) == 0;
+        failure->needs_simulation |= check_tally_subject(outcome->limits[i].text, CHECK_TALLY_NEEDS_SIMULATION) != NULL;
     }
     if (failure->finding) {
         failure->judge = failure->finding->checker;

@@ -4,6 +4,7 @@
 #include "sim/base/nearest.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/tallies.h"
 #include "sim/script/bounds.h"
 #include "sim/script/run/inputs.h"
 
@@ -12,7 +13,7 @@
 
 bool campaign_has_strict_bounds(const struct campaign_tally *tally)
 {
-    return campaign_count(tally, 1, SCRIPT_STRICT_BOUNDS, NULL) > 0;
+    return campaign_count_of(tally, 1, CHECK_TALLY_STRICT_BOUNDS, "", NULL) > 0;
 }
 
 bool campaign_bound_binds(const struct campaign_tally *tally, const struct script_expect *row)

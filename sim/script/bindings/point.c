@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/point.h"
 
+#include "sim/check/tallies.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/run/inputs.h"
@@ -245,9 +246,7 @@ static void count_point(const struct script_run *run, struct script_place place,
     if (has_fired || !may_be_idle) {
         script_input_count(run, SCRIPT_INPUT_POINT, name, has_fired);
     } else {
-        char count[sizeof SCRIPT_IDLE_POINT + sizeof name];
-        (void)snprintf(count, sizeof count, SCRIPT_IDLE_POINT "%s", name);
-        check_tally(sim_world_check(run->world), count, 0);
+        check_tally_add(sim_world_check(run->world), CHECK_TALLY_IDLE_POINT, name, 0);
     }
 }
 

@@ -9,6 +9,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/deployment/compose.h"
 
+#include "sim/check/tallies.h"
 #include "sim/check/verdict.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
@@ -304,7 +305,7 @@ static _Noreturn void request_file(lua_State *lua, const char *name)
 {
     /* A scenario chooses no host file outside its own folder; --compose does that. */
     if (name && name[0] != '/' && !strstr(name, "..")) {
-        script_input_wanted(lua, SCRIPT_WANTS_COMPOSE, name);
+        script_input_wanted(lua, CHECK_TALLY_WANTS_COMPOSE, name);
     }
     script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or "
                       "--deployment FILE");

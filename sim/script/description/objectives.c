@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/description/description.h"
 
+#include "sim/check/tallies.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
 #include "sim/world/faults/table.h"
@@ -114,11 +115,10 @@ void script_objectives_count(const struct script_run *run)
 
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (lua_getfield(lua, -1, keys[i].name) != LUA_TNIL) {
-            char name[CHECK_LIMIT_TEXT_MAX];
-            (void)snprintf(name, sizeof name, "%s%s",
-                           has_checked(run, keys[i].name) ? SCRIPT_USED_OBJECTIVE : SCRIPT_IDLE_OBJECTIVE,
-                           keys[i].name);
-            check_tally(sim_world_check(run->world), name, 1);
+            bool is_checked = has_checked(run, keys[i].name);
+            check_tally_add(sim_world_check(run->world),
+                            is_checked ? CHECK_TALLY_USED_OBJECTIVE : CHECK_TALLY_IDLE_OBJECTIVE,
+                            keys[i].name, 1);
         }
         lua_pop(lua, 1);
     }

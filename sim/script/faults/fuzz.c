@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/faults/fuzz.h"
 
+#include "sim/check/tallies.h"
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/prelude.h"
@@ -131,7 +132,7 @@ void script_fuzz_add(lua_State *lua, sim_machine_number app)
     const struct script_run *run = script_state_of(lua)->run;
     const struct sim_target *target = script_target(lua);
     if (!target->faults) {
-        script_input_wanted(lua, SCRIPT_WANTS_FAULTS, "");
+        script_input_wanted(lua, CHECK_TALLY_WANTS_FAULTS, "");
     }
     if (!target->faults && target->is_fuzzing) {
         check_fact_missing(

@@ -1,36 +1,43 @@
-/* The names of the counts of inputs. Reading results needs them, but no interpreter. */
+/* The kinds of the counts of inputs. Reading results needs them, but no interpreter. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/inputs.h"
 
-#include "sim/world/ending/evidence/used.h"
-
 #include <assert.h>
-#include <string.h>
 
-/* Results files store these. */
-static const char *const prefixes[SCRIPT_INPUT_COUNT] = {
-    [SCRIPT_INPUT_PARAM] = "used param: ",        [SCRIPT_INPUT_COMPOSE] = "used compose",
-    [SCRIPT_INPUT_SERVER] = "used server",        [SCRIPT_INPUT_GUARANTEE] = SIM_USED_GUARANTEE,
-    [SCRIPT_INPUT_WORKLOAD] = SIM_USED_WORKLOAD,  [SCRIPT_INPUT_WRITES] = SIM_USED_WRITES,
-    [SCRIPT_INPUT_POINT] = "used point: ",        [SCRIPT_INPUT_COMMAND] = SIM_USED_COMMAND,
-    [SCRIPT_INPUT_INJECTOR] = "used injector: ",  [SCRIPT_INPUT_OWN_FAULT] = "used injection: ",
-    [SCRIPT_INPUT_VALUE] = "used value: ",        [SCRIPT_INPUT_FAULTS] = "used faults",
-    [SCRIPT_INPUT_FAULT_KIND] = "used fault: ",   [SCRIPT_INPUT_MODE] = "used failure_mode: ",
-    [SCRIPT_INPUT_METRIC] = "used metric: ",      [SCRIPT_INPUT_OPTION] = "used option: ",
-    [SCRIPT_INPUT_SIZE] = "used size: ",          [SCRIPT_INPUT_ASSERTION] = "used assertion: ",
-    [SCRIPT_INPUT_SOMETIMES] = "used sometimes: "};
+static const enum check_tally_kind kinds[SCRIPT_INPUT_COUNT] = {
+    [SCRIPT_INPUT_PARAM] = CHECK_TALLY_USED_PARAM,
+    [SCRIPT_INPUT_COMPOSE] = CHECK_TALLY_USED_COMPOSE,
+    [SCRIPT_INPUT_SERVER] = CHECK_TALLY_USED_SERVER,
+    [SCRIPT_INPUT_FAULTS] = CHECK_TALLY_USED_FAULTS,
+    [SCRIPT_INPUT_FAULT_KIND] = CHECK_TALLY_USED_FAULT_KIND,
+    [SCRIPT_INPUT_GUARANTEE] = CHECK_TALLY_USED_GUARANTEE,
+    [SCRIPT_INPUT_WORKLOAD] = CHECK_TALLY_USED_WORKLOAD,
+    [SCRIPT_INPUT_WRITES] = CHECK_TALLY_USED_WRITES,
+    [SCRIPT_INPUT_POINT] = CHECK_TALLY_USED_POINT,
+    [SCRIPT_INPUT_OWN_FAULT] = CHECK_TALLY_USED_OWN_FAULT,
+    [SCRIPT_INPUT_INJECTOR] = CHECK_TALLY_USED_INJECTOR,
+    [SCRIPT_INPUT_MODE] = CHECK_TALLY_USED_MODE,
+    [SCRIPT_INPUT_VALUE] = CHECK_TALLY_USED_VALUE,
+    [SCRIPT_INPUT_METRIC] = CHECK_TALLY_USED_METRIC,
+    [SCRIPT_INPUT_OPTION] = CHECK_TALLY_USED_OPTION,
+    [SCRIPT_INPUT_SIZE] = CHECK_TALLY_USED_SIZE,
+    [SCRIPT_INPUT_ASSERTION] = CHECK_TALLY_USED_ASSERTION,
+    [SCRIPT_INPUT_SOMETIMES] = CHECK_TALLY_USED_SOMETIMES,
+    [SCRIPT_INPUT_COMMAND] = CHECK_TALLY_USED_COMMAND,
+};
 
-const char *script_input_prefix(enum script_input input)
+enum check_tally_kind script_input_tally(enum script_input input)
 {
     assert(input < SCRIPT_INPUT_COUNT);
-    return prefixes[input];
+    return kinds[input];
 }
 
 enum script_input script_input_of(const char *count, const char **name)
 {
     for (enum script_input input = 0; input < SCRIPT_INPUT_COUNT; input++) {
-        if (strncmp(count, prefixes[input], strlen(prefixes[input])) == 0) {
-            *name = count + strlen(prefixes[input]);
+        const char *subject = check_tally_subject(count, kinds[input]);
+        if (subject) {
+            *name = subject;
             return input;
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/inputs.h"
 
+#include "sim/check/tallies.h"
 #include "sim/check/verdict.h"
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/needs.h"
@@ -17,27 +18,20 @@
 
 #include <stdio.h>
 
-static void add_count(const struct script_run *run, const char *prefix, const char *name, uint64_t count)
-{
-    char text[CHECK_LIMIT_TEXT_MAX];
-    (void)snprintf(text, sizeof text, "%s%.290s", prefix, name);
-    check_tally(sim_world_check(run->world), text, count);
-}
-
 void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used)
 {
     /* A script that was cut short says nothing about what its rest would have used. */
     bool is_of_script =
         input == SCRIPT_INPUT_METRIC || input == SCRIPT_INPUT_ASSERTION || input == SCRIPT_INPUT_SOMETIMES;
     if (is_used || !is_of_script || !(run->tasks || run->abandoned)) {
-        add_count(run, script_input_prefix(input), name, is_used);
+        check_tally_add(sim_world_check(run->world), script_input_tally(input), name, is_used);
     }
 }
 
-void script_input_wanted(lua_State *lua, const char *count, const char *name)
+void script_input_wanted(lua_State *lua, enum check_tally_kind count, const char *name)
 {
     if (script_target(lua)->is_trial) {
-        add_count(script_state_of(lua)->run, count, name, 1);
+        check_tally_add(sim_world_check(script_state_of(lua)->run->world), count, name, 1);
         script_doom(lua, SCRIPT_INAPPLICABLE, "the trial run is over");
     }
 }

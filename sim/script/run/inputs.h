@@ -9,7 +9,7 @@
 #ifndef SIM_SCRIPT_RUN_INPUTS_H
 #define SIM_SCRIPT_RUN_INPUTS_H
 
-#include "sim/check/check.h"
+#include "sim/check/tallies.h"
 
 struct lua_State;
 struct script_run;
@@ -38,22 +38,11 @@ enum script_input {
     SCRIPT_INPUT_COUNT
 };
 
-/* The names of a trial run's counts. The first is followed by the file's name. */
-#define SCRIPT_WANTS_COMPOSE "wants compose: "
-#define SCRIPT_WANTS_FAULTS "wants faults"
-/* Counts the strict runs of a scenario with bounds, so that results files know them. */
-#define SCRIPT_STRICT_BOUNDS "strict bounds"
-/* Before the name of a point that has not fired, and need not. */
-#define SCRIPT_IDLE_POINT "idle point: "
-/* Before the name of an objective of --cluster that a run has not checked, and of one that it has. */
-#define SCRIPT_IDLE_OBJECTIVE "idle objective: "
-#define SCRIPT_USED_OBJECTIVE "used objective: "
-
 /* `name` is that of a parameter or fault, and "" otherwise. */
 void script_input_count(const struct script_run *run, enum script_input input, const char *name,
                         bool is_used);
 /* Ends a trial run with that count. Does nothing in any other run. */
-void script_input_wanted(struct lua_State *lua, const char *count, const char *name);
+void script_input_wanted(struct lua_State *lua, enum check_tally_kind count, const char *name);
 /* A fuzzer makes its choices at random, and counts on only some of them having an effect. */
 bool script_is_fuzzer(const struct script_run *run);
 bool script_scenario_is_fuzzer(const struct script_scenario *scenario);
@@ -68,8 +57,7 @@ void script_points_count(const struct script_run *run);
 /* Gives every input its count, at the end of a run. */
 void script_inputs_conclude(const struct script_run *run);
 
-/* What the names of an input's counts start with. */
-const char *script_input_prefix(enum script_input input);
+enum check_tally_kind script_input_tally(enum script_input input);
 /* Which input has the count of this name? Returns SCRIPT_INPUT_COUNT for none. */
 enum script_input script_input_of(const char *count, const char **name);
 

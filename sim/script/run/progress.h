@@ -5,10 +5,6 @@
 
 #include "sim/script/script.h"
 
-/* The names of counts. */
-#define SCRIPT_STOPPED_EARLY "stopped early"
-#define SCRIPT_FINISHED_AFTER_KNOWN "scripts finished after a known finding"
-
 /* A run in flight updates this every few simulated seconds. */
 struct script_progress {
     uint64_t time_ns;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/strict/settings.h"
 
+#include "sim/check/tallies.h"
 #include "sim/script/bounds.h"
 #include "sim/script/description/description.h"
 #include "sim/script/diagnostics/run_warnings.h"
@@ -134,7 +135,7 @@ static void count_metrics(const struct script_run *run)
     const struct script_scenario *scenario = run->scenario;
     bool is_strict = !sim_intent_is_inferred(run->world);
     if (is_strict && scenario->expect_count > 0) {
-        check_tally(sim_world_check(run->world), SCRIPT_STRICT_BOUNDS, 1);
+        check_tally_add(sim_world_check(run->world), CHECK_TALLY_STRICT_BOUNDS, "", 1);
     }
 
     for (uint32_t i = 0; i < scenario->expect_count; i++) {

@@ -17,6 +17,7 @@
 #include "core/base/hash.h"
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
+#include "sim/check/tallies.h"
 #include "sim/check/utf8.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/mounts.h"
@@ -75,22 +76,24 @@ void server_services_end_run(struct sim_world *world)
     free(services);
 }
 
-void service_tally(struct sim_world *world, bool is_reached, const char *format, ...)
+void service_tally(struct sim_world *world, bool is_reached, enum check_tally_kind kind, const char *format,
+                   ...)
 {
     char text[CHECK_LIMIT_TEXT_MAX];
-    char name[CHECK_LIMIT_TEXT_MAX];
+    char subject[CHECK_LIMIT_TEXT_MAX];
     va_list list;
     va_start(list, format);
     (void)vsnprintf(text, sizeof text, format, list);
     va_end(list);
     size_t kept = strcspn(text, "\""); /* An assertion's name follows. */
     sim_environment_hide_in(text + kept, sizeof text - kept, SIM_HIDE_LONG);
-    (void)check_utf8_print(name, sizeof name, (const unsigned char *)text, strlen(text));
+    (void)check_utf8_print(subject, sizeof subject, (const unsigned char *)text, strlen(text));
+    const struct check_tally_name name = check_tally_name(kind, subject);
     json_t *reached = server_services_of(world)->reached;
-    const json_t *before = json_object_get(reached, name);
+    const json_t *before = json_object_get(reached, name.text);
     if (!before || (is_reached && json_is_false(before))) {
-        (void)json_object_set(reached, name, json_boolean(is_reached));
-        check_tally(world->check, name, is_reached);
+        (void)json_object_set(reached, name.text, json_boolean(is_reached));
+        check_tally_add(world->check, kind, subject, is_reached);
     }
 }
 
@@ -424,8 +427,8 @@ void server_service_start(struct server_node *node)
     }
     write_names(node, service);
     write_contents(node, service);
-    check_tally(node->world->check, SIM_SERVICES_STARTED,
-                node->machine->life == 1 && !server_pod_is_initialising(node));
+    check_tally_add(node->world->check, CHECK_TALLY_SERVICES_STARTED, "",
+                    node->machine->life == 1 && !server_pod_is_initialising(node));
     const char *refusal = server_service_prepare(node, service->options.arguments, &binary, &command);
     if (refusal) {
         sim_world_halt(node->world, SIM_HALT_USAGE, "%s", refusal);
@@ -449,7 +452,7 @@ static void count_assertion(struct sim_world *world, const json_t *assertion)
         is_hit = is_hit && json_is_true(json_object_get(assertion, "condition"));
     }
     if (type) {
-        service_tally(world, is_hit, SIM_REACHED_PREFIX "%s \"%.250s\"", type, message ? message : "");
+        service_tally(world, is_hit, CHECK_TALLY_REACHED, "%s \"%.250s\"", type, message ? message : "");
     }
 }
 

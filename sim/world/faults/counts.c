@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/counts.h"
 
+#include "sim/check/tallies.h"
 #include "sim/disk/stall.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/faults/record.h"
@@ -16,18 +17,14 @@ bool sim_is_injected(uint32_t number)
 
 void sim_count_fault(struct sim_world *world, const char *kind)
 {
-    char name[64];
     if (!world->is_healed) {
-        (void)snprintf(name, sizeof name, SIM_FAULT_PREFIX "%s", kind);
-        check_tally(world->check, name, 1);
+        check_tally_add(world->check, CHECK_TALLY_FAULT, kind, 1);
     }
 }
 
 void sim_count_kind(struct sim_world *world, enum sim_fault_kind kind)
 {
-    char name[64];
-    (void)snprintf(name, sizeof name, SIM_KIND_PREFIX "%s", sim_fault_kind_name(kind));
-    check_tally(world->check, name, 1);
+    check_tally_add(world->check, CHECK_TALLY_INJECTED, sim_fault_kind_name(kind), 1);
 }
 
 /* A client retries its request, and each attempt arrives here. */
@@ -132,12 +129,14 @@ void sim_note_disk_fault_end(const struct sim_machine *machine)
     }
 }
 
-static bool has_count(const struct sim_world *world, const char *prefix)
+/* `kind` is as for sim_count_fault, or NULL for any. */
+static bool has_count(const struct sim_world *world, const char *kind)
 {
     uint32_t count = 0;
     const struct check_limit *all = check_limits(world->check, &count);
     for (uint32_t i = 0; i < count; i++) {
-        if (all[i].kind == CHECK_LIMIT_TALLY && strncmp(all[i].text, prefix, strlen(prefix)) == 0) {
+        const char *found = check_tally_subject(all[i].text, CHECK_TALLY_FAULT);
+        if (all[i].kind == CHECK_LIMIT_TALLY && found && (!kind || strcmp(found, kind) == 0)) {
             return true;
         }
     }
@@ -165,14 +164,12 @@ bool sim_has_fault(const struct sim_world *world)
             return true;
         }
     }
-    return has_count(world, SIM_FAULT_PREFIX);
+    return has_count(world, NULL);
 }
 
 bool sim_has_fault_named(const struct sim_world *world, const char *kind)
 {
-    char name[64];
-    (void)snprintf(name, sizeof name, SIM_FAULT_PREFIX "%s", kind);
-    return has_count(world, name);
+    return has_count(world, kind);
 }
 
 /* The coverage has no place for a fault of a packet. */
@@ -270,6 +267,6 @@ void sim_fault_counts_conclude(struct sim_world *world)
         note_idle_fault(world, "a disk was stalled, but no operation had to wait");
     }
     if (world->target->is_fuzzing && !sim_has_fault(world)) {
-        check_tally(world->check, SIM_RUNS_WITHOUT_FAULT, 1);
+        check_tally_add(world->check, CHECK_TALLY_RUNS_WITHOUT_FAULT, "", 1);
     }
 }

@@ -10,10 +10,6 @@
 struct sim_machine;
 struct sim_world;
 
-#define SIM_FAULT_PREFIX "fault: "
-#define SIM_KIND_PREFIX "injected: " /* Followed by a name of the table of faults. */
-#define SIM_RUNS_WITHOUT_FAULT "fuzz runs without a fault"
-
 /* For the numbers of sim_coverage_name: is it a fault, rather than the consequence of one? */
 bool sim_is_injected(uint32_t number);
 /* For a kind that coverage.def lacks. The final healing counts nothing. */

@@ -6,12 +6,6 @@
 #include "sim/world/programs/exit_messages.h"
 #include "sim/world/world.h"
 
-/* Names of tallies. Each counts 1 in a run that reached it, and 0 in one that only declared it. */
-#define SIM_REACHED_PREFIX "reached: "
-#define SIM_REACHED_COMMAND SIM_REACHED_PREFIX "command "
-#define SIM_REACHED_HEALTH SIM_REACHED_PREFIX "health check of "
-#define SIM_SERVICES_STARTED "services started"
-#define SIM_SERVICES_AS_MEMBERS "services that were members"
 /* A machine's first note, with the name of its service. */
 #define SIM_SERVICE_NOTE "runs the service "
 

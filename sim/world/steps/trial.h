@@ -52,7 +52,4 @@ bool sim_step_fault_cuts_power(enum sim_step_fault kind);
 bool sim_trial_parse(struct sim_trial *trial, const char *text);
 void sim_trial_print(const struct sim_trial *trial, char text[SIM_TRIAL_TEXT_BYTES]);
 
-/* The name of a count: the script of a trial has failed after the fault, and was ended. */
-#define SIM_TRIAL_ENDED_EARLY "trials whose script failed"
-
 #endif

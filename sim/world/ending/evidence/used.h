@@ -14,14 +14,6 @@ struct sim_world;
 struct wire_request;
 struct wire_response;
 
-/* What the names of the counts start with. Results files store these. */
-#define SIM_USED_WORKLOAD "used workload: "
-#define SIM_USED_GUARANTEE "used guarantee: "
-#define SIM_USED_COMMAND "used command: "
-#define SIM_USED_WRITES "used writes"
-/* A guarantee that the run made no attempt to test. */
-#define SIM_IDLE_GUARANTEE "idle guarantee: "
-
 /* The scenario has started a generator of requests, which must send some. */
 void sim_used_generating(struct sim_world *world);
 /* For the scenario's built-in clients. */
