@@ -51,7 +51,7 @@ struct linux_hint {
     bool is_tcp;
     bool is_loopback; /* A call on it may change other sockets of this machine. */
     bool knows_position;
-    bool knows_unread; /* A read returns `unread`, and the next one EAGAIN. */
+    bool knows_unread; /* Reads return `unread`, and then EAGAIN. */
     uint32_t unread_size;
     uint32_t room_bytes; /* Writes of up to this much in all succeed in full. */
     int64_t position;

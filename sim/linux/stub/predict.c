@@ -57,12 +57,15 @@ static int64_t predict_wake(struct linux_page *page, uint64_t address, int count
 
 static int64_t predict_read(struct linux_hint *hint, uint64_t address, uint64_t size)
 {
-    uint32_t count = hint->unread_size;
-    if (!hint->knows_unread || size == 0 || size < count) {
+    if (!hint->knows_unread || size == 0) {
         return UNKNOWN;
     }
+
+    /* Go reads the first byte of a message by itself. The forward copy may overlap. */
+    uint32_t count = size < hint->unread_size ? (uint32_t)size : hint->unread_size;
     copy((void *)address, hint->unread, count);
-    hint->unread_size = 0;
+    hint->unread_size -= count;
+    copy(hint->unread, hint->unread + count, hint->unread_size);
     return count == 0 ? -EAGAIN : (int64_t)count;
 }
 
