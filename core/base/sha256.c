@@ -50,8 +50,13 @@ static void compress(struct base_sha256 *sha, const uint8_t *block)
         uint32_t first = s[7] + big1 + choice + constants[i] + words[i];
         uint32_t big0 = turned(s[0], 2) ^ turned(s[0], 13) ^ turned(s[0], 22);
         uint32_t majority = (s[0] & s[1]) ^ (s[0] & s[2]) ^ (s[1] & s[2]);
-        memmove(s + 1, s, 7 * sizeof s[0]);
-        s[4] += first;
+        s[7] = s[6]; /* With memmove, the state could not stay in registers. */
+        s[6] = s[5];
+        s[5] = s[4];
+        s[4] = s[3] + first;
+        s[3] = s[2];
+        s[2] = s[1];
+        s[1] = s[0];
         s[0] = first + big0 + majority;
     }
     for (int i = 0; i < 8; i++) {
