@@ -9,7 +9,7 @@ std = {
     "choose_evenly", "reached", "fault_kinds", "param_used", "requested_faults",
     "cluster_description",
     "E", "random", "choose", "shuffle", "param", "declare_param", "system_name", "deployment", "at", "when", "uniform",
-    "normal", "lognormal", "exponential", "pareto", "constant", "empirical",
+    "normal", "lognormal", "exponential", "pareto", "constant", "empirical", "quantile",
   },
 }
 max_line_length = 120

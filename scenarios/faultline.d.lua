@@ -172,8 +172,9 @@
 
 ---@class faultline.disk_options
 ---@field write? faultline.delay `write = 0`: write latency
----@field sync? faultline.delay `sync = {0.5*ms, 3*ms}`: sync latency; like any delay, it may be given as {p50=, p99=}
+---@field sync? faultline.delay `sync = {0.5*ms, 3*ms}`: sync latency; like any delay, it may be given as {p50=, p99=}, also with p999= and max=
 ---@field bandwidth? faultline.size `bandwidth = nil`: bytes per second, for writes and for the first reads after a power loss; nil: unlimited
+---@field member? table<integer, table> `member = nil`: the disks of single members, such as { [3] = { sync = 100*ms } }
 ---@field log_apart? boolean `log_apart = false`: put the log on a separate disk that can stall independently; see commit_interval
 
 ---@class faultline.clock_options
@@ -215,6 +216,7 @@
 ---@field serializable? boolean `serializable = false`: read locally, without a quorum
 ---@field pinned? boolean `pinned = false`: client i uses only endpoint i
 ---@field site? string `site = nil`: where its clients are
+---@field keepalive? faultline.keepalive_options `keepalive = nil`: its clients' pings, as for c:client
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
@@ -1393,9 +1395,13 @@ function pareto(min, alpha) end
 ---@return faultline.distribution
 function constant(x) end
 
----`empirical{…}`: a distribution of measured durations
+---`empirical(durations, shares)`: a distribution of measured durations; the optional shares, from 0 to 1, say how many draws lie below each
 ---@return faultline.distribution
-function empirical(options) end
+function empirical(durations, shares) end
+
+---`quantile(delay, share)`: return the duration below which that share of a delay's draws lies
+---@return faultline.duration
+function quantile(delay, share) end
 
 ---`reached(name, cond)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it
 function reached(name, cond) end

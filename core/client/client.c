@@ -216,6 +216,13 @@ void client_poll_leases(struct client *client)
     client->polls_leases = true;
 }
 
+void client_aim_lease_stream(struct client *client, uint32_t endpoint)
+{
+    assert(client->lease_connection == 0);
+    client->is_lease_stream_aimed = true;
+    client->lease_endpoint = endpoint % client->config.endpoint_count;
+}
+
 void client_disable_retries(struct client *client)
 {
     client->config.retry_disabled = true;

@@ -79,6 +79,10 @@ static struct client_connection *stream(struct client *client)
     if (client->lease_connection != 0) {
         return &client->connections[client->lease_endpoint];
     }
+    if (client->is_lease_stream_aimed) {
+        client->is_lease_stream_aimed = false;
+        client->turn = client->lease_endpoint;
+    }
     struct client_connection *connection =
         client->now_ns < client->lease_rest_ns ? NULL : client_connection_pick(client, CLIENT_ANY);
     if (connection) {

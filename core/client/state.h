@@ -210,6 +210,7 @@ struct client {
     uint64_t lease_stream_ns; /* When that stream was opened. */
     bool backs_off; /* See modes.h. */
     bool polls_leases;        /* See modes.h. */
+    bool is_lease_stream_aimed; /* At lease_endpoint, until it is opened. */
     struct client_index watchers;
     uint32_t waiting_watchers;
     struct client_index locks;

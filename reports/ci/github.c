@@ -10,7 +10,8 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/modes/described.h"
+#include "sim/campaign/modes/advice.h"
+#include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/table.h"
 #include "sim/campaign/verdict.h"
 
@@ -124,10 +125,25 @@ static void put_table_row(const struct campaign_row *row, const bool *has_column
     fputs(" |\n", out);
 }
 
+static void put_answer(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_answer answer;
+    campaign_answer_init(&answer, campaign);
+    char *const texts[] = {answer.cluster, answer.headline, answer.details};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        for (char *line = strtok(texts[i], "\n"); line; line = strtok(NULL, "\n")) {
+            report_text_markdown(out, line);
+            fputs("\n\n", out);
+        }
+    }
+    campaign_answer_release(&answer);
+}
+
 static void put_table(const struct campaign *campaign, FILE *out)
 {
     struct campaign_table table;
     campaign_table_init(&table, campaign);
+    put_answer(campaign, out);
     report_text_markdown(out, table.caption);
 
     fputs("\n\n| failure |", out);

@@ -13,7 +13,7 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
-#include "sim/campaign/modes/described.h"
+#include "sim/campaign/modes/advice.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>

@@ -24,7 +24,7 @@
 #include <sys/stat.h>
 
 enum { WORD_CLAIMS, WORD_TAGS, WORD_SHOWS, WORD_MEASURES, WORD_NOTE, WORD_ARMS, WORD_EXPERIMENT, WORD_SYSTEM,
-       WORD_STEPS, WORD_FAILURE_MODE, WORD_KINDS };
+       WORD_STEPS, WORD_FAILURE_MODE, WORD_CLUSTER, WORD_KINDS };
 
 /* A scenario of a results file: what the tally's pointers point to. */
 struct loaded_scenario {
@@ -145,7 +145,7 @@ static const char *const *as_words(char **words)
 static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
 {
     static const char *const kinds[WORD_KINDS] = {"claim", "tag", "shows", "measures", "note", "arms", "experiment",
-                                                  "system", "steps", "failure_mode"};
+                                                  "system", "steps", "failure_mode", "cluster"};
     all->scenarios = campaign_grow(all->scenarios, all->count, sizeof all->scenarios[0]);
     struct loaded_scenario *loaded = &all->scenarios[all->count++];
     sqlite3_int64 id = sqlite3_column_int64(row, 0);
@@ -166,6 +166,7 @@ static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
                                                                 : NULL,
                                                 .note = loaded->words[WORD_NOTE][0],
                                                 .failure_mode = loaded->words[WORD_FAILURE_MODE][0],
+                                                .cluster_summary = loaded->words[WORD_CLUSTER][0],
                                                 .is_experiment = loaded->words[WORD_EXPERIMENT][0] != NULL};
     if (loaded->words[WORD_ARMS][0] && report_db_coverage_is_compatible(all->handle)) {
         loaded->scenario.arms = as_words(loaded->words[WORD_ARMS]);

@@ -137,8 +137,9 @@ static void write_verdict(const struct campaign *campaign, const struct campaign
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
     if (has_modes) {
         const char *system = campaign_system(campaign);
+        bool is_described = campaign->tallies[0].scenario->cluster_summary != NULL;
         fputs("What clients see when ", out);
-        report_text_escape(out, system[0] != '\0' ? system : "the cluster");
+        report_text_escape(out, is_described ? "your cluster" : system[0] != '\0' ? system : "the cluster");
         fputs(" fails</h1>\n<p class=\"answer\">", out);
     }
     if (deciding) {

@@ -5,7 +5,7 @@
 #include "reports/html/html.h"
 #include "reports/plot/draw.h"
 #include "reports/text.h"
-#include "sim/campaign/modes/described.h"
+#include "sim/campaign/modes/advice.h"
 #include "sim/campaign/statistics/point_values.h"
 
 #include <ctype.h>

@@ -5,7 +5,12 @@
 #include "reports/text.h"
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/table.h"
+
+#include <stdlib.h>
+#include <string.h>
 
 /* A narrow screen has no room for the head, so each cell carries its own label. */
 static void write_row(const struct campaign *campaign, const struct campaign_row *row, const bool *has_column,
@@ -30,10 +35,41 @@ static void write_row(const struct campaign *campaign, const struct campaign_row
     fputs("</tr>\n", out);
 }
 
+static void write_items(const char *lines, FILE *out)
+{
+    fputs(lines[0] != '\0' ? "<ul>\n" : "", out);
+    for (const char *at = lines; *at != '\0';) {
+        size_t size = strcspn(at, "\n");
+        char *line = memcpy(campaign_alloc(size + 1), at, size);
+        fputs("<li>", out);
+        report_text_escape(out, line);
+        fputs("</li>\n", out);
+        free(line);
+        at += size + (at[size] == '\n');
+    }
+    fputs(lines[0] != '\0' ? "</ul>\n" : "", out);
+}
+
+static void write_answer(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_answer answer;
+    campaign_answer_init(&answer, campaign);
+    if (answer.cluster[0] != '\0' || answer.details[0] != '\0') {
+        fputs("<div class=\"card described\">\n", out);
+        write_items(answer.cluster, out);
+        fprintf(out, "<p class=\"answer%s\"><strong>%s</strong></p>\n", answer.is_missed ? " bad" : "",
+                answer.headline);
+        write_items(answer.details, out);
+        fputs("</div>\n", out);
+    }
+    campaign_answer_release(&answer);
+}
+
 void report_html_table(const struct campaign *campaign, FILE *out)
 {
     struct campaign_table table;
     campaign_table_init(&table, campaign);
+    write_answer(campaign, out);
     fputs("<div class=\"card\"><table class=\"failures\"><caption>", out);
     report_text_escape(out, table.caption);
 

@@ -87,9 +87,31 @@ static uint64_t pareto_at(const struct sim_dist *dist, uint64_t fraction)
     return scaled(dist->a_ns, clamped(power), false);
 }
 
+static uint64_t weighted_at(const struct sim_dist *dist, uint64_t fraction)
+{
+    uint32_t low = 0;
+    uint32_t high = dist->point_count - 1;
+    assert(dist->shares[low] == 0 && dist->shares[high] == UINT64_MAX);
+    while (high - low > 1) {
+        uint32_t middle = low + (high - low) / 2;
+        if (dist->shares[middle] <= fraction) {
+            low = middle;
+        } else {
+            high = middle;
+        }
+    }
+
+    uint64_t width = dist->shares[high] - dist->shares[low];
+    wide rise = (wide)(dist->points[high] - dist->points[low]) * (fraction - dist->shares[low]);
+    return dist->points[low] + (width == 0 ? 0 : (uint64_t)(rise / width));
+}
+
 static uint64_t empirical_at(const struct sim_dist *dist, uint64_t fraction)
 {
     assert(dist->point_count > 0);
+    if (dist->shares) {
+        return weighted_at(dist, fraction);
+    }
     wide place = (wide)fraction * (dist->point_count - 1);
     uint32_t slot = (uint32_t)(place >> 64);
     uint64_t low = dist->points[slot];

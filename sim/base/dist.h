@@ -13,7 +13,7 @@ enum sim_dist_kind {
     SIM_DIST_LOGNORMAL,   /* median-scale a, sigma b in millionths */
     SIM_DIST_EXPONENTIAL, /* mean a */
     SIM_DIST_PARETO,      /* minimum a, alpha b in millionths */
-    SIM_DIST_EMPIRICAL    /* `points` ascending quantiles, evenly spaced */
+    SIM_DIST_EMPIRICAL    /* `points` ascending quantiles, at `shares` or evenly spaced */
 };
 
 struct sim_dist {
@@ -22,6 +22,8 @@ struct sim_dist {
     uint64_t b;
     const uint64_t *points;
     uint32_t point_count;
+    /* NULL, or for each point the fraction of 2^64 below it: ascending from 0 to UINT64_MAX. */
+    const uint64_t *shares;
 };
 
 /* One 64-bit draw; negative values are 0, tails end at the quantile 1 - 2^-16. */

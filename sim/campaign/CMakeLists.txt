@@ -28,10 +28,14 @@ faultline_sources(sim
         limits.c
         look.c
         memory.c
+        modes/advice.c
+        modes/answer.c
+        modes/changes.c
         modes/described.c
         modes/figures.c
         modes/measured.c
         modes/modes.c
+        modes/objectives.c
         modes/pictures.c
         modes/print.c
         modes/sentence.c

@@ -5,6 +5,7 @@
 #include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/modes/print.h"
@@ -260,6 +261,9 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
         if (tally->scenario->failure_mode && !tally->scenario->exhaust && !has_more) {
             continue; /* The table has them. */
         }
+        if (campaign_measures_stalls(tally)) {
+            continue; /* The answer has it. */
+        }
         if (!has_head) {
             fprintf(printer->out, "  %-11s %-*s %-*s median\n", "verdict", SCENARIO_COLUMNS, "scenario",
                     METRIC_COLUMNS, "metric");
@@ -338,6 +342,7 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
     if (campaign_has_modes(campaign)) {
         campaign_table_print(printer->out, campaign);
     } else {
+        campaign_answer_print(printer->out, campaign);
         print_system(printer->out, campaign);
     }
 

@@ -3,7 +3,7 @@
 
 #include "sim/campaign/counts.h"
 #include "sim/campaign/inputs.h"
-#include "sim/campaign/modes/described.h"
+#include "sim/campaign/modes/advice.h"
 #include "sim/campaign/statistics/regression.h"
 
 #include <assert.h>
@@ -66,7 +66,7 @@ static void add_objections(struct campaign_conclusion *conclusion, const struct 
     } rows[] = {
         {campaign_lacks_timeouts(campaign),
          {CAMPAIGN_OBJECTION_OBJECTIVES, CAMPAIGN_VERDICT_VIOLATED, "a setting meets the objectives",
-          "No setting met the objectives", "each setting missed an objective in some run"}},
+          "No timeouts met the objectives", "each pair of timeouts missed an objective in some run"}},
         {regression == 1,
          {CAMPAIGN_OBJECTION_REGRESSION, CAMPAIGN_VERDICT_VIOLATED, "no metric has regressed",
           "Metrics regressed", "a metric regressed by more than --max-regression allows"}},

@@ -72,7 +72,8 @@ struct campaign_plan_options {
     const char *login;          /* The argument of --login, or NULL. */
     const char *cluster_domain; /* The argument of --cluster-domain, or NULL. */
     const char *native;        /* "" with --native, and otherwise NULL. */
-    const char *cluster;       /* The argument of --cluster, or NULL. It takes effect through `target`. */
+    const char *cluster;       /* The first argument of --cluster, or NULL. It takes effect through `target`. */
+    const char *more_cluster_files[15]; /* The others; the list ends with NULL, unless it is full. */
 };
 
 /* One scenario and its seeds, both ends included. */

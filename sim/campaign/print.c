@@ -4,7 +4,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/modes/described.h"
+#include "sim/campaign/modes/advice.h"
 #include "sim/campaign/modes/measured.h"
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/command_line.h"

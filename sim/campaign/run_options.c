@@ -1,13 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/run_options.h"
 
+#include "sim/target/target.h"
+
 #include <stddef.h>
 #include <string.h>
 
 #define FIELD(name) offsetof(struct campaign_plan_options, name)
 
+_Static_assert(FIELD(more_cluster_files) == FIELD(cluster) + sizeof(const char *), "they form one list");
+_Static_assert(sizeof((struct campaign_plan_options){0}.more_cluster_files) ==
+                   (SIM_CLUSTER_FILES_MAX - 1) * sizeof(const char *),
+               "the list has a place for each file");
+
 const struct campaign_run_option campaign_run_options[] = {
-    {"--cluster", CAMPAIGN_OPTION_TRUSTED, FIELD(cluster), 1},
+    {"--cluster", CAMPAIGN_OPTION_TRUSTED, FIELD(cluster), SIM_CLUSTER_FILES_MAX},
     {"--core", CAMPAIGN_OPTION_PROGRAM, FIELD(core), 1},
     {"--core-options", CAMPAIGN_OPTION_TEXT, FIELD(core_options), 1},
     {"--checks", CAMPAIGN_OPTION_TEXT, FIELD(checks), 1},

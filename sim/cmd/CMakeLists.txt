@@ -9,6 +9,7 @@ target_sources(faultline PRIVATE
     bundle.c
     check.c
     claims_table.c
+    cluster_files.c
     commit.c
     completion.c
     compose.c
@@ -19,12 +20,14 @@ target_sources(faultline PRIVATE
     explain.c
     explain_functions.c
     file.c
+    file_kind.c
     file_roles.c
     faults.c
     find.c
     folder.c
     help.c
     init.c
+    init_description.c
     inspect.c
     list.c
     main.c
@@ -46,6 +49,7 @@ target_sources(faultline PRIVATE
     shard.c
     shrink.c
     skeleton.c
+    sweep_changes.c
     target.c
     trace.c
     trial.c

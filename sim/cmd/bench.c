@@ -387,9 +387,19 @@ static bool run_server_1gb(const struct printer *printer)
 static bool run_description(const struct printer *printer)
 {
     double cpu_s = 0;
-    bool is_measured = cmd_bench_description(&cpu_s);
+    bool is_measured = cmd_bench_description(false, &cpu_s);
     if (is_measured) {
         print_figure(printer, "description.cpu", cpu_s, "s", 5, true);
+    }
+    return is_measured;
+}
+
+static bool run_advice(const struct printer *printer)
+{
+    double cpu_s = 0;
+    bool is_measured = cmd_bench_description(true, &cpu_s);
+    if (is_measured) {
+        print_figure(printer, "advice.cpu", cpu_s, "s", 5, true);
     }
     return is_measured;
 }
@@ -416,6 +426,7 @@ static const struct bench benches[] = {
     {"recovery", "recover a log of 100,000 entries of 64 B after a crash", run_recovery},
     {"startup", "program start-up and exit", run_startup},
     {"description", "run --cluster for 5 members at 500 writes/s; runs only when named", run_description},
+    {"advice", "sweep --cluster for those, with a missed objective; runs only when named", run_advice},
     {"server", "3 real etcd members, idle and at 50 writes/s; runs only when named", run_server},
     {"server-rate", "likewise for 10 s at 500 and at 5,000 writes/s", run_server_rate},
     {"server-clients", "likewise with 1,000 and with 4,000 clients", run_server_clients},
@@ -483,7 +494,8 @@ static int run_named(const struct campaign_arguments *arguments, const struct pr
         status = own == CMD_HELD ? status : own;
     }
     for (int i = 0; arguments->word_count == 0 && i < BENCHES; i++) {
-        bool must_be_named = strncmp(benches[i].name, "server", strlen("server")) == 0 || benches[i].run == run_description;
+        bool must_be_named = strncmp(benches[i].name, "server", strlen("server")) == 0 || benches[i].run == run_description ||
+                             benches[i].run == run_advice;
         int own = must_be_named ? CMD_HELD : run_apart(&benches[i], printer);
         status = own == CMD_HELD ? status : own;
     }

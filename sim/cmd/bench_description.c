@@ -14,6 +14,7 @@ static const char description[] =
     "  disk = { sync = { p50 = 4*ms, p99 = 25*ms }, bandwidth = 125*MiB },\n"
     "  data = 100*MiB,\n"
     "  load = { rate = 500 },\n"
+    "  objectives = { write_gap = param('gap', 3*s) },\n"
     "}\n";
 
 static bool write_description(const char *path)
@@ -26,7 +27,26 @@ static bool write_description(const char *path)
     return fclose(file) == 0 && is_written;
 }
 
-bool cmd_bench_description(double *cpu_s)
+static double children_cpu_s(void)
+{
+    struct rusage usage;
+    (void)getrusage(RUSAGE_CHILDREN, &usage);
+    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
+}
+
+/* A missed objective is a result like any other. For the sweep, the objective is one that the cluster misses. */
+static bool run_command(char *path, bool is_sweep)
+{
+    char *run[] = {(char[]){"run"}, (char[]){"-q"}, (char[]){"--cluster"}, path};
+    char *sweep[] = {(char[]){"sweep"}, (char[]){"-q"}, (char[]){"--cluster"}, path,
+                     (char[]){"--param=gap=1s"}};
+    int status = is_sweep ? cmd_pack_run(".", cmd_sweep, sizeof sweep / sizeof sweep[0], sweep)
+                          : cmd_pack_run(".", cmd_run, sizeof run / sizeof run[0], run);
+    return status == CMD_HELD || status == CMD_VIOLATED;
+}
+
+bool cmd_bench_description(bool is_sweep, double *cpu_s)
 {
     char folder[CMD_PATH_MAX];
     char path[CMD_PATH_MAX + sizeof "/cluster.lua"];
@@ -36,14 +56,10 @@ bool cmd_bench_description(double *cpu_s)
     }
 
     (void)snprintf(path, sizeof path, "%s/cluster.lua", folder);
-    char *words[] = {(char[]){"run"}, (char[]){"-q"}, (char[]){"--cluster"}, path};
-    bool has_held = write_description(path) &&
-                    cmd_pack_run(".", cmd_run, sizeof words / sizeof words[0], words) == CMD_HELD;
+    double before_s = children_cpu_s();
+    bool has_run = write_description(path) && run_command(path, is_sweep);
     cmd_pack_remove(folder);
 
-    struct rusage usage;
-    (void)getrusage(RUSAGE_CHILDREN, &usage);
-    *cpu_s = (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-             (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-    return has_held;
+    *cpu_s = children_cpu_s() - before_s;
+    return has_run;
 }

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-/* The calling process must have had no children. Returns false if the campaign did not hold. */
-bool cmd_bench_description(double *cpu_s);
+/* Returns false if the campaign was not judged. */
+bool cmd_bench_description(bool is_sweep, double *cpu_s);
 
 #endif

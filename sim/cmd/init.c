@@ -2,8 +2,10 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/command_line.h"
+#include "sim/cmd/cluster_files.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
+#include "sim/cmd/init_description.h"
 #include "sim/cmd/usage.h"
 #include "sim/cmd/workflow.h"
 #include "sim/script/define.h"
@@ -30,6 +32,7 @@ struct init {
     struct file ci;
     const char *server; /* Each may be NULL. */
     const char *deployment;
+    struct campaign_plan_options cluster; /* Only the files of --cluster. */
 };
 
 static bool set_ci(void *target, const char *value)
@@ -59,7 +62,15 @@ static bool set_compose(void *target, const char *value)
     return script_is_compose_file(value) && set_server(target, value);
 }
 
+static bool set_cluster(void *target, const char *value)
+{
+    return value[0] != '\0' && cmd_cluster_files_add(&((struct init *)target)->cluster, value);
+}
+
 static const struct campaign_argument known[] = {
+    {"--cluster", "FILE",
+     "write only cluster.lua, from these /metrics pages, snapshot and configuration; repeatable", set_cluster,
+     "up to 16 files, with one configuration"},
     {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
     {"--server", "NAME|DRIVER.lua", "make CI download this server and run the scenarios on it", set_server,
@@ -176,6 +187,33 @@ static bool offer_description(const struct init *init, const char *folder)
     return true;
 }
 
+static int begin_cluster(const struct init *init, const char *folder)
+{
+    static const struct file file = {.to = "cluster.lua"};
+    char *text = is_free(folder, &file, 1) ? cmd_init_description(&init->cluster, folder) : NULL;
+    if (!text) {
+        return CMD_WRONG;
+    }
+
+    char path[PATH_BYTES_MAX];
+    (void)snprintf(path, sizeof path, "%s/%s", folder, file.to);
+    FILE *out = create(path);
+    bool is_written = out && fputs(text, out) >= 0;
+    is_written = out && fclose(out) == 0 && is_written;
+    free(text);
+    if (!is_written) {
+        fprintf(stderr, "faultline init: %s: cannot be written\n", path);
+        return CMD_WRONG;
+    }
+
+    printf("%s  describes your cluster; add its sites and your objectives, and then\n  ", path);
+    campaign_print_program(stdout);
+    fputs(" run --cluster ", stdout);
+    campaign_print_path(stdout, path);
+    putchar('\n');
+    return CMD_HELD;
+}
+
 static int begin_compose(const struct init *init, const char *folder)
 {
     if (!is_free(folder, &init->ci, 1) || !write_file(init, folder, &init->ci)) {
@@ -246,6 +284,8 @@ int cmd_init(int argc, char **argv)
                 arguments.word_count > 1 ? "several folders" : "an empty name");
     } else if (cmd_workflow_check_settings()) {
         fprintf(stderr, "faultline init: %s\n", cmd_workflow_check_settings());
+    } else if (init.cluster.cluster) {
+        status = begin_cluster(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
     } else {
         status = (init.deployment ? begin_compose
                                   : begin)(&init, arguments.word_count == 1 ? arguments.words[0] : ".");

@@ -81,8 +81,8 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \
     CMD_PLAN_SERVER,                                                                                         \
-        {"--cluster", "FILE", "a description of your cluster: its sites, disks, data, load and objectives",  \
-         cmd_plan_set_cluster, "one file"},                                                                  \
+        {"--cluster", "FILE", "your cluster's /metrics page, snapshot, configuration or description; repeatable", \
+         cmd_plan_set_cluster, "up to 16 files, with one configuration"},                                                              \
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
          cmd_plan_set_checks, "one comma-separated list"},                                                   \
         {"--strict", NULL, "make likely mistakes errors, and infer no waiver", cmd_plan_set_strict, NULL},   \

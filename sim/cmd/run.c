@@ -9,6 +9,7 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/changes.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
@@ -19,6 +20,7 @@
 #include "sim/cmd/folder.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/request.h"
+#include "sim/cmd/sweep_changes.h"
 #include "sim/cmd/usage.h"
 
 #include <errno.h>
@@ -32,7 +34,9 @@ static void on_scenario(void *context, const struct campaign *campaign, const st
     if (run->db) {
         report_db_put_events(run->db, tally);
     }
-    if (!run->files.tap && !campaign_failures_wait(&run->printer, campaign)) {
+    bool is_in_advice = campaign_is_setting(tally) && campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD &&
+                        run->printer.volume != CAMPAIGN_LOUD;
+    if (!run->files.tap && !is_in_advice && !campaign_failures_wait(&run->printer, campaign)) {
         campaign_print_scenario(&run->printer, campaign, tally);
     }
 }
@@ -283,6 +287,13 @@ static bool open_target(struct run *run)
            cmd_plan_use_core(&run->plan, name) && (!options->native || cmd_native_begin(&run->plan, name));
 }
 
+static bool sweeps_description(const struct run *run)
+{
+    const struct campaign_plan_options *plan = &run->plan.options;
+    return run->command->kind == CAMPAIGN_EXPERIMENTS && plan->cluster && plan->path_count == 1 &&
+           strcmp(plan->paths[0], default_scenarios(run)) == 0;
+}
+
 static int run_campaign(struct run *run)
 {
     struct campaign campaign;
@@ -312,6 +323,9 @@ static int run_campaign(struct run *run)
         return refuse(run, error);
     }
     campaign_stop_catch();
+    if (sweeps_description(run)) {
+        cmd_sweep_choose_changes(run);
+    }
     if (run->campaign.sure_most > 0 && !make_sure(run, error)) {
         return refuse(run, error);
     }

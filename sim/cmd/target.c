@@ -8,6 +8,7 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
 #include "sim/check/signature.h"
+#include "sim/cmd/cluster_files.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
@@ -19,6 +20,7 @@
 #include "sim/server/host/cache.h"
 #include "sim/server/server.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -108,8 +110,11 @@ bool cmd_plan_set_server_args(void *target, const char *value)
 bool cmd_plan_set_server_config(void *target, const char *value)
 {
     struct cmd_plan *plan = target;
-    return value[0] != '\0' &&
-           campaign_run_option_add(campaign_run_option_named("--server-config"), &plan->options, value);
+    bool is_from_cluster = plan->options.cluster && plan->options.server_config &&
+                           strcmp(plan->options.server_config, value) == 0;
+    return is_from_cluster ||
+           (value[0] != '\0' &&
+            campaign_run_option_add(campaign_run_option_named("--server-config"), &plan->options, value));
 }
 
 bool cmd_plan_set_server_build(void *target, const char *value)
@@ -430,9 +435,7 @@ bool cmd_plan_set_strict(void *target, const char *value)
 
 bool cmd_plan_set_cluster(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    return value[0] != '\0' &&
-           campaign_run_option_add(campaign_run_option_named("--cluster"), &plan->options, value);
+    return value[0] != '\0' && cmd_cluster_files_add(&((struct cmd_plan *)target)->options, value);
 }
 
 static bool configure_core(struct cmd_plan *plan, const char *command)
@@ -461,6 +464,14 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
     return true;
 }
 
+static bool describe_cluster(struct cmd_plan *plan, const char *command)
+{
+    static struct sim_cluster_files files; /* Lives as long as the target. */
+    assert(plan->options.target == &plan->checked_target);
+    plan->checked_target.cluster_files = &files;
+    return cmd_cluster_files_sort(&plan->options, &files, &plan->checked_target.description, command);
+}
+
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
     if (!open_target(plan, command)) {
@@ -476,11 +487,11 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
     if (plan->options.strict || plan->is_single_run || plan->options.cluster) {
         plan->checked_target = *sim_target_or_default(plan->options.target);
         plan->checked_target.is_strict = plan->options.strict != NULL;
-        plan->checked_target.description = plan->options.cluster;
         plan->checked_target.is_single_run = plan->is_single_run;
         plan->options.target = &plan->checked_target;
     }
-    return (!plan->options.checks || select_checks(plan, command)) &&
+    return (!plan->options.cluster || describe_cluster(plan, command)) &&
+           (!plan->options.checks || select_checks(plan, command)) &&
            (!plan->options.known || accept_known(plan, command)) &&
            (!plan->options.exhaust || select_trial(plan, command)) &&
            ((!plan->options.plant && !plan->options.faults && !plan->is_fuzzing) ||

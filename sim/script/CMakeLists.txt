@@ -48,6 +48,7 @@ faultline_sources(sim
         data.c
         define.c
         description/description.c
+        description/files.c
         description/objectives.c
         description/sites.c
         diagnostics/expect_values.c
@@ -75,6 +76,7 @@ faultline_sources(sim
         object.c
         options.c
         params.c
+        percentiles.c
         reference.c
         run/input_names.c
         run/account.c
@@ -150,6 +152,8 @@ faultline_embed(faultline_sim script_data_text data.lua)
 faultline_embed(faultline_sim script_fuzz_text faults/fuzz.lua)
 faultline_embed(faultline_sim script_injector_text faults/injector.lua)
 faultline_embed(faultline_sim script_metrics_text description/metrics.lua)
+faultline_embed(faultline_sim script_pages_text description/pages.lua)
+faultline_embed(faultline_sim script_summary_text description/summary.lua)
 faultline_embed(faultline_sim script_prelude bindings/prelude.lua)
 faultline_embed(faultline_sim script_tape_text tape/tape.lua)
 faultline_embed(faultline_sim script_workloads_text workloads.lua)

@@ -99,6 +99,7 @@ static const struct {
     {"", "pareto", "distribution"},
     {"", "constant", "distribution"},
     {"", "empirical", "distribution"},
+    {"", "quantile", "duration"},
     {"", "scenario", "fun(options: scenario_options)"},
     {"", "experiment", "fun(options: scenario_options)"},
     {"cluster", "members", "member[]"},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/dist.h"
 
+#include "sim/script/percentiles.h"
 #include "sim/script/value.h"
 
 #include <stdio.h>
@@ -23,6 +24,14 @@ static void sort_points(uint64_t *points, size_t count)
         }
         points[at] = point;
     }
+}
+
+/* The memory lives as long as the state. */
+static void *keep_in_state(lua_State *lua, size_t size)
+{
+    void *memory = lua_newuserdatauv(lua, size, 0);
+    (void)luaL_ref(lua, LUA_REGISTRYINDEX);
+    return memory;
 }
 
 static bool read_duration(lua_State *lua, int index, uint64_t *out)
@@ -50,39 +59,35 @@ static bool read_range(lua_State *lua, int index, struct sim_dist *out)
     return is_good;
 }
 
-/* By bisection, since the host's logarithm must not decide a run. */
-static struct sim_dist fit_lognormal(uint64_t p50_ns, uint64_t p99_ns)
+/* Returns 1 if the table has that duration, and it is not 0. */
+static int read_percentile(lua_State *lua, int index, const char *name, uint64_t *out)
 {
-    struct sim_dist dist = {.kind = SIM_DIST_LOGNORMAL, .a_ns = p50_ns};
-    for (uint64_t step = UINT64_C(1) << 21; step > 0; step /= 2) {
-        dist.b += step;
-        if (sim_dist_at(&dist, UINT64_MAX / 100 * 99) > p99_ns) {
-            dist.b -= step;
-        }
-    }
-    return dist.b > 0 && p99_ns > p50_ns ? dist
-                                         : (struct sim_dist){.kind = SIM_DIST_CONSTANT, .a_ns = p50_ns};
+    (void)lua_getfield(lua, index, name);
+    bool is_read = read_duration(lua, -1, out) && *out > 0;
+    lua_pop(lua, 1);
+    return is_read;
 }
 
-/* `{ p50 = 4*ms, p99 = 25*ms }` */
+/* `{ p50 = 4*ms, p99 = 25*ms, p999 = 80*ms, max = 2*s }` */
 static bool read_percentiles(lua_State *lua, int index, struct sim_dist *out)
 {
-    enum { RATIO_MAX = 10000 };
     int key_count = 0;
     for (lua_pushnil(lua); lua_next(lua, index) != 0; lua_pop(lua, 1)) {
         key_count++;
     }
 
-    uint64_t p50_ns = 0;
-    uint64_t p99_ns = 0;
-    (void)lua_getfield(lua, index, "p50");
-    (void)lua_getfield(lua, index, "p99");
-    bool has_both = key_count == 2 && read_duration(lua, -2, &p50_ns) && read_duration(lua, -1, &p99_ns);
-    lua_pop(lua, 2);
-    if (!has_both || p50_ns == 0 || p99_ns < p50_ns || p99_ns / RATIO_MAX > p50_ns) {
+    struct script_percentiles given = {0};
+    int read_count = read_percentile(lua, index, "p50", &given.p50_ns) + read_percentile(lua, index, "p99", &given.p99_ns) +
+                     read_percentile(lua, index, "p999", &given.p999_ns) + read_percentile(lua, index, "max", &given.max_ns);
+    if (read_count != key_count || !script_percentiles_are_ordered(&given)) {
         return false;
     }
-    *out = fit_lognormal(p50_ns, p99_ns);
+
+    struct script_percentile_points *storage = NULL;
+    if (given.p999_ns != 0 || given.max_ns != 0) {
+        storage = keep_in_state(lua, sizeof *storage);
+    }
+    *out = script_percentiles_fit(&given, storage);
     return true;
 }
 
@@ -109,16 +114,51 @@ static void read_points(lua_State *lua, const char *call, struct sim_dist *out)
         script_argument_error(lua, 1, call, "a list of 1 to 65536 durations");
     }
     size_t count = (size_t)lua_rawlen(lua, 1);
-    uint64_t *points = lua_newuserdatauv(lua, count * sizeof *points, 0);
+    uint64_t *points = keep_in_state(lua, count * sizeof *points);
     for (size_t i = 0; i < count; i++) {
         (void)lua_rawgeti(lua, 1, (lua_Integer)i + 1);
         points[i] = script_check_ns(lua, -1, call);
         lua_pop(lua, 1);
     }
     sort_points(points, count);
-    (void)luaL_ref(lua, LUA_REGISTRYINDEX);
     out->points = points;
     out->point_count = (uint32_t)count;
+}
+
+/* The list at 2: for each point, the share of draws below it. */
+static void read_shares(lua_State *lua, const char *call, struct sim_dist *out)
+{
+    uint64_t *shares = keep_in_state(lua, out->point_count * sizeof *shares);
+    bool is_ascending = lua_istable(lua, 2) && lua_rawlen(lua, 2) == out->point_count;
+    double previous = 0;
+    for (uint32_t i = 0; i < out->point_count && is_ascending; i++) {
+        double share = lua_rawgeti(lua, 2, i + 1) == LUA_TNUMBER ? lua_tonumber(lua, -1) : -1;
+        lua_pop(lua, 1);
+        is_ascending = share >= previous && share <= 1;
+        shares[i] = is_ascending ? script_fraction_of(share) : 0;
+        previous = share;
+    }
+
+    if (!is_ascending || shares[0] != 0 || previous != 1) {
+        script_argument_error(lua, 2, call, "a share for each duration, ascending from 0 to 1");
+    }
+    out->shares = shares;
+}
+
+int script_dist_quantile(lua_State *lua)
+{
+    static const char call[] = "quantile(delay, share)";
+    struct sim_dist dist;
+    if (!script_dist_read(lua, 1, &dist)) {
+        script_argument_error(lua, 1, call, "a duration, a range or a distribution");
+    }
+    double share = lua_type(lua, 2) == LUA_TNUMBER ? lua_tonumber(lua, 2) : -1;
+    if (!(share >= 0 && share <= 1)) {
+        script_argument_error(lua, 2, call, "a number from 0 to 1");
+    }
+
+    lua_pushnumber(lua, (double)sim_dist_at(&dist, script_fraction_of(share)) / 1e9);
+    return 1;
 }
 
 /* The second parameter as a pure number, in millionths. */
@@ -143,6 +183,9 @@ int script_dist_make(lua_State *lua, enum sim_dist_kind kind)
     const char *call = calls[kind];
     if (kind == SIM_DIST_EMPIRICAL) {
         read_points(lua, call, &dist);
+        if (!lua_isnoneornil(lua, 2)) {
+            read_shares(lua, call, &dist);
+        }
     } else {
         dist.a_ns = script_check_ns(lua, 1, call);
     }
@@ -190,6 +233,10 @@ int script_dist_write(lua_State *lua, int index)
     for (uint32_t i = 0; i < dist->point_count; i++) {
         luaL_addstring(&text, i > 0 ? ", " : "");
         add_seconds(&text, dist->points[i]);
+    }
+    for (uint32_t i = 0; dist->shares && i < dist->point_count; i++) {
+        (void)snprintf(digits, sizeof digits, "%s%.17g", i > 0 ? ", " : "}, {", (double)dist->shares[i] / 0x1p64);
+        luaL_addstring(&text, digits);
     }
     if (dist->kind != SIM_DIST_EMPIRICAL) {
         add_seconds(&text, dist->a_ns);

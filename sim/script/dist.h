@@ -16,5 +16,7 @@ int script_dist_make(lua_State *lua, enum sim_dist_kind kind);
 /* Push the distribution at `index` as a scenario writes it: "pareto(0.005, 3)". Answers
  * how many values that are, 0 when it is something else. */
 int script_dist_write(lua_State *lua, int index);
+/* quantile(delay, share) */
+int script_dist_quantile(lua_State *lua);
 
 #endif

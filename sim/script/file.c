@@ -242,6 +242,9 @@ static void add_scenario(lua_State *lua, struct script_file *file, struct script
     for (uint32_t point = 0; point < scenario->point_count && (point < 64 || may_name_snapshots); point++) {
         push_point(lua, scenario, point);
         script_options_read(lua, 2, lua_gettop(lua), &path, options);
+        if (point == 0) {
+            scenario->cluster_summary = script_description_summary(lua, &file->arena, options, !scenario->is_experiment);
+        }
         uint64_t memory_bytes = script_data_memory_bytes(script_target(lua), options);
         scenario->memory_bytes = memory_bytes > scenario->memory_bytes ? memory_bytes : scenario->memory_bytes;
         lua_pop(lua, 1);

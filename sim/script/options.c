@@ -76,6 +76,7 @@ static const struct script_key disk_keys[] = {
     FIELD("write", SCRIPT_DIST, sim_disk_options, write, 0, 0),
     FIELD("sync", SCRIPT_DIST, sim_disk_options, sync, 0, 0),
     FIELD("bandwidth", SCRIPT_BYTES, sim_disk_options, bandwidth_bytes, 1024, UINT64_C(1) << 40),
+    {.name = "member", .type = SCRIPT_TABLE}, /* Last, because a member's own disk lacks it. */
 };
 
 static const struct script_key clock_keys[] = {
@@ -107,9 +108,8 @@ static void read_keys(lua_State *lua, int index, const struct script_path *path,
 }
 
 /* `member = {[3] = {…}}`, the table on top of the stack. */
-static void read_members(lua_State *lua, const struct script_path *path, struct sim_options *out)
+static void check_member_numbers(lua_State *lua, const struct script_path *path, uint32_t count)
 {
-    uint32_t count = out->cluster.members + out->cluster.learners;
     int table = lua_gettop(lua);
     lua_Integer wrong = 0;
     lua_pushnil(lua);
@@ -125,6 +125,13 @@ static void read_members(lua_State *lua, const struct script_path *path, struct 
         }
     }
     assert(wrong == 0);
+}
+
+static void read_members(lua_State *lua, const struct script_path *path, struct sim_options *out)
+{
+    uint32_t count = out->cluster.members + out->cluster.learners;
+    int table = lua_gettop(lua);
+    check_member_numbers(lua, path, count);
     for (uint32_t number = 1; number <= count; number++) {
         if (lua_rawgeti(lua, table, number) != LUA_TNIL) {
             out->member[number] = out->cluster;
@@ -141,6 +148,33 @@ static void read_cluster(lua_State *lua, int index, const struct script_path *pa
     if (lua_istable(lua, index) && lua_getfield(lua, index, "member") != LUA_TNIL) {
         struct script_path inner = script_path_in(path, "member");
         read_members(lua, &inner, out);
+    }
+}
+
+/* The table on top of the stack applies to all members, also to those that an earlier table gave a disk of their own. */
+static void read_disks(lua_State *lua, const struct script_path *path, struct sim_options *out)
+{
+    int table = lua_gettop(lua);
+    script_read_table(lua, table, path, disk_keys, COUNT(disk_keys), &out->disk);
+    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
+        if (out->has_member_disk[number]) {
+            script_read_table(lua, table, path, disk_keys, COUNT(disk_keys), &out->member_disk[number]);
+        }
+    }
+    if (!lua_istable(lua, table) || lua_getfield(lua, table, "member") == LUA_TNIL) {
+        return;
+    }
+
+    struct script_path inner = script_path_in(path, "member");
+    check_member_numbers(lua, &inner, out->cluster.members + out->cluster.learners);
+    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
+        if (lua_rawgeti(lua, -1, number) != LUA_TNIL) {
+            struct sim_disk_options own = *sim_usual_disk(out, number);
+            script_read_table(lua, -1, &inner, disk_keys, COUNT(disk_keys) - 1, &own);
+            out->member_disk[number] = own;
+            out->has_member_disk[number] = true;
+        }
+        lua_pop(lua, 1);
     }
 }
 
@@ -300,7 +334,7 @@ static void read_world(lua_State *lua, int index, int point, const struct script
     read_link(lua, -1, &inner, &out->network);
     script_rtt_read(lua, &inner, out);
     inner = push_table(lua, index, point, path, "disk");
-    script_read_table(lua, -1, &inner, disk_keys, COUNT(disk_keys), &out->disk);
+    read_disks(lua, &inner, out);
     inner = push_table(lua, index, point, path, "clock");
     script_read_table(lua, -1, &inner, clock_keys, COUNT(clock_keys), out);
     inner = push_table(lua, index, point, path, "cpu");

@@ -120,6 +120,7 @@ struct script_scenario {
     bool is_strict;           /* By its own option; see also sim_target.is_strict. */
     uint32_t intents;         /* A bit for each enum sim_intent. */
     uint64_t memory_bytes;    /* An estimate of what a run needs of the host for its `data`; 0 if that is little. */
+    const char *cluster_summary; /* What the files of --cluster say, in lines; NULL without them. */
 };
 
 /* The seed that determines a run until c:end_boot(). */

@@ -277,7 +277,9 @@ void script_read_value(lua_State *lua, int index, const struct script_path *path
             index = lua_absindex(lua, index);
             if (lua_istable(lua, index) &&
                 (lua_getfield(lua, index, "p50") != LUA_TNIL || lua_getfield(lua, index, "p99") != LUA_TNIL)) {
-                script_path_error(lua, path, "expected only the durations p50 and p99, with 0 < p50 <= p99 <= 10000 * p50");
+                bool has_median = lua_getfield(lua, index, "p50") != LUA_TNIL;
+                script_path_error(lua, path, "%sexpected only the durations p50 and p99, with 0 < p50 <= p99 <= 10000 * p50, "
+                                  "and perhaps p999 and max above them", has_median ? "" : "found no p50, ");
             }
             refuse(lua, index, path, "a duration, a range such as {1*ms, 2*ms}, or a distribution");
         }

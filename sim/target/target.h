@@ -48,6 +48,16 @@ enum { SIM_READ_BYTES_MAX = 64 << 20 }; /* Of a file that a scenario reads. */
 
 enum sim_removal { SIM_NOT_REMOVED, SIM_MAYBE_REMOVED, SIM_REMOVED };
 
+enum { SIM_CLUSTER_FILES_MAX = 16 };
+
+/* The operator's own files. Each name is borrowed, and may be NULL. */
+struct sim_cluster_files {
+    const char *pages[SIM_CLUSTER_FILES_MAX]; /* Of /metrics, in the order of the members. */
+    uint32_t page_count;
+    const char *snapshot;
+    const char *configuration; /* It takes effect as --server-config. */
+};
+
 /* Entries marked "optional" may be NULL. */
 struct sim_target {
     const char *name;     /* For messages: "the built-in core", "etcd 3.5.16". */
@@ -155,7 +165,8 @@ struct sim_target {
     uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
     /* With SIM_CAN_NATIVE: waits for the real time of the next event, and may add earlier ones meanwhile. */
     void (*await_step)(struct sim_world *world);
-    const char *description; /* The user's --cluster, or NULL. */
+    const char *description;                       /* The Lua file among those of --cluster, or NULL. */
+    const struct sim_cluster_files *cluster_files; /* NULL without --cluster. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -21,7 +21,15 @@ bool sim_use_simulation(struct sim_world *world, const char *what, const char *n
 void sim_check_native_options(struct sim_world *world)
 {
     const struct sim_cluster_options *options = &world->options.cluster;
-    if (sim_dist_at(&world->options.disk.write, UINT64_MAX) > 0) {
+    bool has_write_latency = false;
+    bool has_bandwidth = false;
+    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
+        const struct sim_disk_options *disk = sim_usual_disk(&world->options, number);
+        has_write_latency |= sim_dist_at(&disk->write, UINT64_MAX) > 0;
+        has_bandwidth |= disk->bandwidth_bytes != 0;
+    }
+
+    if (has_write_latency) {
         (void)sim_use_simulation(world, "the option ", "disk.write");
     }
     if (options->has_strict_names) {
@@ -36,7 +44,7 @@ void sim_check_native_options(struct sim_world *world)
     if (options->date[0] != '\0') {
         (void)sim_use_simulation(world, "the option ", "date");
     }
-    if (world->options.disk.bandwidth_bytes != 0) {
+    if (has_bandwidth) {
         (void)sim_use_simulation(world, "the option ", "disk.bandwidth");
     }
     if (world->options.cpu.speed_thousandths != 0 && world->options.cpu.speed_thousandths != SIM_USUAL_PACE) {

@@ -120,7 +120,16 @@ struct sim_options {
     const struct sim_target *target; /* Borrowed. NULL: the built-in core. */
     struct sim_data_options data;
     struct sim_site_options sites;
+    struct sim_disk_options member_disk[SIM_MEMBERS_MAX + 1]; /* By number, where has_member_disk. */
+    bool has_member_disk[SIM_MEMBERS_MAX + 1];
 };
+
+/* The disk of any machine, before faults. */
+static inline const struct sim_disk_options *sim_usual_disk(const struct sim_options *options, uint32_t machine)
+{
+    bool has_own = machine <= SIM_MEMBERS_MAX && options->has_member_disk[machine];
+    return has_own ? &options->member_disk[machine] : &options->disk;
+}
 
 void sim_options_init(struct sim_options *options);
 /* NULL, or what does not fit ("election must be greater than heartbeat: found

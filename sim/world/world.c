@@ -196,9 +196,10 @@ static void disk_lost(void *context, disk_file file, uint64_t offset, uint64_t s
 static void disk_make(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
+    const struct sim_disk_options *usual = sim_usual_disk(&world->options, machine->number);
     const struct sim_disk_behaviour behaviour = {
-        .write = world->options.disk.write,
-        .sync = world->options.disk.sync,
+        .write = usual->write,
+        .sync = usual->sync,
     };
     machine->disk_host = (struct sim_disk_host){
         .context = machine,
@@ -217,8 +218,8 @@ static void disk_make(struct sim_machine *machine)
         machine->disk = sim_disk_new(&machine->disk_host, &machine->random_disk);
     }
     sim_disk_behave(machine->disk, &behaviour);
-    sim_disk_set_bandwidth(machine->disk, world->options.disk.bandwidth_bytes);
-    sim_disk_set_log_apart(machine->disk, world->options.disk.is_log_apart);
+    sim_disk_set_bandwidth(machine->disk, usual->bandwidth_bytes);
+    sim_disk_set_log_apart(machine->disk, usual->is_log_apart);
     if (world->steps) {
         sim_steps_add_disk(machine);
     }

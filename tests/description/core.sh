@@ -2,34 +2,33 @@
 # SPDX-License-Identifier: Apache-2.0
 # core.sh PROGRAM: --cluster on the built-in core.
 set -eu
-here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/helpers.sh
-. "$here/../helpers.sh"
-cp "$here"/*.lua "$here/metrics.txt" .
-ln -s "$here/../../scenarios" .
-
-describe() { printf 'return {\n%s\n}\n' "$1" >d.lua; }
-# table STATUS PATTERN ARGUMENT…
-table() {
-    wanted=$1 text=$2
-    shift 2
-    gives "$wanted" "$text" run --cluster d.lua --seeds 1 --jobs 1 "$@"
-}
+# shellcheck source=tests/description/common.sh
+. "$(dirname "$0")/common.sh"
 
 test_case "sites"
 gives 0 '1 held' run sites.lua
 
 test_case "only a site with the quorum misses an objective, however generous that is"
 describe 'sites = { ["<a>"] = 2, b = 1 }, objectives = { write_gap = 20*s }'
-table 1 '^9 scenarios: 8 held' --db r.db --html r.html
+table 1 '^11 scenarios: 10 held' --db r.db --html r.html
 has '^site <a> is lost: That takes the quorum'
-has '^  site <a> is lost  *100 %  .* no$'
-has '^A majority fails .* yes$'
-has '^No fault  *0 %  *2 s  *yes$'
+has '^  writes stop for (at most 20.0 s): missed, with 6[0-9.]* s when site <a> is lost$'
+has '^  site <a> is lost  *6[0-9.]* s !  .* 100 %  *[a-z0-9 ]*$'
+is "the marked rows" 1 "$(grep -c ' ! ' out | awk '{ print $1 - 1 }')" # The caption explains the mark.
+has '^No fault .* 0 %  *2 s$'
 has 'site &lt;a&gt; is lost' r.html
 eval "ends_saying 1 write_gap replay $(sed -n 's/^  [^ ]*faultline replay //p' out)"
 ends 1 report r.db -o stored.html
 has 'That takes the quorum' stored.html
+
+test_case "a dead machine costs a third of the holders their leases, whatever the TTL, and some controllers their leadership"
+describe 'objectives = { controllers_lost_share = 0 }'
+gives 1 '^A follower fails  *never  *0  *33 %  .* ! *none$' run --cluster d.lua --filter machine --seeds 5
+table 1 'max of controllers_lost_share' clients.lua --filter 'leader loses' --seeds 3
+
+test_case "keepalive pings save the longer leases"
+describe 'load = { keepalive = { every = 10*s, timeout = 2*s } }'
+table 0 '^A follower fails .* [123][05] s$' --filter machine
 
 test_case "a changed description does not resume"
 describe 'sites = { ["<a>"] = 2, b = 1 }, objectives = { write_gap = 30*s }'
@@ -92,21 +91,21 @@ python3 "$here/fuzz_metrics.py" "$faultline" || fail "a damaged page"
 
 test_case "the sweep"
 describe 'objectives = { write_gap = 2.5*s }'
-gives 0 '^  heartbeat 50 ms, election 500 ms' sweep --cluster d.lua --seeds 2 --jobs 1 -o figures --tables --html s.html
-has '^  heartbeat 50 ms, election 500 ms' s.html
-! grep -q 'election 5000 ms' out || fail "a slow failover meets the objective"
+gives 0 '^  500 ms  *50 ms  *0 a day  *[0-9.]* s$' sweep --cluster d.lua --seeds 2 --jobs 1 -o figures --tables --html s.html
+has '^  500 ms  *50 ms ' s.html
+has '^  5 s  *500 ms .* s missed'
 has 'run --cluster d.lua --server etcd --param heartbeat=[0-9]*ms --param election=[0-9]*ms$'
 ends 0 bundle figures -o figures.tar.gz
 ends 0 verify figures.tar.gz --cluster d.lua --sample 1/14
 describe 'objectives = { write_latency = 1*ms }'
-gives 1 'missed write_latency' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000 --db s.db --junit s.xml --html s.html
-is "the last line" 'violated: each setting missed an objective in some run' "$(tail -n 1 out)"
-has '<failure message="each setting missed' s.xml
-has '<h1><span class="bad">No setting met the objectives' s.html
-has 'missed write_latency' s.html
-ends_saying 1 'violated: each setting missed' report s.db -o s.html
+gives 1 '^  1 s .* ms missed' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000 --db s.db --junit s.xml --html s.html
+is "the last line" 'violated: each pair of timeouts missed an objective in some run' "$(tail -n 1 out)"
+has '<failure message="each pair of timeouts missed' s.xml
+has '<h1><span class="bad">No timeouts met the objectives' s.html
+has ' ms missed' s.html
+ends_saying 1 'violated: each pair' report s.db -o s.html
 describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
-gives 1 'No setting met .* takes the quorum' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
+gives 1 'No timeouts met .* takes the quorum' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000
 
 head -n 4 metrics.txt >cut.txt
 grep -v fsync metrics.txt >no-fsync.txt

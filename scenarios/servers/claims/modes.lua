@@ -1,6 +1,7 @@
 -- What clients see in each of the five failures. These scenarios measure; the checkers decide their verdicts.
 -- `run --cluster` runs this file, with further rows for the described cluster.
 local common, guarantees, topology = require "common", require "guarantees", require "topology"
+local stalls = require "stalls"
 
 local described = cluster_description()
 local is_alone = described and topology.size == 1
@@ -14,6 +15,15 @@ end
 
 ---Faults last 8 s, or eight election timeouts if those are longer.
 local function outlast_election() sleep(math.max(8 * E, 8 * common.longest_election, topology.shortest_fault)) end
+
+---On a described cluster, a failed machine stays down until every client has recovered or given up.
+---@param outlast fun(c: faultline.cluster) the length of the fault otherwise
+---@param c faultline.cluster
+local function stay_down(outlast, c)
+  local began = now()
+  outlast(c)
+  if described then sleep(math.max(began + topology.outage() - now(), 0)) end
+end
 
 ---A liveness probe that needs a quorum kills after its threshold, and back-off follows its second kill.
 ---@param c faultline.cluster
@@ -39,6 +49,7 @@ local function measure(mode, name, options)
     network = { tcp = true },
     run = function(c)
       common.settle(c)
+      if described and described.leader then topology.move_leader(c, described.leader) end
       if options.prepare then options.prepare(c) end
       c:measure_failure(function() options.fault(c) end)
     end,
@@ -55,12 +66,19 @@ measure("follower", "a follower crashes, and restarts later", {
   end,
 })
 
+if described and offers("power_loss") then
+  measure("follower", "a follower's machine dies", {
+    needs_peers = true,
+    fault = function(c) topology.lose_power({ (choose(c:followers())) }, topology.outage()) end,
+  })
+end
+
 measure("leader", offers("power_loss") and "the leader loses power for a while" or "the leader crashes for a while", {
   note = guarantees.causes.leader,
   fault = function(c)
     local leader = c:await_leader()
     common.power_off(leader)
-    outlast_election()
+    stay_down(outlast_election, c)
     leader:restart()
   end,
 })
@@ -70,7 +88,7 @@ measure("majority", "most members fail, and restart later", {
   fault = function(c)
     local failed = topology.majority(c)
     for _, m in ipairs(failed) do common.interrupt(m) end
-    outlast_probes(c)
+    stay_down(outlast_probes, c)
     common.restart(failed)
   end,
 })
@@ -84,19 +102,56 @@ measure("partition", "the leader is cut off for a while", {
   end,
 })
 
-if described then measure("none", "no fault", { fault = function() sleep(20*s) end }) end
+---Every write waits for the leader, and any site can win an election. The present leader's site comes last.
+---@param c faultline.cluster
+local function measure_each_leader(c)
+  if described.leader or #topology.places < 2 then return end
+  local first, places = c:await_leader(), {}
+  for _, place in ipairs(topology.places) do
+    table.insert(places, topology.is_at(first, place) and #places + 1 or 1, place)
+  end
+
+  local given = described.load or {}
+  for _, place in ipairs(places) do
+    if topology.move_leader(c, place) then
+      local load = c:load { mix = { put = 1 }, clients = given.clients or #c, rate = given.rate or 20 }
+      sleep(4*s)
+      load:stop()
+      if load.p50 and c:leader() and topology.is_at(c:leader(), place) then
+        record("latency with the leader at " .. place, load.p50)
+        record("write_latency", load.p99)
+      end
+    end
+  end
+end
+
+if described then
+  measure("none", "no fault", { prepare = measure_each_leader, fault = function() sleep(20*s) end })
+
+  scenario "no fault, but the disks' rare stalls" {
+    tags = { "election-rate" }, -- The objectives for needless elections bind this scenario.
+    needs = { "revisions" },
+    seeds = 1,
+    cluster = common.cluster(),
+    network = { tcp = true },
+    run = function(c)
+      common.settle(c)
+      stalls.record(stalls.measure(c, { disk = described.disk or {}, leader = described.leader, with_interval = true,
+                                        trials = offers("processes") and 20 or 200 }))
+    end,
+  }
+end
 
 for _, site in ipairs(topology.sites) do
   measure("site", ("site %s is lost"):format(site), {
     fault = function(c)
       local lost = topology.members_in(c, site)
       record("quorum_lost", topology.takes_quorum(c, lost) and 1 or 0)
-      topology.lose_power(lost)
+      topology.lose_power(lost, topology.outage())
     end,
     -- The site of the leader is the worst one to lose, and a few seeds might never choose it.
     prepare = function(c)
-      local member = topology.members_in(c, site)[1]
-      if common.is_etcd and c:await_leader().site ~= site and member.role == "follower" then c:move_leader(member) end
+      if not described.leader then topology.move_leader(c, site) end
     end,
   })
 end

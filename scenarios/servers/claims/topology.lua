@@ -1,4 +1,4 @@
--- What modes.lua and timeouts.lua need to know of the cluster that --cluster describes.
+-- What modes.lua and the sweep need to know of the cluster that --cluster describes.
 local common = require "common"
 local topology = {}
 
@@ -30,6 +30,55 @@ function topology.members_in(c, site)
   return found
 end
 
+---@type fun(values: number[]): boolean
+local function do_differ(values)
+  return #values > 1 and math.max(table.unpack(values)) > 1.5 * math.min(table.unpack(values))
+end
+
+---@return boolean
+local function do_members_differ()
+  local disk, rtt, round_trips = described.disk or {}, (described.network or {}).rtt, {}
+  for name, round_trip in pairs(type(rtt) == "table" and rtt or {}) do
+    if name ~= "within" then table.insert(round_trips, round_trip) end
+  end
+
+  for _, share in ipairs(disk.member and { 0.5, 0.99, 0.9999, 1 } or {}) do
+    local syncs = {}
+    for number = 1, topology.size do
+      syncs[number] = quantile((disk.member[number] or {}).sync or disk.sync or 0, share)
+    end
+    if do_differ(syncs) then return true end
+  end
+  return do_differ(round_trips)
+end
+
+---Where the leader may be, as far as that matters: the sites, or else the members if their disks or distances differ.
+---@type string[]
+topology.places = { table.unpack(topology.sites) }
+for number = 1, #topology.sites == 0 and do_members_differ() and topology.size or 0 do
+  topology.places[number] = "m" .. number
+end
+
+---@type fun(m: faultline.member, place: string): boolean
+function topology.is_at(m, place) return m.site == place or m.name == place end
+
+---A transfer to a slow member can time out, so this tries again.
+---@type fun(c: faultline.cluster, place: string): boolean
+function topology.move_leader(c, place)
+  local ATTEMPTS_MAX = 5
+  for _ = 1, common.is_etcd and ATTEMPTS_MAX or 0 do
+    local leader = c:leader()
+    if leader and topology.is_at(leader, place) then return true end
+
+    local candidates = {}
+    for _, m in ipairs(leader and c:followers() or {}) do
+      if topology.is_at(m, place) then table.insert(candidates, m) end
+    end
+    if not (candidates[1] and c:move_leader(candidates[1])) then sleep(E) end
+  end
+  return false
+end
+
 ---@type fun(members: faultline.member[]): integer
 local function count_voters(members)
   local count = 0
@@ -50,11 +99,16 @@ function topology.majority(c)
   return { table.unpack(c:followers(), 1, voters - voters // 2) }
 end
 
----Lasts long enough for a controller to give up.
+---How long it takes until every client of c:measure_failure has recovered from a dead machine, or has given up. A
+---holder of the longest lease waits for its TTL of 60 s, which grows with an election timeout of over a second.
+---@return number
+function topology.outage() return math.max(62 * math.max(E, 1*s), topology.shortest_fault) end
+
 ---@param lost faultline.member[]
-function topology.lose_power(lost)
+---@param duration number
+function topology.lose_power(lost, duration)
   for _, m in ipairs(lost) do common.power_off(m) end
-  sleep(math.max(15*s, 8 * E, topology.shortest_fault))
+  sleep(duration)
   common.restart(lost)
 end
 

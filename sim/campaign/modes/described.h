@@ -1,4 +1,4 @@
-/* What the table and a sweep say about a cluster that --cluster describes. */
+/* What the table says about a cluster that --cluster describes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_MODES_DESCRIBED_H
 #define SIM_CAMPAIGN_MODES_DESCRIBED_H
@@ -12,11 +12,9 @@ bool campaign_is_described(const struct campaign_tally *tally);
 /* The figures of a row that have no column, as sentences that each end with a space. */
 void campaign_print_described(FILE *out, const struct campaign_tally *tally);
 
-/* These two concern the points of servers/claims/timeouts.lua, and ignore other campaigns. */
-bool campaign_lacks_timeouts(const struct campaign *campaign);
-/* Names the timeouts that met the objectives, with the command that confirms them. */
-void campaign_print_timeouts(FILE *out, const struct campaign *campaign);
-/* The same text, for free(). It is empty for other campaigns. */
-char *campaign_timeouts_text(const struct campaign *campaign);
+/* Another command on the same cluster, without its newline. The list of parameters ends with NULL, or is NULL. */
+void campaign_print_described_command(FILE *out, const char *command,
+                                      const struct campaign_plan_options *plan,
+                                      const char *const *omitted_params);
 
 #endif

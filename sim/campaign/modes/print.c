@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/modes/print.h"
 
+#include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/table.h"
 
 #include <string.h>
@@ -35,13 +36,14 @@ static int width_of(const struct campaign_table *table, enum campaign_column col
 }
 
 /* The titles get the room that the figures leave. */
-static struct block lay_out(const struct campaign_table *table, enum campaign_column first,
-                            enum campaign_column last)
+static struct block lay_out(const struct campaign_table *table)
 {
     struct block block = {.count = 0};
     int used = 0;
-    for (enum campaign_column column = first; column <= last; column++) {
-        if (table->has_column[column]) {
+    for (enum campaign_column column = 0; column < CAMPAIGN_COLUMN_COUNT; column++) {
+        /* A line has no room for all columns of a described cluster. The page has this one too. */
+        bool is_left_out = table->is_described && column == CAMPAIGN_COLUMN_FAILED;
+        if (table->has_column[column] && !is_left_out) {
             block.columns[block.count] = column;
             block.starts[block.count++] = used + GUTTER;
             used += GUTTER + width_of(table, column);
@@ -82,10 +84,6 @@ static void print_row(FILE *out, const struct campaign_row *row, const struct bl
 
 static void print_block(FILE *out, const struct campaign_table *table, struct block block)
 {
-    if (block.count == 0) {
-        return;
-    }
-
     for (size_t line = 0; line < HEAD_LINES; line++) {
         int used = 0;
         for (size_t slot = 0; slot < block.count; slot++) {
@@ -105,10 +103,10 @@ void campaign_table_print(FILE *out, const struct campaign *campaign)
     struct campaign_table table;
     campaign_table_init(&table, campaign);
 
+    campaign_answer_print(out, campaign);
     campaign_print_wrapped(out, table.caption, 0);
     fputc('\n', out);
-    print_block(out, &table, lay_out(&table, CAMPAIGN_COLUMN_GAP, CAMPAIGN_COLUMN_CLAIMS));
-    print_block(out, &table, lay_out(&table, CAMPAIGN_COLUMN_CONTROLLERS, CAMPAIGN_COLUMN_OBJECTIVES));
+    print_block(out, &table, lay_out(&table));
     for (size_t i = 0; i < table.note_count; i++) {
         campaign_print_wrapped(out, table.notes[i], 0);
     }

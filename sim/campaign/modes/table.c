@@ -2,10 +2,10 @@
 #include "sim/campaign/modes/table.h"
 
 #include "sim/campaign/claims.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/measured.h"
+#include "sim/campaign/modes/objectives.h"
 #include "sim/campaign/text_stream.h"
 
 #include <inttypes.h>
@@ -15,6 +15,7 @@
 #include <string.h>
 
 #define NOT_MEASURED "-"
+#define MISS_MARK "!"
 
 const char *const campaign_column_heads[CAMPAIGN_COLUMN_COUNT][2] = {
     [CAMPAIGN_COLUMN_GAP] = {"writes stop", "for"},
@@ -23,9 +24,8 @@ const char *const campaign_column_heads[CAMPAIGN_COLUMN_COUNT][2] = {
     [CAMPAIGN_COLUMN_HOLDERS] = {"lease holders", "that gave up"},
     [CAMPAIGN_COLUMN_RECOVERY] = {"all members", "back after"},
     [CAMPAIGN_COLUMN_CLAIMS] = {"claims", "held"},
-    [CAMPAIGN_COLUMN_CONTROLLERS] = {"controllers that", "lost leadership"},
-    [CAMPAIGN_COLUMN_TTL] = {"shortest lease TTL", "that always survived"},
-    [CAMPAIGN_COLUMN_OBJECTIVES] = {"objectives", "met"},
+    [CAMPAIGN_COLUMN_CONTROLLERS] = {"controllers", "that gave up"},
+    [CAMPAIGN_COLUMN_TTL] = {"safe", "TTL"},
 };
 
 /* --- cells --- */
@@ -137,18 +137,17 @@ static struct campaign_cell ttl_cell(const struct campaign_tally *tally)
     return ttl.count == 0 ? cell_of(false, NOT_MEASURED) : cell_of(false, "%.0f s", ttl.worst);
 }
 
-static struct campaign_cell objectives_cell(const struct campaign_tally *tally)
+static void mark_misses(struct campaign_row *row)
 {
-    size_t count = campaign_demand_count(tally);
-    if (count == 0 || !campaign_has_measurement(tally)) {
-        return cell_of(false, NOT_MEASURED);
+    for (const struct campaign_objective *objective = campaign_objectives;
+         objective < campaign_objectives + CAMPAIGN_OBJECTIVE_COUNT; objective++) {
+        if (objective->column != CAMPAIGN_COLUMN_COUNT &&
+            campaign_objective_is_missed(row->tally, objective)) {
+            struct campaign_cell *cell = &row->cells[objective->column];
+            *cell = cell_of(true, "%s " MISS_MARK, cell->text);
+            row->has_mark = true;
+        }
     }
-    if (campaign_demand_fails(tally)) {
-        return cell_of(true, "no");
-    }
-    bool is_complete =
-        campaign_measured_of(tally, "faults_missing").count == tally->runs && !tally->unused_input;
-    return cell_of(!is_complete, "%s", is_complete ? "yes" : "unknown");
 }
 
 /* --- rows --- */
@@ -160,12 +159,12 @@ static void add_row(struct campaign_table *table, struct campaign_row row)
         row.cells[CAMPAIGN_COLUMN_CONTROLLERS] =
             median_and_worst(campaign_measured_of(row.tally, "controllers_lost_share"), campaign_percent);
         row.cells[CAMPAIGN_COLUMN_TTL] = ttl_cell(row.tally);
-        row.cells[CAMPAIGN_COLUMN_OBJECTIVES] = objectives_cell(row.tally);
     }
     if (row.tally && campaign_is_described(row.tally)) {
         table->has_column[CAMPAIGN_COLUMN_CONTROLLERS] = true;
         table->has_column[CAMPAIGN_COLUMN_TTL] = true;
-        table->has_column[CAMPAIGN_COLUMN_OBJECTIVES] |= campaign_demand_count(row.tally) > 0;
+        table->is_described = true;
+        mark_misses(&row);
     }
     if (row.mode->id == SIM_MODE_NONE && !row.cells[CAMPAIGN_COLUMN_RECOVERY].is_bad) {
         row.cells[CAMPAIGN_COLUMN_RECOVERY] = cell_of(false, NOT_MEASURED);
@@ -254,6 +253,11 @@ static char *caption_of(const struct campaign_table *table, const struct campaig
     }
 
     print_run_count(out, table);
+    bool has_mark = false;
+    for (size_t i = 0; i < table->row_count; i++) {
+        has_mark |= table->rows[i].has_mark;
+    }
+    fputs(has_mark ? "; " MISS_MARK " marks a missed objective" : "", out);
     return campaign_text_close(&text);
 }
 
@@ -280,6 +284,30 @@ static void add_client_gap(struct campaign_table *table)
     }
 }
 
+static void add_repeated_stops(struct campaign_table *table)
+{
+    size_t count = 0;
+    const char *title = NULL;
+    for (size_t i = 0; i < table->row_count; i++) {
+        if (table->rows[i].tally && campaign_measured_of(table->rows[i].tally, "write_stops").median > 1) {
+            title = table->rows[i].title;
+            count++;
+        }
+    }
+    if (count == 0) {
+        return;
+    }
+
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    if (count == 1) {
+        fprintf(out, "%s: Writes stopped several times; the table has the longest stop.", title);
+    } else {
+        fprintf(out, "Writes stopped several times in %zu rows; the table has the longest stops.", count);
+    }
+    add_note(table, campaign_text_close(&text));
+}
+
 static void add_doubts(struct campaign_table *table, const struct campaign_row *row)
 {
     struct campaign_text_stream text;
@@ -295,9 +323,6 @@ static void add_doubts(struct campaign_table *table, const struct campaign_row *
     if (campaign_measured_of(tally, "leases_ended_early").worst > 0 ||
         campaign_measured_of(tally, "lease_overrun_time").least < 0) {
         fputs("The server ended a lease early. ", out);
-    }
-    if (campaign_measured_of(tally, "write_stops").median > 1) {
-        fputs("Writes stopped several times; the table has the longest stop. ", out);
     }
     if (tally->needs) {
         fprintf(out, "Not measured: %s. ", tally->needs);
@@ -329,6 +354,7 @@ void campaign_table_init(struct campaign_table *table, const struct campaign *ca
 
     table->caption = caption_of(table, campaign);
     add_client_gap(table);
+    add_repeated_stops(table);
     for (size_t i = 0; i < table->row_count; i++) {
         if (table->rows[i].tally) {
             add_doubts(table, &table->rows[i]);

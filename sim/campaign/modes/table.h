@@ -14,7 +14,6 @@ enum campaign_column {
     CAMPAIGN_COLUMN_CLAIMS,
     CAMPAIGN_COLUMN_CONTROLLERS, /* From here on, only for a described cluster. */
     CAMPAIGN_COLUMN_TTL,
-    CAMPAIGN_COLUMN_OBJECTIVES,
     CAMPAIGN_COLUMN_COUNT
 };
 
@@ -32,6 +31,7 @@ struct campaign_row {
     const struct campaign_tally *tally; /* NULL in a row without figures. */
     const char *title;
     bool is_indented;
+    bool has_mark; /* On a cell that misses an objective. */
     struct campaign_cell cells[CAMPAIGN_COLUMN_COUNT];
 };
 
@@ -42,6 +42,7 @@ struct campaign_table {
     bool has_column[CAMPAIGN_COLUMN_COUNT];
     char **notes; /* What the cells cannot say, in sentences. */
     size_t note_count;
+    bool is_described;
 };
 
 void campaign_table_init(struct campaign_table *table, const struct campaign *campaign);

@@ -13,8 +13,9 @@ return {
   -- A size, or a file of `etcdctl snapshot save`, such as "snapshot.db".
   data = 10*MiB,
 
-  -- A saved /metrics page supplies the fsync times, the latency and the size, if you leave them out above.
-  -- metrics = "metrics.txt",
+  -- The members' saved /metrics pages supply the fsync times, the round trips and the size, if you leave them out
+  -- above.
+  -- metrics = { "m1.txt", "m2.txt", "m3.txt" },
 
   -- Writes per second.
   load = { rate = 20 },

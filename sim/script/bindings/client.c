@@ -153,6 +153,27 @@ struct client_reading {
 
 static const char *const renew_choices[] = {"stream", "turn", NULL};
 
+void script_client_keepalive(lua_State *lua, int table, const struct script_path *path, struct sim_client_options *out)
+{
+    static const struct script_key keepalive_keys[] = {
+        {"every", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_every_ns), 1, 0, NULL},
+        {"timeout", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_timeout_ns), 1, 0, NULL},
+        {"least", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_floor_ns), 1, 0, NULL},
+        {"idle", SCRIPT_BOOL, offsetof(struct sim_client_options, keepalive_idle), 0, 0, NULL},
+    };
+    if (lua_getfield(lua, table, "keepalive") == LUA_TNIL) {
+        return;
+    }
+
+    struct script_path inner = script_path_in(path, "keepalive");
+    out->keepalive_every_ns = GRPC_KEEPALIVE_MIN_NS;
+    out->keepalive_timeout_ns = UINT64_C(20000000000);
+    script_read_table(lua, -1, &inner, keepalive_keys, sizeof keepalive_keys / sizeof keepalive_keys[0], out);
+    if (out->keepalive_floor_ns == 0 && out->keepalive_every_ns < GRPC_KEEPALIVE_MIN_NS) {
+        script_warn(lua, "keepalive: every is raised to gRPC's minimum of 10 s; set least to lower the minimum");
+    }
+}
+
 int script_cluster_client(lua_State *lua)
 {
     static const struct script_key keys[] = {
@@ -166,15 +187,8 @@ int script_cluster_client(lua_State *lua)
         {"user", SCRIPT_NAME, offsetof(struct sim_client_options, user), 1, SIM_CREDENTIAL_MAX, NULL},
         {"password", SCRIPT_NAME, offsetof(struct sim_client_options, password), 1, SIM_CREDENTIAL_MAX, NULL},
     };
-    static const struct script_key keepalive_keys[] = {
-        {"every", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_every_ns), 1, 0, NULL},
-        {"timeout", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_timeout_ns), 1, 0, NULL},
-        {"least", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_floor_ns), 1, 0, NULL},
-        {"idle", SCRIPT_BOOL, offsetof(struct sim_client_options, keepalive_idle), 0, 0, NULL},
-    };
     struct script_run *run = script_cluster_self(lua, "client");
     const struct script_path path = {.call = "c:client"};
-    struct script_path inner = script_path_in(&path, "keepalive");
     struct client_reading reading = {.follows_redirects = true};
     struct sim_client_options options;
     lua_settop(lua, 2);
@@ -193,15 +207,7 @@ int script_cluster_client(lua_State *lua)
         }
         (void)lua_getfield(lua, 2, "site");
         options.site = script_site_read(lua, &path, &sim_world_options(run->world)->sites);
-        if (lua_getfield(lua, 2, "keepalive") != LUA_TNIL) {
-            options.keepalive_every_ns = GRPC_KEEPALIVE_MIN_NS;
-            options.keepalive_timeout_ns = UINT64_C(20000000000);
-            script_read_table(lua, -1, &inner, keepalive_keys,
-                              sizeof keepalive_keys / sizeof keepalive_keys[0], &options);
-            if (options.keepalive_floor_ns == 0 && options.keepalive_every_ns < GRPC_KEEPALIVE_MIN_NS) {
-                script_warn(lua, "keepalive: every is raised to gRPC's minimum of 10 s; set least to lower the minimum");
-            }
-        }
+        script_client_keepalive(lua, 2, &path, &options);
     }
     script_client_reserve(lua, run->world, 1);
     sim_machine_number machine = sim_application_client_new(run->world, &options);

@@ -47,6 +47,9 @@ void script_op_put(lua_State *lua, int index, const struct script_path *path, st
 void script_op_range(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);
 void script_op_delete(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);
 
+/* Reads the key `keepalive` of that table, if it has one. */
+void script_client_keepalive(lua_State *lua, int table, const struct script_path *path, struct sim_client_options *out);
+
 /* Raise an error unless the run can have `count` more clients. */
 void script_client_reserve(lua_State *lua, const struct sim_world *world, uint32_t count);
 

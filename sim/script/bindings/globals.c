@@ -258,6 +258,11 @@ static int call_empirical(lua_State *lua)
     return script_dist_make(lua, SIM_DIST_EMPIRICAL);
 }
 
+static int call_quantile(lua_State *lua)
+{
+    return script_dist_quantile(lua);
+}
+
 static int call_random(lua_State *lua)
 {
     return script_call_random(lua);

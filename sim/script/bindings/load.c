@@ -76,6 +76,7 @@ static void read_load(lua_State *lua, int table, struct script_path path, const 
         {"mix", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"endpoints", SCRIPT_ANY, 0, 0, 0, NULL},
         {"site", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"keepalive", SCRIPT_TABLE, 0, 0, 0, NULL},
     };
     script_read_table(lua, table, &path, keys, sizeof keys / sizeof keys[0], out);
     if (!isnan(out->rate)) {
@@ -91,6 +92,7 @@ static void read_load(lua_State *lua, int table, struct script_path path, const 
         if (lua_getfield(lua, table, "site") != LUA_TNIL) {
             out->options.client.site = script_site_read(lua, &path, sites);
         }
+        script_client_keepalive(lua, table, &path, &out->options.client);
         if (lua_getfield(lua, table, "mix") != LUA_TNIL) {
             struct script_path inner = script_path_in(&path, "mix");
             read_mix(lua, &inner, &out->options);

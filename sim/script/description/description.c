@@ -3,10 +3,10 @@
 
 #include "sim/script/api.h"
 #include "sim/script/file.h"
-#include "sim/script/measure/measure.h"
 #include "sim/script/needs.h"
 #include "sim/target/target.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define MODULE "(cluster)" /* `require` refuses this name. */
@@ -28,7 +28,10 @@ bool script_description_add(struct script_sources *sources, char error[SCRIPT_TE
 
 struct script_path script_description_path(lua_State *lua)
 {
-    return (struct script_path){.call = "--cluster", .source = source_of(lua)};
+    static char name[] = "(the files of --cluster)";
+    static const struct script_source implied = {.path = name};
+    bool is_implied = !source_of(lua) && script_target(lua)->cluster_files;
+    return (struct script_path){.call = "--cluster", .source = is_implied ? &implied : source_of(lua)};
 }
 
 bool script_description_push(lua_State *lua, const char *key)
@@ -85,7 +88,8 @@ void script_description_prevail(lua_State *lua, int index, const char *key)
     for (lua_pushnil(lua); lua_next(lua, drawn) != 0; lua_pop(lua, 1)) {
         const char *name = lua_type(lua, -2) == LUA_TSTRING ? lua_tostring(lua, -2) : "";
         bool is_described = has_field(lua, described, name) ||
-                            (strcmp(name, "latency") == 0 && has_field(lua, described, "rtt"));
+                            (strcmp(name, "latency") == 0 && has_field(lua, described, "rtt")) ||
+                            (strcmp(name, "sync") == 0 && has_field(lua, described, "member"));
         if (!is_described) {
             lua_pushvalue(lua, -2);
             lua_pushvalue(lua, -2);
@@ -96,37 +100,50 @@ void script_description_prevail(lua_State *lua, int index, const char *key)
     lua_settop(lua, drawn);
 }
 
-/* A relative name starts in the description's folder. */
-static const char *push_file_name(lua_State *lua, const char *own, const char *name)
+static bool is_place(const struct sim_options *options, const char *name)
 {
-    const char *slash = name[0] == '/' ? NULL : strrchr(own, '/');
-    (void)lua_pushlstring(lua, own, slash ? (size_t)(slash - own) + 1 : 0);
-    (void)lua_pushstring(lua, name);
-    lua_concat(lua, 2);
-    return lua_tostring(lua, -1);
-}
-
-/* Fills in what the description at `table` leaves open from a saved /metrics page. */
-static void apply_metrics(lua_State *lua, int table, const struct script_path *path, const char *name)
-{
-    static struct base_buffer code;
-    char error[SCRIPT_TEXT_MAX];
-    const struct script_source *page =
-        script_source_add_table(script_state_of(lua)->sources, push_file_name(lua, path->source->path, name),
-                                error);
-    if (!page) {
-        struct script_path inner = script_path_in(path, "metrics");
-        script_path_error(lua, &inner, "%s", error);
+    for (uint32_t site = 0; site < options->sites.count; site++) {
+        if (strcmp(options->sites.names[site], name) == 0) {
+            return options->sites.members[site] > 0;
+        }
     }
 
-    script_load_module(lua, "=metrics", base_bytes_of((const char *)script_metrics_text), &code);
-    lua_pushvalue(lua, table);
-    (void)lua_pushlstring(lua, (const char *)page->text.data, page->text.size);
-    lua_call(lua, 2, 2);
-    if (!lua_isnil(lua, -1)) {
-        struct script_path inner = script_path_in(path, "metrics");
-        script_path_error(lua, &inner, "%s:%d: %s", page->path, (int)lua_tointeger(lua, -2),
+    char *end = NULL;
+    unsigned long number = name[0] == 'm' && name[1] > '0' ? strtoul(name + 1, &end, 10) : 0;
+    return number >= 1 && number <= options->cluster.members && *end == '\0';
+}
+
+static void check_leader(lua_State *lua, int table, const struct script_path *path,
+                         const struct sim_options *options)
+{
+    if (lua_getfield(lua, table, "leader") != LUA_TNIL && !is_place(options, lua_tostring(lua, -1))) {
+        struct script_path inner = script_path_in(path, "leader");
+        script_path_error(lua, &inner,
+                          "found \"%.40s\", expected a site with members, or a member such as \"m1\"",
                           lua_tostring(lua, -1));
+    }
+}
+
+/* Pushes the table that the description returns. */
+static void evaluate(lua_State *lua, const struct script_path *path)
+{
+    if (!source_of(lua)) {
+        lua_newtable(lua);
+        (void)luaL_getsubtable(lua, -1, "objectives");
+        lua_pushinteger(lua, 1);
+        lua_setfield(lua, -2, "needless_elections_per_day");
+        lua_pop(lua, 1);
+        return;
+    }
+
+    struct script_state *state = script_state_of(lua);
+    uint32_t declared = state->reading->seen;
+    script_source_load(lua, source_of(lua));
+    lua_call(lua, 0, 1);
+    if (!lua_istable(lua, -1) || state->reading->seen != declared) {
+        script_path_error(
+            lua, path,
+            "expected a file that only returns a table, as in return { cluster = { members = 5 } }");
     }
 }
 
@@ -148,34 +165,24 @@ void script_description_open(lua_State *lua)
         {.name = "network", .type = SCRIPT_TABLE},    {.name = "disk", .type = SCRIPT_TABLE},
         {.name = "clock", .type = SCRIPT_TABLE},      {.name = "cpu", .type = SCRIPT_ANY},
         {.name = "data", .type = SCRIPT_ANY},         {.name = "load", .type = SCRIPT_TABLE},
-        {.name = "objectives", .type = SCRIPT_TABLE}, {.name = "metrics", .type = SCRIPT_TEXT},
+        {.name = "objectives", .type = SCRIPT_TABLE}, {.name = "metrics", .type = SCRIPT_ANY},
+        {.name = "leader", .type = SCRIPT_TEXT},
     };
     struct script_path path = script_description_path(lua);
     if (!path.source) {
         return;
     }
 
-    struct script_state *state = script_state_of(lua);
-    uint32_t declared = state->reading->seen;
-    script_source_load(lua, source_of(lua));
-    lua_call(lua, 0, 1);
+    evaluate(lua, &path);
     int table = lua_gettop(lua);
-    if (!lua_istable(lua, table) || state->reading->seen != declared) {
-        script_path_error(
-            lua, &path,
-            "expected a file that only returns a table, as in return { cluster = { members = 5 } }");
-    }
-
-    const char *metrics = NULL;
-    script_read_table(lua, table, &path, keys, sizeof keys / sizeof keys[0], (void *)&metrics);
+    const char *ignored = NULL;
+    script_read_table(lua, table, &path, keys, sizeof keys / sizeof keys[0], (void *)&ignored);
     if (lua_getfield(lua, table, "data") == LUA_TNUMBER && lua_tonumber(lua, -1) > 0 &&
         lua_tonumber(lua, -1) < 1024) {
         struct script_path inner = script_path_in(&path, "data");
         script_path_error(lua, &inner, "found %g bytes, expected a unit such as *MiB", lua_tonumber(lua, -1));
     }
-    if (metrics) {
-        apply_metrics(lua, table, &path, metrics);
-    }
+    script_description_apply_files(lua, table, &path);
     if (lua_getfield(lua, table, "cpu") == LUA_TNIL) {
         lua_pushinteger(lua, 1);
         lua_setfield(lua, table, "cpu");
@@ -186,6 +193,7 @@ void script_description_open(lua_State *lua)
     struct sim_options *options = lua_newuserdatauv(lua, sizeof *options, 0);
     script_options_describe(lua, options);
     state_size(lua, table, options);
+    check_leader(lua, table, &path, options);
     script_load_check_described(lua, &options->sites);
     (void)lua_getfield(lua, table, "objectives");
     script_objectives_check(lua, &path);

@@ -1,13 +1,15 @@
 /* The file of --cluster: a table of defaults for scenarios, with a load and objectives.
  *
  * It is one of a scenario file's sources, and runs before that file in each Lua state. Parameters, digests and bundles
- * therefore cover it like a module. */
+ * therefore cover it like a module. If --cluster names only the operator's own files, the table starts out with one
+ * objective. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_DESCRIPTION_DESCRIPTION_H
 #define SIM_SCRIPT_DESCRIPTION_DESCRIPTION_H
 
 #include "core/base/arena.h"
 #include "sim/script/value.h"
+#include "sim/world/options.h"
 
 /* Reads the target's description, if it has one. Returns false with an error. */
 bool script_description_add(struct script_sources *sources, char error[SCRIPT_TEXT_MAX]);
@@ -22,6 +24,15 @@ void script_description_prevail(lua_State *lua, int index, const char *key);
 /* For errors about its values. */
 struct script_path script_description_path(lua_State *lua);
 
+/* --- files.c --- */
+
+/* Fills in what the description at `table` leaves open, from /metrics pages and a snapshot. */
+void script_description_apply_files(lua_State *lua, int table, const struct script_path *path);
+/* Lines that say what the description amounts to with these options; NULL without a description. A sweep varies the
+ * timeouts, so it leaves them out. */
+const char *script_description_summary(lua_State *lua, struct base_arena *arena,
+                                       const struct sim_options *options, bool has_timeouts);
+
 /* --- objectives.c --- */
 
 /* Validates the table on top of the stack. */
@@ -30,8 +41,5 @@ void script_objectives_check(lua_State *lua, const struct script_path *path);
 void script_objectives_bind(lua_State *lua, struct base_arena *arena, struct script_scenario *scenario);
 /* Counts which objectives a run has checked, at its end. */
 void script_objectives_count(const struct script_run *run);
-
-/* The text of metrics.lua, which the build provides. */
-extern const unsigned char script_metrics_text[];
 
 #endif

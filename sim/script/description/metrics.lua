@@ -1,47 +1,107 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Fills in a description from a saved /metrics page of etcd, in Prometheus's text format. What the description says
--- itself stays. Returns nothing, or a line number and what is wrong there.
-local described, page = ...
+-- Reads a saved /metrics page of etcd, in Prometheus's text format. pages.lua decides what its figures mean.
+--
+-- One file may hold the pages of several members. Prometheus tells them apart by labels such as `instance`. Where pages
+-- were simply joined, the next one begins with the first sample that has appeared before.
+--
+-- Returns the pages, or nil with a line number and what is wrong there.
+local text = ...
 
 local FSYNC = "etcd_disk_wal_fsync_duration_seconds_bucket"
 local PEER = "etcd_network_peer_round_trip_time_seconds_bucket"
 local IS_SIZE = { etcd_mvcc_db_total_size_in_bytes = true, etcd_debugging_mvcc_db_total_size_in_bytes = true }
-local QUANTILES, SECONDS_MAX = 1000, 3600
+local IS_ETCDS_LABEL = { le = true, To = true, server_id = true, Local = true, Remote = true }
+local SECONDS_MAX, VALUE_MAX = 3600, 2^53
 
 ---@alias faultline.histogram { limit: number, count: number, line: integer }[] cumulative
 
----@type table<string, table<string, faultline.histogram>> by metric, and by the labels other than `le`
-local histograms = { [FSYNC] = {}, [PEER] = {} }
----@type integer?
-local size
+---@class faultline.page
+---@field fsync faultline.histogram
+---@field round_trips table<string, faultline.histogram> by the peer's id
+---@field round_trip_sums table<string, number>
+---@field active_peers table<string, true>
+---@field seen table<string, true> its samples
+---@field id? string
+---@field size? integer
+---@field quota? integer negative if there is none
+---@field leader_changes? number
+---@field started? number in Unix time
+---@field saved? number the latest Unix time that the page shows
+---@field has_network? boolean false if the page was cut down to other metrics
 
----@type fun(name: string, rest: string, line: integer): string?
-local function read_sample(name, rest, line)
-  local labels, text = rest:match "^%s*{(.*)}%s*(%S*)"
-  local value = tonumber(text or rest:match "^%s+(%S+)" or "")
-  if not value or value < 0 or value >= 2^53 then return name .. ": expected a number from 0 up as its value" end
-  if IS_SIZE[name] then
-    size = math.max(size or 0, math.floor(value))
-    return nil
+---Samples that only add detail, so one without a usable value is skipped.
+---@type table<string, fun(page: faultline.page, value: number, labels: table<string, string>)>
+local details = {
+  etcd_server_id = function(page, _, labels) page.id = labels.server_id end,
+  etcd_server_quota_backend_bytes = function(page, value) page.quota = math.floor(value) end,
+  etcd_server_leader_changes_seen_total = function(page, value) page.leader_changes = value end,
+  etcd_network_client_grpc_received_bytes_total = function(page) page.has_network = true end,
+  process_start_time_seconds = function(page, value) page.started = value end,
+  -- A page has no time of its own, but Go collects garbage at least every two minutes.
+  go_memstats_last_gc_time_seconds = function(page, value) page.saved = value end,
+  etcd_network_peer_round_trip_time_seconds_sum = function(page, value, labels)
+    page.round_trip_sums[labels.To or ""] = value
+  end,
+  etcd_network_active_peers = function(page, value, labels)
+    page.id = page.id or labels.Local
+    if value > 0 and labels.Remote then page.active_peers[labels.Remote] = true end
+  end,
+}
+
+---@type faultline.page[]
+local pages = {}
+---@type table<string, faultline.page> by the labels that Prometheus has added
+local current = {}
+
+---@type fun(name: string, labels: table<string, string>): faultline.page
+local function page_of(name, labels)
+  local source, sample = "", name
+  for label, value in pairs(labels) do
+    if IS_ETCDS_LABEL[label] then sample = sample .. "\n" .. value else source = source .. "\n" .. value end
   end
 
-  local bound = (labels or ""):match '%f[%w_]le%s*=%s*"([^"]*)"'
-  local limit = bound == "+Inf" and math.huge or tonumber(bound or "")
-  if not limit or limit < 0 or (limit > SECONDS_MAX and bound ~= "+Inf") then
+  if not current[source] or current[source].seen[sample] then
+    current[source] = { fsync = {}, round_trips = {}, round_trip_sums = {}, active_peers = {}, seen = {} }
+    table.insert(pages, current[source])
+  end
+  current[source].seen[sample] = true
+  return current[source]
+end
+
+---@type fun(name: string, labels: table<string, string>, count: number, line: integer): string?
+local function read_bucket(name, labels, count, line)
+  local limit = labels.le == "+Inf" and math.huge or tonumber(labels.le or "")
+  if not limit or limit < 0 or (limit > SECONDS_MAX and labels.le ~= "+Inf") then
     return name .. ": expected a label le with a number of seconds"
   end
 
-  -- The pages of several members may have been joined, and then have the same labels.
-  local all, series = histograms[name], labels:gsub('%f[%w_]le%s*=%s*"[^"]*"', "")
-  all[series] = all[series] or {}
-  for _, bucket in ipairs(all[series]) do
-    if bucket.limit == limit then
-      all[series .. line], all[series] = all[series], {}
-      break
-    end
+  local page = page_of(name, labels)
+  local histogram = page.fsync
+  if name == PEER then
+    histogram = page.round_trips[labels.To or ""] or {}
+    page.round_trips[labels.To or ""] = histogram
   end
-  table.insert(all[series], { limit = limit, count = value, line = line })
+  table.insert(histogram, { limit = limit, count = count, line = line })
   return nil
+end
+
+---@type fun(name: string, rest: string, line: integer): string?
+local function read_sample(name, rest, line)
+  local label_text, value_text = rest:match "^%s*{(.*)}%s*(%S*)"
+  local value = tonumber(value_text or rest:match "^%s+(%S+)" or "")
+  local labels = {}
+  for label, content in (label_text or ""):gmatch '([%w_]+)%s*=%s*"([^"]*)"' do labels[label] = content end
+
+  if details[name] then
+    if value and math.abs(value) < VALUE_MAX then details[name](page_of(name, labels), value, labels) end
+    return nil
+  end
+  if not value or value < 0 or value >= VALUE_MAX then return name .. ": expected a number from 0 up as its value" end
+  if IS_SIZE[name] then
+    page_of(name, labels).size = math.floor(value)
+    return nil
+  end
+  return read_bucket(name, labels, value, line)
 end
 
 ---@type fun(buckets: faultline.histogram): integer?, string?
@@ -52,68 +112,43 @@ local function sort_and_check(buckets)
       return buckets[i].line, "found a count below that of the previous bucket, expected cumulative counts"
     end
   end
-  if #buckets < 2 or buckets[#buckets].limit ~= math.huge then
+  if #buckets == 1 or (#buckets > 0 and buckets[#buckets].limit ~= math.huge) then
     return buckets[#buckets].line, 'found part of a histogram, expected its buckets up to le="+Inf"'
   end
 end
 
----Interpolates within a bucket, as Prometheus does. The last bucket has no end, so its start stands for it.
----@type fun(buckets: faultline.histogram, share: number): number
-local function quantile(buckets, share)
-  local rank, below = share * buckets[#buckets].count, { limit = 0, count = 0 }
-  for i = 1, #buckets - 1 do
-    local bucket = buckets[i]
-    if bucket.count >= rank then
-      return below.limit + (bucket.limit - below.limit) * (rank - below.count) / (bucket.count - below.count)
-    end
-    below = bucket
-  end
-  return below.limit
-end
+---Also drops the histograms without a sample.
+---@type fun(page: faultline.page): integer?, string?
+local function check_page(page)
+  local line, problem = sort_and_check(page.fsync)
+  if problem then return line, problem end
+  if #page.fsync > 0 and page.fsync[#page.fsync].count == 0 then page.fsync = {} end
 
----The series with the highest mean, or nil if none has a sample.
----@type fun(name: string, scale: number): faultline.distribution?
-local function slowest(name, scale)
-  local worst, worst_sum = nil, -1
-  for _, buckets in pairs(histograms[name]) do
-    if buckets[#buckets].count > 0 then
-      local points, sum = {}, 0
-      for i = 1, QUANTILES do
-        points[i] = scale * quantile(buckets, (i - 0.5) / QUANTILES)
-        sum = sum + points[i]
-      end
-      if sum > worst_sum then worst, worst_sum = points, sum end
-    end
+  for peer, buckets in pairs(page.round_trips) do
+    line, problem = sort_and_check(buckets)
+    if problem then return line, problem end
+    if buckets[#buckets].count == 0 then page.round_trips[peer] = nil end
   end
-  return worst and empirical(worst)
 end
 
 -- PowerShell saves UTF-16, and the names and numbers are ASCII.
-page = page:gsub("^\xef\xbb\xbf", ""):gsub("^[\xfe\xff][\xfe\xff]", ""):gsub("\0", ""):gsub("\r\n?", "\n")
+text = text:gsub("^\xef\xbb\xbf", ""):gsub("^[\xfe\xff][\xfe\xff]", ""):gsub("\0", ""):gsub("\r\n?", "\n")
 local number = 0
-for line in page:gmatch "([^\n]*)\n?" do
+for line in text:gmatch "([^\n]*)\n?" do
   number = number + 1
-  local name, rest = line:match "^%s*(etcd_[%w_]+)(.*)"
-  local problem = (histograms[name] or IS_SIZE[name]) and read_sample(name, rest, number)
-  if problem then return number, problem end
+  local name, rest = line:match "^%s*([%w_]+)(.*)"
+  local is_read = name == FSYNC or name == PEER or IS_SIZE[name] or details[name]
+  local problem = is_read and read_sample(name, rest, number)
+  if problem then return nil, number, problem end
 end
 
-for _, all in pairs(histograms) do
-  for _, buckets in pairs(all) do
-    local line, problem = sort_and_check(buckets)
-    if problem then return line, problem end
-  end
+local has_figures = false
+for _, page in ipairs(pages) do
+  local line, problem = check_page(page)
+  if problem then return nil, line, problem end
+  has_figures = has_figures or #page.fsync > 0 or next(page.round_trips) ~= nil or page.size ~= nil
 end
-
-local sync, latency = slowest(FSYNC, 1), slowest(PEER, 1 / 2)
-if not (sync or latency or size) then
-  return 1, "found no fsync time, peer latency or database size, expected etcd's /metrics page"
+if not has_figures then
+  return nil, 1, "found no fsync time, peer latency or database size, expected etcd's /metrics page"
 end
-
-described.disk, described.network = described.disk or {}, described.network or {}
-described.disk.sync = described.disk.sync or sync
-if not described.disk.sync then
-  return 1, "found no sample of " .. FSYNC .. "; save the whole page, or give disk.sync"
-end
-described.data = described.data or size
-if not described.network.rtt then described.network.latency = described.network.latency or latency end
+return pages

@@ -120,6 +120,33 @@ static uint64_t round_trip_of(lua_State *lua, const struct script_path *path,
     return trip_ns != NOT_GIVEN ? trip_ns : trips->between_ns;
 }
 
+static bool names_members(lua_State *lua, int table)
+{
+    bool is_named = false;
+    for (lua_pushnil(lua); lua_next(lua, table) != 0; lua_pop(lua, 1)) {
+        const char *key = lua_type(lua, -2) == LUA_TSTRING ? lua_tostring(lua, -2) : "";
+        is_named |= key[0] == 'm' && key[1] >= '1' && key[1] <= '9';
+    }
+    return is_named;
+}
+
+/* For round trips such as ["m1-m3"]: each member is a site of its own, under its own name. */
+static void make_members_sites(lua_State *lua, const struct script_path *path, struct sim_options *out)
+{
+    uint32_t count = out->cluster.members + out->cluster.learners;
+    if (count > SIM_SITES_MAX) {
+        script_path_error(lua, path,
+                          "found round trips between %u members, expected at most %d; group them in sites",
+                          (unsigned)count, SIM_SITES_MAX);
+    }
+
+    out->sites.count = count;
+    for (uint32_t site = 0; site < count; site++) {
+        (void)snprintf(out->sites.names[site], SIM_SITE_NAME_BYTES, "m%u", (unsigned)site + 1);
+        out->sites.members[site] = 1;
+    }
+}
+
 void script_rtt_read(lua_State *lua, const struct script_path *path, struct sim_options *out)
 {
     int network = lua_gettop(lua);
@@ -130,6 +157,10 @@ void script_rtt_read(lua_State *lua, const struct script_path *path, struct sim_
 
     struct sim_site_options *sites = &out->sites;
     struct script_path inner = script_path_in(path, "rtt");
+    if (sites->count == 0 && lua_istable(lua, -1) && names_members(lua, lua_gettop(lua))) {
+        make_members_sites(lua, &inner, out);
+    }
+
     struct round_trips trips;
     read_round_trips(lua, &inner, sites, &trips);
     if (lua_istable(lua, -1) && trips.between_ns != NOT_GIVEN && sites->count < 2) {

@@ -2,8 +2,9 @@
 -- The further clients of a measurement on a described cluster: its load, and controllers that elect a leader.
 --
 -- A controller follows `renew` and `tryAcquireOrRenew` of client-go 0.34 (tools/leaderelection), with the defaults of
--- Kubernetes. It gives up 10 s into a renewal, before any rival could take its lease of 15 s. Its client stands for an
--- API server that has all endpoints.
+-- Kubernetes. It gives up 10 s into a renewal, before any rival could take its lease of 15 s. All controllers share one
+-- client, as they do behind an API server (k8s.io/apiserver, storagebackend/factory/etcd3.go). Each request goes to the
+-- next endpoint, so the others' requests can bring a retry back to the member that has just failed it.
 local _, probes = ...
 local applications = {}
 
@@ -28,13 +29,15 @@ local function renew(client, key)
   return false
 end
 
----@type fun(probe: faultline.probe, number: integer)
-local function run_controller(probe, number)
-  local keepalive = offers("revisions") and { every = 30, timeout = 10 } or nil
-  local client = probe.c:client { timeout = RENEW_DEADLINE / 2, keepalive = keepalive, site = probe.site }
+---@type fun(probe: faultline.probe): faultline.client
+local function connect(probe)
+  return probe.c:client { timeout = RENEW_DEADLINE / 2, keepalive = probes.keepalive(probe), site = probe.site }
+end
+
+---@type fun(probe: faultline.probe, client: faultline.client, number: integer)
+local function run_controller(probe, client, number)
   local key = "measure/controller/" .. number
-  sleep(random() * RETRY_PERIOD / 2)
-  for _ = 1, number % #probe.c do client:get(key) end -- Spreads their turns over the endpoints.
+  sleep(random() * RETRY_PERIOD)
 
   while not probe.is_stopped do
     if not renew(client, key) then
@@ -48,7 +51,11 @@ end
 ---@param probe faultline.probe
 function applications.start(probe)
   probe.controllers_lost = 0
-  for number = 1, CONTROLLERS do probes.launch(probe, run_controller, probe, number) end
+  local shared = connect(probe)
+  for number = 1, CONTROLLERS do
+    -- A driver's client has only a few calls in flight, so its queue would count against the server.
+    probes.launch(probe, run_controller, probe, offers("revisions") and shared or connect(probe), number)
+  end
 
   local load = cluster_description().load
   if load and (load.rate or load.clients) then

@@ -195,10 +195,11 @@ static int mark_write_gap(lua_State *lua)
     return 0;
 }
 
-/* native.poll_leases(client) */
+/* native.poll_leases(client, first_endpoint) */
 static int poll_leases(lua_State *lua)
 {
-    sim_client_poll_leases(world_of(lua), script_client_self(lua, "poll_leases"));
+    sim_client_poll_leases(world_of(lua), script_client_self(lua, "poll_leases"),
+                           (uint32_t)luaL_checkinteger(lua, 2));
     return 0;
 }
 

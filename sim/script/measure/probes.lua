@@ -10,6 +10,7 @@ local probes = {}
 probes.EXPIRING = "measure/expiring"
 probes.TIMEOUT = 3 -- In units.
 local INTERVAL_MIN = 0.025
+local API_SERVER_KEEPALIVE = { every = 30, timeout = 10 }
 local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes share them.
 
 ---@class faultline.probe_request
@@ -36,6 +37,7 @@ local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes sha
 ---@field elections number[] when new leaders appeared
 ---@field started table<faultline.member, number> when the client of each began
 ---@field site? string of the clients with all endpoints
+---@field keepalive? table the described pings
 ---@field load? faultline.load
 ---@field load_latency? number its 99th percentile before the fault
 ---@field controllers_lost? integer
@@ -56,13 +58,22 @@ function probes.new(c)
   end
   return { c = c, unit = unit, interval = interval, requests = {}, keys = {}, in_flight = 0, is_stopped = false,
            readers = {}, holders = {}, figures = {}, elections = {}, started = {},
-           site = described.load and described.load.site }
+           site = described.load and described.load.site, keepalive = described.load and described.load.keepalive }
+end
+
+---On a described cluster, clients ping at least as an API server does. After a long outage, a connection without pings
+---would wait for its next retransmission for up to two minutes, which would count as the member's recovery.
+---@type fun(probe: faultline.probe): table?
+function probes.keepalive(probe)
+  if not cluster_description() or not offers("revisions") then return nil end
+  return probe.keepalive or API_SERVER_KEEPALIVE
 end
 
 ---@type fun(probe: faultline.probe, endpoints: faultline.member[]?): faultline.client
 function probes.connect(probe, endpoints)
   local site = not endpoints and probe.site or nil
-  return probe.c:client { endpoints = endpoints, timeout = probes.TIMEOUT * probe.unit, reconnect = 1, site = site }
+  return probe.c:client { endpoints = endpoints, timeout = probes.TIMEOUT * probe.unit, reconnect = 1, site = site,
+                          keepalive = probes.keepalive(probe) }
 end
 
 ---Whether a client without endpoints has one connection, through the Service of a manifest.

@@ -285,7 +285,7 @@ void sim_amounts_note_disk(struct sim_machine *machine)
 {
     const struct place place = place_of(machine);
     const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
-    const struct sim_disk_options *usual = &machine->world->options.disk;
+    const struct sim_disk_options *usual = sim_usual_disk(&machine->world->options, machine->number);
     uint64_t data_ns = sim_disk_stalled_until(machine->disk, SIM_DISK_DATA);
     uint64_t log_ns = sim_disk_stalled_until(machine->disk, SIM_DISK_LOG);
     (void)set_until(place, DISK_STALL, "", data_ns);

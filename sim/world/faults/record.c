@@ -316,7 +316,7 @@ void sim_fault_note_disk(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
     const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
-    const struct sim_disk_options *usual = &world->options.disk;
+    const struct sim_disk_options *usual = sim_usual_disk(&world->options, machine->number);
     bool is_slow =
         sim_delay_is_longer(&disk->write, &usual->write) || sim_delay_is_longer(&disk->sync, &usual->sync);
     bool fails = disk->read_error_ppm != 0 || disk->write_error_ppm != 0 || disk->sync_error_ppm != 0;

@@ -133,15 +133,25 @@ static bool is_fault_free(const struct sim_world *world, struct delays *delays)
            delays->election_least_ns / 2;
 }
 
+static uint64_t longest_sync_ns(const struct sim_world *world)
+{
+    uint64_t longest_ns = 0;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_disk_options *disk = sim_usual_disk(&world->options, number);
+        uint64_t own_ns = sim_reach_longest(&disk->write) + sim_reach_longest(&disk->sync);
+        own_ns += disk->bandwidth_bytes != 0 ? SIM_USUAL_BACKLOG_NS : 0;
+        longest_ns = own_ns > longest_ns ? own_ns : longest_ns;
+    }
+    return longest_ns;
+}
+
 void sim_calm_look(struct sim_world *world)
 {
-    const struct sim_disk_options *disk = &world->options.disk;
     struct delays delays = {.election_least_ns = UINT64_MAX,
                             .heartbeat_least_ns = UINT64_MAX,
                             .inflight_least = UINT32_MAX,
                             .is_prompt = true,
-                            .sync_ns = sim_reach_longest(&disk->write) + sim_reach_longest(&disk->sync)};
-    delays.sync_ns += disk->bandwidth_bytes != 0 ? SIM_USUAL_BACKLOG_NS : 0;
+                            .sync_ns = longest_sync_ns(world)};
     if (!is_fault_free(world, &delays)) {
         check_disturbed(world->check);
         return;

@@ -38,7 +38,7 @@ static bool is_same_dist(const struct sim_dist *a, const struct sim_dist *b)
 static bool is_disk_healthy(const struct sim_machine *machine)
 {
     const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
-    const struct sim_disk_options *usual = &machine->world->options.disk;
+    const struct sim_disk_options *usual = sim_usual_disk(&machine->world->options, machine->number);
     return !machine->is_harmed && disk->read_error_ppm == 0 && disk->write_error_ppm == 0 &&
            disk->sync_error_ppm == 0 && disk->misdirect_ppm == 0 && disk->full_bytes == 0 &&
            !disk->is_lying && is_same_dist(&disk->write, &usual->write) &&
@@ -136,9 +136,10 @@ static struct check_way catch_up_bound(const struct sim_machine *leader, const s
     struct raft_status_report report;
     member_get_report(leader->as_member.member, &report);
     raft_index applied = member_applied(member->as_member.member);
+    const struct sim_disk_options *disk = sim_usual_disk(&world->options, member->number);
     uint64_t round_ns = sim_reach_longest(&there->latency) + sim_reach_longest(&back->latency) +
-                        2 * sim_distance_ns(leader, member) + sim_reach_longest(&world->options.disk.write) +
-                        sim_reach_longest(&world->options.disk.sync);
+                        2 * sim_distance_ns(leader, member) + sim_reach_longest(&disk->write) +
+                        sim_reach_longest(&disk->sync);
     uint64_t entry_ns = 8 * (cpu->message_ns + cpu->entry_ns) + 4 * round_ns / leader->options.max_inflight;
     uint64_t missing = report.last_index > applied ? report.last_index - applied : 0;
     uint64_t since_ns =

@@ -41,8 +41,8 @@ static bool restore_links(struct sim_world *world)
 static void restore_disk(struct sim_world *world, uint32_t member)
 {
     struct sim_disk_behaviour behaviour = *sim_member_disk(world, member);
-    behaviour.write = world->options.disk.write;
-    behaviour.sync = world->options.disk.sync;
+    behaviour.write = sim_usual_disk(&world->options, member)->write;
+    behaviour.sync = sim_usual_disk(&world->options, member)->sync;
     sim_disk_behave(world->machines[member]->disk, &behaviour);
     sim_fault_note_disk(world->machines[member]);
 }

@@ -1,0 +1,348 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/campaign/modes/answer.h"
+
+#include "sim/campaign/claims.h"
+#include "sim/campaign/command_line.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/modes/described.h"
+#include "sim/campaign/modes/objectives.h"
+#include "sim/campaign/statistics/expect.h"
+#include "sim/campaign/text.h"
+#include "sim/campaign/text_stream.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* servers/claims/modes.lua appends the name of a site or member. */
+#define LEADER_LATENCY "latency with the leader at "
+
+enum { INDENT = 2, AGREEMENT_FACTOR = 3 };
+
+bool campaign_measures_stalls(const struct campaign_tally *tally)
+{
+    return campaign_tally_metric(tally, "needless_elections_per_day_low") != NULL;
+}
+
+static double median_of(const struct campaign_tally *tally, const char *metric)
+{
+    return campaign_measured_of(tally, metric).median;
+}
+
+/* --- objectives --- */
+
+static void print_failure(FILE *out, const struct campaign *campaign, const struct campaign_tally *tally)
+{
+    for (const struct campaign_mode *mode = campaign_modes; mode < campaign_modes + CAMPAIGN_MODE_COUNT;
+         mode++) {
+        if (!tally->scenario->failure_mode ||
+            strcmp(tally->scenario->failure_mode, sim_failure_mode_name(mode->id)) != 0) {
+            continue;
+        }
+
+        size_t slot = 0;
+        (void)campaign_mode_next(campaign, mode, &slot);
+        if (mode->id == SIM_MODE_NONE) {
+            fputs(" without a fault", out);
+        } else if (mode->id == SIM_MODE_SITE || campaign_mode_next(campaign, mode, &slot)) {
+            fprintf(out, " when %s", tally->scenario->name);
+        } else {
+            fprintf(out, " when %c%s", tolower((unsigned char)mode->title[0]), mode->title + 1);
+        }
+        return;
+    }
+    fputs(" from the disks' stalls", out);
+}
+
+static void print_miss(FILE *out, const struct campaign *campaign, const struct campaign_tally *tally,
+                       const struct campaign_objective *objective)
+{
+    const struct script_expect *bound = campaign_objective_bound(tally, objective);
+    bool is_other_metric = strcmp(bound->of, objective->name) != 0;
+    bool is_election = objective <= &campaign_objectives[CAMPAIGN_OBJECTIVE_ELECTIONS];
+
+    if (is_election && !campaign_measures_stalls(tally)) { /* Half a minute is too short for a rate. */
+        struct campaign_measured elections = campaign_measured_of(tally, "needless_elections");
+        fprintf(out, "some in %zu of %zu runs", elections.positive_count, elections.count);
+    } else {
+        fputs(objective->format(campaign_expect_found(tally, bound)).text, out);
+        fputs(is_other_metric ? " from the repair" : "", out);
+    }
+    print_failure(out, campaign, tally);
+}
+
+/* One objective of the description. `needless_elections = 0` bounds the rate too, so the two then count as one. */
+struct standing {
+    const struct script_expect *bound; /* NULL: the description has no such objective. */
+    bool is_missed;
+    bool is_unknown;
+};
+
+static struct standing standing_of(const struct campaign *campaign,
+                                   const struct campaign_objective *objective)
+{
+    struct standing standing = {0};
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
+        const struct script_expect *bound = campaign_objective_bound(tally, objective);
+        if (!bound || tally->runs == tally->inapplicable) {
+            continue;
+        }
+
+        const char *completed = tally->scenario->failure_mode ? "faults_missing" : bound->of;
+        bool is_complete = campaign_measured_of(tally, completed).count == tally->runs &&
+                           !tally->unused_input &&
+                           campaign_measured_of(tally, bound->of).count >= tally->runs;
+        standing.bound = standing.bound && standing.bound->max < bound->max ? standing.bound : bound;
+        standing.is_missed |= campaign_objective_is_missed(tally, objective);
+        standing.is_unknown |= !is_complete;
+    }
+    return standing;
+}
+
+/* `first` to `last` are the objectives that share this line. */
+static void print_objective(FILE *out, const struct campaign *campaign, struct standing standing,
+                            enum campaign_objective_id first, enum campaign_objective_id last)
+{
+    const struct campaign_objective *named = &campaign_objectives[first];
+    fprintf(out, "%s (at most %s): ", named->label, named->format(standing.bound->max).text);
+    if (!standing.is_missed) {
+        fputs(standing.is_unknown ? "unknown, since not every run has measured it\n" : "met\n", out);
+        return;
+    }
+
+    const char *separator = "missed, with ";
+    for (const struct campaign_objective *objective = named; objective <= &campaign_objectives[last];
+         objective++) {
+        for (size_t i = 0; i < campaign->tally_count; i++) {
+            if (campaign_objective_is_missed(&campaign->tallies[i], objective)) {
+                fputs(separator, out);
+                print_miss(out, campaign, &campaign->tallies[i], objective);
+                separator = "; ";
+            }
+        }
+    }
+    fputc('\n', out);
+}
+
+static void print_headline(FILE *out, size_t count, size_t missed, size_t unknown)
+{
+    static const char *const subjects[] = {NULL, "The objective is", "Both objectives are"};
+    size_t concerned = missed > 0 ? missed : unknown > 0 ? unknown : count;
+    const char *state = missed > 0 ? "missed" : unknown > 0 ? "not judged" : "met";
+    if (count == 0) {
+        return;
+    }
+
+    if (concerned < count) {
+        fprintf(out, "%zu of %zu objectives %s %s.", concerned, count, concerned == 1 ? "is" : "are", state);
+    } else if (count <= 2) {
+        fprintf(out, "%s %s.", subjects[count], state);
+    } else {
+        fprintf(out, "All %zu objectives are %s.", count, state);
+    }
+}
+
+/* Returns whether one is missed. */
+static bool print_objectives(FILE *headline, FILE *details, const struct campaign *campaign)
+{
+    size_t count = 0;
+    size_t missed = 0;
+    size_t unknown = 0;
+    for (enum campaign_objective_id id = 0; id < CAMPAIGN_OBJECTIVE_COUNT; id++) {
+        enum campaign_objective_id first = id;
+        struct standing standing = standing_of(campaign, &campaign_objectives[id]);
+        if (!standing.bound) {
+            continue;
+        }
+
+        struct standing next = standing_of(campaign, &campaign_objectives[CAMPAIGN_OBJECTIVE_ELECTIONS]);
+        if (id == CAMPAIGN_OBJECTIVE_ELECTION_RATE && next.bound && next.bound->max == 0) {
+            standing = (struct standing){next.bound, standing.is_missed || next.is_missed,
+                                         standing.is_unknown || next.is_unknown};
+            id = CAMPAIGN_OBJECTIVE_ELECTIONS;
+        }
+
+        print_objective(details, campaign, standing, first, id);
+        count++;
+        missed += standing.is_missed;
+        unknown += standing.is_unknown;
+    }
+    print_headline(headline, count, missed, unknown);
+    return missed > 0;
+}
+
+/* --- figures without a column --- */
+
+/* A count of a few has a wide interval of its own, so one more on either side is allowed. */
+static void print_page_count(FILE *out, const struct campaign_tally *tally, double per_day)
+{
+    double days = median_of(tally, "page_days");
+    double seen = median_of(tally, "page_leader_changes");
+    if (days == 0) {
+        return;
+    }
+
+    fprintf(out, " The page has seen %s", campaign_per_day(seen / days).text);
+    if (seen > AGREEMENT_FACTOR * per_day * days) {
+        fputs("; the disk does not explain them, so look for restarts, the network or starved processors.",
+              out);
+    } else if (per_day * days > AGREEMENT_FACTOR * (seen + 1)) {
+        fputs(", far fewer; its member may seldom have led, or have run with longer timeouts.", out);
+    } else {
+        fputs(".", out);
+    }
+}
+
+static void print_election_rate(FILE *out, const struct campaign_tally *tally)
+{
+    double per_day = median_of(tally, "needless_elections_per_day");
+    if (!campaign_tally_metric(tally, "syncs_per_second") && per_day == 0) {
+        fputs("No fsync is slow enough to cause an election.", out);
+    } else {
+        fprintf(out, "Expect %s needless elections a day (95 %% interval: %s to %s)",
+                campaign_two_digits(per_day).text,
+                campaign_two_digits(median_of(tally, "needless_elections_per_day_low")).text,
+                campaign_two_digits(median_of(tally, "needless_elections_per_day_high")).text);
+        if (campaign_tally_metric(tally, "syncs_per_second")) {
+            fprintf(out, ", at %s syncs a second",
+                    campaign_two_digits(median_of(tally, "syncs_per_second")).text);
+        }
+        if (campaign_tally_metric(tally, "worst_leader")) {
+            fprintf(out, "; %s while m%.0f leads",
+                    campaign_per_day(median_of(tally, "worst_leader_elections_per_day")).text,
+                    campaign_measured_of(tally, "worst_leader").least);
+        }
+        fputc('.', out);
+    }
+    print_page_count(out, tally, per_day);
+    fputc('\n', out);
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static void print_latency(FILE *out, const struct campaign_tally *tally)
+{
+    const char **names = campaign_alloc(tally->metric_count * sizeof *names);
+    size_t count = 0;
+    for (size_t i = 0; i < tally->metric_count; i++) {
+        if (strncmp(tally->metrics[i].name, LEADER_LATENCY, strlen(LEADER_LATENCY)) == 0) {
+            names[count++] = tally->metrics[i].name;
+        }
+    }
+    qsort((void *)names, count, sizeof *names, compare_names);
+
+    fputs("Writes take ", out);
+    for (size_t i = 0; i < count; i++) {
+        fprintf(out, "%s%s %s %s", i > 0 ? ", " : "", campaign_duration(median_of(tally, names[i])).text,
+                i > 0 ? "at" : "with the leader at", names[i] + strlen(LEADER_LATENCY));
+    }
+    if (count == 0) {
+        fprintf(out, "%s, and %s at p99", campaign_duration(median_of(tally, "median_write_latency")).text,
+                campaign_duration(median_of(tally, "write_latency")).text);
+    } else {
+        fprintf(out, "; at p99, up to %s",
+                campaign_duration(campaign_measured_of(tally, "write_latency").worst).text);
+    }
+    free((void *)names);
+
+    struct campaign_measured elections = campaign_measured_of(tally, "needless_elections");
+    if (elections.positive_count > 0) {
+        fprintf(out, ". %zu of %zu runs without a fault had an election", elections.positive_count,
+                elections.count);
+    }
+    fputs(".\n", out);
+}
+
+/* --- the whole --- */
+
+static char *close_lines(struct campaign_text_stream *stream)
+{
+    char *text = campaign_text_close(stream);
+    size_t size = strlen(text);
+    if (size > 0 && text[size - 1] == '\n') {
+        text[size - 1] = '\0';
+    }
+    return text;
+}
+
+void campaign_answer_init(struct campaign_answer *answer, const struct campaign *campaign)
+{
+    struct campaign_text_stream cluster;
+    struct campaign_text_stream headline;
+    struct campaign_text_stream details;
+    const char *summary = campaign->tally_count > 0 ? campaign->tallies[0].scenario->cluster_summary : NULL;
+    fputs(summary ? summary : "", campaign_text_open(&cluster));
+    (void)campaign_text_open(&headline);
+    (void)campaign_text_open(&details);
+
+    bool is_described = summary != NULL;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        is_described |=
+            campaign_is_described(&campaign->tallies[i]); /* A results file of 0.7.0 has no summary. */
+    }
+    bool is_missed = is_described && print_objectives(headline.out, details.out, campaign);
+
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
+        if (campaign_measures_stalls(tally)) {
+            print_election_rate(details.out, tally);
+        } else if (is_described && tally->scenario->failure_mode &&
+                   campaign_tally_metric(tally, "median_write_latency")) {
+            print_latency(details.out, tally);
+        }
+    }
+    *answer = (struct campaign_answer){close_lines(&cluster), close_lines(&headline), close_lines(&details),
+                                       is_missed};
+}
+
+void campaign_answer_release(struct campaign_answer *answer)
+{
+    free(answer->cluster);
+    free(answer->headline);
+    free(answer->details);
+}
+
+static void print_lines(FILE *out, const char *text, int first_indent, int later_indent)
+{
+    int indent = first_indent;
+    for (const char *at = text; *at != '\0'; indent = later_indent) {
+        size_t size = strcspn(at, "\n");
+        char *line = memcpy(campaign_alloc(size + 1), at, size);
+        campaign_print_wrapped(out, line, indent);
+        free(line);
+        at += size + (at[size] == '\n');
+    }
+}
+
+void campaign_print_cluster(FILE *out, const char *cluster)
+{
+    if (cluster && cluster[0] != '\0') {
+        print_lines(out, cluster, 0, INDENT);
+        fputc('\n', out);
+    }
+}
+
+void campaign_answer_print(FILE *out, const struct campaign *campaign)
+{
+    struct campaign_answer answer;
+    campaign_answer_init(&answer, campaign);
+    campaign_print_cluster(out, answer.cluster);
+    int indent = answer.headline[0] != '\0' ? INDENT : 0;
+    print_lines(out, answer.headline, 0, 0);
+    print_lines(out, answer.details, indent, indent);
+
+    if (answer.is_missed && campaign->options->plan.cluster) {
+        fputs("Find out what would help with\n  ", out);
+        campaign_print_described_command(out, "sweep", &campaign->options->plan, NULL);
+        fputc('\n', out);
+    }
+    if (answer.headline[0] != '\0' || answer.details[0] != '\0') {
+        fputc('\n', out);
+    }
+    campaign_answer_release(&answer);
+}

@@ -1,0 +1,15 @@
+/* The files of --cluster: /metrics pages, a snapshot, etcd's configuration, and a description in Lua. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_CLUSTER_FILES_H
+#define SIM_CMD_CLUSTER_FILES_H
+
+#include "sim/campaign/plan.h"
+#include "sim/target/target.h"
+
+/* Adds a borrowed name to the options. Returns false if they are full, or have another configuration already. */
+bool cmd_cluster_files_add(struct campaign_plan_options *options, const char *path);
+/* Sorts those names by kind; `*description` may become NULL. Returns false after printing what is wrong. */
+bool cmd_cluster_files_sort(const struct campaign_plan_options *options, struct sim_cluster_files *files,
+                            const char **description, const char *command);
+
+#endif

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _XOPEN_SOURCE 700
+#include "sim/cmd/init_description.h"
+
+#include "sim/campaign/text_stream.h"
+#include "sim/cmd/cluster_files.h"
+#include "sim/server/server.h"
+
+#include <jansson.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void print_lua_text(FILE *out, const char *text)
+{
+    for (const unsigned char *at = (const unsigned char *)text; *at != '\0'; at++) {
+        if (*at < ' ' || *at == '"' || *at == '\\') {
+            fprintf(out, "\\%03u", *at);
+        } else {
+            fputc(*at, out);
+        }
+    }
+}
+
+/* Leaves an absolute path that ends with a slash. The last parts of `folder` need not exist yet. */
+static void resolve_folder(const char *folder, char resolved[PATH_MAX])
+{
+    char existing[PATH_MAX];
+    (void)snprintf(existing, sizeof existing, "%s%s", folder[0] == '/' ? "" : "./", folder);
+    size_t missing_count = 0;
+    while (!realpath(existing[0] != '\0' ? existing : "/", resolved)) {
+        char *slash = strrchr(existing, '/');
+        if (!slash) {
+            resolved[0] = '\0';
+            break;
+        }
+        missing_count += slash[1] != '\0' && strcmp(slash, "/.") != 0;
+        *slash = '\0';
+    }
+
+    /* Only the number of the missing parts matters, since no file lies in them. */
+    for (size_t size = strlen(resolved); missing_count > 0 && size + 4 < PATH_MAX;
+         missing_count--, size += 2) {
+        memcpy(resolved + size, "/?", sizeof "/?");
+    }
+    size_t size = strlen(resolved);
+    (void)snprintf(resolved + size, PATH_MAX - size, "%s", size > 0 && resolved[size - 1] == '/' ? "" : "/");
+}
+
+/* Relative to the description, so that the files can move into a repository together. */
+static void print_file_name(FILE *out, const char *path, const char *folder)
+{
+    char from[PATH_MAX];
+    char to[PATH_MAX];
+    resolve_folder(folder, from);
+    const char *target = realpath(path, to) ? to : path;
+
+    size_t shared = 0;
+    for (size_t i = 0; from[i] != '\0' && from[i] == target[i]; i++) {
+        shared = from[i] == '/' ? i + 1 : shared;
+    }
+    fputc('"', out);
+    for (const char *at = from + shared; *at != '\0'; at++) {
+        fputs(*at == '/' ? "../" : "", out);
+    }
+    print_lua_text(out, target + shared);
+    fputc('"', out);
+}
+
+static void print_option(FILE *out, const char *name, const json_t *value)
+{
+    bool is_timeout = strcmp(name, "heartbeat") == 0 || strcmp(name, "election") == 0;
+    fprintf(out, "    %s = ", name);
+    if (is_timeout) {
+        fprintf(out, "param(\"%s\", %.9g*ms)", name, 1000 * json_number_value(value));
+    } else if (json_is_string(value)) {
+        fputc('"', out);
+        print_lua_text(out, json_string_value(value));
+        fputc('"', out);
+    } else if (json_is_boolean(value)) {
+        fputs(json_is_true(value) ? "true" : "false", out);
+    } else {
+        fprintf(out, "%.15g", json_number_value(value));
+    }
+    fputs(",\n", out);
+}
+
+static bool print_settings(FILE *out, const char *configuration)
+{
+    struct server_core_config config = {.options = "{\"election\": 1, \"heartbeat\": 0.1}"};
+    char error[SERVER_ERROR_MAX];
+    if (configuration && !server_configure_core(configuration, &config, error)) {
+        fprintf(stderr, "faultline init: %s\n", error);
+        return false;
+    }
+
+    fputs(configuration ? "  -- From etcd's configuration."
+                        : "  -- etcd's defaults; replace them by your own.",
+          out);
+    fputs(" `--param election=2s` tries another value.\n  cluster = {\n", out);
+    if (config.members > 0) {
+        fprintf(out, "    members = %u,\n", (unsigned)config.members);
+    }
+    json_t *options = json_loads(config.options, 0, NULL);
+    for (void *at = json_object_iter(options); at; at = json_object_iter_next(options, at)) {
+        print_option(out, json_object_iter_key(at), json_object_iter_value(at));
+    }
+    json_decref(options);
+    fputs("  },\n\n", out);
+    return true;
+}
+
+static void print_files(FILE *out, const struct sim_cluster_files *files, const char *folder)
+{
+    if (files->page_count > 0) {
+        fputs("  -- The pages of m1, m2 and so on give each member's fsync times and round trips, the size "
+              "and the quota.\n"
+              "  metrics = {",
+              out);
+        for (uint32_t i = 0; i < files->page_count; i++) {
+            fputs(i > 0 ? ", " : " ", out);
+            print_file_name(out, files->pages[i], folder);
+        }
+        fputs(" },\n\n", out);
+    }
+    if (files->snapshot) {
+        fputs("  data = ", out);
+        print_file_name(out, files->snapshot, folder);
+        fputs(",\n\n", out);
+    }
+}
+
+char *cmd_init_description(const struct campaign_plan_options *options, const char *folder)
+{
+    struct sim_cluster_files files;
+    const char *description = NULL;
+    if (!cmd_cluster_files_sort(options, &files, &description, "init")) {
+        return NULL;
+    }
+    if (description) {
+        fprintf(stderr, "faultline init: --cluster: %s is a description already; give it to faultline run\n",
+                description);
+        return NULL;
+    }
+
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    fputs("-- Describes your cluster, for `faultline run --cluster cluster.lua`. Every key is "
+          "optional.\nreturn {\n",
+          out);
+    bool is_good = print_settings(out, files.configuration);
+    print_files(out, &files, folder);
+    fputs("  -- How many members each site has. They fill the sites in alphabetical order.\n"
+          "  -- sites = { east = 1, north = 1, west = 1 },\n\n"
+          "  -- The command fails if one of these is missed.\n"
+          "  objectives = {\n"
+          "    needless_elections_per_day = 1,\n"
+          "    -- write_gap = 5*s,\n"
+          "    -- controllers_lost_share = 0,\n"
+          "  },\n}\n",
+          out);
+
+    char *whole = campaign_text_close(&text);
+    if (!is_good) {
+        free(whole);
+        return NULL;
+    }
+    return whole;
+}
