@@ -18,15 +18,18 @@ local FURTHER_TTLS = { 2, 3, 10, 15, 20, 30, 60 } -- In units, on a described cl
 ---@field due? number until when its last acknowledged renewal guarantees the lease
 ---@field fate? "gave up"|"ended early"
 
----A client's first endpoint is random, so the holders' numbers decide where their streams go. That spreads them evenly.
----@type fun(probe: faultline.probe, number: integer, ttl: integer)
-local function start_holder(probe, number, ttl)
+---A client starts at a random endpoint and takes them in turn, like the real holders of the calibration. A described
+---cluster needs a holder of each TTL on each member, so there the holder's number decides where its stream goes.
+---@type fun(probe: faultline.probe, number: integer, ttl: integer, member_count: integer)
+local function start_holder(probe, number, ttl, member_count)
   local client = probe.c:client { timeout = probes.TIMEOUT * probe.unit, site = probe.site,
                                   keepalive = probe.keepalive }
-  native.poll_leases(client, number)
+  native.poll_leases(client, cluster_description() and number)
   sleep((0.1 + random() * RENEWAL) * probe.unit)
 
   local key = "measure/held/" .. number
+  for _ = 1, number % member_count do client:get(key) end
+
   local lease = client:grant(ttl)
   if lease and client:put(key, key, { lease = lease }) then
     lease:auto(true)
@@ -50,11 +53,11 @@ end
 function leases.start(probe, member_count)
   local ttl = math.ceil(TTL * probe.unit)
   local count = math.ceil(HOLDERS_MIN / member_count) * member_count
-  for number = 1, count do probes.launch(probe, start_holder, probe, number, ttl) end
+  for number = 1, count do probes.launch(probe, start_holder, probe, number, ttl, member_count) end
   for _, further in ipairs(cluster_description() and FURTHER_TTLS or {}) do
     for _ = 1, member_count do
       count = count + 1
-      probes.launch(probe, start_holder, probe, count, math.ceil(further * probe.unit))
+      probes.launch(probe, start_holder, probe, count, math.ceil(further * probe.unit), member_count)
     end
   end
   probes.drain(probe)

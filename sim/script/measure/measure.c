@@ -195,11 +195,14 @@ static int mark_write_gap(lua_State *lua)
     return 0;
 }
 
-/* native.poll_leases(client, first_endpoint) */
+/* native.poll_leases(client, first_endpoint?) */
 static int poll_leases(lua_State *lua)
 {
-    sim_client_poll_leases(world_of(lua), script_client_self(lua, "poll_leases"),
-                           (uint32_t)luaL_checkinteger(lua, 2));
+    uint32_t client = script_client_self(lua, "poll_leases");
+    sim_client_poll_leases(world_of(lua), client);
+    if (lua_isinteger(lua, 2)) {
+        sim_client_aim_lease_stream(world_of(lua), client, (uint32_t)lua_tointeger(lua, 2));
+    }
     return 0;
 }
 

@@ -633,9 +633,13 @@ void sim_client_disable_retries(struct sim_world *world, uint32_t client)
     client_disable_retries(sim_machine_at(world, client)->as_client.client);
 }
 
-void sim_client_poll_leases(struct sim_world *world, uint32_t client, uint32_t first_endpoint)
+void sim_client_aim_lease_stream(struct sim_world *world, uint32_t client, uint32_t endpoint)
 {
-    client_aim_lease_stream(sim_machine_at(world, client)->as_client.client, first_endpoint);
+    client_aim_lease_stream(sim_machine_at(world, client)->as_client.client, endpoint);
+}
+
+void sim_client_poll_leases(struct sim_world *world, uint32_t client)
+{
     client_poll_leases(sim_machine_at(world, client)->as_client.client);
 }
 

@@ -59,7 +59,8 @@ void sim_recovery_decide(struct sim_world *world, struct sim_recovery_question q
 /* --- caller.c: see core/client/modes.h --- */
 
 void sim_client_disable_retries(struct sim_world *world, uint32_t client);
-void sim_client_poll_leases(struct sim_world *world, uint32_t client, uint32_t first_endpoint);
+void sim_client_poll_leases(struct sim_world *world, uint32_t client);
+void sim_client_aim_lease_stream(struct sim_world *world, uint32_t client, uint32_t endpoint);
 
 /* --- final_probes.c: ending.c says when each is called --- */
 
