@@ -331,7 +331,8 @@ static void print_limits(FILE *out, const struct campaign *campaign, bool has_ro
 
 bool campaign_failures_wait(const struct campaign_printer *printer, const struct campaign *campaign)
 {
-    return printer->is_brief && campaign_has_modes(campaign);
+    bool is_described = campaign->tally_count > 0 && campaign->tallies[0].scenario->cluster_summary;
+    return printer->is_brief && (is_described || campaign_has_modes(campaign));
 }
 
 void campaign_print_brief(const struct campaign_printer *printer, const struct campaign *campaign,

@@ -158,18 +158,17 @@ local function resample(sample)
   return drawn
 end
 
----@type fun(syncs: any[], thresholds: number[]): faultline.rates, number
+---@type fun(syncs: any[], thresholds: number[]): faultline.rates
 local function list_rates(syncs, thresholds)
-  local rates, most_syncs = {}, 0
+  local rates = {}
   for member, sync in ipairs(syncs) do
     local syncs_a_second = sync_rate(sync)
-    most_syncs = math.max(most_syncs, syncs_a_second)
     rates[member] = {}
     for _, threshold in ipairs(thresholds) do
       rates[member][threshold] = rates[member][threshold] or syncs_a_second * share_above(sync, threshold)
     end
   end
-  return rates, most_syncs
+  return rates
 end
 
 ---@class faultline.stall_options
@@ -193,15 +192,17 @@ function stalls.measure(c, options)
   local idle = DAY * idle_rate(c)
   local result = { per_day = idle, low = idle, high = idle, by_leader = {} }
   local can_time_out = longest > E - 2 * (options.heartbeat or common.heartbeat)
-  if #syncs == 1 or not can_time_out then return result end
+  if not can_time_out then return result end
+
+  result.sync_rate = 0
+  for _, sync in ipairs(syncs) do result.sync_rate = math.max(result.sync_rate, sync_rate(sync)) end
+  if #syncs == 1 then return result end -- It has no follower that could time out.
 
   local thresholds = {}
   for _ = 1, options.trials do thresholds[#thresholds + 1] = find_threshold(c, clients) end
   if #thresholds == 0 then return result end -- No stall deposes this leader, as with async_storage.
 
-  local rates, most_syncs = list_rates(syncs, thresholds)
-  result.sync_rate = most_syncs
-
+  local rates = list_rates(syncs, thresholds)
   result.per_day = idle + elections_in_a_day(rates, thresholds, leaders, options.leader ~= nil)
   result.low, result.high = result.per_day, result.per_day
   for _ = 1, options.with_interval and RESAMPLES or 0 do
