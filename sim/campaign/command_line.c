@@ -128,22 +128,21 @@ const char *campaign_portable_path(const char *path)
     return found ? found + strlen(installed) : path;
 }
 
-void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
+/* --- the arguments that repeat a run --- */
+
+static void visit_target(const struct campaign_plan_options *plan, campaign_argument_visitor visit,
+                         void *context)
 {
     for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
         const char *value;
         for (size_t i = 0; (value = campaign_run_option_value(option, plan, i)) != NULL; i++) {
-            fprintf(out, " %s", option->name);
-            if (option->kind != CAMPAIGN_OPTION_SWITCH) {
-                fputc(' ', out);
-                campaign_print_quoted(out, value);
-            }
+            visit(context, option->name, option->kind == CAMPAIGN_OPTION_SWITCH ? NULL : value);
         }
     }
 }
 
-void campaign_print_command(FILE *out, const char *command, const struct campaign_plan_options *plan,
-                            const struct script_scenario *scenario, uint64_t seed)
+static void visit_run(const struct campaign_plan_options *plan, const struct script_scenario *scenario,
+                      uint64_t seed, campaign_argument_visitor visit, void *context)
 {
     struct campaign_plan_options own = *campaign_run_options_of(plan, scenario);
     const struct exhaust_trial *trial = exhaust_trial_of(scenario, seed);
@@ -152,44 +151,89 @@ void campaign_print_command(FILE *out, const char *command, const struct campaig
         seed = exhaust_seed_of(scenario, seed);
     }
     plan = &own;
-    campaign_print_program(out);
-    fprintf(out, " %s ", command);
-    campaign_print_path(out, campaign_portable_path(scenario->file));
-    fprintf(out, " --seed %" PRIu64 " --scenario ", seed);
-    campaign_print_quoted(out, scenario->name);
-    campaign_print_core(out, plan);
+
+    char number[32];
+    (void)snprintf(number, sizeof number, "%" PRIu64, seed);
+    visit(context, "", campaign_portable_path(scenario->file));
+    visit(context, "--seed", number);
+    visit(context, "--scenario", scenario->name);
+    visit_target(plan, visit, context);
     for (uint32_t i = 0; i < plan->param_count; i++) {
         size_t size = strlen(plan->params[i].name) + strlen(plan->params[i].value) + 2;
         char *pair = campaign_alloc(size);
         (void)snprintf(pair, size, "%s=%s", plan->params[i].name, plan->params[i].value);
-        fputs(" --param ", out);
-        campaign_print_quoted(out, pair);
+        visit(context, "--param", pair);
         free(pair);
     }
+}
+
+static void visit_variation(const struct campaign_plan_options *plan, campaign_argument_visitor visit,
+                            void *context)
+{
+    if (plan->without) {
+        visit(context, "--without", plan->without);
+    }
+    if (plan->branch) {
+        visit(context, "--branch", plan->branch);
+    }
+}
+
+static void visit_recorded(const struct campaign_failure *failure, campaign_argument_visitor visit,
+                           void *context)
+{
+    if (failure && failure->marks) {
+        visit(context, "--preempt", failure->marks);
+    }
+    if (failure && failure->inputs) {
+        visit(context, "--digest", failure->digest);
+        visit(context, "--inputs", failure->inputs);
+    }
+}
+
+void campaign_visit_replay(const struct campaign_plan_options *plan, const struct script_scenario *scenario,
+                           const struct campaign_failure *failure, campaign_argument_visitor visit,
+                           void *context)
+{
+    visit_run(plan, scenario, failure->seed, visit, context);
+    visit_variation(plan, visit, context);
+    visit_recorded(failure, visit, context);
+}
+
+static void print_argument(void *out, const char *option, const char *value)
+{
+    fputc(' ', out);
+    if (value && option[0] == '\0') {
+        campaign_print_path(out, value);
+        return;
+    }
+    fputs(option, out);
+    if (value) {
+        fputc(' ', out);
+        campaign_print_quoted(out, value);
+    }
+}
+
+void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
+{
+    visit_target(plan, print_argument, out);
+}
+
+void campaign_print_command(FILE *out, const char *command, const struct campaign_plan_options *plan,
+                            const struct script_scenario *scenario, uint64_t seed)
+{
+    campaign_print_program(out);
+    fprintf(out, " %s", command);
+    visit_run(plan, scenario, seed, print_argument, out);
 }
 
 void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
                            const struct script_scenario *scenario, uint64_t seed)
 {
     campaign_print_command(out, "replay", plan, scenario, seed);
-    if (plan->without) {
-        fprintf(out, " --without %s", plan->without);
-    }
-    if (plan->branch) {
-        fprintf(out, " --branch %s", plan->branch);
-    }
+    visit_variation(plan, print_argument, out);
 }
 
 void campaign_print_recorded(FILE *out, const struct campaign_failure *failure)
 {
-    if (failure && failure->marks) {
-        fputs(" --preempt ", out);
-        campaign_print_quoted(out, failure->marks);
-    }
-    if (failure && failure->inputs) {
-        fputs(" --digest ", out);
-        campaign_print_quoted(out, failure->digest);
-        fputs(" --inputs ", out);
-        campaign_print_quoted(out, failure->inputs);
-    }
+    visit_recorded(failure, print_argument, out);
 }

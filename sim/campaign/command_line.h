@@ -6,6 +6,11 @@
 #include <stdio.h>
 
 struct campaign_failure;
+struct campaign_plan_options;
+struct script_scenario;
+
+/* `option` is "" for the scenario's path, and `value` is NULL for a switch. */
+typedef void (*campaign_argument_visitor)(void *context, const char *option, const char *value);
 
 /* Records how this program was started. `name` is argv[0], and is borrowed. */
 void campaign_program_started_as(const char *name);
@@ -16,6 +21,10 @@ void campaign_print_program(FILE *out);
 void campaign_print_path(FILE *out, const char *path);
 /* Completes a replay line with what the run must give, if it failed on a real server. `failure` may be NULL. */
 void campaign_print_recorded(FILE *out, const struct campaign_failure *failure);
+/* Visits the arguments of that whole line. */
+void campaign_visit_replay(const struct campaign_plan_options *plan, const struct script_scenario *scenario,
+                           const struct campaign_failure *failure, campaign_argument_visitor visit,
+                           void *context);
 /* Returns the path of the executable that PATH gives for `name`, for free(), or NULL. */
 char *campaign_program_find(const char *name);
 
