@@ -29,6 +29,7 @@ target_sources(faultline PRIVATE
     init.c
     init_description.c
     inspect.c
+    last.c
     list.c
     main.c
     manual.c

@@ -8,6 +8,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/inspect.h"
+#include "sim/cmd/last.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
@@ -151,10 +152,14 @@ int cmd_debug(int argc, char **argv)
 {
     static struct debug debug = {.moment = "violation"};
     struct campaign_arguments arguments = {.command = "debug",
-                                           .usage = "PATH --seed N [options] [-- GDB-OPTIONS]",
+                                           .usage = "PATH --seed N | last [options] [-- GDB-OPTIONS]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &debug};
+    if (!cmd_last_expand(&arguments, &argc, &argv)) {
+        return CMD_WRONG;
+    }
+
     int own_count = 0;
     while (own_count < argc - 1 && strcmp(argv[1 + own_count], "--") != 0) {
         own_count++;

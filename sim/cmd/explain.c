@@ -19,6 +19,7 @@
 #include "sim/cmd/explain_functions.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/last.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
@@ -221,6 +222,10 @@ static int explain_failure(const struct command *command, struct campaign_tally 
               stderr);
         return CMD_UNJUDGED;
     }
+    if (!cmd_last_is_used()) {
+        (void)cmd_last_remember(&(struct cmd_failure){
+            .plan = run.plan, .file = tally->file, .scenario = tally->scenario, .failure = failure});
+    }
     if (!command->is_markdown) {
         const struct campaign_printer printer = {.out = stdout,
                                                  .has_colour = campaign_wants_colour(stdout),
@@ -301,12 +306,13 @@ int cmd_explain(int argc, char **argv)
                                           .jobs = campaign_cpu_count(),
                                           .progress = show_progress}};
     struct campaign_arguments arguments = {.command = "explain",
-                                           .usage = "PATH --seed N [options]",
+                                           .usage = "PATH --seed N | last [options]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &command};
     int status = CMD_WRONG;
-    if (!cmd_usage_read(
+    if (!cmd_last_expand(&arguments, &argc, &argv) ||
+        !cmd_usage_read(
             &arguments, argc, argv,
             "Exit status: 1 the seed fails; 0 it holds; 2 invalid input; 3 it cannot be checked.\n")) {
         status = cmd_usage_status(&arguments);

@@ -31,6 +31,7 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/inspect.h"
+#include "sim/cmd/last.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
@@ -699,8 +700,13 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
     bool is_same = is_as_recorded(replay, &outcome);
     if (!is_same && tally.failure_count == 0 && outcome.verdict != SCRIPT_INAPPLICABLE) {
         fputs("not judged: the replay differs from the recorded run, and shows no failure. To check this run "
-              "on its own, remove --digest\n",
+              "on its own, ",
               replay->printer.out);
+        if (cmd_last_is_used()) {
+            fprintf(replay->printer.out, "add --seed %" PRIu64 "\n", replay->plan.options.seed_first);
+        } else {
+            fputs("remove --digest\n", replay->printer.out);
+        }
         outcome.verdict = SCRIPT_UNJUDGED;
     } else if (outcome.verdict == SCRIPT_INAPPLICABLE) {
         fprintf(replay->printer.out, "does not apply: %s\n", outcome.error);
@@ -713,6 +719,10 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         if (has_violation(&outcome) || campaign_is_hang(failure) || cmd_inspect_is_pending()) {
             replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
+        }
+        if (failure->kind != CAMPAIGN_SHOWN && !cmd_last_is_used()) {
+            (void)cmd_last_remember(&(struct cmd_failure){
+                .plan = &replay->plan.options, .file = unit->file, .scenario = unit->scenario, .failure = failure});
         }
         if (replay->is_markdown) {
             print_markdown(replay, unit, &outcome, failure, &overview);
@@ -867,12 +877,12 @@ int cmd_replay(int argc, char **argv)
 {
     struct replay *replay = campaign_alloc(sizeof *replay);
     struct campaign_arguments arguments = {.command = "replay",
-                                           .usage = "PATH --seed N [options]",
+                                           .usage = "PATH --seed N | last [options]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = replay};
     int status = CMD_WRONG;
-    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+    if (!cmd_last_expand(&arguments, &argc, &argv) || !cmd_usage_read(&arguments, argc, argv, NULL)) {
         status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline replay: found no PATH, expected a scenario file\n");

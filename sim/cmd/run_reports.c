@@ -15,6 +15,7 @@
 #include "sim/cmd/claims_table.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
+#include "sim/cmd/last.h"
 #include "sim/script/catalogue/catalogue.h"
 
 #include <errno.h>
@@ -146,6 +147,7 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
 {
     campaign_progress_clear(&run->progress);
     int status = campaign_exit_status(campaign);
+    (void)cmd_last_remember_campaign(campaign);
     run->campaign.bugs = script_catalogue_bugs(run->plan.options.target);
     if (run->coverage_path) {
         take_coverage(run);

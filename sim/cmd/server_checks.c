@@ -9,6 +9,7 @@
 #include "sim/check/finding/prose.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/last.h"
 #include "sim/server/machine/arguments.h"
 #include "sim/server/server.h"
 
@@ -116,6 +117,9 @@ static enum script_verdict run_seed(struct suite *suite, const struct script_sce
         printf("skip   %s: %s\n", check->name, need ? need : outcomes[0].error);
     } else if (verdict != SCRIPT_HELD) {
         print_failure(suite, check, seed, &outcomes[0]);
+        const struct campaign_failure failure = {.seed = seed};
+        (void)cmd_last_remember(&(struct cmd_failure){
+            .plan = suite->plan, .file = suite->file, .scenario = check, .failure = &failure});
     }
     if (verdict == SCRIPT_HELD || verdict == SCRIPT_VIOLATED) {
         if (suite->is_terminal) {

@@ -15,6 +15,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/last.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
@@ -349,14 +350,14 @@ int cmd_shrink(int argc, char **argv)
 {
     struct shrinking *shrinking = campaign_alloc(sizeof *shrinking);
     struct campaign_arguments arguments = {.command = "shrink",
-                                           .usage = "PATH --seed N [-o F.lua] [options]",
+                                           .usage = "PATH --seed N | last [-o F.lua] [options]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = shrinking};
     int status = CMD_WRONG;
     shrinking->jobs = campaign_cpu_count();
     shrinking->limit_ns = UINT64_C(60000000000);
-    if (!cmd_usage_read(&arguments, argc, argv, notes)) {
+    if (!cmd_last_expand(&arguments, &argc, &argv) || !cmd_usage_read(&arguments, argc, argv, notes)) {
         status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline shrink: found no PATH, expected a scenario file\n");

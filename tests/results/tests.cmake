@@ -7,3 +7,4 @@ faultline_test_script(results_etcd "server;unsanitized" results/etcd.sh $<TARGET
 faultline_test_script(results_signatures "server" results/signatures.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(results_outputs "campaign" results/outputs.sh $<TARGET_FILE:faultline>)
 faultline_test_script(results_causes "server" results/causes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_last "server" results/last.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

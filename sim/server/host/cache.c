@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _XOPEN_SOURCE 700
 #include "sim/server/host/cache.h"
 
+#include "sim/base/memory.h"
+
+#include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 /* The XDG Base Directory Specification says to ignore a relative path. */
-static bool cache_folder(const char *part, const char *name, char out[SERVER_PATH_MAX])
+bool server_cache_path(const char *part, const char *name, char out[SERVER_PATH_MAX])
 {
     const char *cache = getenv("XDG_CACHE_HOME");
     bool is_set = cache && cache[0] == '/';
@@ -18,19 +24,86 @@ static bool cache_folder(const char *part, const char *name, char out[SERVER_PAT
 
 bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX])
 {
-    return cache_folder("servers/", name, out);
+    return server_cache_path("servers/", name, out);
 }
 
 bool server_cache_images(char out[SERVER_PATH_MAX])
 {
-    return cache_folder("images", "", out);
+    return server_cache_path("images", "", out);
 }
 
 bool server_cache_hashes(unsigned entry, char out[SERVER_PATH_MAX])
 {
     char name[16];
     (void)snprintf(name, sizeof name, "%03x", entry);
-    return cache_folder("hashes/", name, out);
+    return server_cache_path("hashes/", name, out);
+}
+
+bool server_cache_write(const char *path, struct base_bytes bytes, unsigned mode)
+{
+    char partial[SERVER_PATH_MAX + 8];
+    (void)snprintf(partial, sizeof partial, "%s.XXXXXX", path);
+    for (char *slash = strchr(partial + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        (void)mkdir(partial, 0700);
+        *slash = '/';
+    }
+
+    int fd = mkstemp(partial);
+    if (fd < 0) {
+        return false;
+    }
+    bool is_written = write(fd, bytes.data, bytes.size) == (ssize_t)bytes.size && fchmod(fd, mode) == 0;
+    is_written = close(fd) == 0 && is_written && rename(partial, path) == 0;
+    if (!is_written) {
+        (void)unlink(partial);
+    }
+    return is_written;
+}
+
+struct entry {
+    struct timespec used;
+    char name[256];
+};
+
+static int compare_latest_first(const void *left, const void *right)
+{
+    const struct timespec *a = &((const struct entry *)left)->used;
+    const struct timespec *b = &((const struct entry *)right)->used;
+    if (a->tv_sec != b->tv_sec) {
+        return a->tv_sec > b->tv_sec ? -1 : 1;
+    }
+    return (a->tv_nsec < b->tv_nsec) - (a->tv_nsec > b->tv_nsec);
+}
+
+void server_cache_prune(const char *part, uint32_t count_max)
+{
+    char path[SERVER_PATH_MAX];
+    DIR *folder = server_cache_path(part, "", path) ? opendir(path) : NULL;
+    if (!folder) {
+        return;
+    }
+
+    struct entry *entries = NULL;
+    uint32_t count = 0;
+    uint32_t capacity = 0;
+    for (const struct dirent *found; (found = readdir(folder));) {
+        struct stat facts;
+        if (fstatat(dirfd(folder), found->d_name, &facts, 0) == 0 && S_ISREG(facts.st_mode)) {
+            entries = sim_grow(entries, &capacity, count + 1, sizeof *entries);
+            entries[count].used = facts.st_mtim;
+            (void)snprintf(entries[count++].name, sizeof entries->name, "%s", found->d_name);
+        }
+    }
+
+    if (count > count_max) {
+        qsort(entries, count, sizeof *entries, compare_latest_first);
+    }
+    for (uint32_t slot = count_max; slot < count; slot++) {
+        (void)unlinkat(dirfd(folder), entries[slot].name, 0);
+    }
+    free(entries);
+    (void)closedir(folder);
 }
 
 bool server_is_release(const char *word)

@@ -1,4 +1,4 @@
-/* The user's cache: servers that `faultline server --get` has fetched, images and hashes. */
+/* The user's cache: servers that `faultline server --get` has fetched, images, hashes and last failures. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_HOST_CACHE_H
 #define SIM_SERVER_HOST_CACHE_H
@@ -11,6 +11,12 @@ bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX]);
 bool server_cache_images(char out[SERVER_PATH_MAX]);
 /* Likewise, a file that holds a hash. */
 bool server_cache_hashes(unsigned entry, char out[SERVER_PATH_MAX]);
+/* Likewise, a file in any part of the cache, such as "last/". */
+bool server_cache_path(const char *part, const char *name, char out[SERVER_PATH_MAX]);
+/* Creates or replaces such a file, and its folders. Other processes see all of it or nothing. */
+bool server_cache_write(const char *path, struct base_bytes bytes, unsigned mode);
+/* Removes all but the most recently modified files of a part. */
+void server_cache_prune(const char *part, uint32_t count_max);
 /* Does the word have the form "etcd@VERSION"? */
 bool server_is_release(const char *word);
 /* Finds the server binary of such a release, or explains how to get it. */

@@ -1,0 +1,30 @@
+/* The last failure in a folder, which `last` stands for in replay, explain, shrink and debug. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_LAST_H
+#define SIM_CMD_LAST_H
+
+#include "sim/campaign/arguments.h"
+#include "sim/campaign/campaign.h"
+
+struct cmd_failure {
+    const struct campaign_plan_options *plan;
+    const struct script_file *file;
+    const struct script_scenario *scenario;
+    const struct campaign_failure *failure;
+    /* May be NULL. A folder above the current one: `last` then works in all folders up to it, so the options must have
+     * only absolute paths. */
+    const char *top_folder;
+};
+
+/* These return false if nothing was stored; a report should then show the whole command in place of `last`. */
+bool cmd_last_remember(const struct cmd_failure *failure);
+/* Stores its first violation, or else its first other failure. */
+bool cmd_last_remember_campaign(const struct campaign *campaign);
+
+/* Call before the command line is read. Replaces a PATH of `last` by the stored arguments, which live as long as the
+ * process. Returns false after printing an error. */
+bool cmd_last_expand(const struct campaign_arguments *arguments, int *argc, char ***argv);
+/* Has this process done so? */
+bool cmd_last_is_used(void);
+
+#endif

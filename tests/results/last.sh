@@ -1,0 +1,84 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# last.sh PROGRAM CC: `last` stands for the last failure of a folder.
+set -eu
+# shellcheck source=tests/results/common.sh
+. "$(dirname "$0")/common.sh"
+cat >mine.lua <<'END'
+local word = param("word", "none")
+scenario "holds" { run = function() expect(now() >= 0) end }
+scenario "it's odd" { cluster = { members = 3 }, run = function(c)
+  c[1]:crash()
+  expect(choose_evenly("fails", { false, false, true }) == false or c[1].alive, "word " .. word)
+end }
+END
+
+test_case "without a failure"
+gives 0 '1 held' run mine.lua --scenario holds --seeds 1 --jobs 1
+gives 2 'last: found no failure for this folder' replay last
+
+test_case "each command takes the campaign's failure, with its parameters"
+gives 1 'word a b' run mine.lua --seeds 3 --jobs 1 --param 'word=a b'
+head=$(grep '^scenario "it' out)
+gives 1 "^$head\$" replay last
+has 'word a b'
+lacks warning
+gives 1 'param word=a b' replay -v last
+gives 1 'needed .*crash of m1' explain last --jobs 1 --runs 2
+gives 1 'action' shrink last --jobs 1 -o small.lua
+mkdir bin
+printf '#!/bin/sh\nprintf "%%s|" "$@"\n' >bin/gdb
+chmod +x bin/gdb
+PATH=$work/bin:$PATH gives 0 "|--batch|.*|mine.lua|--seed|${head##* }|--scenario|it's odd|--param|word=a b|" \
+    debug last -- --batch
+
+test_case "further options change the run, but not the record"
+gives 1 'word c' replay last --param word=c
+gives 0 '^held' replay last --scenario holds
+gives 1 'word a b' replay last
+
+test_case "a command that holds keeps it, and another folder has its own"
+gives 0 '1 held' run mine.lua --scenario holds --seeds 1 --jobs 1
+gives 1 'word a b' replay last
+(cd bin && gives 2 'found no failure for this folder' replay last)
+
+test_case "a changed file is named"
+echo '-- changed' >>mine.lua
+gives 1 'warning: mine.lua has changed since the last failure' replay last
+
+test_case "an option that the command lacks"
+gives 1 'word' replay mine.lua --scenario "it's odd" --seed "${head##* }" --without none
+gives 2 'needs --without, which shrink does not take' shrink last
+
+test_case "a file named last is a scenario"
+echo 'scenario "own" { run = function() expect(now() >= 0) end }' >last
+gives 0 '^scenario "own"' replay last --seed 1
+rm last
+
+test_case "concurrent commands leave one whole record"
+for word in 1 2 3 4 5 6; do "$faultline" run mine.lua --seeds 3 --jobs 1 --param word=w$word >/dev/null & done
+wait
+gives 1 'word w[1-6]' replay last
+is "the records and their modes" 600 "$(stat -c %a cache/faultline/last/*)"
+
+test_case "a damaged record"
+record=$(echo cache/faultline/last/*)
+cp "$record" whole
+for size in $(seq 0 13 "$(wc -c <whole)"); do
+    head -c "$size" whole >"$record"
+    "$faultline" replay last >out 2>&1 || [ $? -le 2 ] || fail "a record of $size bytes"
+done
+
+test_case "a server's failure keeps its digest, unless the run is changed"
+write_case 'sleep(1*s) expect(param("passes", false))'
+on_member 1 'replay it with' run case.lua
+gives 1 'expected param' replay last
+lacks 'differs'
+gives 0 '^held' replay last --param passes=true
+write_case 'sleep(2*s) expect(now() > 0)'
+gives 3 'on its own, add --seed 1$' replay last
+has 'case.lua has changed'
+
+test_case "without a cache, a failure is still reported"
+XDG_CACHE_HOME=$work/mine.lua gives 1 'replay it with' run mine.lua --seeds 3 --jobs 1
+finish
