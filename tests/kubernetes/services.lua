@@ -3,7 +3,7 @@
 local DOMAIN = ".default.svc.cluster.local"
 
 ---@param name string
----@param run fun(sh: fun(pod: string, script: string): string, replace: fun(pod: string))
+---@param run fun(sh: fun(pod: string, script: string): string, replace: fun(pod: string), pods: table)
 local function case(name, run)
   scenario(name) { seeds = 1, limit = 1*hour, run = function(c)
     local pods, project = c:compose()
@@ -13,7 +13,7 @@ local function case(name, run)
     end
     run(function(pod, script)
       return (c:exec({ "sh", "-c", "exec 2>&1; " .. script }, { on = pods[pod] }).stdout:gsub("\n$", ""))
-    end, replace)
+    end, replace, pods)
   end }
 end
 
@@ -33,6 +33,19 @@ case("a Service maps its port to a ready pod, and refuses without one", function
   sleep(3*s)
   expect(sh("user-0", ask "front-end"):find "refused")
   sh("web-0", "touch /tmp/ready")
+  sh("web-1", "touch /tmp/ready")
+end)
+
+case("a terminating pod takes connections while it serves, and no other is ready", function(sh, _, pods)
+  pods["web-0"]:delete()
+  sleep(2*s)
+  expect(sh("user-0", ask_often "front-end") == "web-1")
+  sh("web-1", "rm /tmp/ready")
+  sleep(3*s)
+  expect(sh("user-0", ask_often "front-end") == "web-0")
+  sh("web-0", "rm /tmp/ready")
+  sleep(3*s)
+  expect(sh("user-0", ask "front-end"):find "refused")
   sh("web-1", "touch /tmp/ready")
 end)
 

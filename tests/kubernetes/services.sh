@@ -7,7 +7,7 @@ set -eu
 image box box:test
 
 test_case "Services, policies and files"
-gives 0 '7 held' run "$here/services.lua" --deployment "$here/services.yaml" --images images --jobs 1
+gives 0 '8 held' run "$here/services.lua" --deployment "$here/services.yaml" --images images --jobs 1
 
 test_case "signals and the first probe"
 gives 0 '3 held' run "$here/inside.lua" --deployment "$here/inside.yaml" --images images --jobs 1

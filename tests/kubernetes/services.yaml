@@ -50,6 +50,7 @@ spec:
         image: box:test
         command: [sh, -c, 'cd /tmp; hostname >name; touch ready; httpd -p 9090; httpd -f -p 8080']
         ports: [{name: http, containerPort: 8080}]
+        lifecycle: {preStop: {sleep: {seconds: 20}}}
         readinessProbe: {httpGet: {path: /ready, port: 9090}, periodSeconds: 1, failureThreshold: 1}
 ---
 apiVersion: apps/v1

@@ -80,6 +80,13 @@ function controller.is_endpoint(ordinal, service)
   return ordinal.has_address == true and (service.publishes_unready or controller.is_healthy(ordinal))
 end
 
+---Its conditions `serving` and `terminating` together.
+---@param ordinal faultline.ordinal
+---@return boolean
+function controller.is_draining(ordinal)
+  return ordinal.has_address == true and ordinal.is_terminating == true and ordinal.ready_since ~= nil
+end
+
 ---After Create in pkg/registry/core/pod/storage/eviction.go.
 ---@param ordinal faultline.ordinal which exists
 ---@param all faultline.ordinal[] of all StatefulSets

@@ -48,6 +48,7 @@ local kubelet = { TICK = TICK, LONGEST_BACKOFF = LONGEST_BACKOFF, is_supervising
 ---@field is_unscheduled? boolean The scenario has not started it yet.
 ---@field is_running? boolean As last seen.
 ---@field is_stopping? boolean
+---@field is_draining? boolean As last published.
 ---@field silent_since? number
 ---@field has_lost_node? boolean
 ---@field loses_volumes? boolean
@@ -316,14 +317,18 @@ function kubelet.publish(pod)
     if controller.is_endpoint(pod, service) then endpoints = endpoints | 1 << slot - 1 end
   end
   local generation = pod.has_address and pod.generation or 0
+  local is_draining = controller.is_draining(pod)
   if endpoints == pod.endpoints and generation == pod.published_generation then
-    pod.publish_at = nil
+    -- A terminating pod that stops serving is withdrawn at once.
+    if is_draining ~= pod.is_draining then native.publish(pod.number, pod.has_address, endpoints, is_draining) end
+    pod.is_draining, pod.publish_at = is_draining, nil
     return
   end
   pod.publish_at = pod.publish_at or now() + kubelet.draw(pod, 0, 0.5)
   if now() >= pod.publish_at then
     pod.endpoints, pod.published_generation, pod.publish_at = endpoints, generation, nil
-    native.publish(pod.number, pod.has_address, endpoints)
+    pod.is_draining = is_draining
+    native.publish(pod.number, pod.has_address, endpoints, is_draining)
   end
 end
 

@@ -284,7 +284,7 @@ FROM_HOST(note_volumes)
 static int publish(lua_State *lua)
 {
     host_of(lua)->publish(world_of(lua), pod_at(lua), lua_toboolean(lua, 2),
-                          (uint64_t)luaL_checkinteger(lua, 3));
+                          (uint64_t)luaL_checkinteger(lua, 3), lua_toboolean(lua, 4));
     return 0;
 }
 

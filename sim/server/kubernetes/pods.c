@@ -314,13 +314,15 @@ static void remove_pod(struct sim_world *world, sim_machine_number number)
     sim_machine_changed(machine, SIM_CHANGE_NAME);
 }
 
-static void publish(struct sim_world *world, sim_machine_number number, bool has_address, uint64_t endpoints)
+static void publish(struct sim_world *world, sim_machine_number number, bool has_address, uint64_t endpoints,
+                    bool is_draining)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     struct service_pod *pod = pod_of(machine);
     pod->has_address = has_address;
     pod->published_address = server_address_of(machine);
     pod->endpoints = endpoints;
+    pod->is_draining = is_draining;
 }
 
 static void see_ready(struct sim_world *world, sim_machine_number number)

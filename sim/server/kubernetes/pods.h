@@ -76,6 +76,7 @@ struct service_pod {
     bool has_address;
     uint32_t published_address;
     uint64_t endpoints; /* As in sim_pod_host.publish. */
+    bool is_draining;   /* Likewise. */
     uint64_t withheld;  /* As in sim_pod_view. */
     struct pod_trouble trouble;
     struct pod_output output;

@@ -1,7 +1,8 @@
 /* What kube-proxy does for a Service with a cluster IP ("Virtual IPs and Service Proxies").
  *
  * A new connection goes to a random ready endpoint, at the port's targetPort, and stays there even if that pod stops
- * being ready. Without a ready endpoint, it is refused. Nothing answers on a port that the Service does not list.
+ * being ready. Without a ready endpoint, it goes to a terminating one that still serves (CategorizeEndpoints in
+ * pkg/proxy/topology.go), or else is refused. Nothing answers on a port that the Service does not list.
  *
  * Programs are redirected by their kernel. Faultline's own clients ask here before they connect, because the checkers must
  * know which member a connection leads to. */
@@ -132,23 +133,49 @@ static struct service_caller *caller_of(struct sim_world *world, sim_machine_num
     return &services->callers[services->caller_count++];
 }
 
-/* Returns NULL without a ready endpoint. The one at `preferred` is chosen if it is still ready. */
+/* Of a pod that is ready or draining; otherwise 0. */
+static uint32_t endpoint_address(const struct sim_machine *machine, const struct deployment_service *service)
+{
+    uint32_t address = pod_published_address(machine, service);
+    if (address == 0 && pod_of(machine)->is_draining) {
+        return pod_of(machine)->published_address;
+    }
+    return address;
+}
+
+static bool has_ready_endpoint(const struct sim_world *world, const struct deployment_service *service,
+                               const struct deployment_port *port)
+{
+    for (const struct sim_machine *machine = NULL; (machine = server_next_service(world, machine));) {
+        if (pod_port(machine, service, port) && pod_published_address(machine, service) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns NULL without a usable endpoint. The one at `preferred` is chosen if it is still usable. */
 static const struct sim_machine *choose(struct sim_world *world, struct service_caller *caller,
                                         const struct deployment_port *port, uint32_t preferred)
 {
     const struct deployment_service *service = caller->service;
-    const struct sim_machine *ready[SIM_APPS_MAX];
+    const struct sim_machine *usable[SIM_APPS_MAX];
     uint32_t count = 0;
+    bool has_ready = has_ready_endpoint(world, service, port);
     if (service->has_affinity) {
         preferred = caller->last_address;
     }
     for (const struct sim_machine *machine = NULL; (machine = server_next_service(world, machine));) {
-        uint32_t address = pod_port(machine, service, port) ? pod_published_address(machine, service) : 0;
+        if (!pod_port(machine, service, port)) {
+            continue;
+        }
+        uint32_t address =
+            has_ready ? pod_published_address(machine, service) : endpoint_address(machine, service);
         if (address != 0 && address == preferred) {
             return machine;
         }
         if (address != 0) {
-            ready[count++] = machine;
+            usable[count++] = machine;
         }
     }
     if (count == 0) {
@@ -157,8 +184,8 @@ static const struct sim_machine *choose(struct sim_world *world, struct service_
 
     /* The address keeps these draws apart from the kubelet's, which count from 0. */
     uint64_t number = (uint64_t)service->address << 32 | caller->draw_count++;
-    const struct sim_machine *chosen = ready[sim_pod_draw_ppm(world, caller->machine, number) % count];
-    caller->last_address = pod_published_address(chosen, service);
+    const struct sim_machine *chosen = usable[sim_pod_draw_ppm(world, caller->machine, number) % count];
+    caller->last_address = endpoint_address(chosen, service);
     return chosen;
 }
 
@@ -196,7 +223,7 @@ bool pod_redirect(void *context, struct linux_destination wanted, bool is_udp, s
     }
     const struct deployment_port *own = pod_port(chosen, service, port);
     assert(own);
-    *real = (struct linux_destination){pod_published_address(chosen, service), own->target};
+    *real = (struct linux_destination){endpoint_address(chosen, service), own->target};
     return true;
 }
 

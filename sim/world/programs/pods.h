@@ -80,8 +80,10 @@ struct sim_pod_host {
     void (*release)(struct sim_world *world, sim_machine_number pod);
     /* Ends a pod that is down. The next one has another address, and new emptyDir volumes. */
     void (*remove)(struct sim_world *world, sim_machine_number pod);
-    /* `endpoints` has a bit for each of its Services that gives its present address. */
-    void (*publish)(struct sim_world *world, sim_machine_number pod, bool has_address, uint64_t endpoints);
+    /* `endpoints` has a bit for each of its Services that gives its present address. A pod is draining
+     * if it is terminating, but still passes its readiness probe. */
+    void (*publish)(struct sim_world *world, sim_machine_number pod, bool has_address, uint64_t endpoints,
+                    bool is_draining);
     /* Starts a probe or a hook of the main container, which must run. Returns false if its program is missing. */
     bool (*act)(struct sim_world *world, const struct sim_pod_action *action);
 
