@@ -57,6 +57,7 @@ faultline_sources(sim
         network/flow_control.c
         network/link_hold.c
         network/network.c
+        network/pipeline.c
         network/port_cut.c
         network/retransmission.c
         network/sites.c

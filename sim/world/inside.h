@@ -51,6 +51,16 @@ struct sim_frame {
     struct wire_message *message; /* NULL for a reset. */
 };
 
+enum { SIM_PIPELINE_WORKERS = 4 };
+
+/* Between members, after the sender has lost power; see network/pipeline.c. */
+struct sim_pipeline {
+    uint64_t silent_ns; /* Since when the peer has waited on a dead stream, */
+    uint64_t until_ns;  /* and when it opens another, */
+    uint32_t peer_life; /* unless this incarnation ends first. */
+    uint64_t free_ns[SIM_PIPELINE_WORKERS];
+};
+
 /* One direction between two machines. */
 struct sim_link {
     uint64_t last_arrival_ns;
@@ -77,6 +87,7 @@ struct sim_link {
     struct sim_stall *stalls; /* Connections that wait for a retransmission. */
     uint64_t connected_ns;    /* While either direction is cut: since when, */
     uint32_t connected_life;  /* and the sender's incarnation then; 0 if it was down. */
+    struct sim_pipeline pipeline;
 };
 
 static inline bool sim_link_is_obstructed(const struct sim_link *link)

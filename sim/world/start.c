@@ -8,6 +8,7 @@
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
+#include "sim/world/network/pipeline.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/processes.h"
@@ -130,6 +131,7 @@ static void begin_incarnation(struct sim_machine *machine)
     machine->is_alive = true;
     machine->held_until_ns = 0;
     machine->is_paused = false;
+    sim_pipeline_note_power(machine);
     machine->is_powered = true;
     machine->is_stopping = false;
     machine->is_leaving = false;

@@ -11,6 +11,9 @@ seeds=20
 test_case "timers"
 gives 0 ' 13 held' run "$cases/timers.lua" --seeds 2 --jobs 1
 
+test_case "the pipeline after a power loss"
+gives 0 ' 8 held' run "$cases/pipeline.lua" --seeds 1 --jobs 1
+
 for tcp in true false; do
     test_case "an MTU black hole, with tcp = $tcp"
     gives 0 '^faults injected: .* mtu' run "$cases/mtu.lua" --param tcp=$tcp --seeds 2 --jobs 1

@@ -7,6 +7,7 @@
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/faults/text.h"
+#include "sim/world/network/pipeline.h"
 #include "sim/world/programs/application.h"
 
 #include <inttypes.h>
@@ -33,6 +34,7 @@ static void power_off(struct sim_machine *machine)
     sim_cover(machine, SIM_FAULT_POWER_OFF);
     sim_emit(world, SIM_EVENT_POWER_OFF, machine->number, (uint64_t[]){machine->life});
     sim_machine_changed(machine, SIM_CHANGE_POWER_OFF);
+    sim_pipeline_note_power_loss(machine);
     if (machine->is_alive) {
         sim_machine_end(machine, SIM_DOOM_POWER_OFF, true);
     }

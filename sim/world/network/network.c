@@ -32,6 +32,7 @@
 #include "sim/world/network/flow_control.h"
 #include "sim/world/network/port_cut.h"
 #include "sim/world/network/message_type.h"
+#include "sim/world/network/pipeline.h"
 #include "sim/world/network/retransmission.h"
 #include "sim/world/network/sites.h"
 
@@ -287,7 +288,7 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
     bool is_limited = options->bandwidth_bytes != 0 || link->free_ns > left_ns;
     enum sim_departure departure =
         is_limited ? sim_flow_depart(world, link, frame, &left_ns) : SIM_DEPARTS_IN_ORDER;
-    if (departure == SIM_DEPARTS_NEVER) {
+    if (departure == SIM_DEPARTS_NEVER || !sim_pipeline_depart(world, link, frame, &left_ns)) {
         lose(world, frame);
         return;
     }

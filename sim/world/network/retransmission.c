@@ -14,6 +14,7 @@
  *
  * Like etcd's rafthttp, peers have one connection for entries and one for other messages. They reconnect as soon
  * as they can, and drop messages while they have no connection. Cores that need ordered delivery have only one.
+ * pipeline.c has the limit that applies after a power loss.
  *
  * Invariants:
  * - A connection delivers in order and at most once. A client's connection that loses a frame is reset.
@@ -25,6 +26,7 @@
 #include "sim/base/tcp_timers.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/network/flow_control.h"
+#include "sim/world/network/pipeline.h"
 #include "sim/world/network/sites.h"
 #include "sim/world/programs/processes.h"
 
@@ -32,8 +34,8 @@
 
 enum { HEADER_BYTES = 52 }; /* IPv4, and TCP with timestamps. */
 
-/* etcd 3.5 has no read timeout, so TCP keepalive ends a silent connection: 30 s, then nine probes 15 s apart. */
-#define KEEPALIVE_NS UINT64_C(165000000000)
+/* etcd 3.5 has no read timeout, so TCP keepalive ends a silent connection, after nine probes. */
+#define KEEPALIVE_NS (SIM_KEEPALIVE_IDLE_NS + 9 * SIM_KEEPALIVE_INTERVAL_NS)
 
 #define IDLE_NS UINT64_C(2000000000) /* An idle stall is forgotten after this long without a drop. */
 
@@ -134,7 +136,7 @@ static bool is_cut_either_way(const struct sim_machine *a, const struct sim_mach
     return link_between(a, b)->is_cut || link_between(b, a)->is_cut;
 }
 
-static uint64_t silence_limit_ns(const struct sim_world *world, const struct sim_link *link)
+uint64_t sim_silence_limit_ns(const struct sim_world *world, const struct sim_link *link)
 {
     uint64_t timeout_ns = sim_options_of(world, link)->read_timeout_ns;
     return timeout_ns != 0 && timeout_ns < KEEPALIVE_NS ? timeout_ns : KEEPALIVE_NS;
@@ -168,7 +170,7 @@ static bool has_peer_connection(const struct sim_machine *sender, const struct s
     const struct sim_link *link = link_between(sender, receiver);
     bool has_restarted = link->connected_life != sender->life ||
                          link_between(receiver, sender)->connected_life != receiver->life;
-    bool has_timed_out = world->now_ns >= link->connected_ns + silence_limit_ns(world, link);
+    bool has_timed_out = world->now_ns >= link->connected_ns + sim_silence_limit_ns(world, link);
     return frame->connection == 0 && !has_restarted && !has_timed_out;
 }
 
@@ -197,13 +199,7 @@ static bool is_closed(const struct sim_stall *stall)
         return client_link(stall)->stream != stall->connection;
     }
     return stall->receiver->life != stall->receiver_life ||
-           world->now_ns >= stall->progress_ns + silence_limit_ns(world, stall->link);
-}
-
-/* Whether the core accepts Raft's messages in any order, as rafthttp's several connections require. */
-static bool is_like_rafthttp(const struct sim_world *world)
-{
-    return sim_world_can(world, SIM_CAN_RAFT_MESSAGES) && sim_world_can(world, SIM_CAN_DATAGRAMS);
+           world->now_ns >= stall->progress_ns + sim_silence_limit_ns(world, stall->link);
 }
 
 static bool is_proposal(const struct sim_frame *frame)
@@ -223,7 +219,7 @@ static bool lacks_leader(struct sim_machine *member)
 static void hand_over(struct sim_machine *receiver, struct sim_frame *frame)
 {
     struct sim_world *world = receiver->world;
-    bool may_wait = is_proposal(frame) && sim_retransmission_is_on(world) && is_like_rafthttp(world);
+    bool may_wait = is_proposal(frame) && sim_retransmission_is_on(world) && sim_is_like_rafthttp(world);
     if (may_wait) { /* The core, unlike etcd, refuses a proposal that names another member than its sender. */
         frame->message->raft.from = frame->message->from;
     }
@@ -301,13 +297,17 @@ static void abandon(struct sim_world *world, struct sim_stall *stall)
     stall_free(world, stall);
 }
 
-static uint64_t round_trip_ns(const struct sim_world *world, const struct sim_stall *stall)
+uint64_t sim_usual_round_trip_ns(const struct sim_machine *a, const struct sim_machine *b)
 {
     static const uint64_t median = UINT64_MAX / 2;
-    const struct sim_link *back = link_between(stall->receiver, stall->sender);
-    return sim_dist_at(&sim_options_of(world, stall->link)->latency, median) +
-           sim_dist_at(&sim_options_of(world, back)->latency, median) +
-           2 * sim_distance_ns(stall->sender, stall->receiver);
+    return sim_dist_at(&sim_options_of(a->world, link_between(a, b))->latency, median) +
+           sim_dist_at(&sim_options_of(a->world, link_between(b, a))->latency, median) +
+           2 * sim_distance_ns(a, b);
+}
+
+static uint64_t round_trip_ns(const struct sim_stall *stall)
+{
+    return sim_usual_round_trip_ns(stall->sender, stall->receiver);
 }
 
 static void set_timer(struct sim_world *world, struct sim_stall *stall, uint64_t delay_ns,
@@ -386,7 +386,7 @@ static void acknowledge(struct sim_world *world, struct sim_stall *stall, uint64
         stall->sent_count = stall->count;
         stall->in_flight = 1;
         stall->oldest_ns = world->now_ns;
-        set_timer(world, stall, round_trip_ns(world, stall), on_acknowledgement);
+        set_timer(world, stall, round_trip_ns(stall), on_acknowledgement);
     } else if (!is_lossy(world, stall->link) &&
                !is_lossy(world, link_between(stall->receiver, stall->sender))) {
         stall_free(world, stall);
@@ -409,7 +409,7 @@ static void retransmit(struct sim_world *world, struct sim_stall *stall)
     if (is_closed(stall)) {
         abandon(world, stall);
     } else if (resend(world, stall) && packet_passes(stall->receiver, stall->sender, NULL)) {
-        acknowledge(world, stall, round_trip_ns(world, stall));
+        acknowledge(world, stall, round_trip_ns(stall));
     } else {
         await_timeout(world, stall);
     }
@@ -424,7 +424,7 @@ static void probe(struct sim_world *world, struct sim_stall *stall)
     } else if (packet_passes(stall->sender, stall->receiver, stall->last) &&
                packet_passes(stall->receiver, stall->sender, NULL)) {
         begin_repair(stall, STALL_RECOVERING);
-        set_timer(world, stall, round_trip_ns(world, stall), on_acknowledgement);
+        set_timer(world, stall, round_trip_ns(stall), on_acknowledgement);
     } else {
         await_timeout(world, stall);
     }
@@ -473,7 +473,7 @@ static void on_timeout(void *context)
 
 static bool is_bulk(const struct sim_world *world, const struct sim_link *link, const struct sim_frame *frame)
 {
-    return is_like_rafthttp(world) && sim_flow_is_bulk(link, frame);
+    return sim_is_like_rafthttp(world) && sim_flow_is_bulk(link, frame);
 }
 
 static struct sim_stall *stall_new(struct sim_world *world, struct sim_link *link,
@@ -501,7 +501,7 @@ static struct sim_stall *stall_new(struct sim_world *world, struct sim_link *lin
     }
     world->stalls = stall;
     sim_congestion_init(&stall->congestion);
-    sim_round_trip_sample(&stall->trip, round_trip_ns(world, stall), false);
+    sim_round_trip_sample(&stall->trip, round_trip_ns(stall), false);
     stall->trip.margin_ns = SIM_TCP_TIMEOUT_MIN_NS; /* As after many equal samples. */
     return stall;
 }
@@ -561,7 +561,7 @@ static void transmit(struct sim_world *world, struct sim_stall *stall, struct si
         if (stall && is_acknowledged) {
             uint64_t waited_ns = stall->state == STALL_OPEN ? world->now_ns - stall->oldest_ns : 0;
             stall->in_flight++;
-            acknowledge(world, stall, waited_ns + round_trip_ns(world, stall));
+            acknowledge(world, stall, waited_ns + round_trip_ns(stall));
         }
         hand_over(receiver, frame);
         return;
@@ -570,7 +570,7 @@ static void transmit(struct sim_world *world, struct sim_stall *stall, struct si
     append(stall, frame);
     stall->sent_count++;
     disturb(stall);
-    uint64_t delay_ns = round_trip_ns(world, stall);
+    uint64_t delay_ns = round_trip_ns(stall);
     bool can_repair = is_acknowledged && !is_oversized(world, link, stall->first);
     if (can_repair && world->now_ns + delay_ns < stall->timer_ns) {
         begin_repair(stall, STALL_RECOVERING);
@@ -605,7 +605,7 @@ uint64_t sim_retransmission_latest_ns(const struct sim_world *world)
         return sim_connections_retransmission_ns(world);
     }
 
-    uint64_t latest_ns = 0;
+    uint64_t latest_ns = sim_pipeline_latest_ns(world);
     for (const struct sim_stall *stall = world->stalls; stall; stall = stall->older) {
         bool is_reachable = stall->receiver->is_powered && !is_cut_either_way(stall->sender, stall->receiver);
         if (stall->backoff > 0 && is_reachable && !is_closed(stall) && stall->timer_ns > latest_ns) {
