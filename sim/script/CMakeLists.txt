@@ -51,6 +51,7 @@ faultline_sources(sim
         description/files.c
         description/objectives.c
         description/sites.c
+        description/timeouts.c
         diagnostics/expect_values.c
         diagnostics/hint.c
         diagnostics/instrument.c

@@ -5,6 +5,7 @@
 #include "sim/script/data.h"
 #include "sim/script/description/description.h"
 #include "sim/script/description/sites.h"
+#include "sim/script/description/timeouts.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/tape/taping.h"
@@ -296,9 +297,10 @@ static struct script_path push_table(lua_State *lua, int index, int point, const
     return inner;
 }
 
-static void check_whole(lua_State *lua, const struct script_path *path, const struct sim_options *options)
+static void check_whole(lua_State *lua, const struct script_path *path, struct sim_options *options)
 {
     char text[256];
+    script_timeouts_round(lua, options);
     const char *refusal = sim_options_check(options, text, sizeof text);
     if (refusal) {
         struct script_path inner = script_path_in(path, "cluster");
@@ -365,6 +367,7 @@ static void read_defaults(lua_State *lua, struct sim_options *out)
         struct script_path path = script_description_path(lua);
         read_world(lua, lua_gettop(lua), 0, &path, out);
     }
+    script_timeouts_check_files(lua, out);
     lua_settop(lua, top);
 }
 
@@ -383,6 +386,7 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     index = lua_absindex(lua, index);
     read_defaults(lua, out);
     read_world(lua, index, point, path, out);
+    script_timeouts_check_parameters(lua, out);
     struct script_path inner = push_key(lua, index, path, "checks");
     script_tape_option(lua, "checks");
     read_checks(lua, -1, &inner, out);

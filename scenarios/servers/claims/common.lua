@@ -31,7 +31,10 @@ local asked = { election = param("election", USUAL.election), heartbeat = param(
                 pre_vote = param("pre_vote", USUAL.pre_vote) }
 
 local deployed = deployment()
-local actual = deployed or asked
+-- etcd counts the election timeout in whole heartbeats.
+local rest = math.floor(asked.election / us + 0.5) % math.max(math.floor(asked.heartbeat / us + 0.5), 1) * us
+local actual = deployed or { election = rest > 0 and asked.election - rest or asked.election, heartbeat = asked.heartbeat,
+                             pre_vote = asked.pre_vote }
 
 ---Whether the members are the pods of a manifest, which `start = "none"` holds back.
 ---@type boolean

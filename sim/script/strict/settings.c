@@ -4,6 +4,7 @@
 #include "sim/check/tallies.h"
 #include "sim/script/bounds.h"
 #include "sim/script/description/description.h"
+#include "sim/script/description/timeouts.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
@@ -156,19 +157,12 @@ static void count_metrics(const struct script_run *run)
 
 /* --- a user's own cluster --- */
 
-/* Scenarios may study any timeouts, but a user who gives them from outside means to deploy them. */
+/* The timeouts of a user's files have been checked, but a scenario may replace one, or get them from --param alone. */
 static void doubt_timeouts(const struct script_run *run)
 {
     const struct sim_options *options = sim_world_options(run->world);
-    bool is_users = options->target->description || options->target->cluster_defaults;
-    for (uint32_t i = 0; i < run->state->param_count; i++) {
-        const struct script_param *param = &run->state->params[i];
-        is_users |= strcmp(param->name, "election") == 0 || strcmp(param->name, "heartbeat") == 0;
-    }
-
-    uint64_t election_ns = options->cluster.election_ns;
-    bool is_refused = election_ns < 5 * options->cluster.heartbeat_ns || election_ns > UINT64_C(50000000000);
-    if (is_users && is_refused && sim_target_can(options->target, SIM_CAN_MODEL)) {
+    if (script_timeouts_are_users(run->state) && script_timeouts_are_refused(&options->cluster) &&
+        sim_target_can(options->target, SIM_CAN_MODEL)) {
         script_warn_at(
             &(struct script_place){&run->state->sources->items[options->target->description ? 1 : 0], 1},
             "etcd would refuse to start: its election timeout must be at least five heartbeats, and at most "

@@ -313,6 +313,15 @@ bool etcd_option_from_flag(const struct server_binary *binary, const char *flag,
     return false;
 }
 
+/* etcd drops the rest of an election timeout that is no multiple of the heartbeat, and so has the cluster's option. */
+static bool is_rounded_election(const struct sim_cluster_options *cluster, const struct option *option,
+                                const json_t *wanted)
+{
+    uint64_t wanted_ns = (uint64_t)(json_number_value(wanted) * 1e9 + 0.5);
+    return strcmp(option->name, "election") == 0 &&
+           wanted_ns - wanted_ns % cluster->heartbeat_ns == cluster->election_ns;
+}
+
 const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, const json_t *values,
                                    size_t *slot)
 {
@@ -320,7 +329,8 @@ const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, co
         const struct option *option = &options[(*slot)++];
         const json_t *wanted = json_object_get(values, option->name);
         json_t *actual = to_json(option, value_of(cluster, option));
-        bool is_changed = wanted && !json_equal(wanted, actual);
+        bool is_changed =
+            wanted && !json_equal(wanted, actual) && !is_rounded_election(cluster, option, wanted);
         json_decref(actual);
         if (is_changed) {
             return option->flag;
