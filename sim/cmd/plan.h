@@ -40,7 +40,7 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
     {"--app-image", "PATH[:TAG]", "run applications from an image of their own", cmd_plan_set_app_image, \
      "one file or folder"}
 #define CMD_PLAN_SERVER_CONFIG \
-    {"--server-config", "FILE", "give members the settings of etcd's YAML file, unit, environment file or pod", \
+    {"--server-config", "FILE", "give members the settings of etcd's own file, unit or pod, or of k3s and others", \
      cmd_plan_set_server_config, "one file"}
 #define CMD_PLAN_SERVER \
     {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, a shipped driver's name, or a file", \

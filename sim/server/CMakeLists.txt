@@ -52,6 +52,7 @@ add_library(faultline_server STATIC
     etcd/command.c
     etcd/discovery.c
     etcd/config/config.c
+    etcd/config/distribution.c
     etcd/config/document.c
     etcd/config/file.c
     etcd/config/trial.c

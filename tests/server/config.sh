@@ -65,7 +65,7 @@ configured 0 '1 held' member.yml
 ! grep ignores out || fail "etcd does not read a key"
 
 test_case "a key that etcd does not know is reported, and sets no option"
-printf 'snapshot-cuont: 5\nnote: {by: me}\npeer-transport-security: {key: x}\n---\nelection-timeout: 2000\n' >unknown.yml
+printf 'snapshot-cuont: 5\nnote: {by: me}\npeer-transport-security: {key: x}\nname: a\n---\nelection-timeout: 2000\n' >unknown.yml
 write_case 'c:await_healthy() expect(E == 1)'
 configured 0 'ignores snapshot-cuont (line 1), note (line 2), peer-key (line 3), a further document' unknown.yml
 

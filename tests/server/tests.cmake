@@ -8,7 +8,7 @@ faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TA
 add_test(NAME server_image_archives COMMAND ${limited} 3600 python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-foreach(name accounting hosts images shipped bootstrap bugs claims commands config config_native containers determinism differential downgrade errors examples get init operations raft_defects versions)
+foreach(name accounting hosts images shipped bootstrap bugs claims commands config config_native containers determinism differential distributions downgrade errors examples get init operations raft_defects versions)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
@@ -37,5 +37,6 @@ faultline_test_script(server_rules "server;unsanitized" server/rules/etcd.sh $<T
 add_executable(server_config_fuzz server/config/fuzz.c)
 target_link_libraries(server_config_fuzz PRIVATE faultline_flags faultline_server)
 add_test(NAME server_config_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:server_config_fuzz> etcd.conf.yml etcd.env etcd.service pod.yaml
+    k3s.yaml kubeadm-v1beta3.yaml kubeadm-v1beta4.yaml talos.yaml kubespray.yml
     WORKING_DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/config)
 set_tests_properties(server_config_fuzz PROPERTIES LABELS server TIMEOUT ${hang_timeout})

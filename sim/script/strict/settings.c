@@ -46,11 +46,22 @@ void script_settings_check_size(lua_State *lua, const struct sim_options *option
     }
 }
 
+/* Such a file may be a fragment, or that of a distribution. Started from it alone, etcd would form a cluster of one. */
+static void note_assumed_size(const struct script_run *run, const struct sim_cluster_options *cluster)
+{
+    if (sim_world_options(run->world)->target->cluster_defaults && cluster->members > 1) {
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "--server-config: the file lists no members, so the size of %u does not come from it",
+                    (unsigned)cluster->members);
+    }
+}
+
 static void count_size(const struct script_run *run)
 {
     uint32_t size = stated_size(run->state);
     const struct sim_cluster_options *cluster = &sim_world_options(run->world)->cluster;
     if (size == 0) {
+        note_assumed_size(run, cluster);
         return;
     }
 

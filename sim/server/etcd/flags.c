@@ -3,6 +3,7 @@
 #include "sim/server/etcd/etcd.h"
 
 #include "sim/server/etcd/config/config.h"
+#include "sim/server/etcd/config/file.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -69,6 +70,16 @@ static const struct {
     {"compact-hash-check-enabled", "CompactHashCheck"},
 };
 
+const char *etcd_gate_of(const char *flag)
+{
+    for (size_t i = 0; i < sizeof gates / sizeof gates[0]; i++) {
+        if (strcmp(gates[i].flag, flag) == 0) {
+            return gates[i].gate;
+        }
+    }
+    return NULL;
+}
+
 /* Does a line of the usage text start with this word? Descriptions also mention flags that are gone. */
 static bool is_listed(const struct server_binary *binary, const char *word)
 {
@@ -91,17 +102,26 @@ static bool spell(const struct server_binary *binary, const char *flag, char out
     if (!binary->help || is_listed(binary, out)) {
         return true;
     }
-    for (size_t i = 0; i < sizeof gates / sizeof gates[0]; i++) {
-        if (strcmp(gates[i].flag, flag) == 0 && is_listed(binary, gates[i].gate)) {
-            (void)snprintf(out, SPELLING_MAX, "--feature-gates=%s", gates[i].gate);
-            return true;
-        }
+    const char *gate = etcd_gate_of(flag);
+    if (gate && is_listed(binary, gate)) {
+        (void)snprintf(out, SPELLING_MAX, "--feature-gates=%s", gate);
+        return true;
     }
     (void)snprintf(out, SPELLING_MAX, "--experimental-%s", flag);
     uint32_t version = etcd_version(binary);
     bool is_unlisted = strcmp(flag, "snapshot-catchup-entries") == 0 && version >= ETCD_VERSION(3, 5, 14) &&
                        version < ETCD_VERSION(3, 6, 0);
     return is_unlisted || is_listed(binary, out);
+}
+
+bool etcd_add_spelled_flag(struct server_command *command, const char *flag, const char *text)
+{
+    char spelling[SPELLING_MAX];
+    if (!spell(command->binary, flag, spelling)) {
+        return false;
+    }
+    server_arguments_add(&command->arguments, "%s=%s", spelling, text);
+    return true;
 }
 
 static uint64_t value_of(const struct sim_cluster_options *cluster, const struct option *option)

@@ -1,4 +1,5 @@
-/* fuzz FILE…: every mutation of a configuration file gives settings or an error, each with one of its lines. */
+/* fuzz FILE…: every mutation of a configuration file gives settings or an error, each with one of its lines.
+ * No error quotes the word SECRET, which stands for the tokens and keys in the files of distributions. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
 #include "sim/server/etcd/config/file.h"
@@ -14,7 +15,7 @@ static void damage(struct sim_random *random, char text[TEXT_BYTES])
 {
     static const char *const pieces[] = {"\"", "'",    "\\",    "\\\n", "\r", "\n",  "=",     ": ",
                                          "- ", "--",   "[",     "{",    "}",  "&a ", "*a",    "\n---\n",
-                                         "#",  "\xff", "ETCD_", "? ",   " ",  "",    "kind: "};
+                                         "#",  "\xff", "ETCD_", "? ",   " ",  "",    "kind: ", "{{", "!vault ", "name: ", "etcd-arg: "};
     static char rest[TEXT_BYTES];
     size_t size = strlen(text);
     size_t at = sim_random_below(random, size + 1);
@@ -39,7 +40,7 @@ static bool is_line_of(const char *text, uint32_t line)
 static bool is_sound(const struct etcd_file *file, const char *text, bool is_read)
 {
     if (!is_read) {
-        return file->error[0] != '\0' && !strchr(file->error, '\n') && is_line_of(text, file->error_line);
+        return file->error[0] != '\0' && !strchr(file->error, '\n') && !strstr(file->error, "SECRET") && is_line_of(text, file->error_line);
     }
     for (uint32_t i = 0; i < file->count; i++) {
         const struct etcd_setting *setting = &file->settings[i];

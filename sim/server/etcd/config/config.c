@@ -20,6 +20,7 @@
 #include "sim/server/etcd/etcd.h"
 #include "sim/server/host/identity.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,17 @@ static bool check_is_member(struct etcd_file *file)
                               "proxy: found the file of a proxy, expected that of a member");
     }
     return true;
+}
+
+/* Any YAML parses as etcd's own file, so a file of another program would pass for one with etcd's defaults. */
+static bool refuse_unused(struct etcd_file *file, const char *reader)
+{
+    assert(file->count > 0);
+    return etcd_file_fail(
+        file, file->settings[0].line,
+        "found no setting that %s; expected the configuration of etcd, k3s, RKE2, kubeadm, Talos or "
+        "kubespray",
+        reader);
 }
 
 /* --- fates --- */
@@ -123,7 +135,13 @@ static void decide_all(struct etcd_config *config, const struct server_binary *b
     config->options = json_pack("{s:f, s:f, s:b}", "heartbeat", 0.1, "election", 1.0, "pre_vote",
                                 etcd_version(binary) >= ETCD_VERSION(3, 5, 0));
     for (uint32_t i = 0; i < config->file.count; i++) {
-        config->fates[i] = decide(binary, &config->file.settings[i], config->options);
+        struct etcd_setting *setting = &config->file.settings[i];
+        config->fates[i] = decide(binary, setting, config->options);
+        setting->is_incomplete = config->file.distribution && config->fates[i] == REPLACED;
+    }
+    if (config->file.distribution) { /* They all use mutual TLS. */
+        (void)json_object_set(config->options, "client_tls", json_true());
+        (void)json_object_set(config->options, "peer_tls", json_true());
     }
     for (size_t i = 0; i < sizeof switches / sizeof switches[0]; i++) {
         if (strstr(etcd_file_find(&config->file, switches[i].flag)->value, switches[i].part)) {
@@ -174,7 +192,16 @@ static bool load(struct etcd_config *config, const struct server *server)
         return false;
     }
     decide_all(config, server->binaries.initial);
-    return etcd_trial_start(server->binaries.initial, &config->file);
+    if (!etcd_trial_start(server->binaries.initial, &config->file)) {
+        return false;
+    }
+
+    for (uint32_t i = 0; i < config->file.count; i++) {
+        if (config->fates[i] != FOREIGN && config->fates[i] != IGNORED) {
+            return true;
+        }
+    }
+    return refuse_unused(&config->file, "etcd reads");
 }
 
 /* The distinct names in "a=URL,a=URL,b=URL". */
@@ -236,39 +263,50 @@ void etcd_config_close(struct server *server)
 
 static void list_setting(char *list, size_t size, const struct etcd_setting *setting)
 {
-    sim_text_append_item(list, size, ", ", "%s (line %u)", setting->name, setting->line);
+    if (!setting->is_default) {
+        sim_text_append_item(list, size, ", ", "%s (line %u)", setting->name, setting->line);
+    }
 }
 
-static void take_for_core(const struct etcd_setting *setting, json_t *options, struct server_core_config *out)
+/* Returns whether the setting is known to be one of etcd's. */
+static bool take_for_core(const struct etcd_setting *setting, json_t *options, struct server_core_config *out)
 {
     static const struct server_binary any_version;
     if (setting->is_foreign || setting->value[0] == '\0' || is_replaced(setting)) {
-        return;
+        return is_replaced(setting);
     }
-
     if (!setting->is_ignored && etcd_is_malformed_flag(setting->name, setting->value)) {
         list_setting(out->invalid, sizeof out->invalid, setting);
-    } else if (setting->is_ignored ||
-               !etcd_option_from_flag(&any_version, setting->name, setting->value, options) ||
-               json_object_del(options, "compaction_batch") == 0) {
+        return true;
+    }
+
+    bool is_option =
+        !setting->is_ignored && etcd_option_from_flag(&any_version, setting->name, setting->value, options);
+    if (!is_option || json_object_del(options, "compaction_batch") == 0) {
         list_setting(out->unapplied, sizeof out->unapplied, setting);
     }
+    return is_option;
+}
+
+static bool configure_core(struct etcd_file *file, struct server_core_config *out)
+{
+    *out =
+        (struct server_core_config){.members = count_members(etcd_file_find(file, "initial-cluster")->value)};
+    json_t *options = json_pack("{s:f, s:f}", "heartbeat", 0.1, "election", 1.0);
+    bool is_etcds = !file->document; /* The other formats name etcd, so their silence means its defaults. */
+    for (uint32_t i = 0; i < file->count; i++) {
+        is_etcds |= take_for_core(&file->settings[i], options, out);
+    }
+    (void)json_dumpb(options, out->options, sizeof out->options - 1, JSON_SORT_KEYS);
+    json_decref(options);
+    return is_etcds || refuse_unused(file, "a core applies (--server etcd applies more)");
 }
 
 bool server_configure_core(const char *path, struct server_core_config *out, char error[SERVER_ERROR_MAX])
 {
     struct etcd_file *file = sim_allocate(sizeof *file);
-    bool is_read = etcd_file_read(file, path) && check_is_member(file);
-    if (is_read) {
-        *out = (struct server_core_config){.members =
-                                               count_members(etcd_file_find(file, "initial-cluster")->value)};
-        json_t *options = json_pack("{s:f, s:f}", "heartbeat", 0.1, "election", 1.0);
-        for (uint32_t i = 0; i < file->count; i++) {
-            take_for_core(&file->settings[i], options, out);
-        }
-        (void)json_dumpb(options, out->options, sizeof out->options - 1, JSON_SORT_KEYS);
-        json_decref(options);
-    } else {
+    bool is_read = etcd_file_read(file, path) && check_is_member(file) && configure_core(file, out);
+    if (!is_read) {
         describe_error(file, path, error);
     }
 
@@ -296,12 +334,14 @@ static void note_settings(const struct server_node *node, const char *verb, enum
             continue;
         }
         const char *name = setting->section ? setting->name : setting->key;
-        if (text.length + strlen(name) + sizeof ",  (line 65536)" > sizeof names) {
+        if (text.length + strlen(name) + sizeof ",  (line 4194304)" > sizeof names) {
             note(node, verb, names);
             text = sim_text_in(names, sizeof names);
         }
         sim_text_add(&text, "%s%s", text.length > 0 ? ", " : "", name);
-        if (first == OPTION || first == IGNORED) {
+        if (setting->is_default) {
+            sim_text_add(&text, " (default)");
+        } else if (first == OPTION || first == IGNORED) {
             sim_text_add(&text, " (line %u)", setting->line);
         }
     }
@@ -325,6 +365,9 @@ void etcd_config_apply(const struct server_node *node, struct server_command *co
     if (!config) {
         return;
     }
+    if (config->file.distribution) {
+        note(node, "took the defaults of", config->file.distribution);
+    }
     note_settings(node, "applied", OPTION, FLAG);
     note_settings(node, "not applied, because etcd ignores", IGNORED, IGNORED);
     note_settings(node, "replaced", REPLACED, REPLACED);
@@ -340,6 +383,8 @@ void etcd_config_apply(const struct server_node *node, struct server_command *co
         }
         if (is_overridden_flag(own, setting)) {
             note(node, "the scenario overrode", setting->name);
+        } else if (setting->is_for_any_version) {
+            (void)etcd_add_spelled_flag(command, setting->name, setting->value);
         } else {
             server_arguments_add(&command->arguments, "--%s=%s", setting->name, setting->value);
         }

@@ -20,6 +20,8 @@ void etcd_config_write_file(const struct server_node *node, struct server_comman
 /* Adds the option that is equivalent to the flag. Returns false if there is none for this value and version. */
 bool etcd_option_from_flag(const struct server_binary *binary, const char *flag, const char *text,
                            json_t *values);
+/* Adds the flag as the command's version of etcd spells it. Returns false if that has none. */
+bool etcd_add_spelled_flag(struct server_command *command, const char *flag, const char *text);
 /* Does the flag of an option take a whole number, and the text is none? */
 bool etcd_is_malformed_flag(const char *flag, const char *text);
 /* Steps through the flags of those values from which `cluster` differs. Start with `*slot` 0; returns NULL at the end. */

@@ -17,7 +17,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 #define BLANKS " \t"
 
 bool etcd_file_fail(struct etcd_file *file, uint32_t line, const char *format, ...)
@@ -59,7 +58,7 @@ const struct etcd_setting *etcd_file_find(const struct etcd_file *file, const ch
 static struct etcd_setting *store(struct etcd_file *file, uint32_t line, const char *section, const char *key,
                                   const char *name, const char *value, bool is_foreign)
 {
-    if (name[0] == '\0' || name[0] == '-' || name[strspn(name, NAME_LETTERS "-.")] != '\0' ||
+    if (name[0] == '\0' || name[0] == '-' || name[strspn(name, ETCD_NAME_LETTERS "-.")] != '\0' ||
         strlen(name) >= ETCD_NAME_MAX) {
         (void)etcd_file_fail(file, line, "found \"%.100s\", expected the name of a setting", name);
         return NULL;
@@ -93,17 +92,28 @@ static struct etcd_setting *store(struct etcd_file *file, uint32_t line, const c
 
 enum form { VARIABLE, FLAG, FLAG_AND_VALUE };
 
-static bool add(struct etcd_file *file, uint32_t line, const char *name, const char *value, enum form form)
+/* Returns NULL on failure. */
+static struct etcd_setting *add(struct etcd_file *file, uint32_t line, const char *name, const char *value,
+                                enum form form)
 {
     struct etcd_setting *setting = store(file, line, NULL, name, name, value, false);
     if (!setting) {
-        return false;
+        return NULL;
     }
     setting->is_variable |= form == VARIABLE && value[0] != '\0';
     setting->is_flag |= form == FLAG;
     setting->has_separate_value = form == FLAG_AND_VALUE;
-    return !setting->is_variable || !setting->is_flag ||
-           etcd_file_fail(file, line, "%s: found both a flag and its variable, which etcd refuses", name);
+    if (setting->is_variable && setting->is_flag) {
+        (void)etcd_file_fail(file, line, "%s: found both a flag and its variable, which etcd refuses", name);
+        return NULL;
+    }
+    return setting;
+}
+
+struct etcd_setting *etcd_file_add_flag(struct etcd_file *file, uint32_t line, const char *name,
+                                        const char *value)
+{
+    return add(file, line, name, value, FLAG);
 }
 
 struct etcd_setting *etcd_file_add_key(struct etcd_file *file, uint32_t line, const char *section,
@@ -140,12 +150,12 @@ bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previ
         const char *start = word + (word[1] == '-' ? 2 : 1);
         size_t size = strcspn(start, "=");
         (void)snprintf(name, sizeof name, "%.*s", (int)size, start);
-        return add(file, line, name, start[size] == '=' ? start + size + 1 : "true", FLAG);
+        return add(file, line, name, start[size] == '=' ? start + size + 1 : "true", FLAG) != NULL;
     }
     if (previous[0] != '-' || strchr(previous, '=')) {
         return etcd_file_fail(file, line, "found \"%.100s\", expected a flag of etcd", word);
     }
-    return add(file, line, previous + strspn(previous, "-"), word, FLAG_AND_VALUE);
+    return add(file, line, previous + strspn(previous, "-"), word, FLAG_AND_VALUE) != NULL;
 }
 
 static bool add_command_line(struct etcd_file *file, uint32_t line, const char *text)
@@ -180,7 +190,7 @@ bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *n
         }
         *at = (char)(*at == '_' ? '-' : tolower((unsigned char)*at));
     }
-    return add(file, line, flag, value, VARIABLE);
+    return add(file, line, flag, value, VARIABLE) != NULL;
 }
 
 /* --- environment files --- */
@@ -220,7 +230,7 @@ static bool read_name(struct cursor *cursor, char name[ETCD_NAME_MAX + 1])
         at += strlen("export ");
         at += strspn(at, BLANKS);
     }
-    size_t size = strspn(at, NAME_LETTERS);
+    size_t size = strspn(at, ETCD_NAME_LETTERS);
     (void)snprintf(name, ETCD_NAME_MAX + 1, "%.*s", (int)size, at);
     at += size + strspn(at + size, BLANKS);
     if (*at != '=') {
@@ -295,11 +305,16 @@ bool etcd_file_parse(struct etcd_file *file, const char *text)
     }
     struct cursor first = {text, 1};
     skip_comments(&first);
-    if (*first.at == '[') {
+    struct cursor ahead = first;
+    bool is_unit = *first.at == '[';
+    bool is_environment = *first.at == '\0' || read_name(&ahead, name);
+    if ((is_unit || is_environment) && strlen(text) > ETCD_FILE_BYTES_MAX) {
+        return etcd_file_fail(file, 0, "expected a unit or environment file of at most %d KiB",
+                              ETCD_FILE_BYTES_MAX >> 10);
+    }
+    if (is_unit) {
         return etcd_file_parse_unit(file, text);
     }
-    struct cursor ahead = first;
-    bool is_environment = *first.at == '\0' || read_name(&ahead, name);
     if (!(is_environment ? parse_environment(file, first, NULL) : etcd_file_parse_yaml(file, text))) {
         return false;
     }
@@ -312,11 +327,11 @@ bool etcd_file_parse(struct etcd_file *file, const char *text)
 }
 
 /* Returns the text, for free(), or NULL. */
-static char *read_text(struct etcd_file *file, const char *path)
+static char *read_text(struct etcd_file *file, const char *path, int bytes_max)
 {
     struct stat facts;
-    if (stat(path, &facts) == 0 && (!S_ISREG(facts.st_mode) || facts.st_size > ETCD_FILE_BYTES_MAX)) {
-        (void)etcd_file_fail(file, 0, "expected a regular file of at most %d KiB", ETCD_FILE_BYTES_MAX >> 10);
+    if (stat(path, &facts) == 0 && (!S_ISREG(facts.st_mode) || facts.st_size > bytes_max)) {
+        (void)etcd_file_fail(file, 0, "expected a regular file of at most %d KiB", bytes_max >> 10);
         return NULL;
     }
     FILE *in = fopen(path, "rb");
@@ -325,8 +340,8 @@ static char *read_text(struct etcd_file *file, const char *path)
         return NULL;
     }
     sim_guard_input(path);
-    char *text = sim_allocate(ETCD_FILE_BYTES_MAX + 1);
-    size_t size = fread(text, 1, ETCD_FILE_BYTES_MAX, in);
+    char *text = sim_allocate((size_t)bytes_max + 1);
+    size_t size = fread(text, 1, (size_t)bytes_max, in);
     bool is_good = true;
     if (ferror(in)) {
         is_good = etcd_file_fail(file, 0, "%s", strerror(errno));
@@ -343,7 +358,7 @@ static char *read_text(struct etcd_file *file, const char *path)
 
 bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *values)
 {
-    char *text = read_text(file, path);
+    char *text = read_text(file, path, ETCD_FILE_BYTES_MAX);
     if (!text) {
         return false;
     }
@@ -357,7 +372,7 @@ bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *
 bool etcd_file_read(struct etcd_file *file, const char *path)
 {
     file->path = path;
-    char *text = read_text(file, path);
+    char *text = read_text(file, path, ETCD_YAML_BYTES_MAX);
     bool is_good = text && etcd_file_parse(file, text);
     free(text);
     return is_good;

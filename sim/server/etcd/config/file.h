@@ -8,6 +8,9 @@
 #include <stdint.h>
 
 enum { ETCD_FILE_BYTES_MAX = 1 << 16, ETCD_SETTINGS_MAX = 256, ETCD_NAME_MAX = 96, ETCD_VALUE_MAX = 2048 };
+enum { ETCD_YAML_BYTES_MAX = 1 << 22 }; /* Talos's file may contain whole manifests. */
+
+#define ETCD_NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 
 /* As the flag --NAME=VALUE. An empty value leaves etcd's default. */
 struct etcd_setting {
@@ -25,12 +28,19 @@ struct etcd_setting {
     bool is_variable;
     bool is_flag;
     bool has_separate_value;
+    /* In the file of a distribution. */
+    bool is_optional; /* etcd skips it if it does not know it, as it does a variable. */
+    bool
+        is_for_any_version; /* A version may know the flag only as an experimental one, or as a feature gate. */
+    bool is_default;        /* The file does not mention it, so `line` is where its document starts. */
+    bool is_incomplete;     /* It is valid only with the distribution's names, addresses and certificates. */
 };
 
 /* Zero-initialise. */
 struct etcd_file {
-    const char *path; /* NULL if only text was parsed. */
-    json_t *document; /* Of etcd's own YAML file; see document.h. */
+    const char *path;         /* NULL if only text was parsed. */
+    json_t *document;         /* Of etcd's own YAML file; see document.h. */
+    const char *distribution; /* Whose file it is, or NULL. */
     struct etcd_setting settings[ETCD_SETTINGS_MAX];
     uint32_t count;
     uint32_t error_line;
@@ -50,9 +60,11 @@ bool etcd_name_matches(const char *name, const char *const *patterns);
 
 /* --- for the readers of formats --- */
 
-/* Each replaces an earlier setting of that key or name. The first returns NULL on failure. */
+/* Each replaces an earlier setting of that key or name. Those that return it return NULL on failure. */
 struct etcd_setting *etcd_file_add_key(struct etcd_file *file, uint32_t line, const char *section,
                                        const char *key, const char *name, const char *value);
+struct etcd_setting *etcd_file_add_flag(struct etcd_file *file, uint32_t line, const char *name,
+                                        const char *value);
 void etcd_file_remove_section(struct etcd_file *file, const char *section);
 bool etcd_file_add_foreign(struct etcd_file *file, uint32_t line, const char *name);
 bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *name, const char *value);
@@ -62,5 +74,8 @@ bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previ
 bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *values);
 bool etcd_file_parse_unit(struct etcd_file *file, const char *text);
 bool etcd_file_parse_yaml(struct etcd_file *file, const char *text);
+
+/* ../flags.c: the feature gate that replaces this flag from etcd 3.6 on, or NULL. */
+const char *etcd_gate_of(const char *flag);
 
 #endif

@@ -10,6 +10,7 @@
 #include "sim/server/etcd/config/trial.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/etcd/config/config.h"
 #include "sim/server/etcd/config/document.h"
 #include "sim/server/state.h"
 
@@ -32,7 +33,8 @@ struct trial {
 static bool is_skipped(const struct trial *trial, const struct etcd_setting *setting)
 {
     const struct etcd_setting *all = trial->file->settings;
-    return setting >= all + trial->skipped_first && setting < all + trial->skipped_end;
+    return setting->is_incomplete ||
+           (setting >= all + trial->skipped_first && setting < all + trial->skipped_end);
 }
 
 /* Returns NULL if the setting is absent or empty. */
@@ -194,6 +196,8 @@ static void add_setting(struct trial *trial, const struct etcd_setting *setting)
         if (has_urls) {
             etcd_document_replace(trial->document, setting, value);
         }
+    } else if (setting->is_for_any_version) {
+        (void)etcd_add_spelled_flag(&trial->command, setting->name, value);
     } else if (setting->has_separate_value) {
         server_arguments_add(&trial->command.arguments, "--%s", setting->name);
         server_arguments_add(&trial->command.arguments, "%s", value);
@@ -388,5 +392,11 @@ bool etcd_trial_ignores(const struct server_binary *binary, const struct etcd_se
     if (setting->is_key) {
         return !knows_key(binary, setting);
     }
-    return setting->is_variable && !knows_flag(binary, setting->name);
+    if (setting->is_for_any_version) {
+        struct server_command command = {.binary = binary};
+        bool is_known = etcd_add_spelled_flag(&command, setting->name, setting->value);
+        server_command_release(&command);
+        return !is_known;
+    }
+    return (setting->is_variable || setting->is_optional) && !knows_flag(binary, setting->name);
 }

@@ -1,8 +1,9 @@
-/* Tells the two formats in YAML apart, and reads the static pod that kubeadm writes. document.c reads the other one,
- * etcd's own --config-file. */
+/* Tells the formats in YAML apart, and reads the static pod that kubeadm writes. document.c reads etcd's own
+ * --config-file, and distribution.c the files of Kubernetes distributions. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/config/file.h"
 
+#include "sim/server/etcd/config/distribution.h"
 #include "sim/server/etcd/config/document.h"
 
 #include <stdio.h>
@@ -97,10 +98,11 @@ static bool read_manifest(struct etcd_file *file, const struct yaml_node *top, c
 {
     static const char *const programs[] = {"etcd", "*/etcd", NULL};
     if (strcmp(yaml_text_of(kind), "Pod") != 0) {
-        return etcd_file_fail(file, kind->line,
-                              "found a Kubernetes %.60s, but only etcd's static pod is supported "
-                              "(/etc/kubernetes/manifests/etcd.yaml); pass a StatefulSet with --deployment",
-                              yaml_text_of(kind));
+        return etcd_file_fail(
+            file, kind->line,
+            "found a Kubernetes %.60s, but expected kubeadm's ClusterConfiguration or etcd's static pod "
+            "(/etc/kubernetes/manifests/etcd.yaml); pass a StatefulSet with --deployment",
+            yaml_text_of(kind));
     }
     const struct yaml_node *containers = yaml_get(yaml_get(top, "spec"), "containers");
     for (const struct yaml_item *item = containers ? containers->items : NULL; item; item = item->next) {
@@ -142,15 +144,36 @@ static bool read_document(struct etcd_file *file, const struct yaml_node *top)
     return kind ? read_manifest(file, top, kind) : etcd_document_read(file, top);
 }
 
+static bool read_documents(struct etcd_file *file, const struct yaml_item *documents)
+{
+    /* kubeadm and Talos keep other documents in the same file. */
+    const struct yaml_node *found = NULL;
+    for (const struct yaml_item *item = documents; item; item = item->next) {
+        if (!etcd_is_distribution(item->value)) {
+            continue;
+        }
+        if (found) {
+            return etcd_file_fail(file, item->value->line, "found a second configuration, expected one");
+        }
+        found = item->value;
+    }
+    if (found) {
+        return etcd_distribution_read(file, found);
+    }
+
+    bool is_good = true;
+    for (const struct yaml_item *item = documents; is_good && item; item = item->next) {
+        is_good = read_document(file, item->value);
+    }
+    return is_good;
+}
+
 bool etcd_file_parse_yaml(struct etcd_file *file, const char *text)
 {
     struct yaml_tree tree = {0};
     const struct yaml_node *documents = yaml_tree_parse(&tree, YAML_OF_ETCD, text, strlen(text), 1);
-    bool is_good = documents || etcd_file_fail(file, tree.error_line, "%s", tree.error);
-    for (const struct yaml_item *item = documents ? documents->items : NULL; is_good && item;
-         item = item->next) {
-        is_good = read_document(file, item->value);
-    }
+    bool is_good = documents ? read_documents(file, documents->items)
+                             : etcd_file_fail(file, tree.error_line, "%s", tree.error);
     yaml_tree_release(&tree);
     return is_good;
 }
