@@ -76,9 +76,10 @@ test_case "etcd's settings"
 describe ''
 printf '%s\n' 'election-timeout: 300' 'max-txn-ops: 5' 'snapshot-count: many' \
     'initial-cluster: a=http://a,b=http://b,c=http://c,d=http://d' >etcd.yml
+table 2 'etcd would refuse to start' --server-config etcd.yml
+echo 'heartbeat-interval: 50' >>etcd.yml
 table 0 ', 4 members' --server-config etcd.yml --filter 'leader loses'
 has '^The leader fails  *0\.[2-9] s'
-has 'etcd would refuse to start'
 has 'does not apply max-txn-ops (line 2)'
 has 'refuse the value of snapshot-count (line 3)'
 

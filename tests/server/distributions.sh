@@ -103,11 +103,11 @@ refuses '1: etcd-arg: expected the name of a setting' 'etcd-arg: ["token SECRET=
 refuses '1: etcd_election_timeout: .*no template' 'etcd_election_timeout: "{{ SECRET }}"'
 refuses '3: found a second configuration' 'token: SECRET\n---\ntoken: SECRET'
 
-test_case "a file without members says where the size does not come from"
+test_case "a file without members gets a note about the size"
 printf '[Service]\nExecStart=/usr/bin/etcd --name=solo --data-dir=/var/lib/etcd\n' >solo.service
 echo 'scenario "three" { seeds = 1, run = function(c) c:await_healthy() end }' >three.lua
-gives 0 'lists no members, so the size of 3' run three.lua --server-config solo.service
-on_etcd 0 'lists no members, so the size of 3' run three.lua --server-config solo.service
+gives 0 'lists no members, so 3 were assumed' run three.lua --server-config solo.service
+on_etcd 0 'lists no members, so 3 were assumed' run three.lua --server-config solo.service
 
 test_case "the timeout of k3s misses an objective of 3 s"
 echo 'return { objectives = { write_gap = 3*s } }' >gap.lua
