@@ -31,10 +31,16 @@ local asked = { election = param("election", USUAL.election), heartbeat = param(
                 pre_vote = param("pre_vote", USUAL.pre_vote) }
 
 local deployed = deployment()
--- etcd counts the election timeout in whole heartbeats.
-local rest = math.floor(asked.election / us + 0.5) % math.max(math.floor(asked.heartbeat / us + 0.5), 1) * us
-local actual = deployed or { election = rest > 0 and asked.election - rest or asked.election, heartbeat = asked.heartbeat,
-                             pre_vote = asked.pre_vote }
+
+---etcd counts the election timeout in whole heartbeats.
+---@return number
+local function rounded_election()
+  local election_us, heartbeat_us = math.floor(asked.election / us + 0.5), math.floor(asked.heartbeat / us + 0.5)
+  if heartbeat_us == 0 or election_us % heartbeat_us == 0 then return asked.election end
+  return (election_us - election_us % heartbeat_us) * us
+end
+
+local actual = deployed or { election = rounded_election(), heartbeat = asked.heartbeat, pre_vote = asked.pre_vote }
 
 ---Whether the members are the pods of a manifest, which `start = "none"` holds back.
 ---@type boolean

@@ -9,6 +9,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum { HEARTBEATS_MIN = 5 };
@@ -70,19 +71,24 @@ static void check(lua_State *lua, const struct sim_cluster_options *cluster)
         return;
     }
 
+    char hint[48] = "";
     struct script_path path = {.call = "--server-config"};
     if (has_parameter(script_state_of(lua))) {
         path.call = "--param";
     } else if (is_described(lua)) {
         struct script_path description = script_description_path(lua);
         path = script_path_in(&description, "cluster");
+        if (cluster->election_ns >=
+            2 * ELECTION_MAX_NS) { /* etcd's flag counts milliseconds, and Lua seconds. */
+            (void)snprintf(hint, sizeof hint, "; did you mean %.10g*ms?", (double)cluster->election_ns / 1e9);
+        }
     }
     script_path_error(
         lua, &path,
-        "etcd would refuse to start: found an election timeout of %g ms with a heartbeat of %g ms, "
-        "expected at least %d heartbeats and at most %g s",
+        "etcd would refuse to start: found an election timeout of %.10g ms with a heartbeat of %.10g ms, "
+        "expected at least %d heartbeats and at most %g s%s",
         (double)cluster->election_ns / 1e6, (double)cluster->heartbeat_ns / 1e6, HEARTBEATS_MIN,
-        (double)ELECTION_MAX_NS / 1e9);
+        (double)ELECTION_MAX_NS / 1e9, hint);
 }
 
 void script_timeouts_check_files(lua_State *lua, const struct sim_options *options)

@@ -13,9 +13,10 @@ enum { SAMPLE_BYTES = 4096, REPEATS_MAX = 700, TEXT_BYTES = 32768 };
 /* Replaces a few bytes, or the whole rest, by a piece of syntax. Repeating it reaches the limits. */
 static void damage(struct sim_random *random, char text[TEXT_BYTES])
 {
-    static const char *const pieces[] = {"\"", "'",    "\\",    "\\\n", "\r", "\n",  "=",     ": ",
-                                         "- ", "--",   "[",     "{",    "}",  "&a ", "*a",    "\n---\n",
-                                         "#",  "\xff", "ETCD_", "? ",   " ",  "",    "kind: ", "{{", "!vault ", "name: ", "etcd-arg: "};
+    static const char *const pieces[] = {"\"", "'",       "\\", "\\\n",    "\r",     "\n",        "=",
+                                         ": ", "- ",      "--", "[",       "{",      "}",         "&a ",
+                                         "*a", "\n---\n", "#",  "\xff",    "ETCD_",  "? ",        " ",
+                                         "",   "kind: ",  "{{", "!vault ", "name: ", "etcd-arg: "};
     static char rest[TEXT_BYTES];
     size_t size = strlen(text);
     size_t at = sim_random_below(random, size + 1);
@@ -40,7 +41,8 @@ static bool is_line_of(const char *text, uint32_t line)
 static bool is_sound(const struct etcd_file *file, const char *text, bool is_read)
 {
     if (!is_read) {
-        return file->error[0] != '\0' && !strchr(file->error, '\n') && !strstr(file->error, "SECRET") && is_line_of(text, file->error_line);
+        return file->error[0] != '\0' && !strchr(file->error, '\n') && !strstr(file->error, "SECRET") &&
+               is_line_of(text, file->error_line);
     }
     for (uint32_t i = 0; i < file->count; i++) {
         const struct etcd_setting *setting = &file->settings[i];

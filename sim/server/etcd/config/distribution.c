@@ -204,7 +204,7 @@ static bool read_pair(const struct reading *reading, uint32_t line, const char *
 {
     if (!value || value->kind != YAML_LIST) {
         return check_value(reading, line, value) &&
-               add_argument(reading, line, name, strlen(name), value->text);
+               add_argument(reading, line, name, strlen(name), yaml_text_of(value));
     }
 
     bool is_good = true;

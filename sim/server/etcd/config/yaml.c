@@ -6,6 +6,7 @@
 #include "sim/server/etcd/config/distribution.h"
 #include "sim/server/etcd/config/document.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -119,6 +120,7 @@ static bool read_manifest(struct etcd_file *file, const struct yaml_node *top, c
 
 static bool read_document(struct etcd_file *file, const struct yaml_node *top)
 {
+    assert(top);
     const struct yaml_node *kind = yaml_get(top, "kind");
     if (top->text && top->text[0] == '\0') {
         return true;
