@@ -89,6 +89,9 @@ def read_tests(build, lines):
     listing = subprocess.run(["ctest", "--test-dir", build, "--show-only=json-v1"], check=True, capture_output=True).stdout
     for test in json.loads(listing)["tests"]:
         name = test["name"]
+        if not (build / "cpu" / name).exists():
+            continue  # It gets no row, and so runs everywhere.
+
         labels = {label for entry in test["properties"] if entry["name"] == "LABELS" for label in entry["value"]}
         labels |= set(re.findall(r"/(tests/\w+)/", " ".join(test["command"]))[:1])
         yield Test(name, cpu_seconds(build / "cpu" / name), lines.reached(build / "blocks" / name), frozenset(labels))
