@@ -162,8 +162,8 @@ faultline_test_program(calibrate scenarios SOURCES calibration/calibrate.c calib
 file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/figures)
 target_compile_definitions(calibrate PRIVATE LIVE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/calibration/live.lua")
 target_link_libraries(calibrate PRIVATE faultline_server m)
-faultline_test_script(calibration_core "scenarios;unsanitized;extended" calibration/failures.sh $<TARGET_FILE:faultline> core)
-faultline_test_script(calibration_etcd "server;unsanitized;extended" calibration/failures.sh $<TARGET_FILE:faultline> etcd)
+faultline_test_script(calibration_core "scenarios;unsanitized" calibration/failures.sh $<TARGET_FILE:faultline> core)
+faultline_test_script(calibration_etcd "server;unsanitized" calibration/failures.sh $<TARGET_FILE:faultline> etcd)
 
 faultline_test_program(csv_fuzz script SOURCES input/csv_fuzz.c)
 foreach(name curves histories limits warnings)

@@ -57,11 +57,11 @@ faultline_label(reports/plot figures sweep)
 faultline_label(reports/systems systems)
 
 # selection/choose.py places the tests by the lines of C that they reach. These check something else, so they keep a place.
-# In the README's command: real etcd, and the records of digests and verdicts.
-faultline_label(always server_scenarios server_digests faults_digests verdicts_recorded)
-# In CI: the documents, the released interfaces, the structure of the tree, and the first steps of a new user.
+# In the README's command: real etcd, and the digests of the emulation.
+faultline_label(always server_scenarios server_digests)
+# In CI: the documents, the released interfaces, the structure of the tree, and the records of digests and verdicts.
 faultline_label(always_in_ci readme links teaching editor guarantees released installed outside layering purity labels
-    mutant_catalogue browser)
+    mutant_catalogue browser faults_digests verdicts_recorded)
 
 # These are about figures, documents or other people's code, and the sanitizers would only slow them.
 faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")

@@ -12,7 +12,7 @@ from pathlib import Path
 CODE_BYTES_PER_MARK = 4
 CALL_BYTES = 5
 RECORDER = "__sanitizer_cov_trace_pc"
-PRODUCT_FILE = re.compile(r"(?:\./)?((?:core|sim|reports)/.*)")
+PRODUCT_FILE = re.compile(r"(?:\.\.?/)?((?:core|sim|reports)/.*)")  # ccache may make the paths relative.
 
 
 def output_of(*command):

@@ -16,9 +16,9 @@ faultline_test_script(verdicts_inputs "server" verdicts/facts/inputs.sh $<TARGET
 faultline_test_script(verdicts_served "server;unsanitized" verdicts/facts/served.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_evidence "server;unsanitized" verdicts/facts/evidence.sh $<TARGET_FILE:faultline>
     ${CMAKE_C_COMPILER})
-faultline_test_script(verdicts_recovery "server;extended" verdicts/recovery/drivers.sh $<TARGET_FILE:faultline>)
-faultline_test_script(verdicts_progress "server;unsanitized;extended" verdicts/recovery/etcd.sh $<TARGET_FILE:faultline>)
-faultline_test_script(verdicts_removal "server;extended;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_recovery "server" verdicts/recovery/drivers.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_progress "server;unsanitized" verdicts/recovery/etcd.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_damage "server;unsanitized" verdicts/exits/damage.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_restore "server;unsanitized" verdicts/exits/restore.sh $<TARGET_FILE:faultline>
     ${CMAKE_C_COMPILER})
