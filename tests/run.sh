@@ -39,6 +39,7 @@ sh scenarios/servers/download.sh etcd
 # Many tests start Python for each check, and a version manager's shim costs five times as much as Python itself.
 python=$(python3 -c 'import sys; print(sys.executable)')
 [ "$python" = "$(command -v python3)" ] || PATH=$(dirname "$python"):$PATH
+export GOCACHE="$PWD/build/go-cache" # Servers that tests download share it with go_build of helpers.sh.
 logs=build-tests/run
 # shellcheck source=tests/tally.sh
 . tests/tally.sh

@@ -131,7 +131,8 @@ def main() -> None:
         for folder in ("etc", "tmp", "root", "run", "proc", "dev", "sys", "var/tmp"):
             (root / folder).mkdir(parents=True)
         debs = Path(os.environ.get("DEBS", parent / "debs")).resolve()
-        unpack_packages(root, debs, args.packages.split(","), args.without.split(","))
+        if args.packages:
+            unpack_packages(root, debs, args.packages.split(","), args.without.split(","))
         link_merged_usr(root)
         link_busybox(root)
         index_libraries(root)

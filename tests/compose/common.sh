@@ -10,11 +10,21 @@ command -v apt-get >/dev/null || { echo "skipped: the images need apt-get"; exit
 mkdir -p images "$root/build/servers/debs"
 export DEBS="$root/build/servers/debs" XDG_CACHE_HOME="$PWD/cache"
 
-# image NAME TAG OPTION…
+# image NAME TAG OPTION…: an image of packages alone is made once for all tests.
 image() {
-    archive=images/$1.tar
+    archive=images/$1.tar maker=$root/scenarios/compose/make_image.py
     shift
-    flock "$DEBS" python3 "$root/scenarios/compose/make_image.py" "$archive" "$@"
+    case " $* " in
+    *" --add "*) flock "$DEBS" python3 "$maker" "$archive" "$@" ;;
+    *)
+        kept=$DEBS/image-$(echo "$@" | cat - "$maker" | sha1sum | cut -c 1-16).tar
+        (
+            flock 9
+            [ -f "$kept" ] || { python3 "$maker" "$archive" "$@" && cp "$archive" "$kept.new" && mv "$kept.new" "$kept"; }
+        ) 9<"$DEBS"
+        cp "$kept" "$archive"
+        ;;
+    esac
 }
 
 # replays STATUS PATTERN: the first replay line in `out` gives that result, with the digest that it names.

@@ -12,7 +12,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp "$root"/scenarios/cores/etcd/* "$work"
 rm -f "$work/etcd-raft"
-GOCACHE=$(dirname "$program")/go-cache make -C "$work" >"$work/out" 2>&1 || {
+GOCACHE=$root/build/go-cache make -C "$work" >"$work/out" 2>&1 || {
     cat "$work/out"
     exit 1
 }

@@ -168,7 +168,7 @@ func main() {
 }
 END
     [ "${FAULTLINE_DEEP:-}" = 1 ] && mode=pie || mode=exe # The first compiles the standard library again.
-    GOCACHE=$work/cache go build -buildmode="$mode" -ldflags='-s -w' -o squares main.go
+    go_build -buildmode="$mode" -ldflags='-s -w' -o squares main.go
     echo 'scenario "go" { run = function(c) c:app { "squares" }; sleep(5*s) end }' >go.lua
     session go.lua --seed 1 --server ./driver.lua --program ./squares --at a1@3.5s <<'END'
 rbreak main.leaf

@@ -27,7 +27,7 @@ finds lost-update "$@" --seeds 20 --param consistency=cursor-stability --server-
 
 download postgres
 gives 0 'nondeterminism: none' server scenarios/servers/postgres/python-driver.lua
-GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go build -o pgclient scenarios/servers/postgres/clients/client.go
+GO111MODULE=off GOPATH=/usr/share/gocode go_build -o pgclient scenarios/servers/postgres/clients/client.go
 gives 0 'nondeterminism: none' server scenarios/servers/postgres/go-driver.lua --server-binary pgclient=./pgclient
 gives 0 '1 held' fuzz --server postgres --seeds 24 --param workloads=transactions,sets,queues
 
