@@ -209,22 +209,53 @@ static void write_claim(const struct campaign *campaign, const struct campaign_c
     fputs("</div></article>\n", out);
 }
 
-size_t report_html_claims_of(const struct campaign *campaign, const struct campaign_mode *mode, FILE *out)
+static bool is_upheld(const struct campaign_claim *claim)
 {
-    struct campaign_claims claims;
+    return (claim->verdict == CAMPAIGN_VERDICT_HELD || claim->verdict == CAMPAIGN_VERDICT_MATCHES) &&
+           !claim->has_bugs;
+}
+
+/* Returns how many of the mode's claims are upheld, or how many are not. Writes those unless `out` is NULL. */
+static size_t write_claims(const struct campaign *campaign, const struct campaign_claims *claims,
+                           const struct campaign_mode *mode, bool wants_upheld, FILE *out)
+{
     size_t count = 0;
-    campaign_claims_init(&claims, campaign);
-    for (size_t i = 0; i < claims.count; i++) {
-        if (campaign_mode_of_claim(claims.rows[i].id) != mode) {
+    for (size_t i = 0; i < claims->count; i++) {
+        if (campaign_mode_of_claim(claims->rows[i].id) != mode ||
+            is_upheld(&claims->rows[i]) != wants_upheld) {
             continue;
         }
         count++;
         if (out) {
-            write_claim(campaign, &claims.rows[i], i + 1, out);
+            write_claim(campaign, &claims->rows[i], i + 1, out);
         }
     }
-    campaign_claims_release(&claims);
     return count;
+}
+
+size_t report_html_claims_of(const struct campaign *campaign, const struct campaign_mode *mode, FILE *out)
+{
+    struct campaign_claims claims;
+    campaign_claims_init(&claims, campaign);
+    size_t other_count = write_claims(campaign, &claims, mode, false, NULL);
+    size_t upheld_count = write_claims(campaign, &claims, mode, true, NULL);
+
+    /* Without measurements, the claims are the page's answer. */
+    bool is_folded = out && upheld_count > 0 && campaign_has_modes(campaign);
+    if (out && mode && other_count + (is_folded ? 0 : upheld_count) > 0) {
+        fputs("<h3>Documented guarantees</h3>\n", out);
+    }
+    (void)write_claims(campaign, &claims, mode, false, out);
+    if (is_folded) {
+        fprintf(out, "<details class=\"fold\"><summary>Documented guarantees that held: %zu</summary>\n",
+                upheld_count);
+    }
+    (void)write_claims(campaign, &claims, mode, true, out);
+    if (is_folded) {
+        fputs("</details>\n", out);
+    }
+    campaign_claims_release(&claims);
+    return other_count + upheld_count;
 }
 
 void report_html_claims_legend(const struct campaign *campaign, FILE *out)

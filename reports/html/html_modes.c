@@ -141,10 +141,7 @@ static void write_mode(const struct campaign *campaign, const struct campaign_mo
             write_model(campaign, tally, files->model, out);
         }
     }
-    if (report_html_claims_of(campaign, mode, NULL) > 0) {
-        fputs("<h3>Documented guarantees</h3>\n", out);
-        (void)report_html_claims_of(campaign, mode, out);
-    }
+    (void)report_html_claims_of(campaign, mode, out);
     fputs("</section>\n", out);
 }
 

@@ -82,10 +82,11 @@ static void write_run(const struct report_side *side, const struct drawn_run *ru
     char *replay = report_text_replay(side->campaign, side->tally->scenario, run->seed);
     fputs("<figure>", out);
     write_picture(run->activity, axes, width, out);
-    fprintf(out, "<figcaption><span class=\"soft\">%s, seed %" PRIu64 ":</span><pre tabindex=\"0\">",
+    fprintf(out,
+            "<figcaption><details><summary class=\"soft\">%s, seed %" PRIu64 "</summary><pre tabindex=\"0\">",
             run->role, run->seed);
     report_text_escape(out, replay);
-    fputs("</pre></figcaption></figure>\n", out);
+    fputs("</pre></details></figcaption></figure>\n", out);
     free(replay);
 }
 

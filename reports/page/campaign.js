@@ -59,6 +59,7 @@ if (location.hash) {
 document.addEventListener("keydown", (event) => {
   if (event.key === "/" && !event.ctrlKey && !event.metaKey && event.target.tagName !== "INPUT") {
     event.preventDefault();
+    search.closest("details")?.setAttribute("open", "");
     search.focus();
   }
 });

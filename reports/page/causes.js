@@ -39,10 +39,7 @@ function drawImpairmentTexts(lane) {
     const width = context.measureText(span.text).width;
     const y = (span.row + 1) * LABEL_ROW;
     if (width < right - left - 10 && (span.row === 0 || y < lane.height / 2 - EDGE)) {
-      const x = (left + right - width) / 2;
-      context.fillStyle = palette.ground;
-      context.fillRect(x - 3, lane.top - view.scroll + y - 10, width + 6, LABEL_ROW);
-      write(span.text, x, lane.top - view.scroll + y, palette.open, font);
+      writeLabel(span.text, (left + right - width) / 2, lane.top - view.scroll + y, palette.open, font, palette.ground);
     }
   }
 }

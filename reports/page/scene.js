@@ -45,11 +45,19 @@ function middleOf(lane) {
   return lane.top + lane.height / 2 - view.scroll;
 }
 
+/* The world's lane stays on top, and the leases' above the members. */
+function rankOf(lane) {
+  if (lane.machine === 0) {
+    return 0;
+  }
+  return leadingLanes.has(lane) ? 1 : 2;
+}
+
 function layOut() {
-  laneList = lanes.filter((lane) => !lane.isHidden);
+  laneList = lanes.filter((lane) => !lane.isHidden).sort((a, b) => rankOf(a) - rankOf(b));
   const members = laneList.filter((lane) => lane.isMember);
   const heightOf = (lane) => (lane.machine === 0 ? 28 : lane.isLeases ? lane.rows * LEASE_HEIGHT + 12
-    : lane.isApp ? 52 : Math.max(24, lane.rows * 10 + 12));
+    : lane.isApp ? (leadingLanes.has(lane) ? 76 : 52) : Math.max(24, lane.rows * 10 + 12));
   const others = laneList.reduce((sum, lane) => sum + (lane.isMember ? 0 : heightOf(lane)), 0);
   const left = size.height - AXIS - Math.min(others, (size.height - AXIS) / 3);
   const height = Math.max(76, Math.min(170, left / Math.max(1, members.length)));
@@ -120,7 +128,7 @@ function drawShadeTexts(lane) {
     for (const span of inView(spans)) {
       const [left, right] = edges(span);
       if (right - left > 46 && (lane.isMember || lane.isApp)) {
-        write(text, left + 6, top + 16, palette.soft);
+        writeLabel(text, left + 6, top + 16, palette.soft);
       }
     }
   }
@@ -130,7 +138,7 @@ function drawShadeTexts(lane) {
     context.font = small;
     if ((lane.isMember || lane.isApp) && right - left > 60 &&
       context.measureText(text).width < right - left - 10) {
-      write(text, left + 6, top + lane.height - 7, palette.bad, small);
+      writeLabel(text, left + 6, top + lane.height - 7, palette.bad, small);
     }
   }
 }
@@ -177,7 +185,7 @@ function drawRoles(lane) {
     context.font = font;
     if (right - left > 60 && context.measureText(text).width < right - left - 10) {
       const isDark = span.role === 1 || span.role === 2;
-      write(text, left + 6, y + 4, isDark ? palette.on : palette.rolename, font);
+      writeLabel(text, left + 6, y + 4, isDark ? palette.on : palette.rolename, font);
     }
   }
 }
@@ -308,9 +316,6 @@ function drawLines(slots) {
     }
   }
   context.stroke();
-  if (slots.length < LABELS_MAX) {
-    drawLabels(slots);
-  }
 }
 
 function drawLabels(slots) {
@@ -321,10 +326,9 @@ function drawLabels(slots) {
     }
     const isRaft = data.kind[slot] === KIND.send;
     const name = isRaft ? words.messages[data.b[slot]].replace(/^Msg/, "") : words.wires[data.b[slot]];
-    context.textAlign = "center";
-    write(name, line.x1 + (line.x2 - line.x1) * 0.35, line.y1 + (line.y2 - line.y1) * 0.35 - 3,
-      palette[MESSAGES[messageClass[slot]]], "10px system-ui, sans-serif");
-    context.textAlign = "left";
+    context.font = "10px system-ui, sans-serif";
+    writeLabel(name, line.x1 + (line.x2 - line.x1) * 0.35 - context.measureText(name).width / 2,
+      line.y1 + (line.y2 - line.y1) * 0.35 - 3, palette[MESSAGES[messageClass[slot]]], context.font);
   }
 }
 
@@ -452,8 +456,9 @@ function drawNotes() {
     const hasBadge = timelineRows.some((row) => row.number === data.number[slot]);
     if (lane && !lane.isHidden && !hasBadge && x >= (free.get(lane) ?? GUTTER) && x < size.width) {
       const text = eventText(slot).replace(/^note: /, "").split("\n")[0];
-      write(text, x + 7, middleOf(lane) + (lane.isApp ? -11 : 4), palette.ink);
-      free.set(lane, x + 14 + context.measureText(text).width);
+      if (writeLabel(text, x + 7, middleOf(lane) + (lane.isApp ? -11 : 4), palette.ink)) {
+        free.set(lane, x + 14 + context.measureText(text).width);
+      }
     }
   }
 }
@@ -487,7 +492,7 @@ function drawAxis() {
     context.moveTo(x, AXIS - 6);
     context.lineTo(x, AXIS);
     context.stroke();
-    write(timeText(time, Math.min(9, digits)), x + 4, AXIS - 9, palette.soft);
+    writeLabel(timeText(time, Math.min(9, digits)), x + 4, AXIS - 9, palette.soft);
   }
 }
 
@@ -529,15 +534,21 @@ function drawGutter() {
   }
 }
 
-function drawVerdict() {
+/* Null unless the violation is in view. */
+function placeVerdict() {
+  const x = xOf(about.failure?.time);
+  if (!(x >= GUTTER && x <= size.width)) {
+    return null;
+  }
+  context.font = "600 11px system-ui, sans-serif";
+  const width = context.measureText(about.failure.lead).width + 12;
+  const left = Math.min(x, size.width - width);
+  claimBox(left, CURVE + 3, width, 17);
+  return { x, left, width };
+}
+
+function drawVerdict({ x, left, width }) {
   const failure = about.failure;
-  if (!failure || failure.time === undefined) {
-    return;
-  }
-  const x = xOf(failure.time);
-  if (x < GUTTER || x > size.width) {
-    return;
-  }
   const colour = failure.is_hazard ? palette.open : palette.bad;
   context.strokeStyle = colour;
   context.lineWidth = 1.5;
@@ -545,9 +556,6 @@ function drawVerdict() {
   context.moveTo(x, AXIS - 4);
   context.lineTo(x, size.height);
   context.stroke();
-  context.font = "600 11px system-ui, sans-serif";
-  const width = context.measureText(failure.lead).width + 12;
-  const left = Math.min(x, size.width - width);
   context.fillStyle = colour;
   context.fillRect(left, CURVE + 3, width, 17);
   write(failure.lead, left + 6, CURVE + 15, palette.on, "600 11px system-ui, sans-serif");
@@ -605,6 +613,9 @@ function draw() {
   canvas.height = Math.round(size.height * ratio);
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
   layOut();
+  claimedBoxes = [];
+  const verdict = placeVerdict();
+  placeTimeline();
   context.fillStyle = palette.ground;
   context.fillRect(0, 0, size.width, size.height);
   drawGap();
@@ -624,6 +635,9 @@ function draw() {
   laneList.forEach(drawImpairmentTexts);
   laneList.forEach(drawRoles);
   drawMarks();
+  if (messages && messages.length < LABELS_MAX) {
+    drawLabels(messages);
+  }
   drawPast();
   drawFocus(focus.selected, 2.5);
   drawFocus(focus.hover, 2);
@@ -632,6 +646,8 @@ function draw() {
   drawAxis();
   drawProbability();
   drawParted();
-  drawVerdict();
+  if (verdict) {
+    drawVerdict(verdict);
+  }
   drawTimeline();
 }

@@ -38,6 +38,19 @@ function concernsLane(row, lane) {
   return row.names.some((name) => name === lane.name || (name[0] === "~" && lane.name.endsWith(name.slice(1))));
 }
 
+/* The clients or applications that the timeline names, if the failure is theirs. They come before the members. */
+function findLeadingLanes() {
+  const lastRow = timelineRows.findLast((row) => row.names[0] !== "world");
+  const blamed = about.failure?.machine > 0 && laneOf.get(about.failure.machine);
+  const concerned = blamed || (lastRow && lanes.find((lane) => concernsLane(lastRow, lane)));
+  if (!concerned || concerned.isMember) {
+    return new Set();
+  }
+  return new Set(lanes.filter((lane) => lane === concerned ||
+    (lane.machine > 0 && !lane.isMember && lane.isApp === concerned.isApp && timelineRows.some((row) => concernsLane(row, lane)))));
+}
+const leadingLanes = findLeadingLanes();
+
 /* Badges that would overlap move apart, and stay in view. */
 function placeBadges(lane) {
   const own = timelineRows.filter((row) => row.time >= view.from && row.time <= view.to && concernsLane(row, lane))
@@ -64,7 +77,7 @@ function fitText(text, width) {
 }
 
 /* To the right of each badge, or to the left where the right has less room. */
-function drawCaptions(own) {
+function placeCaptions(own) {
   let free = GUTTER + 2;
   context.font = CAPTION_FONT;
   own.forEach((badge, place) => {
@@ -76,12 +89,25 @@ function drawCaptions(own) {
       const text = fitText(badge.row.caption, isRight ? right : left);
       const width = context.measureText(text).width;
       const x = isRight ? badge.x + BADGE + 5 : badge.x - BADGE - 5 - width;
-      context.fillStyle = palette.raised;
-      context.fillRect(x - 3, badge.y - 8, width + 6, 16);
-      write(text, x, badge.y + 4, palette.ink, CAPTION_FONT);
+      badge.caption = claimBox(x - 3, badge.y - 8, width + 6, 16) ? { text, x, width } : null;
       free = Math.max(free, x + width);
     }
   });
+}
+
+function placeTimeline() {
+  const byLane = laneList.filter((lane) => badgeY(lane) >= AXIS + BADGE).map(placeBadges);
+  badges = byLane.flat();
+  badges.forEach((badge) => claimBox(badge.x - BADGE, badge.y - BADGE, 2 * BADGE, 2 * BADGE));
+  byLane.forEach(placeCaptions);
+}
+
+function drawCaption({ caption, y }) {
+  if (caption) {
+    context.fillStyle = palette.raised;
+    context.fillRect(caption.x - 3, y - 8, caption.width + 6, 16);
+    write(caption.text, caption.x, y + 4, palette.ink, CAPTION_FONT);
+  }
 }
 
 /* A line to the event's place on its lane, and an arrow from the member that answered a call. */
@@ -91,7 +117,8 @@ function drawBadgeLines(badge) {
   context.lineWidth = 1.5;
   context.beginPath();
   strokeLine({ x1: badge.x, y1: badge.y, x2: badge.at, y2: middleOf(badge.lane) - (badge.lane.isMember ? EDGE : 0) });
-  const reply = source && { x1: badge.at, y1: middleOf(source) + EDGE, x2: badge.at, y2: badge.y - BADGE };
+  const way = source && Math.sign(badge.lane.top - source.top);
+  const reply = source && { x1: badge.at, y1: middleOf(source) + way * EDGE, x2: badge.at, y2: badge.y - way * BADGE };
   if (reply) {
     strokeLine(reply);
   }
@@ -105,14 +132,12 @@ function drawBadgeLines(badge) {
 }
 
 function drawTimeline() {
-  const byLane = laneList.filter((lane) => badgeY(lane) >= AXIS + BADGE).map(placeBadges);
-  badges = byLane.flat();
   context.save();
   context.beginPath();
   context.rect(GUTTER, AXIS, size.width, size.height);
   context.clip();
   badges.forEach(drawBadgeLines);
-  byLane.forEach(drawCaptions);
+  badges.forEach(drawCaption);
   context.textAlign = "center";
   for (const badge of badges) {
     context.fillStyle = palette.select;
