@@ -92,7 +92,7 @@ pull_request() {
 # The settings are in the file, so changing one means writing it again.
 regenerate() {
     rm -rf generated
-    "$program" init generated --ci "$system" >/dev/null
+    "$program" init generated --ci "$system" --shards 4 >/dev/null
     cp "generated/$file" "$all/repository/$file"
 }
 
@@ -101,7 +101,7 @@ for system in github gitlab; do
     [ "$system" = github ] || file=.gitlab-ci.yml
     all=$work/$system
     mkdir "$all"
-    "$program" init "$all/repository" --ci "$system" >/dev/null
+    "$program" init "$all/repository" --ci "$system" --shards 4 >/dev/null
     if [ -n "$root" ]; then
         git clone -q --bare --dissociate "$source" "$all/faultline.git"
     else
@@ -146,7 +146,28 @@ END
         test_case "$system: so does a merge request's pipeline"
         (export MERGE_BASE=HEAD && pull_request)
     fi
+
+    test_case "$system: by default, one job runs the scenarios and the description"
+    rm -rf "$all/repository"
+    "$program" init "$all/repository" --ci "$system" >/dev/null
+    [ "$(wc -l <"$all/repository/$file")" -le 45 ] || fail "the workflow is long"
+    sed -i "s/--cluster cluster.lua/& --seeds 1 --filter 'leader loses'/" "$all/repository/$file"
+    jobs $file 0
+    is "jobs" 1 "$(find "$all/jobs" -name '*.job' | wc -l)"
+    is "reports" "cluster.xml scenarios.xml" "$(find "$all/artifacts" -name '*.xml' -printf '%f\n' | sort | xargs)"
+
+    test_case "$system: a missed objective fails that job, also with an archive"
+    sed -i 's/write_gap = 6\*s/write_gap = 600*ms/' "$all/repository/cluster.lua"
+    sed -i "s|$FAULTLINE_URL|file://$work/faultline.tar.gz|" "$all/repository/$file"
+    jobs $file 1
+    has '<failure' "$(find "$all/artifacts" -name cluster.xml)"
 done
+
+test_case "the number of shards"
+ends 0 init three --shards 3
+has 'shard: \[1, 2, 3\] ' three/.github/workflows/faultline.yml
+ends 0 init many --shards 200 --ci gitlab
+has 'parallel: 200 ' many/.gitlab-ci.yml
 
 test_case "credentials stay out of the file"
 FAULTLINE_URL=https://user:secret@example.invalid/faultline.git

@@ -1,6 +1,6 @@
 # Runs this repository's scenarios in shards on GitHub Actions, and merges the results.
 # Save it as .github/workflows/faultline.yml
-# `faultline init --server NAME` writes this file for a real server.
+# `faultline init --server NAME --shards N` writes this file for a real server.
 name: faultline
 on: [push, pull_request]
 permissions:

@@ -1,6 +1,6 @@
 # Runs this repository's scenarios in shards on GitLab, and merges the results.
 # Save it as .gitlab-ci.yml, or include it from there; its jobs are in the stage `test`.
-# `faultline init --server NAME` writes this file for a real server.
+# `faultline init --server NAME --shards N` writes this file for a real server.
 
 # The settings are in this file because unprotected branches and forks do not get a project's protected variables.
 variables:

@@ -28,6 +28,7 @@ target_sources(faultline PRIVATE
     help.c
     init.c
     init_description.c
+    init_examples.c
     inspect.c
     last.c
     list.c

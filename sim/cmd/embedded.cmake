@@ -5,10 +5,15 @@ set(embedded_files
     scenarios/ci/github.yml
     scenarios/ci/gitlab.yml
     scenarios/ci/pull-request.sh
+    scenarios/cores/tutorial/snapshots.py
     scenarios/examples/01-first.lua
     scenarios/servers/download.sh
     scenarios/servers/hashicorp/main.go
     sim/cmd/checks.lua
+    sim/cmd/init/app.lua
+    sim/cmd/init/github-job.yml
+    sim/cmd/init/gitlab-job.yml
+    sim/cmd/init/lead.sh
     sim/cmd/init/github-pull-request.yml
     sim/cmd/init/gitlab-pull-request.yml
     sim/cmd/init/luarc.json

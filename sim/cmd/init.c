@@ -2,10 +2,14 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/text.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/init_description.h"
+#include "sim/cmd/init_examples.h"
 #include "sim/cmd/usage.h"
 #include "sim/cmd/workflow.h"
 #include "sim/script/define.h"
@@ -13,37 +17,47 @@
 #include "sim/server/host/cache.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { PATH_BYTES_MAX = 4096, FILES = 5 };
-
-struct file {
-    const char *from; /* An embedded file, or NULL for the Lua type definitions. */
-    const char *to;
-    bool is_template;       /* Of cmd_workflow_write. */
-    const char *for_server; /* A template to append if a server is tested, or NULL. */
-};
+enum { PATH_BYTES_MAX = 4096, SHARDS_DEFAULT = 4, SHARDS_MAX = 200, NAMED_FILES_MAX = 4 };
 
 struct init {
-    struct file ci;
-    const char *server; /* Each may be NULL. */
+    const char *folder;
+    bool has_ci; /* --ci was given. */
+    bool is_gitlab;
+    uint64_t shard_count; /* 0: one job. */
+    const char *server;   /* Each may be NULL. */
     const char *deployment;
+    const struct cmd_example *example;
     struct campaign_plan_options cluster; /* Only the files of --cluster. */
+    struct cmd_example_files files;       /* To write, all or none. */
 };
 
 static bool set_ci(void *target, const char *value)
 {
     struct init *init = target;
-    if (strcmp(value, "gitlab") == 0) {
-        init->ci =
-            (struct file){"scenarios/ci/gitlab.yml", ".gitlab-ci.yml", true, "init/gitlab-pull-request.yml"};
-        return true;
-    }
-    return strcmp(value, "github") == 0;
+    init->has_ci = true;
+    init->is_gitlab = strcmp(value, "gitlab") == 0;
+    return init->is_gitlab || strcmp(value, "github") == 0;
+}
+
+static bool set_shards(void *target, const char *value)
+{
+    struct init *init = target;
+    return campaign_text_u64(value, &init->shard_count) && init->shard_count >= 2 &&
+           init->shard_count <= SHARDS_MAX;
+}
+
+static bool set_example(void *target, const char *value)
+{
+    struct init *init = target;
+    init->example = cmd_example_named(value);
+    return init->example != NULL;
 }
 
 static bool set_server(void *target, const char *value)
@@ -68,11 +82,14 @@ static bool set_cluster(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
+    {"--example", "NAME", "copy only an example: " CMD_EXAMPLE_NAMES, set_example, CMD_EXAMPLE_NAMES},
     {"--cluster", "FILE",
      "write only cluster.lua, from these /metrics pages, snapshot and configuration; repeatable", set_cluster,
      "up to 16 files, with one configuration"},
-    {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
-     "github or gitlab"},
+    {"--ci", "NAME", "CI system: github or gitlab (default: github; none with --example or --cluster)",
+     set_ci, "github or gitlab"},
+    {"--shards", "N", "split the scenarios across N machines in CI (default: one job)", set_shards,
+     "a number from 2 to 200"},
     {"--server", "NAME|DRIVER.lua", "make CI download this server and run the scenarios on it", set_server,
      "etcd, etcd@VERSION, dqlite, galera, hashicorp, mariadb, nats, postgres, postgres12, redis, valkey, "
      "zookeeper, or a driver's path in the project, without spaces"},
@@ -82,8 +99,70 @@ static const struct campaign_argument known[] = {
      "the path of a .yaml or .yml file in the project, without spaces"},
 };
 
+/* --- collecting the files --- */
+
+/* Takes `text`. */
+static void add_text(struct init *init, const char *path, char *text)
+{
+    struct cmd_example_files *files = &init->files;
+    files->items = campaign_grow(files->items, files->count, sizeof *files->items);
+    files->items[files->count++] = (struct cmd_example_file){.path = campaign_text_copy(path),
+                                                             .data = (uint8_t *)text,
+                                                             .size = strlen(text)};
+}
+
+static void add_embedded(struct init *init, const char *path, const char *from)
+{
+    struct base_bytes bytes = cmd_embedded(from);
+    add_text(init, path, memcpy(campaign_alloc(bytes.size + 1), bytes.data, bytes.size));
+}
+
+/* A pull request or a deployment brings its own binaries, which a chosen release would conflict with. */
+static const char *server_of_change(const struct init *init)
+{
+    return server_is_release(init->server) ? "etcd" : init->server;
+}
+
+static const char *workflow_path(const struct init *init)
+{
+    return init->is_gitlab ? ".gitlab-ci.yml" : ".github/workflows/faultline.yml";
+}
+
+static void add_job(struct init *init, struct cmd_job *job)
+{
+    struct campaign_text_stream text;
+    job->is_gitlab = init->is_gitlab;
+    cmd_job_write(campaign_text_open(&text), job);
+    add_text(init, workflow_path(init), campaign_text_close(&text));
+}
+
+/* The job for pull requests needs this workflow too, whose first job builds Faultline for the others. */
+static void add_shards(struct init *init)
+{
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    unsigned count = init->shard_count > 0 ? (unsigned)init->shard_count : SHARDS_DEFAULT;
+    struct base_bytes template =
+        cmd_embedded(init->is_gitlab ? "scenarios/ci/gitlab.yml" : "scenarios/ci/github.yml");
+    if (init->deployment) {
+        cmd_workflow_write(out, template, init->deployment, init->server ? server_of_change(init) : NULL,
+                           count);
+    } else {
+        cmd_workflow_write(out, template, init->server, NULL, count);
+    }
+
+    if (init->server && !init->deployment) {
+        template =
+            cmd_embedded(init->is_gitlab ? "init/gitlab-pull-request.yml" : "init/github-pull-request.yml");
+        cmd_workflow_write(out, template, server_of_change(init), NULL, count);
+    }
+    add_text(init, workflow_path(init), campaign_text_close(&text));
+}
+
+/* --- writing them --- */
+
 /* Creates a new file and its parent folders. */
-static FILE *create(char *path)
+static FILE *create(char *path, bool is_executable)
 {
     for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
@@ -93,64 +172,57 @@ static FILE *create(char *path)
             return NULL;
         }
     }
-    return fopen(path, "wx");
+    int descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL, is_executable ? 0777 : 0666);
+    return descriptor < 0 ? NULL : fdopen(descriptor, "w");
 }
 
-/* A pull request or a deployment brings its own binaries, which a chosen release would conflict with. */
-static const char *server_of_change(const struct init *init)
-{
-    return server_is_release(init->server) ? "etcd" : init->server;
-}
-
-static bool write_file(const struct init *init, const char *folder, const struct file *file)
+static bool write_file(const char *folder, const struct cmd_example_file *file)
 {
     char path[PATH_BYTES_MAX];
-    (void)snprintf(path, sizeof path, "%s/%s", folder, file->to);
-    FILE *out = create(path);
-    bool is_good = out != NULL;
-    if (out && init->deployment) {
-        cmd_workflow_write(out, cmd_embedded(file->from), init->deployment,
-                           init->server ? server_of_change(init) : NULL);
-    } else if (out && file->is_template) {
-        cmd_workflow_write(out, cmd_embedded(file->from),
-                           file->for_server ? init->server : server_of_change(init), NULL);
-        if (file->for_server && init->server) {
-            cmd_workflow_write(out, cmd_embedded(file->for_server), server_of_change(init), NULL);
-        }
-    } else if (out && file->from) {
-        struct base_bytes text = cmd_embedded(file->from);
-        (void)fwrite(text.data, 1, text.size, out);
-    } else if (out) {
-        script_define(out);
-    }
-    if (out) {
-        is_good = ferror(out) == 0;
-        is_good = fclose(out) == 0 && is_good;
-    }
+    (void)snprintf(path, sizeof path, "%s/%s", folder, file->path);
+    FILE *out = create(path, file->is_executable);
+    bool is_good = out && fwrite(file->data, 1, file->size, out) == file->size;
+    is_good = out && fclose(out) == 0 && is_good;
     if (!is_good) {
         fprintf(stderr, "faultline init: %s: cannot be written\n", path);
     }
     return is_good;
 }
 
-/* Checks all paths first, so that init neither overwrites a file nor stops half way. */
-static bool is_free(const char *folder, const struct file *files, int count)
+static bool exists(const char *folder, const char *name)
 {
-    char path[PATH_BYTES_MAX];
-    for (int i = 0; i < count; i++) {
-        int size = snprintf(path, sizeof path, "%s/%s", folder, files[i].to);
-        if (size < 0 || (size_t)size >= sizeof path) {
-            fprintf(stderr, "faultline init: found a path of %d bytes, expected fewer than %d\n", size,
+    char path[2 * PATH_BYTES_MAX];
+    (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+    return access(path, F_OK) == 0;
+}
+
+/* Checks all paths first, so that init neither overwrites a file nor stops half way. */
+static bool write_files(const struct init *init)
+{
+    const struct cmd_example_file *end = init->files.items + init->files.count;
+    for (const struct cmd_example_file *file = init->files.items; file < end; file++) {
+        size_t size = strlen(init->folder) + 1 + strlen(file->path);
+        if (size >= PATH_BYTES_MAX) {
+            fprintf(stderr, "faultline init: found a path of %zu bytes, expected fewer than %d\n", size,
                     PATH_BYTES_MAX);
             return false;
         }
-        if (access(path, F_OK) == 0) {
-            fprintf(stderr, "faultline init: %s already exists; nothing was written\n", path);
+        if (exists(init->folder, file->path)) {
+            fprintf(stderr, "faultline init: %s/%s already exists; nothing was written\n", init->folder,
+                    file->path);
+            return false;
+        }
+    }
+
+    for (const struct cmd_example_file *file = init->files.items; file < end; file++) {
+        if (!write_file(init->folder, file)) {
             return false;
         }
     }
     return true;
 }
+
+/* --- saying what comes next --- */
 
 static const char *url_reminder(void)
 {
@@ -158,119 +230,222 @@ static const char *url_reminder(void)
 }
 
 /* CI starts in the project's folder, which need not be the current one. */
-static void warn_of_missing_driver(const char *folder, const char *server)
+static void warn_of_missing_driver(const struct init *init)
 {
-    char path[PATH_BYTES_MAX];
-    const char *extension = server ? strrchr(server, '.') : NULL;
-    if (!extension || strcmp(extension, ".lua") != 0) {
-        return;
-    }
-    (void)snprintf(path, sizeof path, "%s/%s", folder, server);
-    if (access(path, F_OK) != 0) {
-        fprintf(stderr, "faultline init: warning: CI expects the driver at %s, which does not exist\n", path);
+    const char *extension = init->server ? strrchr(init->server, '.') : NULL;
+    if (extension && strcmp(extension, ".lua") == 0 && !exists(init->folder, init->server)) {
+        fprintf(stderr, "faultline init: warning: CI expects the driver at %s/%s, which does not exist\n",
+                init->folder, init->server);
     }
 }
 
-/* A project may have a file of this name already, which then stays. */
-static bool offer_description(const struct init *init, const char *folder)
+static void print_download(const char *server)
 {
-    static const struct file file = {.from = "init/cluster.lua", .to = "cluster.lua"};
-    char path[PATH_BYTES_MAX];
-    (void)snprintf(path, sizeof path, "%s/%s", folder, file.to);
-    if (access(path, F_OK) == 0) {
-        return true;
+    if (server && cmd_workflow_downloads(server)) {
+        fputs("If you lack the server, download it with: ", stdout);
+        campaign_print_program(stdout);
+        printf(" server --get %s\n", server);
     }
-    if (!write_file(init, folder, &file)) {
+}
+
+static void print_next(void)
+{
+    fputs("Next, run\n  ", stdout);
+    campaign_print_program(stdout);
+}
+
+/* --- the kinds of project --- */
+
+static bool begin_example(struct init *init)
+{
+    const struct cmd_example *example = init->example;
+    if (init->has_ci && !example->arguments) {
+        fprintf(stderr,
+                "faultline init: --ci: this example has no single command; use --deployment in its folder\n");
         return false;
     }
-    printf("%s  describes your cluster, for run --cluster\n", path);
+    if (!cmd_example_read(example, &init->files)) {
+        return false;
+    }
+    size_t own_count = init->files.count;
+    if (init->has_ci) {
+        struct cmd_job job = {.server = example->server, .packages = example->packages};
+        cmd_job_add(&job, example->name, "%s", example->arguments);
+        add_job(init, &job);
+    }
+    if (!write_files(init)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < own_count && own_count <= NAMED_FILES_MAX; i++) {
+        printf("%s%s", i > 0 ? ", " : "", init->files.items[i].path);
+    }
+    printf("%s: %s\n", own_count <= NAMED_FILES_MAX ? "" : init->folder, example->summary);
+    if (init->has_ci) {
+        printf("%s: runs it in CI%s\n", workflow_path(init), url_reminder());
+    }
+    print_download(example->server);
+
+    if (example->arguments && strcmp(init->folder, ".") != 0) {
+        printf("Next, in %s, run\n  ", init->folder);
+        campaign_print_program(stdout);
+    } else {
+        print_next();
+    }
+    if (example->arguments) {
+        printf(" %s\n", example->arguments);
+    } else {
+        printf(" help %s\n", example->page);
+    }
     return true;
 }
 
-static int begin_cluster(const struct init *init, const char *folder)
+static bool begin_cluster(struct init *init)
 {
-    static const struct file file = {.to = "cluster.lua"};
-    char *text = is_free(folder, &file, 1) ? cmd_init_description(&init->cluster, folder) : NULL;
+    char *text = cmd_init_description(&init->cluster, init->folder);
     if (!text) {
-        return CMD_WRONG;
+        return false;
+    }
+    add_text(init, "cluster.lua", text);
+    if (init->has_ci) {
+        struct cmd_job job = {0};
+        cmd_job_add(&job, "cluster", "run --cluster cluster.lua");
+        add_job(init, &job);
+    }
+    if (!write_files(init)) {
+        return false;
     }
 
     char path[PATH_BYTES_MAX];
-    (void)snprintf(path, sizeof path, "%s/%s", folder, file.to);
-    FILE *out = create(path);
-    bool is_written = out && fputs(text, out) >= 0;
-    is_written = out && fclose(out) == 0 && is_written;
-    free(text);
-    if (!is_written) {
-        fprintf(stderr, "faultline init: %s: cannot be written\n", path);
-        return CMD_WRONG;
+    (void)snprintf(path, sizeof path, "%s/cluster.lua", init->folder);
+    if (init->has_ci) {
+        printf("%s/%s  runs the description in CI%s\n", init->folder, workflow_path(init), url_reminder());
     }
-
     printf("%s  describes your cluster; add its sites and your objectives, and then\n  ", path);
     campaign_print_program(stdout);
     fputs(" run --cluster ", stdout);
     campaign_print_path(stdout, path);
     putchar('\n');
-    return CMD_HELD;
+    return true;
 }
 
-static int begin_compose(const struct init *init, const char *folder)
+static bool begin_deployment(struct init *init)
 {
-    if (!is_free(folder, &init->ci, 1) || !write_file(init, folder, &init->ci)) {
-        return CMD_WRONG;
+    const char *option = init->server ? " --server " : "";
+    const char *server = init->server ? server_of_change(init) : "";
+    if (init->shard_count > 0) {
+        add_shards(init);
+    } else {
+        struct cmd_job job = {.server = init->deployment};
+        cmd_job_add(&job, "fuzz", "fuzz %s%s%s --images images.tar", init->deployment, option, server);
+        add_job(init, &job);
     }
-    warn_of_missing_driver(folder, init->server);
-    printf("%s/%s  fuzzes %s%s%s in CI; add a step that fetches images.tar%s\n", folder, init->ci.to,
-           init->deployment, init->server ? " with --server " : "",
-           init->server ? server_of_change(init) : "", url_reminder());
-    return CMD_HELD;
+    if (!write_files(init)) {
+        return false;
+    }
+
+    warn_of_missing_driver(init);
+    printf("%s/%s  fuzzes %s%s%s in CI; add a step that fetches images.tar%s\n", init->folder,
+           workflow_path(init), init->deployment, init->server ? " with --server " : "", server,
+           url_reminder());
+    return true;
 }
 
-static int begin(const struct init *init, const char *folder)
+static void add_project_job(struct init *init, bool has_description)
 {
-    const struct file files[FILES] = {
-        {.from = init->server ? "init/server.lua" : "scenarios/examples/01-first.lua",
-         .to = "scenarios/first.lua"},
-        {.from = "init/luarc.json", .to = ".luarc.json"},
-        {.to = "faultline.d.lua"},
-        init->ci,
-        {.from = "scenarios/ci/pull-request.sh", .to = "pull-request.sh", .is_template = true}};
-    int count = init->server ? FILES : FILES - 1;
-    if (!is_free(folder, files, count)) {
-        return CMD_WRONG;
+    struct cmd_job job = {.server = init->server};
+    cmd_job_add(&job, "scenarios", "run scenarios%s%s", init->server ? " --server " : "",
+                init->server ? init->server : "");
+    if (has_description) {
+        cmd_job_add(&job, "cluster", "run --cluster cluster.lua");
     }
-    for (int i = 0; i < count; i++) {
-        if (!write_file(init, folder, &files[i])) {
-            return CMD_WRONG;
-        }
+    if (init->server && !init->is_gitlab) { /* GitLab has no summary to show them in. */
+        cmd_job_add_failure_modes(&job, init->server);
     }
-    warn_of_missing_driver(folder, init->server);
-    printf("%s/%s  a first scenario: ", folder, files[0].to);
-    campaign_print_program(stdout);
+    add_job(init, &job);
+}
+
+static void print_project(const struct init *init, bool has_description)
+{
+    const char *folder = init->folder;
+    printf("%s/scenarios/first.lua  a first scenario\n", folder);
+    if (has_description) {
+        printf("%s/cluster.lua  describes your cluster, for run --cluster\n", folder);
+    }
+    printf("%s/.luarc.json  points the Lua language server at faultline.d.lua\n", folder);
+    printf("%s/%s  runs the scenarios%s in CI%s\n", folder, workflow_path(init),
+           has_description ? " and cluster.lua" : "", url_reminder());
+    if (init->server) {
+        printf("%s/pull-request.sh  tests a change to the server: sh pull-request.sh BINARY BASE-BINARY\n",
+               folder);
+    }
+
+    print_download(init->server);
+    print_next();
     fputs(" run ", stdout);
     campaign_print_path(stdout, folder);
     printf("/scenarios%s%s\n", init->server ? " --server " : "", init->server ? init->server : "");
-    if (!offer_description(init, folder)) {
-        return CMD_WRONG;
-    }
-    printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
-    printf("%s/%s  runs the scenarios in CI%s\n", folder, files[3].to, url_reminder());
+}
+
+static bool begin_project(struct init *init)
+{
+    struct campaign_text_stream text;
+    add_embedded(init, "scenarios/first.lua",
+                 init->server ? "init/server.lua" : "scenarios/examples/01-first.lua");
+    add_embedded(init, ".luarc.json", "init/luarc.json");
+    script_define(campaign_text_open(&text));
+    add_text(init, "faultline.d.lua", campaign_text_close(&text));
     if (init->server) {
-        printf("%s/%s  tests a change to the server: sh %s BINARY BASE-BINARY\n", folder, files[4].to,
-               files[4].to);
+        cmd_workflow_write(campaign_text_open(&text), cmd_embedded("scenarios/ci/pull-request.sh"),
+                           server_of_change(init), NULL, 0);
+        add_text(init, "pull-request.sh", campaign_text_close(&text));
     }
-    if (init->server && cmd_workflow_downloads(init->server)) {
-        fputs("download the server with: ", stdout);
-        campaign_print_program(stdout);
-        printf(" server --get %s\n", init->server);
+
+    /* Only the single job runs a description. A project may have a file of that name already, which then stays. */
+    bool tests_changes = init->server && cmd_workflow_setting("FAULTLINE_BUILD_SERVER")[0] != '\0';
+    bool has_one_job = init->shard_count == 0 && !tests_changes;
+    bool has_description = has_one_job && !exists(init->folder, "cluster.lua");
+    if (has_description) {
+        add_embedded(init, "cluster.lua", "init/cluster.lua");
     }
-    return CMD_HELD;
+    if (has_one_job) {
+        add_project_job(init, has_description);
+    } else {
+        add_shards(init);
+    }
+    if (!write_files(init)) {
+        return false;
+    }
+
+    warn_of_missing_driver(init);
+    print_project(init, has_description);
+    return true;
+}
+
+static bool begin(struct init *init)
+{
+    bool has_target = init->server || init->deployment || init->cluster.cluster;
+    if (init->example && has_target) {
+        fprintf(stderr, "faultline init: found --example and a system of your own, expected one of them\n");
+        return false;
+    }
+    if (init->shard_count > 0 && (init->example || init->cluster.cluster)) {
+        fprintf(stderr, "faultline init: --shards: expected a project of scenarios, or a --deployment\n");
+        return false;
+    }
+
+    if (init->example) {
+        return begin_example(init);
+    }
+    if (init->cluster.cluster) {
+        return begin_cluster(init);
+    }
+    return init->deployment ? begin_deployment(init) : begin_project(init);
 }
 
 int cmd_init(int argc, char **argv)
 {
-    struct init init = {.ci = {"scenarios/ci/github.yml", ".github/workflows/faultline.yml", true,
-                               "init/github-pull-request.yml"}};
+    struct init init = {0};
     struct campaign_arguments arguments = {.command = "init",
                                            .usage = "[FOLDER] [options]",
                                            .known = known,
@@ -284,12 +459,11 @@ int cmd_init(int argc, char **argv)
                 arguments.word_count > 1 ? "several folders" : "an empty name");
     } else if (cmd_workflow_check_settings()) {
         fprintf(stderr, "faultline init: %s\n", cmd_workflow_check_settings());
-    } else if (init.cluster.cluster) {
-        status = begin_cluster(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
     } else {
-        status = (init.deployment ? begin_compose
-                                  : begin)(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
+        init.folder = arguments.word_count == 1 ? arguments.words[0] : ".";
+        status = begin(&init) ? CMD_HELD : CMD_WRONG;
     }
+    cmd_example_release(&init.files);
     free(arguments.words);
     return status;
 }

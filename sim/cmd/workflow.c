@@ -2,7 +2,9 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/workflow.h"
 
+#include "sim/base/text.h"
 #include "sim/cmd/commit.h"
+#include "sim/cmd/embedded.h"
 #include "sim/cmd/find.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/server/host/cache.h"
@@ -10,10 +12,12 @@
 #include <assert.h>
 #include <ctype.h>
 #include <regex.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define RUN "faultline run scenarios"
+#define FAILURE_MODES "run servers/claims/modes.lua --server %s%s --seeds 3 --brief"
 #define GITHUB_INDENT "          "
 #define GITLAB_INDENT "    - "
 
@@ -142,7 +146,7 @@ static void write_failure_modes(FILE *out, const char *server)
     fprintf(out,
             "      - name: measure the five failure modes\n"
             "        if: ${{ strategy.job-index == 0 }}\n"
-            "        run: faultline run servers/claims/modes.lua --server %s%s --seeds 3 --brief\n",
+            "        run: faultline " FAILURE_MODES "\n",
             server, cmd_find_catalogue(server) ? " --known shipped" : "");
 }
 
@@ -199,17 +203,107 @@ static void write_line(FILE *out, const char *line, const char *server, const ch
     fputs(run ? run + strlen(RUN) : line, out);
 }
 
-void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver)
+/* Removes the template's first line, and copies it with its newline. Returns false if there is none. */
+static bool take_line(struct base_bytes *template, char line[LINE_BYTES_MAX])
+{
+    const uint8_t *end = memchr(template->data, '\n', template->size);
+    if (!end) {
+        return false;
+    }
+
+    size_t size = (size_t)(end - template->data) + 1;
+    assert(size < LINE_BYTES_MAX);
+    memcpy(line, template->data, size);
+    line[size] = '\0';
+    template->data += size;
+    template->size -= size;
+    return true;
+}
+
+static bool write_shard_count(FILE *out, const char *line, unsigned count)
+{
+    char text[LINE_BYTES_MAX * 4];
+    (void)snprintf(text, sizeof text, "parallel: %u", count);
+    if (write_replaced(out, line, "parallel: 4", text)) {
+        return true;
+    }
+
+    text[0] = '\0';
+    for (unsigned shard = 1; shard <= count; shard++) {
+        sim_text_append_item(text, sizeof text, ", ", "%u", shard);
+    }
+    return write_replaced(out, line, "1, 2, 3, 4", text);
+}
+
+void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver,
+                        unsigned shard_count)
 {
     char line[LINE_BYTES_MAX];
-    size_t size = 0;
-    for (size_t at = 0; at < template.size; at++) {
-        assert(size + 1 < sizeof line);
-        line[size++] = (char)template.data[at];
-        if (template.data[at] == '\n') {
-            line[size] = '\0';
+    while (take_line(&template, line)) {
+        if (!write_shard_count(out, line, shard_count)) {
             write_line(out, line, server, driver);
-            size = 0;
+        }
+    }
+}
+
+/* --- a single job --- */
+
+void cmd_job_add(struct cmd_job *job, const char *name, const char *format, ...)
+{
+    assert(job->step_count < CMD_JOB_STEPS_MAX);
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(job->steps[job->step_count].arguments, CMD_JOB_COMMAND_BYTES, format, arguments);
+    va_end(arguments);
+    job->steps[job->step_count++].name = name;
+}
+
+void cmd_job_add_failure_modes(struct cmd_job *job, const char *server)
+{
+    cmd_job_add(job, "failures", FAILURE_MODES, server, cmd_find_catalogue(server) ? " --known shipped" : "");
+}
+
+static void write_steps(FILE *out, const struct cmd_job *job)
+{
+    const char *indent = job->is_gitlab ? GITLAB_INDENT : GITHUB_INDENT;
+    if (!job->is_gitlab && (job->server || job->packages)) {
+        fputs("      - name: get what is tested\n        run: |\n", out);
+    }
+    if (job->packages) {
+        fprintf(out, "%sapt-get -qq -y install --no-install-recommends %s >/dev/null\n", indent,
+                job->packages);
+    }
+    if (job->server) {
+        write_download(out, indent, job->server);
+    }
+
+    for (unsigned i = 0; i < job->step_count; i++) {
+        const char *name = job->steps[i].name;
+        char reports[LINE_BYTES_MAX];
+        (void)snprintf(reports, sizeof reports,
+                       "--html faultline-report/%s.html --junit faultline-report/%s.xml", name, name);
+
+        /* The reports come first, because `test` passes all after "--" to its program. */
+        const char *arguments = job->steps[i].arguments;
+        const char *rest = strstr(arguments, " -- ");
+        int size = rest ? (int)(rest - arguments) : (int)strlen(arguments);
+        if (!job->is_gitlab) {
+            fprintf(out, "      - name: %s\n", name);
+        }
+        fprintf(out, "%sfaultline %.*s %s%s\n", job->is_gitlab ? GITLAB_INDENT : "        run: ", size,
+                arguments, reports, rest ? rest : "");
+    }
+}
+
+void cmd_job_write(FILE *out, const struct cmd_job *job)
+{
+    struct base_bytes template = cmd_embedded(job->is_gitlab ? "init/gitlab-job.yml" : "init/github-job.yml");
+    char line[LINE_BYTES_MAX];
+    while (take_line(&template, line)) {
+        if (strstr(line, "# The commands go here.")) {
+            write_steps(out, job);
+        } else {
+            write_line(out, line, job->server, NULL);
         }
     }
 }

@@ -12,7 +12,29 @@ bool cmd_workflow_downloads(const char *server);
 /* That, or a driver's relative path that needs no quoting in YAML or a shell. */
 bool cmd_workflow_accepts(const char *server);
 /* `server` may also be such a path of a deployment, or NULL. `driver` is NULL, or the --server of that deployment. */
-void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver);
+void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver,
+                        unsigned shard_count);
+
+enum { CMD_JOB_STEPS_MAX = 3, CMD_JOB_COMMAND_BYTES = 1024 };
+
+/* A workflow with a single job. */
+struct cmd_job {
+    bool is_gitlab;
+    const char *server;   /* To fetch first, as above; or NULL. */
+    const char *packages; /* Of Debian, to install first; or NULL. */
+    struct {
+        const char *name; /* Also of its reports. */
+        char arguments[CMD_JOB_COMMAND_BYTES];
+    } steps[CMD_JOB_STEPS_MAX];
+    unsigned step_count;
+};
+
+void cmd_job_add(struct cmd_job *job, const char *name, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Adds a step whose summary says what clients see in each of the five failures. */
+void cmd_job_add_failure_modes(struct cmd_job *job, const char *server);
+void cmd_job_write(FILE *out, const struct cmd_job *job);
+
 /* The value that a workflow gets for a FAULTLINE_ variable: the environment's, a default, or "". */
 const char *cmd_workflow_setting(const char *name);
 /* Returns why those values must not be written, or NULL. */

@@ -147,6 +147,7 @@ if ($file->{jobs}) {
 } else {
     my $own = delete $file->{variables};
     $variables{$_} = ref $own->{$_} ? $own->{$_}{value} : $own->{$_} for keys %$own;
-    admits(delete($file->{workflow})->{rules}, \%variables) or die "$path: found no pipeline\n";
+    my $workflow = delete $file->{workflow};
+    !$workflow || admits($workflow->{rules}, \%variables) or die "$path: found no pipeline\n";
     gitlab($_, $file->{$_}) for ordered($file);
 }

@@ -39,7 +39,7 @@ printf '#!/bin/sh\ncase "$*" in *download*) cp "%s/etcd.deb" . ;; esac\n' "$work
 chmod +x bin/apt-get
 for file in .github/workflows/faultline.yml .gitlab-ci.yml; do
     system=$(echo "$file" | cut -c 2-7)
-    gives 0 'server --get etcd' init "$system/repository" --ci "$system" --server etcd
+    gives 0 'server --get etcd' init "$system/repository" --ci "$system" --server etcd --shards 4
     cp case.lua "$system/repository/scenarios/first.lua"
     mkdir -p "$system/jobs" "$system/job" "$system/results" "$system/artifacts"
     perl "$root/tests/ci/jobs.pl" "$system/repository/$file" "$system/jobs"

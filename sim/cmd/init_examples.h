@@ -1,0 +1,39 @@
+/* The examples that `init --example` copies. The first four start Faultline's four jobs, and each has a flaw to find. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_INIT_EXAMPLES_H
+#define SIM_CMD_INIT_EXAMPLES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define CMD_EXAMPLE_NAMES "cluster, flaky, app, raft, workers or compose"
+
+struct cmd_example {
+    const char *name;
+    const char *summary;
+    const char *arguments; /* Of the command to run in its folder; NULL if `page` has the steps. */
+    const char *page;      /* Of the manual. */
+    const char *server;    /* That it needs, or NULL. */
+    const char *packages;  /* Of Debian, that it needs; or NULL. */
+};
+
+struct cmd_example_file {
+    char *path; /* In the example. */
+    uint8_t *data;
+    size_t size;
+    bool is_executable;
+};
+
+struct cmd_example_files {
+    struct cmd_example_file *items;
+    size_t count;
+};
+
+/* Returns NULL for an unknown name. */
+const struct cmd_example *cmd_example_named(const char *name);
+/* Returns false after printing an error. Release the files in any case. */
+bool cmd_example_read(const struct cmd_example *example, struct cmd_example_files *files);
+void cmd_example_release(struct cmd_example_files *files);
+
+#endif
