@@ -13,7 +13,7 @@
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
  *     seeds         runs held violated shown wrong not_judged not_deterministic
- *     metrics       by name: count min median mean p90 p99 max
+ *     metrics       by name: count min median mean p90 p99 max; unit and better, if `record` declared them
  *     demands       [{state: met|unmet|open|parts, text}]: sometimes, shows, expect
  *     coverage      {faults: {NAME: {role: n}}, frames: {NAME: {message: n}},
  *                     passed: {message: {"role > role": n}}}
@@ -109,6 +109,13 @@ static json_t *metrics(const struct campaign_tally *tally)
         json_object_set_new(one, "p90", json_real(quantiles.p90));
         json_object_set_new(one, "p99", json_real(quantiles.p99));
         json_object_set_new(one, "max", json_real(quantiles.max));
+        if (metric->declared.has_unit) {
+            json_object_set_new(one, "unit", text(metric->declared.unit));
+        }
+        if (metric->declared.direction != CAMPAIGN_DIRECTION_GUESSED) {
+            bool is_higher = metric->declared.direction == CAMPAIGN_HIGHER_IS_BETTER;
+            json_object_set_new(one, "better", json_string(is_higher ? "higher" : "lower"));
+        }
         char *name = report_text_clean(metric->name);
         json_object_set_new(all, name, one);
         free(name);

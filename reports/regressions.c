@@ -28,8 +28,8 @@ static void print_change(const struct campaign_change *change, FILE *out)
     fprintf(out, "  %-15s  %s: %s", result_names[change->result], scenario, metric);
     if (change->result != CAMPAIGN_CHANGE_ONE_SIDED) {
         fprintf(out, ": %s %s → %s", change->is_mean ? "mean" : "median",
-                campaign_value_text(change->metric, change->before, before),
-                campaign_value_text(change->metric, change->now, now));
+                campaign_value_text(change->metric, &change->declared, change->before, before),
+                campaign_value_text(change->metric, &change->declared, change->now, now));
     }
     fprintf(out, " (%zu and %zu runs", change->runs_before.count, change->runs_now.count);
     if (change->p_value < 1) {
@@ -151,7 +151,8 @@ json_t *report_regressions_json(const struct campaign_changes *changes)
         set_text(item, "file", change->scenario->file);
         set_text(item, "scenario", change->scenario->name);
         set_text(item, "metric", change->metric);
-        set_text(item, "better", campaign_metric_is_gain(change->metric) ? "higher" : "lower");
+        set_text(item, "better",
+                 campaign_metric_is_gain(change->metric, &change->declared) ? "higher" : "lower");
         if (change->result != CAMPAIGN_CHANGE_ONE_SIDED) {
             set_text(item, "statistic", change->is_mean ? "mean" : "median");
             json_object_set_new(item, "before", json_real(change->before));

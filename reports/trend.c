@@ -148,6 +148,7 @@ static void add_tally(struct report_trend *trend, size_t slot, const struct camp
     row->why = is_red(&row->points[slot]) ? failure_reason(tally) : campaign_text_copy("");
     for (size_t i = 0; i < tally->metric_count; i++) {
         row = row_of(trend, scenario, REPORT_METRIC, tally->metrics[i].name, "");
+        row->declared = tally->metrics[i].declared;
         row->points[slot] = median_of(&tally->metrics[i]);
         row->number = number;
     }

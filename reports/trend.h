@@ -44,10 +44,11 @@ struct report_trend_row {
     char *figure;
     const char *unit; /* "%", "s", "". */
     size_t number;    /* The scenario's position in the latest campaign, from 1; 0 if absent. */
-    struct report_trend_point *points; /* One for each campaign. */
-    enum report_change change;         /* Between the last two campaigns. */
-    size_t place;                      /* The original order. */
-    char *why;                         /* The reason for failing, or "". */
+    struct report_trend_point *points;    /* One for each campaign. */
+    enum report_change change;            /* Between the last two campaigns. */
+    size_t place;                         /* The original order. */
+    char *why;                            /* The reason for failing, or "". */
+    struct campaign_declaration declared; /* Of a metric, in the latest campaign that has it. */
 };
 
 enum { REPORT_TREND_MAX = 1000 };

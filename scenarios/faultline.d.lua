@@ -248,6 +248,10 @@
 ---@field every? integer `every = 1`: fire on every nth match of each member
 ---@field hold? faultline.duration `hold = 0`: with before:func on a Go server: how long the entering goroutine waits
 
+---@class faultline.record_options
+---@field unit? string `unit = nil`: "s", "bytes", "share" (0 to 1), "ratio", any other word, or "" for none; nil: guessed from the name
+---@field better? "higher"|"lower" `better = nil`: the direction that --max-regression accepts; nil: guessed from the name
+
 ---@class faultline.eventually_options
 ---@field within? faultline.duration `within = 30*E`: deadline; if it is given, a later success fails too
 ---@field every? faultline.duration `every = 10*ms`: polling interval
@@ -1323,8 +1327,9 @@ function claim(id, fn, capability) end
 ---`sometimes(name, cond)`: require cond to be true in at least one seed
 function sometimes(name, cond) end
 
----`record(name, number)`: record a metric
-function record(name, number) end
+---`record(name, number, {unit=, better=})`: record a metric
+---@param options? faultline.record_options
+function record(name, number, options) end
 
 ---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end

@@ -8,6 +8,8 @@ program=$faultline # Tests use either name.
 work=$(mktemp -d)
 campaign= # The process id of a background campaign, which must not outlive the test.
 has_finished='' case_name=''
+# Tests are about results and their details, which this layout has. campaign/layout.sh tests the console's default.
+export FAULTLINE_OUTPUT=full
 
 # The exit trap. Status 77 means skipped, which must not hide an earlier failure either.
 end_test() {

@@ -8,6 +8,7 @@ set -eu
 # shellcheck disable=SC3045
 ulimit -t $(($1 * factor))
 shift
+export FAULTLINE_OUTPUT=full # As in helpers.sh, which not all tests use.
 [ -n "${FAULTLINE_CPU_FILE:-}" ] || exec "$@"
 cpu_file=$FAULTLINE_CPU_FILE status=0
 # For selection/measure.sh, each test records the code that it reaches in a folder of its own.

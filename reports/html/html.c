@@ -52,10 +52,10 @@ void report_html_name(const char *metric, FILE *out)
     free(clean);
 }
 
-void report_html_value(const char *metric, double value, FILE *out)
+void report_html_value(const char *metric, const struct campaign_declaration *declared, double value, FILE *out)
 {
     char text[CAMPAIGN_VALUE_TEXT_MAX];
-    fputs(campaign_value_text(metric, value, text), out);
+    fputs(campaign_value_text(metric, declared, value, text), out);
 }
 
 void report_html_figure_label(const char *claim, const char *metric, FILE *out)
@@ -77,12 +77,12 @@ void report_html_claim_figure(const char *claim, const struct campaign_metric *m
     report_html_figure_label(claim, metric->name, out);
     fputs("</b> ", out);
     if (all.min == all.max) {
-        fputs(campaign_figure_text(claim, metric->name, all.min, text), out);
+        fputs(campaign_figure_text(claim, metric, all.min, text), out);
         fprintf(out, metric->count == 1 ? " (1 value)" : ", constant (%zu values)", metric->count);
     } else {
-        fprintf(out, "median %s", campaign_figure_text(claim, metric->name, all.median, text));
-        fprintf(out, ", range %s", campaign_figure_text(claim, metric->name, all.min, text));
-        fprintf(out, " to %s (%zu values)", campaign_figure_text(claim, metric->name, all.max, text), metric->count);
+        fprintf(out, "median %s", campaign_figure_text(claim, metric, all.median, text));
+        fprintf(out, ", range %s", campaign_figure_text(claim, metric, all.min, text));
+        fprintf(out, " to %s (%zu values)", campaign_figure_text(claim, metric, all.max, text), metric->count);
     }
     fputs("</span></div>\n", out);
 }

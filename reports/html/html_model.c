@@ -20,12 +20,12 @@ static void write_result(const struct campaign *campaign, const struct campaign_
         struct campaign_quantiles all;
         char text[CAMPAIGN_VALUE_TEXT_MAX];
         campaign_metric_quantiles(&pooled, &all);
-        fputs(campaign_figure_text(claim->id, name, all.median, text), out);
+        fputs(campaign_figure_text(claim->id, &pooled, all.median, text), out);
         if (all.min != all.max) {
             fputs(" <span class=\"soft\">(", out);
-            fputs(campaign_figure_text(claim->id, name, all.min, text), out);
+            fputs(campaign_figure_text(claim->id, &pooled, all.min, text), out);
             fputs(" to ", out);
-            fputs(campaign_figure_text(claim->id, name, all.max, text), out);
+            fputs(campaign_figure_text(claim->id, &pooled, all.max, text), out);
             fputs(")</span>", out);
         }
     }

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FAILURES = 4 };
+enum { FAILURES = 4, UNFOLDED_MAX = 12 };
 
 static void write_words(const char *what, const char *const *words, FILE *out)
 {
@@ -61,7 +61,7 @@ static void write_metrics(const struct campaign_tally *tally, FILE *out)
         fputs("</td>", out);
         for (size_t j = 0; j < sizeof figures / sizeof figures[0]; j++) {
             fputs("<td>", out);
-            report_html_value(metric->name, figures[j], out);
+            report_html_value(metric->name, &metric->declared, figures[j], out);
             fputs("</td>", out);
         }
         fputs("<td>", out);
@@ -185,8 +185,13 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
 void report_html_scenarios(const struct campaign *campaign, FILE *out)
 {
     const char *file = "";
-    fputs("<h2 id=\"scenarios\">Scenarios</h2>\n"
-          "<div class=\"tools\" id=\"tools\" role=\"search\" hidden=\"hidden\"><input id=\"search\" "
+    bool is_folded = campaign->tally_count > UNFOLDED_MAX;
+    fputs("<h2 id=\"scenarios\">Scenarios</h2>\n", out);
+    if (is_folded) { /* What failed is at the top of the page. */
+        fprintf(out, "<details class=\"fold\"><summary>all %zu scenarios, with their metrics</summary>\n",
+                campaign->tally_count);
+    }
+    fputs("<div class=\"tools\" id=\"tools\" role=\"search\" hidden=\"hidden\"><input id=\"search\" "
           "type=\"search\" placeholder=\"find a name, "
           "claim or metric ( / )\" aria-label=\"find scenarios\"/>"
           "<button data-verdict=\"all\" aria-pressed=\"true\">all</button>"
@@ -204,6 +209,7 @@ void report_html_scenarios(const struct campaign *campaign, FILE *out)
         }
         write_scenario(campaign, i, out);
     }
+    fputs(is_folded ? "</details>\n" : "", out);
 }
 
 /* --- coverage --- */
@@ -292,8 +298,9 @@ void report_html_coverage(const struct campaign *campaign, FILE *out)
                 "<p>%" PRIu32 " of %" PRIu32 " fault and role pairs, %" PRIu32 " of %" PRIu32
                 " fault and message type pairs. Gaps are highlighted; impossible pairs are blank.</p>\n",
                 sum.on_roles, sum.on_roles_possible, sum.on_kinds, sum.on_kinds_possible);
+        fputs("<details class=\"more\"><summary>by role</summary>\n", out);
         write_faults(all, out);
-        fputs("<details class=\"more\"><summary>by message type</summary>\n", out);
+        fputs("</details>\n<details class=\"more\"><summary>by message type</summary>\n", out);
         write_frames(all, out);
         fputs("</details></section>\n", out);
     }

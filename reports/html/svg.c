@@ -18,7 +18,7 @@
 enum { BINS = 30, BIN_WIDTH = 6, BAR_HEIGHT = 28, SCALE_HEIGHT = 14 };
 enum { LANES_MAX = 24, LANE_HEIGHT = 26, LANE_TOP = 8, LANE_LEFT = 64, LANE_WIDTH = 820, AXIS_HEIGHT = 24 };
 
-static void write_scale_label(const char *claim, const char *metric, double value, int x, const char *anchor, FILE *out)
+static void write_scale_label(const char *claim, const struct campaign_metric *metric, double value, int x, const char *anchor, FILE *out)
 {
     char text[CAMPAIGN_VALUE_TEXT_MAX];
     fprintf(out, "<text x=\"%d\" y=\"%d\" text-anchor=\"%s\">%s</text>", x, BAR_HEIGHT + SCALE_HEIGHT - 2, anchor,
@@ -62,10 +62,10 @@ void report_svg_claim_distribution(const char *claim, const struct campaign_metr
         }
     }
     if (span > 0) {
-        write_scale_label(claim, metric->name, all.min, 0, "start", out);
-        write_scale_label(claim, metric->name, all.max, width, "end", out);
+        write_scale_label(claim, metric, all.min, 0, "start", out);
+        write_scale_label(claim, metric, all.max, width, "end", out);
     } else {
-        write_scale_label(claim, metric->name, all.min, width / 2, "middle", out);
+        write_scale_label(claim, metric, all.min, width / 2, "middle", out);
     }
     fprintf(out, "<path class=\"base\" d=\"M0 %d.5H%d\"/><path class=\"median\" d=\"M%.1f 0V%d\"/></svg>",
             BAR_HEIGHT, width, middle * width, BAR_HEIGHT + 2);

@@ -112,9 +112,9 @@ static void fill_quantiles(struct report_cell *cell, const char *metric, const s
 {
     char low[CAMPAIGN_VALUE_TEXT_MAX];
     char high[CAMPAIGN_VALUE_TEXT_MAX];
-    cell->text = campaign_text_copy(campaign_value_text(metric, all->median, low));
-    if (strcmp(campaign_value_text(metric, all->min, low), campaign_value_text(metric, all->max, high)) !=
-        0) {
+    cell->text = campaign_text_copy(campaign_value_text(metric, NULL, all->median, low));
+    if (strcmp(campaign_value_text(metric, NULL, all->min, low),
+               campaign_value_text(metric, NULL, all->max, high)) != 0) {
         report_systems_append(&cell->figure, "%s to %s", low, high);
     }
 }
@@ -284,7 +284,11 @@ static void add_claim(struct report_systems *systems, const char *id, const char
         if (metric && find_quantiles(column, id, metric, &all)) {
             row->claim = id;
             row->metric = metric;
-            row->cells[i].figure = campaign_text_copy(campaign_figure_text(id, metric, all.median, median));
+            struct campaign_metric pooled = campaign_claim_pool(&column->scenarios, id, metric);
+            free(pooled.values);
+            pooled.name = campaign_text_copy(metric);
+            row->cells[i].figure = campaign_text_copy(campaign_figure_text(id, &pooled, all.median, median));
+            free(pooled.name);
         }
     }
 }

@@ -47,9 +47,11 @@ faultline_sources(sim
         progress.c
         reached.c
         recordings.c
-        result.c
+        remedies.c
+    result.c
         run_options.c
         sharding.c
+    short_layout.c
         states.c
         statistics/expect.c
         statistics/grid.c

@@ -90,6 +90,7 @@ bool campaign_arguments_read(struct campaign_arguments *arguments, int count, ch
             i++;
         } else if (is_option && (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0)) {
             arguments->wants_help = true;
+            arguments->wants_summary = strcmp(word, "-h") == 0;
             return true;
         } else if (is_option) {
             int taken = read_option(arguments, count - i, given + i, complaints);

@@ -30,6 +30,7 @@ struct campaign_arguments {
     const char **words; /* What is not an option: room for `argc`. */
     uint32_t word_count;
     bool wants_help; /* --help or -h was given. */
+    bool wants_summary; /* It was -h. */
 };
 
 /* Read `count` words. false: the complaint was written to `complaints`. */

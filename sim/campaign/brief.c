@@ -62,7 +62,7 @@ static void print_median(struct line *line, const char *claim, const struct camp
     if (metric->count > 0) {
         struct campaign_quantiles all;
         campaign_metric_quantiles(metric, &all);
-        (void)campaign_figure_text(claim, metric->name, all.median, text);
+        (void)campaign_figure_text(claim, metric, all.median, text);
     }
     print_cell(line, text, VALUE_COLUMNS);
 }
@@ -284,7 +284,8 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
             campaign_demand_get(tally, slot, &demand);
             if (demand.state == CAMPAIGN_OPEN) {
                 (void)print_cut(line.out, demand.sentence,
-                                LINE_COLUMNS - fprintf(line.out, "    not judged: "));
+                                LINE_COLUMNS -
+                                    fprintf(line.out, "    %s: ", campaign_demand_verdict(demand.state)));
                 fputc('\n', line.out);
                 break;
             }

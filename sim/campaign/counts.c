@@ -153,22 +153,45 @@ static size_t count_by_kind(const struct campaign_tally *tallies, size_t tally_c
     return count;
 }
 
-static void add_faults(const struct campaign_tally *tallies, size_t tally_count,
+enum { LISTED_KINDS_MAX = CAMPAIGN_FAULT_KINDS_MAX + SIM_KIND_COUNT };
+
+static size_t list_faults(const struct campaign_tally *tallies, size_t tally_count,
+                          struct campaign_fault_count out[LISTED_KINDS_MAX])
+{
+    size_t count = count_by_kind(tallies, tally_count, out);
+
+    /* Results files before 0.7.0 have only the others, as has a network that is lossy throughout. */
+    return count > 0 ? count : campaign_fault_counts(tallies, tally_count, out);
+}
+
+uint64_t campaign_fault_sum(const struct campaign_tally *tallies, size_t tally_count)
+{
+    struct campaign_fault_count faults[LISTED_KINDS_MAX];
+    uint64_t sum = 0;
+    for (size_t i = 0, count = list_faults(tallies, tally_count, faults); i < count; i++) {
+        sum += faults[i].count;
+    }
+    return sum;
+}
+
+static void add_faults(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
                        struct campaign_count_lines *lines)
 {
-    struct campaign_fault_count faults[CAMPAIGN_FAULT_KINDS_MAX + SIM_KIND_COUNT];
-    size_t count = count_by_kind(tallies, tally_count, faults);
-    if (count ==
-        0) { /* Results files before 0.7.0 have only these, as has a network that is lossy throughout. */
-        count = campaign_fault_counts(tallies, tally_count, faults);
-    }
+    enum { SHORT_KINDS_MAX = 5 };
+    struct campaign_fault_count faults[LISTED_KINDS_MAX];
+    size_t count = list_faults(tallies, tally_count, faults);
     uint64_t idle = campaign_count_of(tallies, tally_count, CHECK_TALLY_RUNS_WITHOUT_FAULT, "", NULL);
     if (count == 0 && idle == 0) {
         return;
     }
     char *line = new_line(lines);
     sim_text_append(line, SCRIPT_TEXT_MAX, "faults injected:%s", count == 0 ? " none" : "");
-    for (size_t i = 0; i < count; i++) {
+    bool is_summed = is_short && count > SHORT_KINDS_MAX;
+    if (is_summed) {
+        sim_text_append(line, SCRIPT_TEXT_MAX, " %" PRIu64 " of %zu kinds",
+                        campaign_fault_sum(tallies, tally_count), count);
+    }
+    for (size_t i = 0; i < count && !is_summed; i++) {
         sim_text_append(line, SCRIPT_TEXT_MAX, "%s %" PRIu64 " %s", i > 0 ? "," : "", faults[i].count,
                         faults[i].kind);
     }
@@ -237,17 +260,21 @@ void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, 
     }
 }
 
-void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
-                          struct campaign_count_lines *out)
+static void add_totals(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
+                       struct campaign_count_lines *out)
 {
     bool has_assertions = false;
     uint64_t assertions =
         campaign_count_of(tallies, tally_count, CHECK_TALLY_ASSERTIONS_READ, "", &has_assertions);
-    out->count = 0;
-    add_faults(tallies, tally_count, out);
-    if (has_assertions) {
+    add_faults(tallies, tally_count, is_short, out);
+    if (is_short ? assertions > 0 : has_assertions) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
+}
+
+static void add_warnings(const struct campaign_tally *tallies, size_t tally_count,
+                         struct campaign_count_lines *out)
+{
     const char *warning = campaign_reached_warning(tallies, tally_count);
     if (warning) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "%s", warning);
@@ -259,11 +286,32 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
                         campaign_input_text(unused, text));
     }
     add_idle(tallies, tally_count, CHECK_TALLY_IDLE_GUARANTEE, CHECK_TALLY_USED_GUARANTEE,
-             "guarantees not judged, since no scenario tested them:", out);
+             "guarantees that no scenario tested:", out);
     add_idle(tallies, tally_count, CHECK_TALLY_IDLE_POINT, CHECK_TALLY_USED_POINT,
              "injection points that never fired:", out);
     add_objectives(tallies, tally_count, out);
     add_plants(tallies, tally_count, out);
+}
+
+void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
+                          struct campaign_count_lines *out)
+{
+    out->count = 0;
+    add_totals(tallies, tally_count, false, out);
+    add_warnings(tallies, tally_count, out);
+}
+
+void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                                 bool with_totals)
+{
+    struct campaign_count_lines lines = {0};
+    if (with_totals) {
+        add_totals(tallies, tally_count, true, &lines);
+    }
+    add_warnings(tallies, tally_count, &lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        fprintf(out, "%s\n", lines.items[i]);
+    }
 }
 
 void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)

@@ -30,6 +30,8 @@ uint64_t campaign_count_of(const struct campaign_tally *tallies, size_t tally_co
 /* The kinds that took effect. Returns how many there are. */
 size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_count,
                              struct campaign_fault_count out[CAMPAIGN_FAULT_KINDS_MAX]);
+/* Of all kinds. */
+uint64_t campaign_fault_sum(const struct campaign_tally *tallies, size_t tally_count);
 /* Was it fuzzed, and did no run have a fault? */
 bool campaign_lacks_faults(const struct campaign_tally *tally);
 /* Was --plant given, and did no run plant a failure? */
@@ -43,6 +45,9 @@ void campaign_operations_print(FILE *out, const char *indent, const struct campa
 void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
                           struct campaign_count_lines *out);
 void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
+/* Of those lines, the warnings; and if asked for, the faults and assertions in brief. */
+void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                                 bool with_totals);
 /* Of those lines, only the one that names the unchecked objectives, for a short report. */
 void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
 

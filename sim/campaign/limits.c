@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/signature.h"
 #include "sim/check/verdict.h"
@@ -126,18 +127,47 @@ const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCR
     return out;
 }
 
+static void print_list(FILE *out, const char *indent, const struct campaign_limit *all, size_t count)
+{
+    for (size_t i = 0; i < count && i < PRINTED_MAX; i++) {
+        char text[SCRIPT_TEXT_MAX];
+        fprintf(out, "%s%s\n", indent, campaign_limit_text(&all[i], text));
+    }
+    if (count > PRINTED_MAX) {
+        fprintf(out, "%sand %zu more, which the HTML and JSON reports list\n", indent, count - PRINTED_MAX);
+    }
+}
+
 void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
 {
     size_t count = 0;
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
     fputs(count > 0 ? "exemptions\n" : "", out);
-    for (size_t i = 0; i < count && i < PRINTED_MAX; i++) {
-        char text[SCRIPT_TEXT_MAX];
-        fprintf(out, "  %s\n", campaign_limit_text(&all[i], text));
+    print_list(out, "  ", all, count);
+    free(all);
+}
+
+void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                                 bool with_idle_faults)
+{
+    size_t count = 0;
+    struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
+    struct campaign_limit *notes = campaign_alloc((count + 1) * sizeof *notes);
+    size_t note_count = 0;
+    size_t exemption_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (all[i].limit.kind != CHECK_LIMIT_NOTE) {
+            all[exemption_count++] = all[i];
+        } else if (with_idle_faults || campaign_count_of(tallies, tally_count, CHECK_TALLY_IDLE_FAULT_NOTE,
+                                                         all[i].limit.text, NULL) == 0) {
+            notes[note_count++] = all[i];
+        }
     }
-    if (count > PRINTED_MAX) {
-        fprintf(out, "  and %zu more, which the HTML and JSON reports list\n", count - PRINTED_MAX);
-    }
+
+    print_list(out, "", notes, note_count);
+    fputs(exemption_count > 0 ? "exemptions\n" : "", out);
+    print_list(out, "  ", all, exemption_count);
+    free(notes);
     free(all);
 }
 

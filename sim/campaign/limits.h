@@ -21,6 +21,9 @@ const char *campaign_limit_kind(enum check_limit_kind kind);
 const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX]);
 /* A line for each limit of these scenarios. */
 void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
+/* The same, but notes stand apart from the exemptions, and those on faults without effect can be left out. */
+void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                                 bool with_idle_faults);
 /* "examined: history 310 replies; lease nothing; ...", for each checker that ran. Returns `out`. */
 const char *campaign_examined_text(const struct campaign_tally *tally, char *out, size_t size);
 

@@ -18,7 +18,9 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/recordings.h"
+#include "sim/campaign/remedies.h"
 #include "sim/campaign/run_options.h"
+#include "sim/campaign/short_layout.h"
 #include "sim/campaign/states.h"
 #include "sim/campaign/statistics/point_values.h"
 #include "sim/campaign/statistics/worst.h"
@@ -111,12 +113,8 @@ static void print_debug_command(FILE *out, const struct campaign_plan_options *p
 static void print_native_command(FILE *out, const struct campaign_plan_options *plan,
                                  const struct campaign_tally *tally, const struct campaign_failure *failure)
 {
-    const struct campaign_plan_options *own = campaign_run_options_of(plan, tally->scenario);
-    bool has_images = own->compose || own->image || own->app_image;
-    bool is_varied = plan->branch || plan->without || own->plant || own->exhaust;
-    bool needs_simulation = failure->needs_simulation || failure->judge == CHECK_PERSISTED;
-    if (tally->is_server && !has_images && !is_varied && !needs_simulation) {
-        struct campaign_plan_options shown = *own;
+    if (campaign_can_confirm(plan, tally, failure)) {
+        struct campaign_plan_options shown = *campaign_run_options_of(plan, tally->scenario);
         shown.server_build = NULL;
         fputs("confirm it on real Linux with: ", out);
         campaign_print_command(out, "replay", &shown, tally->scenario, failure->seed);
@@ -140,7 +138,8 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
         campaign_text_time(failure->time_ns, when);
         fprintf(out, "at %s of %s time\n", when, campaign_time_kind(plan));
     }
-    if (failure->drawn && failure->drawn[0] != '\0') {
+    size_t drawn_size = failure->drawn ? strlen(failure->drawn) : 0;
+    if (drawn_size > 0 && (!printer->is_short || strlen("with ") + drawn_size <= CAMPAIGN_SHORT_COLUMNS)) {
         fprintf(out, "with %s\n", failure->drawn);
     }
     if (failure->event_count > 0) {
@@ -152,10 +151,15 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     if (text.doubt[0] != '\0') {
         fprintf(out, "not judged: %s\n", text.doubt);
     }
+    campaign_remedy_print(out, 0, failure->remedy);
     if (campaign_plan_is_native(plan)) {
         fputs("a native run does not repeat; compare the simulation and further native runs with\n  ", out);
         campaign_print_replay(out, plan, tally->scenario, failure->seed);
         fputc('\n', out);
+        return;
+    }
+    if (printer->is_short) {
+        campaign_short_print_commands(printer, plan, tally, failure);
         return;
     }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
@@ -192,16 +196,27 @@ static bool is_first_of_kind(const struct campaign_tally *tally, size_t slot, bo
     return true;
 }
 
-static void print_failures(const struct campaign_printer *printer, const struct campaign_plan_options *plan,
+static void print_failures(const struct campaign_printer *printer, const struct campaign *campaign,
                            const struct campaign_tally *tally)
 {
     bool is_loud = printer->volume == CAMPAIGN_LOUD;
+    bool has_only_rows = printer->is_short;
     for (size_t i = 0; i < tally->failure_count; i++) {
         bool is_expected = tally->failures[i].kind == CAMPAIGN_SHOWN;
-        if ((is_loud || !is_expected) && is_first_of_kind(tally, i, is_loud)) {
-            fprintf(printer->out, "\n");
-            campaign_print_failure(printer, plan, tally, &tally->failures[i]);
+        if ((!is_loud && is_expected) || !is_first_of_kind(tally, i, is_loud)) {
+            continue;
         }
+        if (printer->is_short && campaign_short_is_repeated(campaign, tally, &tally->failures[i])) {
+            fprintf(printer->out, "              %s, as above, in %s\n", check_info(tally->failures[i].judge)->name,
+                    exhaust_run_name(tally->scenario, tally->failures[i].seed).text);
+        } else {
+            fprintf(printer->out, "\n");
+            campaign_print_failure(printer, &campaign->options->plan, tally, &tally->failures[i]);
+            has_only_rows = false;
+        }
+    }
+    if (has_only_rows) {
+        return;
     }
     if (tally->failed_seed_count > 1 && tally->failed_seed_count > tally->shown) {
         fprintf(printer->out, "seeds:");
@@ -307,7 +322,7 @@ static void print_metrics(const struct campaign_printer *printer, const struct c
             if (is_loud) {
                 fprintf(out, " %10.6g", values[j]);
             } else {
-                fprintf(out, " %10s", campaign_value_text(metric->name, values[j], text));
+                fprintf(out, " %10s", campaign_value_text(metric->name, &metric->declared, values[j], text));
             }
         }
         fputc('\n', out);
@@ -392,6 +407,9 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         (printer->is_brief && (is_fine || verdict == CAMPAIGN_VERDICT_NOT_FIT))) {
         return;
     }
+    if (printer->is_short && campaign_short_omits(printer, campaign, tally)) {
+        return;
+    }
     if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
         fprintf(out, "%s\n", tally->scenario->file);
         printer->file = tally->scenario->file;
@@ -421,22 +439,25 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     if (tally->scenario->exhaust) {
         exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
+    campaign_remedy_print(out, 14, campaign_remedy_of_scenario(tally));
     print_demands(printer, tally);
     print_worst(out, &campaign->options->plan, tally);
     suggest_figure_metrics(out, tally);
-    if (printer->volume != CAMPAIGN_QUIET && !is_one_row) {
+    bool has_failed_run = tally->violated + tally->wrong + tally->unjudged > 0;
+    if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !(printer->is_short && has_failed_run)) {
         print_metrics(printer, tally);
     }
     bool is_fuzzing = sim_target_or_default(campaign->options->plan.target)->is_fuzzing;
-    if (printer->volume == CAMPAIGN_LOUD || (is_fuzzing && printer->volume != CAMPAIGN_QUIET)) {
+    bool has_room = printer->volume != CAMPAIGN_QUIET && !printer->is_short;
+    if (printer->volume == CAMPAIGN_LOUD || (is_fuzzing && has_room)) {
         campaign_states_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD);
     }
     if (printer->volume == CAMPAIGN_LOUD) {
         print_figures(printer, tally);
-    } else if (printer->volume != CAMPAIGN_QUIET && tally->scenario->arms) {
+    } else if (has_room && tally->scenario->arms) {
         campaign_coverage_sum(out, tally);
     }
-    print_failures(printer, &campaign->options->plan, tally);
+    print_failures(printer, campaign, tally);
     print_instead(printer, &campaign->options->plan, tally);
     (void)fflush(out);
 }
@@ -549,21 +570,30 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (printer->volume == CAMPAIGN_LOUD && campaign->tallied > 0) {
         print_unarmed(out, campaign, campaign_checkers_absent(checkers));
     }
-    if ((printer->volume != CAMPAIGN_QUIET && !printer->is_brief) || campaign->options->plan.plant) {
+    bool is_plain = printer->volume != CAMPAIGN_QUIET && !printer->is_brief;
+    bool has_remarks = is_plain && printer->is_short;
+    if (has_remarks) {
+        campaign_short_print_remarks(printer, campaign);
+    } else if (is_plain || campaign->options->plan.plant) {
         campaign_counts_print(out, campaign->tallies, campaign->tally_count);
     } else {
         campaign_objectives_print(out, campaign->tallies, campaign->tally_count);
     }
-    if (printer->volume != CAMPAIGN_QUIET && (!printer->is_brief || campaign_checkers_disabled(checkers) != 0)) {
+    if (printer->volume != CAMPAIGN_QUIET &&
+        ((!printer->is_brief && !printer->is_short) || campaign_checkers_disabled(checkers) != 0)) {
         campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);
     }
-    if (!printer->is_brief) {
+    if (!printer->is_brief && !has_remarks) {
         campaign_limits_print(out, campaign->tallies, campaign->tally_count);
         campaign_findings_print(out, campaign);
     }
     if (campaign->options && campaign_plan_is_native(&campaign->options->plan)) {
         fputs("native runs: real processes in real time, so a seed does not repeat\n", out);
     }
+    if (is_plain) {
+        campaign_print_lack_of_faults(out, campaign);
+    }
+    campaign_remedy_print(out, 0, campaign_remedy_of_campaign(campaign));
     campaign_print_timeouts(out, campaign);
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
             campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign - known);

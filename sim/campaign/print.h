@@ -20,6 +20,9 @@ struct campaign_printer {
     const char *file; /* The file named last. */
     bool is_explaining; /* Omit the pointer to `explain`. */
     bool is_brief; /* Print only failures in full: see brief.h. */
+    bool is_short; /* The console's default layout: see short_layout.h. */
+    const struct campaign_failure *last; /* With is_short: the failure that `last` stands for, or NULL. */
+    bool is_replaying; /* With is_short: omit the pointer to `replay`. */
 };
 
 /* Colour is for terminals, and for those who have not said NO_COLOR. */

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/units.h"
 
+#include "sim/check/tallies.h"
+#include "sim/script/bindings/metric_options.h"
+
 #include <ctype.h>
 #include <math.h>
 #include <stdbool.h>
@@ -49,8 +52,12 @@ static bool has_word(const char *metric, const char *const *words)
     return false;
 }
 
-bool campaign_metric_is_gain(const char *metric)
+bool campaign_metric_is_gain(const char *metric, const struct campaign_declaration *declared)
 {
+    if (declared && declared->direction != CAMPAIGN_DIRECTION_GUESSED) {
+        return declared->direction == CAMPAIGN_HIGHER_IS_BETTER;
+    }
+
     static const char *const gains[] = {"throughput",   "served", "succeeded", "success", "successes",
                                         "availability", "kept",   "writable",  NULL};
     static const char *const work[] = {"ops",    "operations", "requests",     "reads",
@@ -61,24 +68,69 @@ bool campaign_metric_is_gain(const char *metric)
     return ends_with(metric, "_margin") || (is_gain && !has_word(metric, failures) && !is_time(metric));
 }
 
-const char *campaign_value_text(const char *metric, double value, char out[CAMPAIGN_VALUE_TEXT_MAX])
+static const char *unit_of(const char *metric, const struct campaign_declaration *declared)
 {
-    const char *unit = ends_with(metric, "_bytes") ? " bytes" : ends_with(metric, "_ratio") ? "×" : "";
+    if (declared && declared->has_unit) {
+        return declared->unit;
+    }
+    if (is_time(metric)) {
+        return "s";
+    }
+    static const char *const endings[] = {"_bytes", "_share", "_ratio"};
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        if (ends_with(metric, endings[i])) {
+            return endings[i] + 1;
+        }
+    }
+    return "";
+}
+
+const char *campaign_value_text(const char *metric, const struct campaign_declaration *declared, double value,
+                                char out[CAMPAIGN_VALUE_TEXT_MAX])
+{
+    const char *unit = unit_of(metric, declared);
+    bool is_ratio = strcmp(unit, "ratio") == 0;
+    const char *gap = is_ratio || unit[0] == '\0' ? "" : " ";
+    const char *sign = is_ratio ? "×" : unit;
     bool is_large = fabs(value) >= 1000 && fabs(value) < 1e15; /* Four digits would need an exponent. */
-    if (is_time(metric) && value > 0 && value < 0.9995) {
+
+    if (strcmp(unit, "s") == 0 && value > 0 && value < 0.9995) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.3g ms", value * 1000);
-    } else if (ends_with(metric, "_bytes") && value >= MIB && value < 1e15) {
+    } else if (strcmp(unit, "bytes") == 0 && value >= MIB && value < 1e15) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.1f MiB", value / MIB);
-    } else if (is_time(metric) && is_large) {
-        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.0f s", value);
-    } else if (is_time(metric)) {
-        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g s", value);
-    } else if (ends_with(metric, "_share")) {
+    } else if (strcmp(unit, "share") == 0) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g %%", value * 100);
     } else if (is_large || (fabs(value) < 1e15 && floor(value) == value)) {
-        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.0f%s", value, unit);
+        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.0f%s%s", value, gap, sign);
     } else {
-        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g%s", value, unit);
+        (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g%s%s", value, gap, sign);
     }
     return out;
+}
+
+static bool names(const char *subject, const char *metric)
+{
+    return subject && strcmp(subject, metric) == 0;
+}
+
+struct campaign_declaration campaign_declaration_of(const struct campaign_tally *tally, const char *metric)
+{
+    struct campaign_declaration declared = {0};
+    for (size_t slot = tally->count_count; slot > 0; slot--) {
+        const char *count = tally->counts[slot - 1].limit.text;
+        const char *unit = check_tally_subject(count, CHECK_TALLY_METRIC_UNIT);
+        const char *colon = unit ? strchr(unit, ':') : NULL;
+        if (colon && names(colon + 1, metric)) {
+            declared.has_unit = true;
+            (void)snprintf(declared.unit, sizeof declared.unit, "%.*s", (int)(colon - unit), unit);
+        } else if (names(check_tally_subject(count, CHECK_TALLY_METRIC_HIGHER), metric)) {
+            declared.direction = CAMPAIGN_HIGHER_IS_BETTER;
+        } else if (names(check_tally_subject(count, CHECK_TALLY_METRIC_LOWER), metric)) {
+            declared.direction = CAMPAIGN_LOWER_IS_BETTER;
+        }
+    }
+
+    /* Pages print a unit as it is, and a results file may come from anyone. */
+    declared.unit[strspn(declared.unit, SCRIPT_UNIT_CHARACTERS)] = '\0';
+    return declared;
 }

@@ -1,16 +1,25 @@
-/* Metrics as people read them. A metric's name implies its unit: see scenarios/manual/scenarios.md. */
+/* Metrics as people read them. Unless `record` has declared a metric's unit and direction, its name implies them: see
+ * scenarios/manual/scenarios.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_UNITS_H
 #define SIM_CAMPAIGN_UNITS_H
 
-#include <stdbool.h>
+#include "sim/campaign/statistics/tally.h"
 
 enum { CAMPAIGN_VALUE_TEXT_MAX = 40 };
 
+/* From the tally's counts. If runs disagree, the first one decides. */
+struct campaign_declaration campaign_declaration_of(const struct campaign_tally *tally, const char *metric);
+
+/* By its name alone. */
 bool campaign_metric_has_unit(const char *metric);
+
+/* In these, `declared` may be NULL. */
+
 /* Is a higher value better? Otherwise the metric is a cost. */
-bool campaign_metric_is_gain(const char *metric);
-/* "6.82 ms", "98 %", "1.5×", "512 bytes" or a plain count. Returns `out`. */
-const char *campaign_value_text(const char *metric, double value, char out[CAMPAIGN_VALUE_TEXT_MAX]);
+bool campaign_metric_is_gain(const char *metric, const struct campaign_declaration *declared);
+/* "6.82 ms", "98 %", "1.5×", "512 bytes", "1500 keys" or a plain count. Returns `out`. */
+const char *campaign_value_text(const char *metric, const struct campaign_declaration *declared, double value,
+                                char out[CAMPAIGN_VALUE_TEXT_MAX]);
 
 #endif

@@ -25,12 +25,14 @@ target_sources(faultline PRIVATE
     faults.c
     find.c
     folder.c
+    guesses.c
     help.c
     init.c
     init_description.c
     init_examples.c
     inspect.c
     last.c
+    layout.c
     list.c
     main.c
     manual.c

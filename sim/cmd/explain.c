@@ -20,6 +20,7 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"
+#include "sim/cmd/layout.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
@@ -222,13 +223,13 @@ static int explain_failure(const struct command *command, struct campaign_tally 
               stderr);
         return CMD_UNJUDGED;
     }
-    if (!cmd_last_is_used()) {
-        (void)cmd_last_remember(&(struct cmd_failure){
-            .plan = run.plan, .file = tally->file, .scenario = tally->scenario, .failure = failure});
-    }
+    bool is_last = cmd_last_adopt(&(struct cmd_failure){
+        .plan = run.plan, .file = tally->file, .scenario = tally->scenario, .failure = failure});
     if (!command->is_markdown) {
         const struct campaign_printer printer = {.out = stdout,
                                                  .has_colour = campaign_wants_colour(stdout),
+                                                 .is_short = cmd_layout_is_short(),
+                                                 .last = is_last ? failure : NULL,
                                                  .is_explaining = true};
         campaign_print_failure(&printer, run.plan, tally, failure);
         (void)fflush(stdout);

@@ -12,4 +12,16 @@ enum cmd_file_kind {
 
 enum cmd_file_kind cmd_file_kind_of(const char *path);
 
+/* What a file that failed to load as a scenario or as a core is good for. */
+enum cmd_file_use {
+    CMD_USE_UNKNOWN, /* Also a scenario. */
+    CMD_USE_CLUSTER, /* A description, a /metrics page, a snapshot or etcd's configuration. */
+    CMD_USE_DRIVER,
+    CMD_USE_PYTHON,
+    CMD_USE_PROGRAM, /* Another script, or an executable. */
+    CMD_USE_LIBRARY
+};
+
+enum cmd_file_use cmd_file_use_of(const char *path);
+
 #endif

@@ -2,6 +2,7 @@
 #include "reports/origin.h"
 #include "reports/report.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/find.h"
 #include "sim/cmd/manual.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/define.h"
@@ -10,6 +11,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 int cmd_version(int argc, char **argv)
 {
@@ -25,8 +27,12 @@ int cmd_version(int argc, char **argv)
 static void print_overview(void)
 {
     printf("faultline: deterministic simulation testing for consensus systems\n\n");
+    printf("Will my cluster survive?                      faultline run --cluster cluster.lua\n"
+           "Why is my test flaky?                         faultline test -- ./my.test\n"
+           "Is my application safe under faults?          faultline fuzz app.lua --server etcd\n"
+           "Is my Raft, or my change to a server, right?  faultline fuzz --core 'exec:COMMAND'\n"
+           "Try one in an empty folder:                   faultline init --example cluster|flaky|app|raft\n\n");
     printf("usage: faultline COMMAND …\n");
-    printf("example: faultline fuzz --seeds 3\n");
     for (unsigned i = 0; i < cmd_count; i++) {
         if (cmd_all[i].task) {
             printf("\n%s:\n", cmd_all[i].task);
@@ -34,7 +40,8 @@ static void print_overview(void)
         printf("  %-9s %s\n", cmd_all[i].name, cmd_all[i].summary);
     }
     printf("\n"
-           "faultline COMMAND --help       options of a command\n"
+           "faultline COMMAND -h           the usual options of a command; --help has all\n"
+           "faultline help manual|PAGE     the path of the manual, or of a page such as getting-started\n"
            "faultline help options         shared options, which help COMMAND --brief only names\n"
            "faultline help api             the scenario API\n"
            "faultline help lua             type definitions for the Lua language server\n"
@@ -71,6 +78,24 @@ static void print_api_options(void)
         }
         printf("  %-44s %s\n", lines[i].written, lines[i].text);
     }
+}
+
+/* Takes a page as messages name it, too: "scenarios/manual/verdicts.md#two-runs-differ". */
+static bool maybe_print_page(const char *topic)
+{
+    static const char folder[] = "scenarios/manual/";
+    char name[128];
+    const char *page = strcmp(topic, "manual") == 0 ? "README" : topic;
+    if (strncmp(page, folder, strlen(folder)) == 0) {
+        page += strlen(folder);
+    }
+    (void)snprintf(name, sizeof name, "manual/%.*s.md", (int)strcspn(page, ".#/"), page);
+    const char *path = cmd_find_scenarios(name);
+    if (access(path, R_OK) != 0) {
+        return false;
+    }
+    puts(path);
+    return true;
 }
 
 int cmd_help(int argc, char **argv)
@@ -110,8 +135,11 @@ int cmd_help(int argc, char **argv)
         char *words[] = {argv[1], help, NULL};
         return command->run(2, words);
     }
+    if (maybe_print_page(argv[1])) {
+        return CMD_HELD;
+    }
     fprintf(stderr,
-            "faultline help: found %s, expected a command, options, api, lua, reference, man, bash, zsh or fish\n",
+            "faultline help: found %s, expected a command, manual, a page of it, options, api, lua, reference, man, bash, zsh or fish\n",
             argv[1]);
     return CMD_WRONG;
 }

@@ -34,7 +34,7 @@ faultline (@PROJECT_VERSION@) unstable; urgency=medium
  -- @FAULTLINE_CONTACT@  @day@
 ]=])
 execute_process(COMMAND gzip -9nkf ${generated}/changelog COMMAND_ERROR_IS_FATAL ANY)
-install(FILES ${generated}/copyright ${generated}/changelog.gz LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/faultline)
+install(FILES ${generated}/copyright ${generated}/changelog.gz LICENSE README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/faultline)
 
 set(CPACK_PACKAGE_NAME faultline)
 set(CPACK_PACKAGE_CONTACT ${FAULTLINE_CONTACT})

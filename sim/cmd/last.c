@@ -32,6 +32,7 @@ static const char format[] = "faultline last 1";
 
 /* The expanded command line; empty unless `last` was given. */
 static struct server_arguments expanded;
+static bool is_varied; /* By the options beside `last`. */
 
 static bool find_record(const char *folder, char path[SERVER_PATH_MAX])
 {
@@ -136,10 +137,10 @@ bool cmd_last_remember(const struct cmd_failure *failure)
     return is_stored;
 }
 
-bool cmd_last_remember_campaign(const struct campaign *campaign)
+static struct cmd_failure choose(const struct campaign *campaign, size_t tally_count)
 {
     struct cmd_failure chosen = {.plan = &campaign->options->plan};
-    for (size_t i = 0; i < campaign->tally_count; i++) {
+    for (size_t i = 0; i < tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         for (size_t slot = 0; slot < tally->failure_count; slot++) {
             const struct campaign_failure *failure = &tally->failures[slot];
@@ -153,7 +154,26 @@ bool cmd_last_remember_campaign(const struct campaign *campaign)
             }
         }
     }
-    return chosen.failure && cmd_last_remember(&chosen);
+    return chosen;
+}
+
+const struct campaign_failure *cmd_last_remember_campaign(const struct campaign *campaign)
+{
+    struct cmd_failure chosen = choose(campaign, campaign->tally_count);
+    return chosen.failure && cmd_last_remember(&chosen) ? chosen.failure : NULL;
+}
+
+const struct campaign_failure *cmd_last_remember_scenario(const struct campaign *campaign,
+                                                          const struct campaign_tally *tally)
+{
+    size_t count = (size_t)(tally - campaign->tallies) + 1;
+    struct cmd_failure chosen = choose(campaign, count);
+    if (!chosen.failure || chosen.scenario != tally->scenario) {
+        return NULL;
+    }
+
+    bool is_final = chosen.failure->kind == CAMPAIGN_VIOLATED || count == campaign->tally_count;
+    return is_final && cmd_last_remember(&chosen) ? chosen.failure : NULL;
 }
 
 /* --- the user's arguments --- */
@@ -303,6 +323,9 @@ bool cmd_last_expand(const struct campaign_arguments *arguments, int *argc, char
     /* A file or folder of that name is a PATH like any other. */
     if (given.last_slot != 0 && access("last", F_OK) != 0) {
         is_good = expand(&given, *argc, *argv);
+        const char *const *names = (const char *const *)given.names.items;
+        is_varied = given.changes_run || is_among("--branch", names, given.names.count) ||
+                    is_among("--without", names, given.names.count);
         *argc = (int)expanded.count;
         *argv = expanded.items;
     }
@@ -313,4 +336,12 @@ bool cmd_last_expand(const struct campaign_arguments *arguments, int *argc, char
 bool cmd_last_is_used(void)
 {
     return expanded.count > 0;
+}
+
+bool cmd_last_adopt(const struct cmd_failure *failure)
+{
+    if (cmd_last_is_used()) {
+        return !is_varied;
+    }
+    return failure->failure->kind != CAMPAIGN_SHOWN && cmd_last_remember(failure);
 }

@@ -16,15 +16,21 @@ struct cmd_failure {
     const char *top_folder;
 };
 
-/* These return false if nothing was stored; a report should then show the whole command in place of `last`. */
+/* These return false or NULL if nothing was stored; a report should then show the whole command in place of `last`. */
 bool cmd_last_remember(const struct cmd_failure *failure);
-/* Stores its first violation, or else its first other failure. */
-bool cmd_last_remember_campaign(const struct campaign *campaign);
+/* Stores its first violation, or else its first other failure, and returns that. */
+const struct campaign_failure *cmd_last_remember_campaign(const struct campaign *campaign);
+/* The same as soon as a scenario has ended, if the failure is one of its own, and no later scenario can replace it. */
+const struct campaign_failure *cmd_last_remember_scenario(const struct campaign *campaign,
+                                                          const struct campaign_tally *tally);
 
 /* Call before the command line is read. Replaces a PATH of `last` by the stored arguments, which live as long as the
  * process. Returns false after printing an error. */
 bool cmd_last_expand(const struct campaign_arguments *arguments, int *argc, char ***argv);
 /* Has this process done so? */
 bool cmd_last_is_used(void);
+/* For a command that shows one failure: stores it, unless the command was given `last`. Returns whether `last` now
+ * stands for it, which it does not if further options have changed the run. */
+bool cmd_last_adopt(const struct cmd_failure *failure);
 
 #endif

@@ -17,9 +17,9 @@
 #include <unistd.h>
 
 const struct cmd cmd_all[] = {
-    {"run", "run and check scenarios on many seeds", cmd_run, "failures --seeds 20 --html report.html",
+    {"run", "run scenarios as written, on many seeds", cmd_run, "failures --seeds 20 --html report.html",
      "Find failures"},
-    {"fuzz", "test random configurations under random faults", cmd_fuzz, "--server etcd --time 10min", NULL},
+    {"fuzz", "search for failures with random faults", cmd_fuzz, "--server etcd --time 10min", NULL},
     {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep, "failover.lua -o figures",
      NULL},
     {"check", "check a recorded client history against a consistency model", cmd_check,
@@ -32,7 +32,7 @@ const struct cmd cmd_all[] = {
     {"debug", "start gdb on one seed, just before its violation", cmd_debug, "mine.lua --seed 7 --at m2@8s", NULL},
     {"trace", "print a trace written by replay --trace, or compare two", cmd_trace, "run.trace --kind role", NULL},
     {"wal", "print and verify a write-ahead log segment", cmd_wal, "disks/m1/etcd/member/wal/*.wal", NULL},
-    {"init", "create a scenario project with editor and CI configuration", cmd_init, "project --server etcd",
+    {"init", "copy an example, or create a project with a CI job", cmd_init, "--example app",
      "Set up your system"},
     {"server", "test a server's driver, or generate one", cmd_server, "--get etcd", NULL},
     {"core", "test an external core's adapter, or generate a skeleton", cmd_core, "--new mine --language rust",

@@ -32,6 +32,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/last.h"
+#include "sim/cmd/layout.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
@@ -71,6 +72,7 @@ struct replay {
     struct campaign_failure *looked_at; /* The next run takes its stacks, unless it is inspected. */
     bool is_inspected;                  /* The next run may be. */
     uint32_t attempt;                   /* With --native: the run that is shown. */
+    bool has_one_unit;                  /* Otherwise a later scenario may become `last`. */
 };
 
 /* Every event on a line of its own, as it happens. */
@@ -720,10 +722,9 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
             replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
         }
-        if (failure->kind != CAMPAIGN_SHOWN && !cmd_last_is_used()) {
-            (void)cmd_last_remember(&(struct cmd_failure){
-                .plan = &replay->plan.options, .file = unit->file, .scenario = unit->scenario, .failure = failure});
-        }
+        bool is_last = cmd_last_adopt(&(struct cmd_failure){
+            .plan = &replay->plan.options, .file = unit->file, .scenario = unit->scenario, .failure = failure});
+        replay->printer.last = is_last && replay->has_one_unit ? failure : NULL;
         if (replay->is_markdown) {
             print_markdown(replay, unit, &outcome, failure, &overview);
         } else {
@@ -798,6 +799,7 @@ static int replay_all(struct replay *replay)
         return CMD_WRONG;
     }
     cmd_plan_doubt(&plan);
+    replay->has_one_unit = plan.unit_count == 1;
     bool is_ready = cmd_inspect_check(&plan) && (!replay->plan.options.without || omit_faults(replay, &plan));
     int status = is_ready ? write_files(replay, &plan) : CMD_WRONG;
     for (size_t i = 0; status != CMD_WRONG && i < plan.unit_count; i++) {
@@ -903,6 +905,8 @@ int cmd_replay(int argc, char **argv)
         replay->plan.options.kind = CAMPAIGN_BOTH;
         replay->printer =
             (struct campaign_printer){.out = stdout, .has_colour = campaign_wants_colour(stdout)};
+        replay->printer.is_short = !replay->is_loud && cmd_layout_is_short();
+        replay->printer.is_replaying = true;
         replay->plan.is_single_run = true;
         if (cmd_plan_use_core(&replay->plan, "replay")) {
             status = replay->plan.options.native ? replay_natively(replay) : replay_all(replay);

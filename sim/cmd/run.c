@@ -11,6 +11,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/changes.h"
 #include "sim/campaign/run_options.h"
+#include "sim/campaign/short_layout.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/stop.h"
@@ -18,10 +19,14 @@
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
+#include "sim/cmd/guesses.h"
+#include "sim/cmd/last.h"
+#include "sim/cmd/layout.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/request.h"
 #include "sim/cmd/sweep_changes.h"
 #include "sim/cmd/usage.h"
+#include "sim/script/diagnostics/run_warnings.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -37,6 +42,7 @@ static void on_scenario(void *context, const struct campaign *campaign, const st
     bool is_in_advice = campaign_is_setting(tally) && campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD &&
                         run->printer.volume != CAMPAIGN_LOUD;
     if (!run->files.tap && !is_in_advice && !campaign_failures_wait(&run->printer, campaign)) {
+        run->printer.last = run->printer.is_short ? cmd_last_remember_scenario(campaign, tally) : NULL;
         campaign_print_scenario(&run->printer, campaign, tally);
     }
 }
@@ -124,6 +130,10 @@ static bool on_plan(void *context, const struct campaign_plan *plan, char error[
     free(run->made);
     run->made = report_made(run->db, plan, &run->words);
     run->campaign.made = run->made;
+    if (run->lacks_subject) {
+        campaign_short_print_subject(&run->printer, &run->plan.options, plan);
+        run->lacks_subject = false;
+    }
     return true;
 }
 
@@ -158,6 +168,8 @@ static void on_progress(void *context, const struct campaign *campaign)
         report_db_keep(run->db);
     }
     warn_about_inputs(run, campaign);
+    campaign_progress_clear(&run->progress);
+    script_warnings_print_urgent();
     campaign_progress_show(&run->progress, campaign);
 }
 
@@ -191,6 +203,7 @@ static void prepare(struct run *run)
     run->printer.has_colour = campaign_wants_colour(stdout);
     run->printer.with_demands = run->command->kind == CAMPAIGN_EXPERIMENTS;
     run->printer.is_brief = run->printer.is_brief && run->printer.volume != CAMPAIGN_LOUD;
+    run->printer.is_short = run->printer.volume != CAMPAIGN_LOUD && cmd_layout_is_short();
     campaign_progress_init(&run->progress, stderr);
     run->progress.says_quarters = run->printer.is_brief && run->printer.volume != CAMPAIGN_QUIET;
     run->campaign.with_events = true;
@@ -263,6 +276,9 @@ static bool make_sure(struct run *run, char error[SCRIPT_TEXT_MAX])
 static int refuse(struct run *run, const char *error)
 {
     fprintf(stderr, "faultline %s: %s\n", run->command->name, error);
+    if (!run->has_planned) {
+        cmd_guess_paths(&run->plan.options);
+    }
     report_figures_free(run->figures);
     run->figures = NULL;
     return run->has_storage_error || campaign_stop_signal() != 0 ? CMD_UNJUDGED : CMD_WRONG;
@@ -326,6 +342,8 @@ static int run_campaign(struct run *run)
     if (sweeps_description(run)) {
         cmd_sweep_choose_changes(run);
     }
+    bool has_own_opening = run->printer.is_brief || run->files.tap || sweeps_description(run);
+    run->lacks_subject = run->printer.is_short && run->printer.volume == CAMPAIGN_NORMAL && !has_own_opening;
     if (run->campaign.sure_most > 0 && !make_sure(run, error)) {
         return refuse(run, error);
     }
@@ -427,6 +445,9 @@ static int campaign_command(int argc, char **argv, const struct command *command
         status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0 && !has_default_scenarios(run)) {
         fprintf(stderr, "faultline %s: found no PATH, expected scenario files or folders\n", command->name);
+        if (command->kind == CAMPAIGN_SCENARIOS) {
+            cmd_guess_no_path(&run->plan.options);
+        }
     } else {
         if (arguments.word_count == 0) {
             arguments.words[arguments.word_count++] = default_scenarios(run);

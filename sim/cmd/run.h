@@ -61,6 +61,7 @@ struct run {
     bool may_start; /* --resume-or-start */
     bool has_checked_inputs;
     bool has_planned;
+    bool lacks_subject; /* The first line of the short layout is still to come. */
     bool has_storage_error;
     struct report_db_lock db_lock;
     struct report_db_lock folder_lock;

@@ -143,11 +143,34 @@ static void take_coverage(struct run *run)
     }
 }
 
+/* The short layout ends with the verdict. The full one keeps the released order, which programs may rely on. */
+static void print_ending(struct run *run, const struct campaign *campaign)
+{
+    bool is_short = run->printer.is_short;
+    if (!is_short) {
+        campaign_print_sum(&run->printer, campaign);
+    }
+    if (run->sure.most > 0) {
+        cmd_sure_print(&run->sure, campaign, stdout);
+    }
+    if (run->command->says_speed && run->printer.volume != CAMPAIGN_QUIET && !is_short) {
+        print_speed(campaign);
+    }
+    if (run->against.count > 0) {
+        putchar('\n');
+        report_trend_print(&run->trend, stdout);
+    }
+    if (is_short) {
+        campaign_print_sum(&run->printer, campaign);
+    }
+    campaign_print_conclusion(stdout, campaign);
+}
+
 int cmd_run_report(struct run *run, const struct campaign *campaign)
 {
     campaign_progress_clear(&run->progress);
     int status = campaign_exit_status(campaign);
-    (void)cmd_last_remember_campaign(campaign);
+    run->printer.last = cmd_last_remember_campaign(campaign);
     run->campaign.bugs = script_catalogue_bugs(run->plan.options.target);
     if (run->coverage_path) {
         take_coverage(run);
@@ -172,23 +195,10 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
         } else if (run->printer.with_claims) {
             campaign_print_claims(&run->printer, campaign);
         }
-        campaign_print_sum(&run->printer, campaign);
-        if (run->sure.most > 0) {
-            cmd_sure_print(&run->sure, campaign, stdout);
-        }
-        if (run->command->says_speed && run->printer.volume != CAMPAIGN_QUIET) {
-            print_speed(campaign);
-        }
+        print_ending(run, campaign);
     }
     if (run->against.count > 0) {
         run->files.trend = &run->trend;
-        if (!run->files.tap) {
-            putchar('\n');
-            report_trend_print(&run->trend, stdout);
-        }
-    }
-    if (!run->files.tap) {
-        campaign_print_conclusion(stdout, campaign);
     }
     bool is_written = write_reports(run, campaign);
     if (run->files.model) {

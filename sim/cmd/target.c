@@ -12,6 +12,7 @@
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/guesses.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/trial.h"
 #include "sim/guest/load.h"
@@ -129,6 +130,7 @@ static const struct sim_target *open_core(const struct campaign_plan_options *op
     struct guest_core *core = guest_open(options->core, options->core_options, why, sizeof why);
     if (!core) {
         fprintf(stderr, "faultline %s: --core: %s\n", command, why);
+        cmd_guess_core(options->core);
         return NULL;
     }
     return sim_target_guest(core);
@@ -243,6 +245,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
         fprintf(stderr, "faultline %s: %s%s\n", command,
                 strncmp(why, "--", 2) == 0 || strcmp(server.name, SERVER_NONE) == 0 ? "" : "--server: ", why);
         cmd_compose_print_refusals(&server);
+        cmd_guess_paths(options);
         return NULL;
     }
     if (!cmd_compose_keep_variables(options, &server, command)) {
@@ -266,7 +269,11 @@ static bool open_target(struct cmd_plan *plan, const char *command)
 {
     static const struct sim_target *volatile opened; /* Reachable until the process exits. */
     struct campaign_plan_options *options = &plan->options;
-    if (!cmd_compose_find(options, command) || !cmd_native_check(options, command)) {
+    if (!cmd_compose_find(options, command)) {
+        cmd_guess_paths(options);
+        return false;
+    }
+    if (!cmd_native_check(options, command)) {
         return false;
     }
     if (options->core_options && options->core_options[0] && !options->core) {

@@ -8,7 +8,7 @@
 #include <assert.h>
 #include <string.h>
 
-enum { UNGROUPED_MAX = 8, OPTIONS_MAX = 256, LINE_WIDTH = 110 };
+enum { UNGROUPED_MAX = 8, OPTIONS_MAX = 256, LINE_WIDTH = 110, SUMMARY_WIDTH = 27 };
 
 struct task {
     const char *heading;
@@ -42,6 +42,33 @@ static const struct task tasks[] = {
     {"Other", .options = ""},
 };
 enum { TASK_COUNT = sizeof tasks / sizeof tasks[0] };
+
+#define RUN_AND_FUZZ                                                                                         \
+    "run injects only the faults that a scenario asks for. fuzz adds random ones to a scenario with\n"       \
+    "applications; without a PATH, it also chooses the workload and the configuration.\n"
+
+/* What -h shows of the commands that have many options. */
+static const struct summary {
+    const char *command;
+    const char *options; /* Each is followed by a space. */
+    const char *text;
+} summaries[] = {
+    {"run",
+     "--cluster --server --program --core --seeds --filter --param --fail-fast --jobs --html --junit -v ",
+     RUN_AND_FUZZ},
+    {"fuzz",
+     "--server --program --mount --images --core --faults --seeds --time --fail-fast --jobs --html -v ",
+     RUN_AND_FUZZ},
+    {"sweep", "--cluster --server --core --seeds --filter --param --until-sure --jobs -o --tables --html -v ",
+     ""},
+    {"replay", "--seed --scenario --param --server --core --native --until --stacks --html --export --md -v ",
+     ""},
+    {"explain", "--seed --scenario --param --server --core --runs --time --jobs --html --json --md ", ""},
+    {"shrink", "--seed --scenario --param --server --core --time --jobs -o ", ""},
+    {"debug", "--seed --scenario --param --server --at ", ""},
+    {"list", "--bugs --checks --claims --points --filter --tag --server --core ", ""},
+    {"server", "--get --new --image --server-binary --server-args --seeds ", ""},
+};
 
 /* The distinct options of all commands; empty unless shared ones are asked for. */
 static struct {
@@ -228,6 +255,21 @@ bool cmd_usage_print_shared(void)
     return true;
 }
 
+static void print_summary(const struct campaign_arguments *arguments, const struct summary *summary)
+{
+    printf("\n%s%s", summary->text, summary->text[0] != '\0' ? "\n" : "");
+    uint32_t listed_count = 0;
+    for (const struct campaign_argument *option = arguments->known;
+         option < arguments->known + arguments->known_count; option++) {
+        listed_count += option->help != NULL;
+        if (option->help && lists(summary->options, option->name)) {
+            printf("  %s %-*s %s\n", option->name, SUMMARY_WIDTH - (int)strlen(option->name) - 1,
+                   option->takes ? option->takes : "", option->help);
+        }
+    }
+    printf("\nfaultline %s --help lists all %u options.\n", arguments->command, (unsigned)listed_count);
+}
+
 static void print_help(void *context, const struct campaign_arguments *arguments)
 {
     (void)context;
@@ -235,6 +277,12 @@ static void print_help(void *context, const struct campaign_arguments *arguments
     assert(command);
     printf("usage: faultline %s %s\n", command->name, arguments->usage);
     printf("example: faultline %s %s\n", command->name, command->example);
+    for (size_t i = 0; arguments->wants_summary && i < sizeof summaries / sizeof summaries[0]; i++) {
+        if (strcmp(summaries[i].command, command->name) == 0) {
+            print_summary(arguments, &summaries[i]);
+            return;
+        }
+    }
     print_options(arguments);
 }
 

@@ -23,6 +23,7 @@ faultline_sources(sim
         bindings/http.c
         bindings/lease.c
         bindings/load.c
+    bindings/metric_options.c
         bindings/lock.c
         bindings/member.c
         bindings/network.c

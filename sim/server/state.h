@@ -211,6 +211,8 @@ void server_note_preemption(struct sim_world *world);
 bool server_has_unsupported(const struct server_node *node);
 /* Halts a failed run whose machines have made any. */
 void server_check_unsupported(struct sim_world *world);
+/* Says at once which --program an application lacks, since it may loop until the budget ends. */
+void server_warn_of_refused_programs(const struct server_node *node);
 
 /* lifecycle.c */
 void server_start(struct sim_machine *machine);

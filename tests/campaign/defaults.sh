@@ -27,5 +27,5 @@ experiment "bound" { trials = 1000, cluster = { members = 1 }, run = function() 
 LUA
 exits 1 faultline sweep bound.lua --trials 30 --jobs 1
 exits 0 faultline sweep bound.lua --trials 30 --jobs 1 --param most=0.5
-contains "not judged: "
+contains "too few runs to tell: "
 finish

@@ -14,7 +14,7 @@ ends 1 run budget.lua --param most=1 --seeds 1
 ends 1 run budget.lua --param most=1 --shard 3/4
 for shard in 1 2 3; do
     ends 0 run budget.lua --param usual=1 --shard $shard/3 --db "$work/$shard.db"
-    says "not judged: expect median of took: found 2"
+    says "too few runs to tell: expect median of took: found 2"
 done
 ends 1 merge "$work/1.db" "$work/2.db" "$work/3.db" -o "$work/all.db"
 says "violated: expect median of took: found 2, expected at most 1"

@@ -24,10 +24,10 @@ counts() {
 }
 
 "$program" sweep draws.lua -o first >said
-has "not judged: expect mean" said
+has "too few runs to tell: expect mean" said
 "$program" sweep draws.lua -o first --until-sure 1000 --jobs 1 >said
 is "the end" "all expectations are decided" "$(tail -n 1 said)"
-is "open rows" 0 "$(grep -c "not judged: " said || true)"
+is "open rows" 0 "$(grep -c "too few runs to tell: " said || true)"
 # Of a row about two points both have more; who has no row keeps what it had.
 is "trials" "1,0,4 1,1,32 2,0,4 2,1,256 3,0,4 3,1,256 " "$(counts first)"
 "$program" sweep draws.lua -o second --until-sure 1000 --jobs 2 >said

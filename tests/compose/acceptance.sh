@@ -31,7 +31,7 @@ orders)
     file=$root/scenarios/compose/orders/compose.yaml
     flock "$DEBS" sh "$root/scenarios/compose/orders/images.sh" images
     fuzz 1 'expected client to keep its assertion: no order counts twice' 1 20 --env RETRY=blind
-    fuzz 0 'not judged: sometimes "an order was sent twice"' 0 5 --env RETRY=blind --faults none
+    fuzz 0 'too few runs to tell: sometimes "an order was sent twice"' 0 5 --env RETRY=blind --faults none
     fuzz 0 '1 held' 0 20
     fuzz 0 '1 held' 1 20 --faults crash
     ;;

@@ -70,6 +70,9 @@ function checkPlot() {
 
 async function useModes() {
   const sections = [...document.querySelectorAll("section.mode")];
+  const height = document.documentElement.scrollHeight;
+  check(`the first report has ${height} pixels, expected under 6000`, innerWidth < 1200 || height < 6000);
+  check("what held is folded", ![...document.querySelectorAll(".claim, .scenario")].some((one) => one.checkVisibility()));
   check("there are five sections", sections.length === 5);
   for (const section of sections) {
     const [median, worst] = section.querySelectorAll(".on-wide svg.activity");
@@ -89,6 +92,23 @@ async function useModes() {
   }
 }
 
+/* Draws the picture again, and measures each text that the canvas gets. */
+function checkLabels() {
+  const boxes = [];
+  context.fillText = (text, x, y) => {
+    const width = context.measureText(text).width;
+    const left = context.textAlign === "center" ? x - width / 2 : x;
+    if (left >= GUTTER && y > AXIS) {
+      boxes.push({ text, left, right: left + width, y });
+    }
+  };
+  draw();
+  delete context.fillText;
+  check("the lanes have labels", boxes.length > 3);
+  boxes.forEach((a, i) => boxes.slice(0, i).forEach((b) =>
+    check(`"${a.text}" and "${b.text}" are apart`, a.right <= b.left || b.right <= a.left || Math.abs(a.y - b.y) >= 9)));
+}
+
 async function useRun() {
   const text = (id) => document.getElementById(id).textContent;
   await wait(50);
@@ -100,6 +120,9 @@ async function useRun() {
     check("the page opens on the timeline", steps.every(([time], i) => time === 0 || drawn.has(i + 1)));
     check("the list has the same numbers", numbers.length === steps.length && numbers.every((n, i) => n === i + 1));
     check("clients' messages are shown", shown.messages.has(MESSAGES.indexOf("client")));
+    check("the client whose read was wrong comes before the members",
+      laneList.filter((lane) => lane.machine > 0)[0].name === steps.at(-1)[2]);
+    checkLabels();
     const badge = badges[badges.length - 1];
     check("a number tells its row", pick(badge.x, badge.y).title.includes(badge.row.text));
   }

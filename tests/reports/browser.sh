@@ -57,7 +57,7 @@ look() {
     { sed 's/requestAnimationFrame(/setTimeout(/g' "$work/$1.html" && echo "<script>" && cat "$here/browser.js" &&
         echo "</script>"; } >"$work/used.html"
     dark=$2
-    set -- "$1-$2" --virtual-time-budget=20000 --dump-dom "file://$work/used.html"
+    set -- "$1-$2" --window-size=1280,800 --virtual-time-budget=20000 --dump-dom "file://$work/used.html"
     name=$1
     shift
     [ "$dark" = light ] || set -- --force-dark-mode --blink-settings=preferredColorScheme=0 "$@"
@@ -85,7 +85,7 @@ browse --virtual-time-budget=1000 --dump-dom "file://$work/asks.html" >dom
 "$program" replay case.lua --seed 1 --html run.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" run case.lua "$root/tests/campaign/held.lua" --seeds 2 --jobs 1 --html campaign.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" explain case.lua --seed 1 --runs 2 --html explain.html >said || [ $? = 1 ] || { cat said; exit 1; }
-"$program" run "$root/scenarios/failures/modes.lua" --seeds 3 --jobs 1 --html modes.html >said || { cat said; exit 1; }
+"$program" run "$root/scenarios/failures" --param quick=true --jobs 1 --html modes.html >said || { cat said; exit 1; }
 look explain light
 for page in run campaign modes; do
     look "$page" light

@@ -130,7 +130,7 @@ static void print_headline(FILE *out, size_t count, size_t missed, size_t unknow
 {
     static const char *const subjects[] = {NULL, "The objective is", "Both objectives are"};
     size_t concerned = missed > 0 ? missed : unknown > 0 ? unknown : count;
-    const char *state = missed > 0 ? "missed" : unknown > 0 ? "not judged" : "met";
+    const char *state = missed > 0 ? "missed" : unknown > 0 ? "unknown" : "met";
     if (count == 0) {
         return;
     }

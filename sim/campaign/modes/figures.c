@@ -89,13 +89,13 @@ const char *campaign_figure_label(const char *claim, const char *metric, char *o
     return out;
 }
 
-const char *campaign_figure_text(const char *claim, const char *metric, double value,
+const char *campaign_figure_text(const char *claim, const struct campaign_metric *metric, double value,
                                  char out[CAMPAIGN_VALUE_TEXT_MAX])
 {
-    const struct figure *figure = find(claim, metric);
+    const struct figure *figure = metric->declared.has_unit ? NULL : find(claim, metric->name);
     const char *unit = figure ? figure->unit : BY_NAME;
     if (unit == BY_NAME) {
-        return campaign_value_text(metric, value, out);
+        return campaign_value_text(metric->name, &metric->declared, value, out);
     }
     if (unit == share) {
         (void)snprintf(out, CAMPAIGN_VALUE_TEXT_MAX, "%.4g %%", 100 * value);

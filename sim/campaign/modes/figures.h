@@ -10,7 +10,7 @@
 /* What the metric measures for this claim. Without an entry, that is its name with spaces for underscores. */
 const char *campaign_figure_label(const char *claim, const char *metric, char *out, size_t size);
 /* The value with its unit. */
-const char *campaign_figure_text(const char *claim, const char *metric, double value,
+const char *campaign_figure_text(const char *claim, const struct campaign_metric *metric, double value,
                                  char out[CAMPAIGN_VALUE_TEXT_MAX]);
 
 #endif

@@ -15,7 +15,7 @@ const char *campaign_demand_verdict(enum campaign_demand_state state)
 {
     static const char *const verdicts[] = {[CAMPAIGN_MET] = "held",
                                            [CAMPAIGN_UNMET] = "violated",
-                                           [CAMPAIGN_OPEN] = "not judged",
+                                           [CAMPAIGN_OPEN] = "too few runs to tell",
                                            [CAMPAIGN_PARTS] = "known"};
     return verdicts[state];
 }

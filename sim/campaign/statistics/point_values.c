@@ -49,6 +49,9 @@ const char *campaign_point_value(const struct campaign_tally *tally,
 {
     const struct script_expect row = {.stat = statistic->name, .of = statistic->metric};
     double value = campaign_expect_found(tally, &row);
-    bool has_unit = strcmp(statistic->name, "count") != 0;
-    return isnan(value) ? "-" : campaign_value_text(has_unit ? statistic->metric : "", value, out);
+    struct campaign_declaration declared = campaign_declaration_of(tally, statistic->metric);
+    if (strcmp(statistic->name, "count") == 0) {
+        declared = (struct campaign_declaration){.has_unit = true, .unit = ""};
+    }
+    return isnan(value) ? "-" : campaign_value_text(statistic->metric, &declared, value, out);
 }

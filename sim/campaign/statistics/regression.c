@@ -45,6 +45,7 @@ static void add_change(struct campaign_changes *changes, const struct campaign_t
     }
     struct campaign_change change = {
         .scenario = tally->scenario, .metric = metric, .runs_before = before, .runs_now = now, .p_value = 1};
+    change.declared = campaign_declaration_of(tally, metric);
     if (before.count == 0 || now.count == 0) {
         change.result = CAMPAIGN_CHANGE_ONE_SIDED;
     }
@@ -77,7 +78,7 @@ static double for_worse(double (*test)(struct campaign_sample low, struct campai
 {
     struct campaign_sample before = {change->runs_before.values, change->runs_before.count};
     struct campaign_sample now = {change->runs_now.values, change->runs_now.count};
-    return campaign_metric_is_gain(change->metric) ? test(now, before) : test(before, now);
+    return campaign_metric_is_gain(change->metric, &change->declared) ? test(now, before) : test(before, now);
 }
 
 /* The smallest k for which at most k metrics could reach a k-th of the rate. */
@@ -110,10 +111,10 @@ static struct campaign_quantiles summary_of(const struct campaign_run_means *run
     return summary;
 }
 
-static bool is_beyond(const char *metric, double before, double now, double limit_percent)
+static bool is_beyond(const struct campaign_change *change, double before, double now, double limit_percent)
 {
     const double rounding = 1e-9; /* 1.1 exceeds 1 by a little more than 10 % in floating point. */
-    double loss = campaign_metric_is_gain(metric) ? before - now : now - before;
+    double loss = campaign_metric_is_gain(change->metric, &change->declared) ? before - now : now - before;
     return loss > (limit_percent / 100 + rounding) * fabs(before);
 }
 
@@ -121,14 +122,14 @@ static enum campaign_change_result decide(struct campaign_change *change, double
 {
     struct campaign_quantiles before = summary_of(&change->runs_before);
     struct campaign_quantiles now = summary_of(&change->runs_now);
-    change->is_mean = !is_beyond(change->metric, before.median, now.median, limit_percent);
+    change->is_mean = !is_beyond(change, before.median, now.median, limit_percent);
     change->before = change->is_mean ? before.mean : before.median;
     change->now = change->is_mean ? now.mean : now.median;
     if (campaign_rank_test_size_floor(change->runs_before.count, change->runs_now.count) * shares >
         false_alarm_rate) {
         return CAMPAIGN_CHANGE_FEW_RUNS;
     }
-    if (!is_beyond(change->metric, change->before, change->now, limit_percent)) {
+    if (!is_beyond(change, change->before, change->now, limit_percent)) {
         return CAMPAIGN_CHANGE_WITHIN;
     }
     /* An approximation of the test can fall below what is possible. */

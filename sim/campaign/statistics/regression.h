@@ -24,6 +24,7 @@ struct campaign_change {
     double before;
     double now;
     double p_value; /* Corrected for the number of metrics; 1 unless the change is beyond the limit. */
+    struct campaign_declaration declared;
 };
 
 struct campaign_changes {

@@ -8,7 +8,9 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
+#include "sim/campaign/remedies.h"
 #include "sim/campaign/statistics/worst.h"
+#include "sim/campaign/units.h"
 #include "sim/check/tallies.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
@@ -297,6 +299,9 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
         failure->needs_simulation |= check_tally_subject(outcome->limits[i].text, CHECK_TALLY_NEEDS_SIMULATION) != NULL;
     }
+    if (kind == CAMPAIGN_UNJUDGED || kind == CAMPAIGN_PARTED) {
+        failure->remedy = campaign_remedy_of_run(kind, outcome);
+    }
     if (failure->finding) {
         failure->judge = failure->finding->checker;
         failure->time_ns = failure->finding->time_ns;
@@ -407,6 +412,7 @@ void campaign_tally_close(struct campaign_tally *tally)
 {
     for (size_t i = 0; i < tally->metric_count; i++) {
         campaign_metric_sort(&tally->metrics[i]);
+        tally->metrics[i].declared = campaign_declaration_of(tally, tally->metrics[i].name);
     }
 }
 

@@ -36,6 +36,15 @@ struct campaign_run_means {
     uint64_t last_count; /* Of the values in the last mean. */
 };
 
+enum campaign_direction { CAMPAIGN_DIRECTION_GUESSED, CAMPAIGN_HIGHER_IS_BETTER, CAMPAIGN_LOWER_IS_BETTER };
+
+/* What `record` has declared. All zero: the metric's name decides. */
+struct campaign_declaration {
+    bool has_unit;
+    char unit[16];
+    enum campaign_direction direction;
+};
+
 /* Every value of a metric; `record` may give several in one run. */
 struct campaign_metric {
     char *name;
@@ -48,6 +57,7 @@ struct campaign_metric {
     size_t sum_count;
     double *unsorted; /* An experiment's values, grouped by run in the order of `sums`. */
     struct campaign_run_means runs;
+    struct campaign_declaration declared; /* Once the tally is closed. */
 };
 
 struct campaign_quantiles {
@@ -113,6 +123,7 @@ struct campaign_failure {
     struct check_finding *finding; /* The record of the violation, confirmed or not; else NULL. */
     char *activity; /* As in struct script_outcome; may be NULL. */
     bool needs_simulation; /* The run used something that --native lacks. */
+    const struct campaign_remedy *remedy; /* Of a run that is not judged; constant. Else NULL. */
 };
 
 /* How much happened in a run. */

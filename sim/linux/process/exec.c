@@ -11,6 +11,12 @@
 
 #include "sim/base/affinity.h"
 #include "sim/linux/process/loader.h"
+#include "sim/linux/process/refused.h"
+
+#include <stdio.h>
+
+#define REFUSED_PREFIX "execve of "
+#define REFUSED_SUFFIX ", which is not an allowed program"
 
 enum { SCRIPT_DEPTH_MAX = 4, SCRIPT_LINE_MAX = 256, WORD_BYTES_MAX = 1 << 17, LIST_BYTES_MAX = 1 << 19 };
 
@@ -101,8 +107,8 @@ static int find_executable(struct linux_thread *thread, const char *path, struct
         if (memcmp(line, "\177ELF", 4) == 0) {
             return node->is_executable || linux_overlay_store_program(node)
                        ? 0
-                       : linux_unsupported(thread->kernel, EACCES,
-                                           "execve of %s, which is not an allowed program", node->path);
+                       : linux_unsupported(thread->kernel, EACCES, REFUSED_PREFIX "%s" REFUSED_SUFFIX,
+                                           node->path);
         }
         if (memcmp(line, "#!", 2) != 0) {
             return -ENOEXEC;
@@ -325,4 +331,15 @@ int linux_emulated_kernel_spawn(struct linux_kernel *kernel, const struct linux_
     thread->process->is_spawned = true;
     linux_settle(kernel);
     return thread->tid;
+}
+
+bool linux_is_refused_program(const char *request, char name[LINUX_PROGRAM_NAME_BYTES])
+{
+    const char *end = strstr(request, REFUSED_SUFFIX);
+    const char *slash = strrchr(request, '/');
+    if (strncmp(request, REFUSED_PREFIX, strlen(REFUSED_PREFIX)) != 0 || !end || !slash || slash > end) {
+        return false;
+    }
+    (void)snprintf(name, LINUX_PROGRAM_NAME_BYTES, "%.*s", (int)(end - slash - 1), slash + 1);
+    return true;
 }

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
+#include "sim/script/bindings/metric_options.h"
 #include "sim/script/condition.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/script/dist.h"
@@ -101,6 +102,9 @@ static int call_record(lua_State *lua)
     double number = script_round(lua_tonumber(lua, 2));
     if (number - number != 0) {
         script_argument_error(lua, 2, call, "a finite number");
+    }
+    if (lua_istable(lua, 3)) { /* Anything else may be a further result of the call that gave the number. */
+        script_metric_declare(lua, run, 3, name);
     }
     if (run->metric_count == run->metric_capacity) {
         uint32_t capacity = run->metric_capacity == 0 ? 8 : run->metric_capacity * 2;

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 enum { WARNINGS_MAX = 256 };
 
@@ -16,9 +17,12 @@ enum { WARNINGS_MAX = 256 };
 struct warnings {
     atomic_uint count;
     char lines[WARNINGS_MAX][SCRIPT_TEXT_MAX];
+    atomic_bool is_urgent[WARNINGS_MAX];
 };
 
 static struct warnings *shared;
+static pid_t collector;               /* A worker's standard error does not reach the user. */
+static bool is_printed[WARNINGS_MAX]; /* Only the collector prints. */
 
 static size_t line_count(void)
 {
@@ -33,6 +37,11 @@ static int compare_lines(const void *a, const void *b)
 
 static void print_all(void)
 {
+    for (size_t i = 0; i < line_count(); i++) {
+        if (is_printed[i]) {
+            shared->lines[i][0] = '\0';
+        }
+    }
     qsort(shared->lines, line_count(), sizeof shared->lines[0], compare_lines);
     for (size_t i = 0; i < line_count(); i++) {
         if (i == 0 || strcmp(shared->lines[i], shared->lines[i - 1]) != 0) {
@@ -49,6 +58,7 @@ void script_warnings_collect(void)
     void *memory = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (memory != MAP_FAILED) {
         shared = memory;
+        collector = getpid();
         (void)atexit(print_all);
     }
 }
@@ -62,7 +72,7 @@ void script_warn(lua_State *lua, const char *text)
     script_warn_at(&place, text);
 }
 
-static void add_line(const char *line)
+static void add_line(const char *line, bool is_urgent)
 {
     for (size_t i = 0; i < line_count(); i++) {
         if (strcmp(shared->lines[i], line) == 0) {
@@ -72,6 +82,7 @@ static void add_line(const char *line)
     unsigned slot = atomic_fetch_add(&shared->count, 1);
     if (slot < WARNINGS_MAX) {
         memcpy(shared->lines[slot], line, strlen(line) + 1);
+        atomic_store(&shared->is_urgent[slot], is_urgent);
     }
 }
 
@@ -83,7 +94,7 @@ void script_warn_at(const struct script_place *place, const char *text)
     char line[SCRIPT_TEXT_MAX];
     (void)snprintf(line, sizeof line, "%.700s:%u: warning: %.250s\n", place->source->path,
                    (unsigned)place->line, text);
-    add_line(line);
+    add_line(line, false);
 }
 
 void script_warn_command(const char *text)
@@ -91,6 +102,35 @@ void script_warn_command(const char *text)
     if (shared && line_count() < WARNINGS_MAX) {
         char line[SCRIPT_TEXT_MAX];
         (void)snprintf(line, sizeof line, "faultline: warning: %.250s\n", text);
-        add_line(line);
+        add_line(line, false);
+    }
+}
+
+void script_warn_at_once(const char *text)
+{
+    char line[SCRIPT_TEXT_MAX];
+    (void)snprintf(line, sizeof line, "faultline: warning: %.250s\n", text);
+    if (shared && line_count() < WARNINGS_MAX) {
+        add_line(line, true);
+        script_warnings_print_urgent();
+    }
+}
+
+void script_warnings_print_urgent(void)
+{
+    if (!shared || getpid() != collector) {
+        return;
+    }
+    for (size_t i = 0; i < line_count(); i++) {
+        if (is_printed[i] || !atomic_load(&shared->is_urgent[i])) {
+            continue;
+        }
+
+        bool is_repeated = false;
+        for (size_t other = 0; other < line_count(); other++) {
+            is_repeated |= is_printed[other] && strcmp(shared->lines[other], shared->lines[i]) == 0;
+        }
+        (void)fputs(is_repeated ? "" : shared->lines[i], stderr);
+        is_printed[i] = true;
     }
 }

@@ -15,5 +15,9 @@ void script_warn(lua_State *lua, const char *text);
 void script_warn_at(const struct script_place *place, const char *text);
 /* Warn about no place in particular. */
 void script_warn_command(const char *text);
+/* The same for something that may keep the run from ending, and so must not wait for the exit. A worker's appears when
+ * the collecting process next calls script_warnings_print_urgent. */
+void script_warn_at_once(const char *text);
+void script_warnings_print_urgent(void);
 
 #endif

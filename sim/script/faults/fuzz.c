@@ -133,6 +133,7 @@ void script_fuzz_add(lua_State *lua, sim_machine_number app)
     const struct sim_target *target = script_target(lua);
     if (!target->faults) {
         script_input_wanted(lua, CHECK_TALLY_WANTS_FAULTS, "");
+        check_tally_add(sim_world_check(run->world), CHECK_TALLY_FUZZABLE, "", 1);
     }
     if (!target->faults && target->is_fuzzing) {
         check_fact_missing(

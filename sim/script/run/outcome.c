@@ -120,6 +120,10 @@ static void decide(const struct script_run *run, const struct script_stop *stop,
         stop = &halt;
     }
 
+    if (is_interrupted) {
+        check_tally_add(check, CHECK_TALLY_GAVE_UP_BUDGET, "", 1);
+    }
+
     if (stop->cause != SCRIPT_HELD) {
         script_outcome_of_stop(stop, out);
         const struct check_violation *violation = check_first(check);

@@ -66,21 +66,44 @@ static bool is_in_data(const struct script_node *node)
     return false;
 }
 
+/* Returns 0 unless the value is a bare number. */
+static double bare_seconds(const struct script_node *value)
+{
+    const struct script_node *bare = bare_number(value);
+    char number[32] = "0";
+    if (bare) {
+        (void)snprintf(number, sizeof number, "%.*s", (int)bare->token.size, (const char *)bare->token.data);
+    }
+    return strtod(number, NULL);
+}
+
+static void report_option(struct script_lint *lint, uint32_t line, struct base_bytes key,
+                          const struct script_node *value)
+{
+    const struct base_bytes number = bare_number(value)->token;
+    const int size = number.size < 32 ? (int)number.size : 31;
+    const char *text = (const char *)number.data;
+    script_lint_report(lint, lint->source->path, line, "%.*s = %.*s is %.*s seconds: did you mean %.*s*ms?",
+                       (int)key.size, (const char *)key.data, size, text, size, text, size, text);
+}
+
 static void lint_option(struct script_lint *lint, const struct script_node *key)
 {
     const double max = usual_max(key);
     const struct script_node *value = key->next;
-    const struct script_node *bare = bare_number(value->kind == SCRIPT_NODE_TABLE ? value->first : value);
-    if (max == 0 || !bare) {
+    const struct script_node *first = value->kind == SCRIPT_NODE_TABLE ? value->first : value;
+    const struct script_node *p50 = script_lint_field(value, "p50");
+    const struct script_node *p99 = script_lint_field(value, "p99");
+    if (max == 0 || is_in_data(key)) {
         return;
     }
 
-    char number[32];
-    (void)snprintf(number, sizeof number, "%.*s", (int)bare->token.size, (const char *)bare->token.data);
-    if (strtod(number, NULL) >= max && !is_in_data(key)) {
-        script_lint_report(lint, lint->source->path, key->line,
-                           "%.*s = %s is %s seconds: did you mean %s*ms?", (int)key->token.size,
-                           (const char *)key->token.data, number, number, number);
+    if (bare_seconds(first) >= max) {
+        report_option(lint, key->line, key->token, first);
+    } else if (bare_seconds(p99) >= max && bare_seconds(p50) > 0) {
+        report_option(lint, p50->line, base_bytes_of("p50"), p50);
+    } else if (bare_seconds(p99) >= max) {
+        report_option(lint, p99->line, base_bytes_of("p99"), p99);
     }
 }
 

@@ -4,9 +4,12 @@
 
 #include "sim/base/paced_mark.h"
 #include "sim/check/finding/cause.h"
+#include "sim/linux/process/refused.h"
+#include "sim/script/diagnostics/run_warnings.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/machine/processor.h"
+#include "sim/world/ending/give_up.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/programs/processes.h"
 
@@ -156,6 +159,55 @@ static void join(const struct server_arguments *requests, char text[LIST_BYTES])
     }
 }
 
+/* A service runs what its image has, so --program does not help it. */
+static bool takes_programs(const struct sim_machine *machine)
+{
+    return machine->role == SIM_ROLE_APPLICATION && !server_service_of(machine);
+}
+
+/* Names that a shell or a terminal would interpret are left to the message about the request. */
+static bool needs_program(const char *request, char name[LINUX_PROGRAM_NAME_BYTES])
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
+    return linux_is_refused_program(request, name) && name[strspn(name, plain)] == '\0';
+}
+
+void server_warn_of_refused_programs(const struct server_node *node)
+{
+    if (!takes_programs(node->machine)) {
+        return;
+    }
+
+    const char *request;
+    for (uint32_t slot = 0; (request = linux_kernel_unsupported(node->kernel, slot)) != NULL; slot++) {
+        char name[LINUX_PROGRAM_NAME_BYTES];
+        if (needs_program(request, name) && !is_optional(node, request)) {
+            char text[3 * LINUX_PROGRAM_NAME_BYTES];
+            (void)snprintf(text, sizeof text, "an application may not run %s; allow it with --program %s",
+                           name, name);
+            script_warn_at_once(text);
+        }
+    }
+}
+
+static void advise(const struct sim_machine *suspect, const struct server_arguments *requests,
+                   char advice[LIST_BYTES])
+{
+    advice[0] = '\0';
+    if (!takes_programs(suspect)) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < requests->count; i++) {
+        char name[LINUX_PROGRAM_NAME_BYTES];
+        if (needs_program(requests->items[i], name)) {
+            (void)snprintf(advice, LIST_BYTES, ". Allow it with --program %s", name);
+            return;
+        }
+    }
+    (void)snprintf(advice, LIST_BYTES, ". If it copes without, list the call in the optional_calls of c:app");
+}
+
 /* A server that went on to pass every check did not depend on the request. */
 void server_check_unsupported(struct sim_world *world)
 {
@@ -181,14 +233,14 @@ void server_check_unsupported(struct sim_world *world)
     }
     if (suspect) {
         char text[LIST_BYTES];
+        char advice[LIST_BYTES];
         join(&requests, text);
+        advise(suspect, &requests, advice);
+        sim_note_giving_up(world, CHECK_TALLY_GAVE_UP_EMULATION);
         sim_world_halt(world, SIM_HALT_UNJUDGED, "%s%s made %s (%s), so %s failure may be the emulation's%s",
                        suspect->name, machine_count > 1 ? " and others" : "",
                        requests.count > 1 ? "unsupported system calls" : "an unsupported system call", text,
-                       machine_count > 1 ? "the" : "its",
-                       suspect->role == SIM_ROLE_APPLICATION && !server_service_of(suspect)
-                           ? ". If it copes without, list the call in the optional_calls of c:app"
-                           : "");
+                       machine_count > 1 ? "the" : "its", advice);
     }
     server_arguments_release(&requests);
 }

@@ -129,7 +129,9 @@ static void exited(void *context, int pid, int status, int signal)
 
 static void child_exited(void *context, const struct linux_child_exit *child)
 {
-    server_exits_child(server_owner_of(context, child->spawned_pid), child);
+    struct server_node *node = server_owner_of(context, child->spawned_pid);
+    server_warn_of_refused_programs(node); /* A child exits at once if its execve fails. */
+    server_exits_child(node, child);
 }
 
 static void out_of_memory(void *context, int pid, const char *program, uint64_t limit_bytes)

@@ -101,6 +101,7 @@ void sim_count_nemesis(struct sim_world *world)
 static void note_idle_fault(struct sim_world *world, const char *what)
 {
     check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", what);
+    check_tally_add(world->check, CHECK_TALLY_IDLE_FAULT_NOTE, what, 1);
 }
 
 void sim_count_damage(struct sim_machine *machine, enum sim_fault_kind kind, bool has_effect)
@@ -253,8 +254,10 @@ void sim_fault_counts_conclude(struct sim_world *world)
 {
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         if (never_lasted(world->faults, kind)) {
-            check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                        "the fault %s was undone before any time had passed", sim_fault_kind_name(kind));
+            char what[CHECK_LIMIT_TEXT_MAX];
+            (void)snprintf(what, sizeof what, "the fault %s was undone before any time had passed",
+                           sim_fault_kind_name(kind));
+            note_idle_fault(world, what);
         }
     }
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {

@@ -77,7 +77,7 @@ ends 0 replay wide.lua --seed 1
 
 test_case "an estimate fails once chance cannot explain it"
 sed 's/max = 3/near = 3/' gate.lua >estimate.lua
-ends_saying 0 'not judged: ' run estimate.lua --seeds 1
+ends_saying 0 'too few runs to tell: ' run estimate.lua --seeds 1
 ends 1 run estimate.lua --seeds 1 --strict
 ends 1 run estimate.lua --seeds 10
 eval "ends_saying 1 'expected median of write_gap' $(sed -n 's/.* \(replay estimate.lua\)/\1/p' said)"

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/remedies.h"
+
+#include "sim/campaign/conclusion.h"
+#include "sim/campaign/counts.h"
+#include "sim/campaign/inputs.h"
+#include "sim/check/verdict.h"
+
+#include <assert.h>
+
+static const struct campaign_remedy of_facts[CHECK_FACT_COUNT] = {
+    [CHECK_FACT_SERVED] = {"let the cluster serve, or say why not in `intends`", "the-cluster-did-not-serve"},
+    [CHECK_FACT_PROCESSES] = {"let it finish, or declare its final state", "a-process-did-not-finish"},
+    [CHECK_FACT_OPERATIONS] = {"remove what hid the result", "an-operation-was-not-checked"},
+    [CHECK_FACT_INPUTS] = {"correct the input, or run more seeds", "an-input-was-not-used"},
+};
+
+static const struct {
+    enum check_tally_kind count;
+    struct campaign_remedy remedy;
+} of_counts[] = {
+    {CHECK_TALLY_GAVE_UP_BUDGET, {"end the endless loop, or raise --seed-time", "the-run-took-too-long"}},
+    {CHECK_TALLY_GAVE_UP_EMULATION, {"avoid the request, or allow it", "a-request-is-not-emulated"}},
+    {CHECK_TALLY_GAVE_UP_SERVICE, {"read its log with replay -v", "the-server-did-not-start-or-recover"}},
+    {CHECK_TALLY_GAVE_UP_ACCESS, {"set it up in the options of `cluster`", "faultline-could-not-log-in"}},
+};
+
+static const struct campaign_remedy of_other = {"see where it stops, with replay -v",
+                                                "the-run-did-not-finish"};
+static const struct campaign_remedy of_divergence = {"remove the source of randomness", "two-runs-differ"};
+static const struct campaign_remedy of_no_fault = {"start an application, or call c:nemesis",
+                                                   "no-fault-took-effect"};
+static const struct campaign_remedy of_trials = {"let all trials run to their end",
+                                                 "the-campaign-is-incomplete"};
+
+static const struct campaign_remedy of_objections[CAMPAIGN_OBJECTION_KIND_COUNT] = {
+    [CAMPAIGN_OBJECTION_REGRESSION] = {"run more seeds in both campaigns", "nothing-was-checked"},
+    [CAMPAIGN_OBJECTION_UNFINISHED] = {"run the missing seeds", "the-campaign-is-incomplete"},
+    [CAMPAIGN_OBJECTION_NO_RUN] = {"allow more time, or choose other scenarios", "nothing-was-checked"},
+    [CAMPAIGN_OBJECTION_NO_PLANT] = {"add a workload, or run more seeds", "nothing-was-checked"},
+};
+
+static bool has_count(const struct script_outcome *outcome, enum check_tally_kind kind)
+{
+    for (const struct check_limit *limit = outcome->limits; limit < outcome->limits + outcome->limit_count;
+         limit++) {
+        if (limit->kind == CHECK_LIMIT_TALLY && check_tally_subject(limit->text, kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct campaign_remedy *campaign_remedy_of_run(enum campaign_failure_kind kind,
+                                                     const struct script_outcome *outcome)
+{
+    assert(kind == CAMPAIGN_UNJUDGED || kind == CAMPAIGN_PARTED);
+    if (kind == CAMPAIGN_PARTED) {
+        return &of_divergence;
+    }
+
+    for (size_t i = 0; i < sizeof of_counts / sizeof of_counts[0]; i++) {
+        if (has_count(outcome, of_counts[i].count)) {
+            return &of_counts[i].remedy;
+        }
+    }
+    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+        if (check_fact_state_in(outcome->limits, outcome->limit_count, fact) == CHECK_FACT_MISSING) {
+            return &of_facts[fact];
+        }
+    }
+    return &of_other;
+}
+
+const struct campaign_remedy *campaign_remedy_of_scenario(const struct campaign_tally *tally)
+{
+    if (campaign_verdict_of(tally) != CAMPAIGN_VERDICT_NOT_JUDGED) {
+        return NULL;
+    }
+    if (tally->unused_input) {
+        return campaign_input_is_mistake(tally->unused_input) ? NULL : &of_facts[CHECK_FACT_INPUTS];
+    }
+    if (campaign_lacks_faults(tally)) {
+        return &of_no_fault;
+    }
+    return tally->unjudged + tally->parted == 0 ? &of_trials : NULL;
+}
+
+const struct campaign_remedy *campaign_remedy_of_campaign(const struct campaign *campaign)
+{
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    const struct campaign_objection *objection = campaign_deciding_objection(&conclusion);
+    if (!objection || objection->verdict != CAMPAIGN_VERDICT_NOT_JUDGED) {
+        return NULL;
+    }
+    assert(of_objections[objection->kind].advice);
+    return &of_objections[objection->kind];
+}
+
+void campaign_remedy_print(FILE *out, int indent, const struct campaign_remedy *remedy)
+{
+    if (remedy) {
+        fprintf(out, "%*swhat to do: %s; see scenarios/manual/verdicts.md#%s\n", indent, "", remedy->advice,
+                remedy->section);
+    }
+}

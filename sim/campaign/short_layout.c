@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/short_layout.h"
+
+#include "sim/campaign/command_line.h"
+#include "sim/campaign/conclusion.h"
+#include "sim/campaign/counts.h"
+#include "sim/campaign/demand.h"
+#include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
+#include "sim/campaign/look.h"
+#include "sim/campaign/modes/changes.h"
+#include "sim/campaign/reached.h"
+#include "sim/campaign/recordings.h"
+#include "sim/campaign/run_options.h"
+#include "sim/target/target.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A campaign with more scenarios lists only those that did not hold. */
+enum { LISTED_SCENARIOS_MAX = 6, COMMANDS_MAX = 3 };
+
+/* --- the first line --- */
+
+static bool adds_random_faults(const struct campaign_plan_options *options)
+{
+    bool is_given = options->faults && strcmp(options->faults, "none") != 0;
+    return is_given || sim_target_or_default(options->target)->is_fuzzing;
+}
+
+static const char *method_of(const struct campaign_plan_options *options)
+{
+    if (options->exhaust) {
+        return "with a fault at each step";
+    }
+    if (options->plant) {
+        return "with planted failures";
+    }
+    return adds_random_faults(options) ? "with random faults" : "as written";
+}
+
+void campaign_short_print_subject(struct campaign_printer *printer,
+                                  const struct campaign_plan_options *options,
+                                  const struct campaign_plan *plan)
+{
+    size_t file_count = 0;
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        file_count += i == 0 || plan->units[i].file != plan->units[i - 1].file;
+    }
+
+    if (file_count == 1) {
+        printer->file = plan->units[0].scenario->file;
+        fputs(options->compose ? options->compose : campaign_portable_path(printer->file), printer->out);
+    } else {
+        fprintf(printer->out, "%zu scenarios of %zu files", plan->unit_count, file_count);
+    }
+    const char *system = options->core ? options->core : sim_target_or_default(options->target)->name;
+    fprintf(printer->out, " on %s%s, %s\n", system, campaign_plan_is_native(options) ? " and real Linux" : "",
+            method_of(options));
+    (void)fflush(printer->out);
+}
+
+/* --- scenarios --- */
+
+static size_t count_demands(const struct campaign_tally *tally, enum campaign_demand_state state)
+{
+    size_t count = 0;
+    for (size_t slot = 0; slot < campaign_demand_count(tally); slot++) {
+        struct campaign_demand demand;
+        campaign_demand_get(tally, slot, &demand);
+        count += demand.state == state;
+    }
+    return count;
+}
+
+static bool misses_only_objectives(const struct campaign_tally *tally)
+{
+    size_t missed = 0;
+    for (size_t id = 0; id < CAMPAIGN_OBJECTIVE_COUNT; id++) {
+        missed += campaign_objective_is_missed(tally, &campaign_objectives[id]);
+    }
+    bool have_runs_held = tally->held + tally->inapplicable == tally->runs && !tally->unused_input;
+    return have_runs_held && missed > 0 && missed == count_demands(tally, CAMPAIGN_UNMET);
+}
+
+static bool is_unlisted(const struct campaign *campaign, const struct campaign_tally *tally)
+{
+    enum campaign_verdict verdict = campaign_verdict_of(tally);
+    bool has_result = tally->scenario->is_experiment || tally->scenario->exhaust;
+    return campaign->tally_count > LISTED_SCENARIOS_MAX && !has_result &&
+           (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_NOT_FIT);
+}
+
+bool campaign_short_omits(const struct campaign_printer *printer, const struct campaign *campaign,
+                          const struct campaign_tally *tally)
+{
+    bool is_answered = printer->is_brief && campaign->options->plan.cluster && misses_only_objectives(tally);
+    return is_answered || is_unlisted(campaign, tally) ||
+           campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_RUN;
+}
+
+bool campaign_short_is_repeated(const struct campaign *campaign, const struct campaign_tally *tally,
+                                const struct campaign_failure *failure)
+{
+    if (failure->kind != CAMPAIGN_VIOLATED || !failure->finding) {
+        return false;
+    }
+
+    char signature[CHECK_SIGNATURE_MAX];
+    check_finding_signature(failure->finding, signature);
+    for (const struct campaign_tally *earlier = campaign->tallies; earlier < tally; earlier++) {
+        for (size_t i = 0; i < earlier->finding_count; i++) {
+            if (!earlier->findings[i].is_known && strcmp(earlier->findings[i].signature, signature) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* --- commands --- */
+
+bool campaign_can_confirm(const struct campaign_plan_options *plan, const struct campaign_tally *tally,
+                          const struct campaign_failure *failure)
+{
+    const struct campaign_plan_options *own = campaign_run_options_of(plan, tally->scenario);
+    bool has_images = own->compose || own->image || own->app_image;
+    bool is_varied = plan->branch || plan->without || own->plant || own->exhaust;
+    bool needs_simulation = failure->needs_simulation || failure->judge == CHECK_PERSISTED;
+    return tally->is_server && !has_images && !is_varied && !needs_simulation;
+}
+
+void campaign_short_print_commands(const struct campaign_printer *printer,
+                                   const struct campaign_plan_options *plan,
+                                   const struct campaign_tally *tally, const struct campaign_failure *failure)
+{
+    if (failure != printer->last) {
+        fputs("replay it with\n  ", printer->out);
+        campaign_print_replay(printer->out, plan, tally->scenario, failure->seed);
+        campaign_print_recorded(printer->out, failure);
+        fputc('\n', printer->out);
+        return;
+    }
+
+    bool is_violation = failure->kind == CAMPAIGN_VIOLATED;
+    bool can_vary = is_violation && !plan->branch && !plan->without && !plan->plant && !plan->exhaust;
+    bool is_hang = campaign_is_hang(failure);
+    bool can_debug =
+        tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || is_hang);
+    const struct {
+        bool applies;
+        const char *purpose;
+        const char *arguments;
+    } commands[] = {
+        {!printer->is_replaying, "replay it:", "replay last"},
+        {can_vary && !printer->is_explaining, "find its cause:", "explain last"},
+        {can_debug && is_hang, "debug it:", "debug last"},
+        {can_vary, "reduce it:", "shrink last"},
+        {is_violation && campaign_can_confirm(plan, tally, failure),
+         "try real Linux:", "replay last --native"},
+        {can_debug && !is_hang, "debug it:", "debug last"},
+    };
+
+    size_t count = 0;
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0] && count < COMMANDS_MAX; i++) {
+        if (commands[i].applies) {
+            fprintf(printer->out, "%-17s", commands[i].purpose);
+            campaign_print_program(printer->out);
+            fprintf(printer->out, " %s\n", commands[i].arguments);
+            count++;
+        }
+    }
+}
+
+/* --- remarks --- */
+
+static void print_fuzz_command(FILE *out, const struct campaign_plan_options *plan)
+{
+    struct campaign_plan_options shown = *plan;
+    shown.server_build = NULL;
+    campaign_print_program(out);
+    fputs(" fuzz", out);
+    for (uint32_t i = 0; i < plan->path_count; i++) {
+        fputc(' ', out);
+        campaign_print_path(out, campaign_portable_path(plan->paths[i]));
+    }
+    campaign_print_core(out, &shown);
+
+    for (uint32_t i = 0; i < plan->param_count; i++) {
+        fputs(" --param ", out);
+        campaign_print_quoted(out, plan->params[i].name);
+        fputc('=', out);
+        campaign_print_quoted(out, plan->params[i].value);
+    }
+}
+
+void campaign_print_lack_of_faults(FILE *out, const struct campaign *campaign)
+{
+    const struct campaign_plan_options *plan = &campaign->options->plan;
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    bool has_held = conclusion.verdict == CAMPAIGN_VERDICT_HELD && conclusion.held_count > 0;
+    bool expects_faults = plan->kind == CAMPAIGN_SCENARIOS && !plan->plant && !plan->faults && !plan->exhaust;
+    if (!has_held || !expects_faults || campaign_fault_sum(campaign->tallies, campaign->tally_count) > 0) {
+        return;
+    }
+
+    fputs("held, but no fault was injected; ", out);
+    if (campaign_count_of(campaign->tallies, campaign->tally_count, CHECK_TALLY_FUZZABLE, "", NULL) > 0) {
+        fputs("to add random ones:\n  ", out);
+        print_fuzz_command(out, plan);
+        fputc('\n', out);
+    } else {
+        fputs("a scenario adds random ones with c:nemesis\n", out);
+    }
+}
+
+static void print_unreached(FILE *out, const struct campaign *campaign)
+{
+    size_t count = 0;
+    struct campaign_reached *all = campaign_reached(campaign->tallies, campaign->tally_count, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (all[i].runs == 0) {
+            fprintf(out, "no run reached: %s\n", all[i].name);
+        }
+    }
+    free(all);
+}
+
+static void print_undecided(FILE *out, const struct campaign *campaign)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        bool has_run = tally->runs > tally->inapplicable;
+        count += has_run && is_unlisted(campaign, tally) && count_demands(tally, CAMPAIGN_OPEN) > 0;
+    }
+    if (count > 0) {
+        fprintf(out, "%s: some requirements of %zu scenario%s; -v lists them\n",
+                campaign_demand_verdict(CAMPAIGN_OPEN), count, count == 1 ? "" : "s");
+    }
+}
+
+/* The list would only repeat a single failure that the catalogue knows nothing about. */
+static bool needs_list_of_findings(const struct campaign *campaign)
+{
+    size_t count = 0;
+    struct campaign_finding *all = campaign_findings(campaign, &count);
+    bool is_catalogued = count == 1 && (all[0].bug[0] != '\0' || all[0].record->bug.resembles);
+    free(all);
+    return count > 1 || is_catalogued || campaign->options->plan.known;
+}
+
+void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign)
+{
+    FILE *out = printer->out;
+    bool has_advice = campaign->tally_count > 0 && campaign_is_setting(&campaign->tallies[0]);
+    enum campaign_verdict verdict = campaign_conclude(campaign).verdict;
+    bool has_held = verdict == CAMPAIGN_VERDICT_HELD;
+    if (has_held) {
+        print_unreached(out, campaign);
+    }
+
+    /* A violation ends a run early, so it is no news that something was not tested. */
+    if (verdict != CAMPAIGN_VERDICT_VIOLATED || campaign->options->plan.plant) {
+        campaign_counts_print_short(out, campaign->tallies, campaign->tally_count, has_held && !has_advice);
+    }
+    print_undecided(out, campaign);
+
+    /* Random faults are expected to miss now and then. */
+    campaign_limits_print_short(out, campaign->tallies, campaign->tally_count,
+                                !adds_random_faults(&campaign->options->plan));
+    if (needs_list_of_findings(campaign)) {
+        campaign_findings_print(out, campaign);
+    }
+}

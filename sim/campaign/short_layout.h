@@ -1,0 +1,40 @@
+/* The console's default layout, which aims at 10 lines for a pass and 30 for one failure.
+ *
+ * Its first line says what was tested and how, and its last gives the verdict. A failure ends with at most three commands,
+ * which call it `last`. Of the rest of the full layout, it keeps warnings, and exemptions that weakened a check.
+ *
+ * print.c lays out both. This module decides what the short one omits, and prints the lines that only it has. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_SHORT_LAYOUT_H
+#define SIM_CAMPAIGN_SHORT_LAYOUT_H
+
+#include "sim/campaign/print.h"
+
+enum { CAMPAIGN_SHORT_COLUMNS = 100 };
+
+/* Call it before any scenario is printed. */
+void campaign_short_print_subject(struct campaign_printer *printer,
+                                  const struct campaign_plan_options *options,
+                                  const struct campaign_plan *plan);
+/* Does the summary, or the answer about a described cluster, say all that there is to say about this scenario? */
+bool campaign_short_omits(const struct campaign_printer *printer, const struct campaign *campaign,
+                          const struct campaign_tally *tally);
+/* Has an earlier scenario shown a failure with the same signature? */
+bool campaign_short_is_repeated(const struct campaign *campaign, const struct campaign_tally *tally,
+                                const struct campaign_failure *failure);
+void campaign_short_print_commands(const struct campaign_printer *printer,
+                                   const struct campaign_plan_options *plan,
+                                   const struct campaign_tally *tally,
+                                   const struct campaign_failure *failure);
+/* What precedes the summary line. */
+void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign);
+
+/* For both layouts. */
+
+/* Prints a line if the scenarios held although no run had a fault. */
+void campaign_print_lack_of_faults(FILE *out, const struct campaign *campaign);
+/* Could `replay --native` repeat this failure? */
+bool campaign_can_confirm(const struct campaign_plan_options *plan, const struct campaign_tally *tally,
+                          const struct campaign_failure *failure);
+
+#endif

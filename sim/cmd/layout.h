@@ -1,0 +1,12 @@
+/* Chooses between the console's two layouts (sim/campaign/short_layout.h). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_LAYOUT_H
+#define SIM_CMD_LAYOUT_H
+
+#include <stdbool.h>
+
+/* FAULTLINE_OUTPUT decides. Otherwise CI gets the full layout, because its log is read on another machine, where
+ * `last` means nothing and -v needs another run. */
+bool cmd_layout_is_short(void);
+
+#endif

@@ -1,0 +1,13 @@
+/* A program that the host has, but that the simulation may not run, is an unsupported request. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_PROCESS_REFUSED_H
+#define SIM_LINUX_PROCESS_REFUSED_H
+
+#include <stdbool.h>
+
+enum { LINUX_PROGRAM_NAME_BYTES = 64 };
+
+/* Is this request of linux_kernel_unsupported such a one? If so, sets the program's name, without its folder. */
+bool linux_is_refused_program(const char *request, char name[LINUX_PROGRAM_NAME_BYTES]);
+
+#endif

@@ -1,0 +1,147 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# layout.sh PROGRAM: the console's default layout, remedies, and the units of metrics.
+# shellcheck disable=SC2030,SC2031 # Subshells keep each variable to its case.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+unset CI FAULTLINE_OUTPUT
+export XDG_CACHE_HOME="$work/cache"
+
+omits() { ! grep -q -- "$1" out || fail "expected no \"$1\""; }
+fits() { [ "$(fold -w 100 out | wc -l)" -le "$1" ] || fail "more than $1 lines"; }
+commands() { sed -n 's/^[a-z A-Z]*: *[^ ]*faultline \(.*last.*\)$/\1/p' out | paste -sd ,; }
+scenario() { echo "scenario '$1' { ${3:-} run = function(c) $2 end }"; }
+crash='c:await_leader():crash()'
+
+test_case "a pass says what was tested, and ends with its verdict"
+scenario holds "$crash" >holds.lua
+gives 0 '^faults injected: 2 crash$' run holds.lua --seeds 2
+is "the first line" "holds.lua on the built-in core, as written" "$(head -n 1 out)"
+is "the last line" "1 scenario: 1 held, 0 did not (2 runs)" "$(tail -n 1 out)"
+omits 'checkers:\|no fault'
+gives 0 ', with random faults$' fuzz --seeds 1
+is "the last line" "2 scenarios: 2 held, 0 did not (2 runs)" "$(tail -n 1 out)"
+omits 'CPU-hour\|coverage:\|rare states'
+fits 10
+
+test_case "many scenarios that hold are only counted"
+for i in 1 2 3 4 5 6 7; do scenario "number $i" "$crash sometimes('never', false)"; done >many.lua
+gives 0 '^7 scenarios: 7 held' run many.lua --seeds 1
+has '^too few runs to tell: some requirements of 7 scenarios'
+fits 5
+gives 0 '^  held  *number 7' run many.lua --seeds 1 -v
+
+test_case "what weakens a check stays"
+gives 0 '1 disabled: history' run holds.lua --seeds 1 --checks -history
+runs 0 '^note: not shown that' 'expect(not c:client():put("k", string.rep("x", 2*MiB)))'
+
+test_case "a pass without a fault says so"
+runs 0 '^held, but no fault was injected; .*c:nemesis' 'expect(c:client():put("k", "v"))'
+
+test_case "a failure has three short commands, which work"
+{ scenario first "$crash record('took', 1) expect(false)"; scenario second "$crash"; } >fails.lua
+gives 1 '^expect: fails.lua:1' run fails.lua --seeds 2 --fail-fast --jobs 1 --junit r.xml
+is "the commands" "replay last,explain last,shrink last" "$(commands)"
+omits '--seed\|^  not run\|new findings\|metric'
+fits 30
+has 'faultline replay fails.lua --seed 1' r.xml
+gives 1 '^scenario "first", seed 1' replay last
+is "the commands" "explain last,shrink last" "$(commands)"
+gives 1 'Which faults were needed' explain last --runs 2
+is "the commands" "replay last,shrink last" "$(commands)"
+
+test_case "a run that differs from the last failure is not called that"
+gives 1 ' replay fails.lua --seed 2' replay last --seed 2
+is "the commands" "" "$(commands)"
+
+test_case "CI, -v and FAULTLINE_OUTPUT keep the portable line and the details"
+for way in CI=true FAULTLINE_OUTPUT=full -v; do
+    (
+        case $way in -v) set -- -v ;; *) export "${way?}" && set -- ;; esac
+        gives 1 ' replay fails.lua --seed 1 --scenario first$' run fails.lua --seeds 1 "$@"
+        has '^checkers: '
+        has '^new findings'
+        is "the commands" "" "$(commands)"
+    )
+done
+(export CI=true FAULTLINE_OUTPUT=short && gives 1 ' replay last$' run fails.lua --seeds 1)
+(export FAULTLINE_OUTPUT=ful && gives 0 'FAULTLINE_OUTPUT is ignored' run holds.lua --seeds 1)
+
+test_case "so does a failure that cannot be stored"
+(export XDG_CACHE_HOME="$work/holds.lua" && gives 1 ' replay fails.lua --seed 1' run fails.lua --seeds 1)
+
+test_case "of several failures, one is last, and a repeated one has a line"
+{
+    scenario unjudged 'c:client():put("k", string.rep("x", 2*MiB))'
+    echo 'local function same() expect(false, "the same") end'
+    scenario a 'same()'
+    scenario b 'same()'
+    scenario c 'expect(false, "another")'
+} >several.lua
+gives 1 'expect, as above, in seed 1' run several.lua --seeds 1
+is "the commands" "replay last,explain last,shrink last" "$(commands)"
+has ' replay several.lua --seed 1 --scenario unjudged$'
+has ' replay several.lua --seed 1 --scenario c$'
+omits '^scenario "b"'
+gives 1 '^scenario "a"' replay last
+
+test_case "a missed objective has its answer, the table and one next step"
+echo 'return { objectives = { write_gap = 600*ms } }' >tight.lua
+gives 1 ' sweep --cluster tight.lua' run --cluster tight.lua --seeds 1 --filter 'leader loses'
+omits 'expect max of\| replay \|metric'
+fits 30
+
+test_case "too few runs are no verdict"
+runs 0 'too few runs to tell: sometimes' "$crash sometimes('never', false)"
+omits 'not judged'
+
+test_case "each reason for not judged has a remedy"
+# remedy SECTION ARGUMENT…
+remedy() {
+    section=$1
+    shift
+    gives 3 "what to do: .*; see scenarios/manual/verdicts.md#$section\$" "$@"
+}
+remedy the-cluster-did-not-serve run several.lua --scenario unjudged --seeds 1 --db r.db
+remedy the-cluster-did-not-serve merge r.db -o merged.db
+scenario point 'at("before:sync", { nth = 100000 }, function() end) c:await_leader()' >point.lua
+remedy an-input-was-not-used run point.lua --seeds 1
+scenario endless 'while true do sleep(0) end' >endless.lua
+remedy the-run-took-too-long run endless.lua --seeds 1 --seed-time 200ms
+scenario idle 'c:await_leader()' >idle.lua
+remedy no-fault-took-effect fuzz idle.lua --seeds 1
+scenario foreign '' "needs = { 'processes' }," >foreign.lua
+remedy nothing-was-checked run foreign.lua --seeds 1
+is "the last line" "not judged: no scenario applies to this target" "$(tail -n 1 out)"
+
+test_case "the manual has each remedy's section"
+sed -n 's/^## //p' "$("$faultline" help scenarios/manual/verdicts.md#two-runs-differ)" | tr 'A-Z ' 'a-z-' | sort >sections
+tr -d '\n' <"$root/sim/campaign/remedies.c" | grep -o '", *"[a-z]*-[-a-z]*"}' | cut -d '"' -f 3 | sort -u >named
+is "sections" "$(cat sections)" "$(cat named)"
+
+test_case "record takes a unit, which a results file keeps"
+scenario units "record('keys_after_restart', 1500, { unit = 'keys' }) record('wait', 0.25, { unit = 's' })
+    record('items_after', 7, { unit = '' }) record('left_after', 1500, 'a further result')" >units.lua
+gives 0 'keys_after_restart .* 1500 keys$' run units.lua --seeds 1 --db units.db --json r.json
+has 'wait .* 250 ms$'
+has 'items_after .* 7$'
+has 'left_after .* 1500 s$'
+has '"unit": "keys"' r.json
+ends 0 report units.db -o page.html
+has '<td>1500 keys</td>' page.html
+runs 2 'unit: found "<b>", expected up to 15 letters' "record('x', 1, { unit = '<b>' })"
+runs 2 'expected "s" as before' "record('x', 1, { unit = 's' }) record('x', 1, { unit = 'keys' })"
+runs 2 'found both directions' "record('x', 1, { better = 'higher' }) record('x', 1, { better = 'lower' })"
+runs 2 'better: found .*more' "record('x', 1, { better = 'more' })"
+
+test_case "and a direction, which --max-regression follows"
+scenario score "record('score', param('score', 100) + random(), { better = param('better', 'higher') })" \
+    'seeds = 12, cluster = { members = 1 },' >score.lua
+ends 0 run score.lua --db base.db
+gives 1 'regressed  *score: score' run score.lua --against base.db --max-regression 20 --param score=50
+is "the last line" "violated: a metric regressed by more than --max-regression allows" "$(tail -n 1 out)"
+ends 0 run score.lua --against base.db --max-regression 20 --param score=200
+ends 1 run score.lua --against base.db --max-regression 20 --param score=200 --param better=lower
+finish
