@@ -137,7 +137,7 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
 {
     const struct check_info *judge = check_info(shrink->violation.judge);
     char text[1024];
-    (void)snprintf(text, sizeof text, "Violates \"%s\": %s.", judge->name, judge->promise);
+    (void)snprintf(text, sizeof text, "Violates \"%s\", which checks that %s.", judge->name, judge->promise);
     print_comment(text, out);
     const char *place = shrink->violation.judge == CHECK_EXPECT ? strstr(shrink->sentence, ": ") : NULL;
     print_comment(place ? place + 2 : shrink->sentence, out);

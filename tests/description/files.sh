@@ -23,7 +23,7 @@ pages='--cluster m1.txt --cluster m2.txt --cluster m3.txt'
     has 'fsync of m1: .*longest 16 ms'
     has 'fsync of m3: .*longest 4.1 s'
     has 'round trips: m1-m2 2 ms, m1-m3 38.4 ms, m2-m3 38.4 ms'
-    metric 'latency with the leader at m1' 0.005 0.05
+    metric 'latency with the leader at m1' 0.005 0.02
     metric 'latency with the leader at m3' 0.07 0.1
 
     test_case "a member that stalls loses the leadership for good"
@@ -85,6 +85,11 @@ metric 'latency with the leader at m3' 0.12 0.4
 
 test_case "the page's quota applies"
 quiet 0 'quota 8 GiB' --cluster d.lua --param page=large.txt
+
+test_case "the configuration's quota prevails, and the pages' size is no assumption"
+echo 'quota-backend-bytes: 5368709120' >quota.yml
+quiet 0 'quota 5 GiB' --cluster m1.txt --cluster quota.yml
+! grep -q assumed out || fail "the page lists two peers"
 
 test_case "each site of the leader has its latency, unless the leader is kept in one"
 quiet 0 'Writes take [34][0-9.]* ms with the leader at away, [0-9]\.[0-9]* ms at home' --cluster two-sites.lua

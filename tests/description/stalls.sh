@@ -29,6 +29,10 @@ metric needless_elections_per_day 18 30
 ! grep -q 'does not' out || fail "the disk explains 70 changes"
 gives 1 'does not explain' run --cluster week-7000.txt --filter stalls
 
+test_case "a longer timeout does not make the page's elections a riddle"
+ends 0 run --cluster week-70.txt --filter stalls --param election=5s --param heartbeat=500ms
+tr -s ' \n' ' ' <said | grep -q 'default timeout and any leader, these disks cause about [12][0-9]\.' || fail "$(cat said)"
+
 test_case "the estimate agrees with a plain long run"
 describe 'metrics = "rare-stalls.txt", load = { rate = 6 }'
 table 0 'Expect' --filter stalls --json r.json

@@ -48,6 +48,12 @@ class Cases(Base):
         (row,) = [row for row in failure["events"] if "cut off" in row["what"]]
         self.assertRegex(row["what"], rf"^m. is cut off \(until {row['time_ns'] // 10**6 / 1000 + 10:.3f}s\)$")
 
+    def test_a_repeated_fault_keeps_its_start(self):
+        path = self.write({"twice": "c:await_healthy() sleep(5 - now()) local m = c:leader()\n"
+                                    "m:disk { stall = 10 } sleep(1) m:disk { stall = 1 } sleep(0.1)"})
+        (failure,) = self.failures(path, "--seed", 1).values()
+        self.assertIn(5 * 10**9, [row["time_ns"] for row in failure["events"] if "stalled" in row["what"]])
+
     def test_unlabelled_messages_show_no_acknowledgement(self):
         words = ["old-leader.lua", "--core", "exec:python3 raft.py length", "--seed", 1]
         rows = self.rows(*words)

@@ -114,7 +114,8 @@ local function measure_each_leader(c)
   local given = described.load or {}
   for _, place in ipairs(places) do
     if topology.move_leader(c, place) then
-      local load = c:load { mix = { put = 1 }, clients = given.clients or #c, rate = given.rate or 20 }
+      -- Like the probes of c:measure_failure, these clients are beside their own members, unless they have a site.
+      local load = c:load { mix = { put = 1 }, clients = #c, rate = given.rate or 20, pinned = not given.site }
       sleep(4*s)
       load:stop()
       if load.p50 and c:leader() and topology.is_at(c:leader(), place) then

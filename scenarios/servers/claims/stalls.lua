@@ -15,6 +15,7 @@ local stalls = {}
 local DAY, QUIET = 24*hour, 30*s
 local POLLS = 40 -- In an election timeout.
 local ASSUMED_RATE = 10 -- Writes a second, if neither the description nor a page gives them.
+local USUAL_THRESHOLD = 1.3*s -- The mean of the shorter of two timeouts from 1 to 2 s.
 local RESAMPLES = 39 -- The least and the greatest of so many bound a 95 % interval.
 
 ---@alias faultline.rates table<integer, table<number, number>> elections a second, by the leader and the threshold
@@ -23,6 +24,7 @@ local RESAMPLES = 39 -- The least and the greatest of so many bound a 95 % inter
 ---@field per_day number
 ---@field low number
 ---@field high number
+---@field with_usual_timeout number roughly, with etcd's default, which a page's cluster may have had
 ---@field by_leader number[] a day, while that member leads
 ---@field sync_rate? number absent if no sync is slow enough to matter
 
@@ -190,7 +192,12 @@ function stalls.measure(c, options)
   clients[1]:put("measure/stall", "v") -- A run without any write is not judged.
 
   local idle = DAY * idle_rate(c)
-  local result = { per_day = idle, low = idle, high = idle, by_leader = {} }
+  local result = { per_day = idle, low = idle, high = idle, by_leader = {}, with_usual_timeout = 0 }
+  for _, sync in ipairs(#syncs > 1 and options.with_interval and syncs or {}) do
+    local own = DAY * sync_rate(sync) * share_above(sync, USUAL_THRESHOLD)
+    result.with_usual_timeout = result.with_usual_timeout + own / #syncs
+  end
+
   local can_time_out = longest > E - 2 * (options.heartbeat or common.heartbeat)
   if not can_time_out then return result end
 
@@ -237,6 +244,7 @@ function stalls.record(rate)
   if observed.uptime and observed.leader_changes then
     record("page_leader_changes", observed.leader_changes)
     record("page_days", observed.uptime / DAY)
+    record("usual_timeout_elections_per_day", rate.with_usual_timeout)
   end
 end
 

@@ -4,6 +4,7 @@
 
 #include "sim/script/measure/measure.h"
 #include "sim/script/needs.h"
+#include "sim/script/params.h"
 #include "sim/script/scenario.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
@@ -106,7 +107,10 @@ static void apply_pages(lua_State *lua, int table, const struct script_path *pat
     lua_pushvalue(lua, table);
     lua_pushvalue(lua, files);
     lua_pushinteger(lua, script_target(lua)->configured_members);
-    lua_call(lua, 3, 1);
+    if (!script_push_cluster_defaults(lua)) {
+        lua_newtable(lua);
+    }
+    lua_call(lua, 4, 1);
     if (!lua_isnil(lua, -1)) {
         refuse_page(lua, path, page, 1, lua_tostring(lua, -1));
     }

@@ -1,12 +1,13 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Fills in a description from the /metrics pages that metrics.lua has read. What the description says itself stays.
+-- Fills in a description from the /metrics pages that metrics.lua has read. What the description or the
+-- configuration says stays.
 --
 -- The pages with fsync times belong to m1, m2 and so on, in their order. A member without a page gets the slowest disk,
 -- and a link that no page shows gets the longest round trip.
 --
 -- Returns nothing, or what is wrong.
----@type table, faultline.page[][], integer
-local described, files, configured_members = ...
+---@type table, faultline.page[][], integer, table
+local described, files, configured_members, configured = ...
 
 local USUAL_MEMBERS, SITES_MAX = 3, 8
 local ROUND_TRIP_MAX = 1.9
@@ -215,5 +216,5 @@ for _, page in ipairs(pages) do
   if page.quota and page.quota ~= 0 then quota = math.max(page.quota, 0) end
 end
 described.data = described.data or size
-described.cluster.quota = described.cluster.quota or quota
+described.cluster.quota = described.cluster.quota or configured.quota or quota
 described.observed = observe()

@@ -49,7 +49,12 @@ void script_settings_check_size(lua_State *lua, const struct sim_options *option
 /* Such a file may be a fragment, or that of a distribution. Started from it alone, etcd would form a cluster of one. */
 static void note_assumed_size(const struct script_run *run, const struct sim_cluster_options *cluster)
 {
-    if (sim_world_options(run->world)->target->cluster_defaults && cluster->members > 1) {
+    lua_State *lua = run->state->lua;
+    int top = lua_gettop(lua);
+    bool is_described = script_description_push(lua, "cluster") && lua_getfield(lua, -1, "members") != LUA_TNIL;
+    lua_settop(lua, top);
+
+    if (sim_world_options(run->world)->target->cluster_defaults && cluster->members > 1 && !is_described) {
         check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
                     "--server-config: the file lists no members, so %u were assumed",
                     (unsigned)cluster->members);
