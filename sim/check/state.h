@@ -216,6 +216,8 @@ struct check {
     struct check_finding *finding;       /* The record of `violation`, */
     struct check_finding *known_finding; /* and that of `known`. */
     const struct check_continuation *continuation; /* May be NULL. */
+    uint64_t (*identify)(void *context, struct check_finding *finding); /* As in 0.6.0, without a continuation. */
+    void *identify_context;
     const struct wire_request *answered; /* While the history checker of a core examines its reply. */
     struct check_facts *facts;
     struct check_ledger *ledger;

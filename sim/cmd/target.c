@@ -452,7 +452,9 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
     if (!server_configure_core(plan->options.server_config, &config, error)) {
         fprintf(stderr, "faultline %s: %s\n", command, error);
         if (plan->options.cluster) {
-            fputs("  --cluster reads a file as a configuration unless it is a /metrics page, a snapshot or Lua\n", stderr);
+            fputs("  --cluster reads a file as a configuration unless it is a /metrics page, a snapshot or "
+                  "Lua\n",
+                  stderr);
         }
         return false;
     }

@@ -1,9 +1,9 @@
 #!/usr/bin/perl
 # SPDX-License-Identifier: Apache-2.0
-# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers and functions under INCLUDE that it lacks.
-# declarations.pl calls LIST FOLDER: write a C file for each listed header that calls its functions.
+# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers, functions and fields under INCLUDE that it lacks.
+# declarations.pl calls LIST FOLDER: write a C file for each listed header that calls its functions and reads its fields.
 #
-# LIST has each header once, and below it its functions, indented. Each line ends with its first release.
+# LIST has each header once, and below it its functions and fields (as STRUCTURE.FIELD), indented. Each line ends with its first release.
 use strict;
 use warnings;
 use Cwd qw(abs_path);
@@ -22,6 +22,22 @@ sub read_list {
     return \%headers;
 }
 
+# The fields of the structures that the header itself defines.
+sub fields_of {
+    my ($header, @flags) = @_;
+    open(my $in, '<', $header) or die "$header: $!\n";
+    my %is_own = map { /^struct (\w+) \{/ ? ($1 => 1) : () } <$in>;
+    return if !%is_own;
+
+    my ($structure, @fields);
+    open(my $tree, '-|', 'clang', '-fsyntax-only', '-I.', @flags, '-Xclang', '-ast-dump', '-xc', $header) or die "clang: $!\n";
+    while (<$tree>) {
+        $structure = /RecordDecl .* struct (\w+) definition/ && $is_own{$1} ? $1 : undef if /^[|`]-/;
+        push(@fields, "$structure.$1") if $structure && /^[| ] [|`]-(?:Indirect)?FieldDecl .*? (\w+) '/ && $1 !~ /^(implicit|referenced|\d+)$/;
+    }
+    return @fields;
+}
+
 sub record {
     my ($path, $release, $include) = @_;
     my $headers = read_list($path);
@@ -34,6 +50,7 @@ sub record {
         next if $header =~ /\.def$/;
         # No program can have used a header that does not compile as installed.
         system('gcc', '-fsyntax-only', '-I.', @flags, '-aux-info', "$aux", '-xc', $header) == 0 or next;
+        $headers->{$header}{$_} //= $release for fields_of($header, @flags);
         open(my $in, '<', "$aux") or die "$aux: $!\n";
         while (<$in>) {
             my ($declaration, $names) = m{^/\* (?:\./)?\Q$header\E:\S+ \*/ \w+ (.*?);(?: /\* \((.*?)\))?} or next;
@@ -50,9 +67,10 @@ sub record {
     close($out) or die "$path: $!\n";
 }
 
-# A function with the released signature that forwards its arguments and returns the result.
+# A function that reads the field, or one with the released signature that forwards its arguments and returns the result.
 sub call {
     my ($declaration, $number) = @_;
+    return "void read_$number(struct $1 *whole) { (void)whole->$2; }\n" if $declaration =~ /^(\w+)\.(\w+)$/;
     my ($result, $name, $list) = $declaration =~ /^(.*?)(\w+) \((.*)\)$/ or die "cannot parse: $declaration\n";
     my @types = grep { !/^ ?(void|\.\.\.)$/ } $list =~ /((?:[^,(]|\([^)]*\))+)/g;
     my $parameters = join(', ', map { "__typeof__($types[$_]) a$_" } 0 .. $#types) || 'void';

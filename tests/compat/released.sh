@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # released.sh BUILD CC: every header of each release is still installed, and a call of each of its
-# functions compiles and links. At a release, record its headers with declarations.pl.
+# functions compiles and links, as does a use of each field. At a release, record its headers with declarations.pl.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
@@ -30,6 +30,7 @@ find_package(faultline 0.1 REQUIRED)
 find_package(faultline 0.2 REQUIRED)
 find_package(faultline 0.3 REQUIRED)
 find_package(faultline 0.4 REQUIRED)
+find_package(faultline 0.7 REQUIRED)
 file(GLOB calls *.o)
 add_executable(user "$here/old_calls.c" \${calls})
 target_link_libraries(user PRIVATE faultline::reports -fno-lto)

@@ -191,7 +191,8 @@ static void print_page_count(FILE *out, const struct campaign_tally *tally, doub
         fprintf(out, "; with etcd's default timeout and any leader, these disks cause about %s.",
                 campaign_two_digits(usual_per_day).text);
     } else if (!is_explained) {
-        fputs("; the disk does not explain them, so look for restarts, the network or starved processors.", out);
+        fputs("; the disk does not explain them, so look for restarts, the network or starved processors.",
+              out);
     } else if (per_day * days > AGREEMENT_FACTOR * (seen + 1)) {
         fputs(", far fewer; its member may seldom have led, or have run with longer timeouts.", out);
     } else {

@@ -80,7 +80,8 @@ static bool join(struct walk *walk, const struct campaign_kept *kept)
             continue;
         }
         /* A row has one time, and that of a fault's start matters. */
-        bool is_later_fault = kept->reason == CAMPAIGN_OF_FAULT && kept->event.time_ns != row->kept->event.time_ns;
+        bool is_later_fault =
+            kept->reason == CAMPAIGN_OF_FAULT && kept->event.time_ns != row->kept->event.time_ns;
         if (row->kept->event.machine == kept->event.machine && back == 1 && !is_later_fault) {
             row->kept = kept;
             row->times++;

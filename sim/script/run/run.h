@@ -53,6 +53,11 @@ struct script_task {
     uint64_t known_losses; /* See assertions.c. */
     uint32_t known_workloads; /* Likewise. */
     bool is_in_scenario;      /* Its function is the scenario's, and not Faultline's own. */
+    struct {
+        size_t first, first_of_line;
+        struct script_place place;
+        bool has_asserted;
+    } uses; /* Always zero. Programs written for 0.6.0 may name it. */
 };
 
 enum { SCRIPT_REFUSALS = 8 };
@@ -113,6 +118,7 @@ struct script_run {
     struct script_reliance *reliance;        /* NULL without --known. */
     uint64_t resumed_ns;                     /* When a task last ran. */
     struct script_evaluated *evaluated;      /* NULL unless its assertions are inputs. */
+    struct sim_impairments *impairments;     /* Always NULL. Programs written for 0.7.0 may name it. */
 };
 
 /* The run under way; an error when a file is only read. */

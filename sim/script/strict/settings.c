@@ -51,7 +51,8 @@ static void note_assumed_size(const struct script_run *run, const struct sim_clu
 {
     lua_State *lua = run->state->lua;
     int top = lua_gettop(lua);
-    bool is_described = script_description_push(lua, "cluster") && lua_getfield(lua, -1, "members") != LUA_TNIL;
+    bool is_described =
+        script_description_push(lua, "cluster") && lua_getfield(lua, -1, "members") != LUA_TNIL;
     lua_settop(lua, top);
 
     if (sim_world_options(run->world)->target->cluster_defaults && cluster->members > 1 && !is_described) {
