@@ -229,13 +229,16 @@ void report_html_page(const struct campaign *campaign, const struct report_files
         report_html_modes(campaign, files, out);
     }
     report_html_scenarios(campaign, out);
-    if (!report_is_sweep(campaign)) {
-        report_html_coverage(campaign, out);
-    }
     if (campaign->options->functions) {
         report_functions_html(campaign->options->functions, out);
     }
+    bool is_folded = campaign_has_modes(campaign); /* The pictures make that page long enough. */
+    fputs(is_folded ? "<details class=\"fold\"><summary>fault coverage and provenance</summary>\n" : "", out);
+    if (!report_is_sweep(campaign)) {
+        report_html_coverage(campaign, out);
+    }
     report_html_origin(campaign, out);
+    fputs(is_folded ? "</details>\n" : "", out);
     fputs("</main>\n", out);
     report_html_runs(campaign, out);
     fputs("<script>\n", out);

@@ -247,7 +247,7 @@ size_t report_html_claims_of(const struct campaign *campaign, const struct campa
     }
     (void)write_claims(campaign, &claims, mode, false, out);
     if (is_folded) {
-        fprintf(out, "<details class=\"fold\"><summary>Documented guarantees that held: %zu</summary>\n",
+        fprintf(out, "<details class=\"fold\"><summary>Guarantees that held: %zu</summary>\n",
                 upheld_count);
     }
     (void)write_claims(campaign, &claims, mode, true, out);
