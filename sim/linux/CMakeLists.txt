@@ -69,6 +69,7 @@ set(sources
     io/poll.c
     io/queue.c
     io/signalfd.c
+    io/terminal.c
     io/transfer.c
     ipc/object.c
     ipc/segment.c

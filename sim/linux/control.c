@@ -45,12 +45,7 @@ static void control(struct linux_process *process, int signal)
         linux_signal_send(process, NULL, signal, (struct linux_signal_origin){.code = SI_USER, .pid = 1});
         return;
     }
-    for (struct linux_thread *thread = process->kernel->scheduler.threads; thread; thread = thread->next) {
-        if (thread->process == process) {
-            linux_call_stop(thread);
-        }
-    }
-    process->is_stopped = true;
+    linux_process_stop(process, 0);
 }
 
 void linux_emulated_kernel_control(struct linux_kernel *kernel, int pid, int signal)

@@ -59,6 +59,7 @@ struct linux_kernel {
     struct linux_functions *functions;   /* NULL until first used. */
     struct linux_lock_sites *lock_sites; /* Likewise. */
     struct linux_pipe *named_pipes;
+    struct linux_terminal *terminals; /* By number. */
     struct linux_ipc *ipc;
     int last_ipc_id;
     uint32_t last_file_number;

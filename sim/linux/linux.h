@@ -166,6 +166,8 @@ struct linux_host {
     void (*lost)(void *context, const char *path, uint64_t offset, uint64_t size_bytes);
     /* The address in a Go program's file after that function's stack check, or 0. `name` is static. May be NULL. */
     uint64_t (*find_go_function)(void *context, const char *host_path, const char *name);
+    /* What a process has written to stream 1 or 2, before it is split into lines. May be NULL. */
+    void (*wrote)(void *context, int stream, struct base_bytes bytes);
 };
 
 struct linux_options {

@@ -15,7 +15,7 @@ static const char *const cases[] = {
     "times",         "inotify",        "holes",        "oddities",    "socket_limits", "address_space",
     "option_values", "option_structs", "dual_stack",   "udp_control", "udp_errors",    "multicast",
     "credentials",   "packet_streams", "socket_lists", "seccomp",     "notices",       "hot_descriptors",
-    "hot_signals",   "hot_stores",     "hot_threads"};
+    "hot_signals",   "hot_stores",     "hot_threads",  "stopping",    "terminals"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 

@@ -4,7 +4,7 @@ if(NOT FAULTLINE_HAS_SUPERVISOR)
 endif()
 
 # The guest stands for a released program, so it has no sanitizers.
-set(guest_sources busy.c events.c files.c fuzz.c go_monitor.c ipc.c machine.c main.c metadata.c networks.c options.c polling.c predicted.c processes.c simulated.c sockets.c system.c)
+set(guest_sources busy.c events.c files.c fuzz.c go_monitor.c ipc.c jobs.c machine.c main.c metadata.c networks.c options.c polling.c predicted.c processes.c simulated.c sockets.c system.c)
 list(TRANSFORM guest_sources PREPEND linux/guest/)
 add_executable(linux_guest ${guest_sources})
 target_include_directories(linux_guest PRIVATE ${PROJECT_SOURCE_DIR})

@@ -1,6 +1,7 @@
 /* stat, permissions and times. Outside a container, one user owns everything, and needs only execute permission. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
+#include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 
 #include <linux/magic.h>
@@ -20,7 +21,8 @@ void linux_node_of_file(struct linux_file *file, struct linux_node *node)
     node->file = handle && handle->inode ? handle->inode->file : 0;
     node->size = handle ? linux_handle_size(handle) : 0;
     node->mode = handle ? handle->mode : file->type->mode | 0600;
-    node->number = handle ? 0 : file->number;
+    node->number =
+        handle || linux_is_terminal(file) ? 0 : file->number; /* ttyname compares it with its path's. */
     node->mount_link = 0;
 }
 

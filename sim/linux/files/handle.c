@@ -12,6 +12,7 @@
 #include "sim/disk/strict.h"
 #include "sim/linux/control.h"
 #include "sim/linux/files/container.h"
+#include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 
 #include <sys/uio.h>
@@ -271,7 +272,9 @@ void linux_file_path(struct linux_file *file, char path[PATH_MAX])
     const struct linux_handle *handle = linux_handle_of(file);
     const char *name =
         handle && handle->inode ? sim_disk_name(handle->volume->disk, handle->inode->file) : "";
-    if (handle && name[0] != '\0') {
+    if (linux_is_terminal(file)) {
+        linux_terminal_path(file, path);
+    } else if (handle && name[0] != '\0') {
         (void)snprintf(path, PATH_MAX, "%s/%s", handle->volume->prefix, name);
     } else {
         (void)snprintf(path, PATH_MAX, "%s", handle && handle->path ? handle->path : "");
@@ -484,6 +487,9 @@ int64_t linux_sys_openat(struct linux_thread *thread)
     }
     if (S_ISFIFO(node.mode) && !(flags & O_PATH)) {
         return linux_pipe_open(thread, linux_node_key(&node), flags);
+    }
+    if (S_ISCHR(node.mode) && linux_terminal_mode(thread->kernel, node.path) != 0) {
+        return linux_terminal_open(thread->process, node.path, flags);
     }
     struct linux_file *file = S_ISCHR(node.mode)
                                   ? linux_device_open(thread->process, basename(node.path), flags)

@@ -9,6 +9,7 @@
  * mount into the host. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
+#include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 
 #include "core/base/hash.h"
@@ -80,6 +81,8 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
         node->mode = linux_attributes(node->volume, 0, node->path)->mode;
     } else if (strncmp(node->path, "/dev/fd/", strlen("/dev/fd/")) == 0) {
         node->mode = S_IFCHR | 0666;
+    } else if (linux_terminal_mode(kernel, node->path) != 0) {
+        node->mode = linux_terminal_mode(kernel, node->path);
     } else if (node->volume == &files->root || linux_volume_is_layer(node->volume)) {
         const struct linux_mount_point *point = linux_mount_point_of(files, node->path);
         const struct linux_mount *mount = files->mounts;

@@ -1,5 +1,6 @@
 /* Open file descriptions, and each process's table of them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 
 #include <linux/close_range.h>
@@ -300,6 +301,9 @@ int64_t linux_sys_ioctl(struct linux_thread *thread)
     case FICLONE:
         return -EOPNOTSUPP;
     default:
+        if (linux_is_terminal(file)) {
+            return linux_terminal_control(thread);
+        }
         if (linux_is_report_file(file) && terminal_reply_size(request) > 0) {
             static const uint8_t zeros[TERMIOS2_BYTES];
             return linux_copy_out(thread, thread->arg[2].u64, zeros, terminal_reply_size(request));

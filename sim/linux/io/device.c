@@ -26,6 +26,10 @@ static void end_line(struct output *output)
 static int64_t output_write(struct linux_file *file, struct linux_io *io)
 {
     struct output *output = (struct output *)file;
+    const struct linux_host *host = &file->kernel->host;
+    if (host->wrote && output->stream != LINUX_REPORT_STREAM) {
+        host->wrote(host->context, output->stream, (struct base_bytes){io->bytes, io->size});
+    }
     for (size_t at = 0, size; at < io->size; at += size + 1) {
         const uint8_t *newline = memchr(io->bytes + at, '\n', io->size - at);
         size = (newline ? (size_t)(newline - io->bytes) : io->size) - at;

@@ -5,6 +5,7 @@
  * `wait.progress`, so a retry continues after them. Once any byte has moved, the call returns that count rather
  * than an error. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 #include "sim/linux/process/computation.h"
 
@@ -108,7 +109,8 @@ static int64_t transfer(struct linux_thread *thread, bool writes, struct spans s
         total = linux_min(total + linux_min(spans.list[i].size, INT_MAX), INT_MAX);
     }
     const struct linux_socket *socket = linux_socket_of(file);
-    bool is_stream = socket ? socket->type == SOCK_STREAM : S_ISFIFO(file->type->mode);
+    bool is_stream =
+        socket ? socket->type == SOCK_STREAM : S_ISFIFO(file->type->mode) || linux_is_terminal(file);
     bool may_block = !(file->flags & O_NONBLOCK) && !(io->flags & MSG_DONTWAIT);
     bool wants_all =
         is_stream && may_block && (writes || (io->flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL);

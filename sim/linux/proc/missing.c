@@ -97,9 +97,6 @@ void linux_proc_note_missing(const struct linux_node *node, const char *path)
     if (node->path[0] == '\0' || path[0] == '\0' || node->mode != 0) {
         return;
     }
-    if (strcmp(node->path, "/dev/ptmx") == 0) {
-        (void)linux_unsupported(node->volume->kernel, 0, "/dev/ptmx");
-    }
     if (linux_proc_covers(node->path) && generalize(node->path, name) && !is_optional(name) &&
         generalize(linux_proc_covers(path) ? path : node->path, name) && !is_optional(name)) {
         (void)linux_unsupported(node->volume->kernel, 0, "%s", name);

@@ -15,6 +15,9 @@ static const char *name_of(const struct linux_proc_request *request)
 static const char *state_of(const struct linux_proc_request *request)
 {
     enum linux_state state = request->thread ? request->thread->state : LINUX_ENDED;
+    if (state != LINUX_ENDED && request->thread->process->stop_signal != 0) {
+        return "T (stopped)";
+    }
     return state == LINUX_ENDED                                    ? "Z (zombie)"
            : state == LINUX_UNINTERRUPTIBLE                        ? "D (disk sleep)"
            : state == LINUX_RUNNABLE || state == LINUX_DESCHEDULED ? "R (running)"

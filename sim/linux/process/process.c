@@ -10,12 +10,13 @@
  * status: it has no `parent`, and is not `is_spawned`. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
+#include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 
 #include <sched.h>
 #include <sys/wait.h>
 
-enum { PROCESS_COUNT_MAX = 256 };
+enum { PROCESS_COUNT_MAX = 256, CONTINUED_STATUS = 0xffff };
 
 static struct linux_thread *add_thread(struct linux_process *process)
 {
@@ -113,6 +114,48 @@ struct linux_thread *linux_thread_find(struct linux_kernel *kernel, int tid)
         thread = thread->next;
     }
     return thread;
+}
+
+/* --- stopping and continuing --- */
+
+static struct linux_signal_origin job_change_of(const struct linux_process *child)
+{
+    if (child->stop_signal != 0) {
+        return (struct linux_signal_origin){CLD_STOPPED, child->pid, child->stop_signal};
+    }
+    return (struct linux_signal_origin){CLD_CONTINUED, child->pid, SIGCONT};
+}
+
+static void report_job_change(struct linux_process *process)
+{
+    process->has_job_change = true;
+    if (process->parent && !(process->parent->actions[SIGCHLD - 1].flags & SA_NOCLDSTOP)) {
+        linux_signal_send(process->parent, NULL, SIGCHLD, job_change_of(process));
+    }
+    linux_wake_waiters(process->kernel, NULL);
+}
+
+void linux_process_stop(struct linux_process *process, int signal)
+{
+    for (struct linux_thread *thread = process->kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->process == process) {
+            linux_call_stop(thread);
+        }
+    }
+    process->is_stopped = true;
+    if (signal != 0 && process->stop_signal == 0) {
+        process->stop_signal = signal;
+        report_job_change(process);
+    }
+}
+
+void linux_process_continue(struct linux_process *process)
+{
+    process->is_stopped = false;
+    if (process->stop_signal != 0) {
+        process->stop_signal = 0;
+        report_job_change(process);
+    }
 }
 
 /* --- ending --- */
@@ -217,6 +260,7 @@ void linux_process_end(struct linux_process *process, int status)
                                                              WTERMSIG(status)});
     }
     linux_process_vacate(process, NULL);
+    linux_terminal_leave(process);
     linux_descriptors_close(process, false);
     linux_file_drop(process->directory);
     linux_timer_set(kernel, &process->alarm, 0);
@@ -430,7 +474,7 @@ bool linux_process_matches(const struct linux_process *process, const struct lin
            (selector == 0 && process->group == caller->group);
 }
 
-/* Sets `found` if a child has ended. */
+/* Sets `found` if a child has ended, stopped or continued, and `flags` ask for that. */
 static int64_t wait_for(struct linux_thread *thread, int selector, int flags, uint64_t usage,
                         struct linux_process **found)
 {
@@ -440,8 +484,13 @@ static int64_t wait_for(struct linux_thread *thread, int selector, int flags, ui
             continue;
         }
         has_child = true;
-        if (child->has_ended) {
-            child->parent = flags & WNOWAIT ? child->parent : NULL;
+        bool has_changed =
+            child->has_job_change && (flags & (child->stop_signal != 0 ? WSTOPPED : WCONTINUED));
+        if (child->has_ended ? (flags & WEXITED) != 0 : has_changed) {
+            if (!(flags & WNOWAIT)) {
+                child->parent = child->has_ended ? NULL : child->parent;
+                child->has_job_change = false;
+            }
             *found = child;
             return linux_copy_out_optional(thread, usage, &(struct rusage){0}, sizeof(struct rusage));
         }
@@ -455,19 +504,24 @@ static int64_t wait_for(struct linux_thread *thread, int selector, int flags, ui
 int64_t linux_sys_wait4(struct linux_thread *thread)
 {
     struct linux_process *child = NULL;
-    int64_t result = wait_for(thread, thread->arg[0].i32, thread->arg[2].i32, thread->arg[3].u64, &child);
+    int64_t result =
+        wait_for(thread, thread->arg[0].i32, thread->arg[2].i32 | WEXITED, thread->arg[3].u64, &child);
     if (result < 0 || !child) {
         return result;
     }
-    return linux_copy_out_optional(thread, thread->arg[1].u64, &child->status, sizeof(int)) < 0 ? -EFAULT
-                                                                                                : child->pid;
+    int status = child->status;
+    if (!child->has_ended) {
+        status = child->stop_signal != 0 ? W_STOPCODE(child->stop_signal) : CONTINUED_STATUS;
+    }
+    return linux_copy_out_optional(thread, thread->arg[1].u64, &status, sizeof status) < 0 ? -EFAULT
+                                                                                           : child->pid;
 }
 
 int64_t linux_sys_waitid(struct linux_thread *thread)
 {
     uint32_t kind = thread->arg[0].u32;
     int id = kind == P_ALL ? 1 : thread->arg[1].i32;
-    if (kind > P_PGID || id < 0) {
+    if (kind > P_PGID || id < 0 || !(thread->arg[3].i32 & (WEXITED | WSTOPPED | WCONTINUED))) {
         return -EINVAL;
     }
     struct linux_process *child = NULL;
@@ -476,7 +530,7 @@ int64_t linux_sys_waitid(struct linux_thread *thread)
     siginfo_t info;
     memset(&info, 0, sizeof info);
     if (child) {
-        linux_signal_describe(&info, SIGCHLD, origin_of(child));
+        linux_signal_describe(&info, SIGCHLD, child->has_ended ? origin_of(child) : job_change_of(child));
     }
     return result < 0 ? result : linux_copy_out_optional(thread, thread->arg[2].u64, &info, sizeof info);
 }

@@ -253,7 +253,10 @@ struct linux_process {
     int session;
     bool is_spawned; /* Its exit is still to be reported to the host. */
     bool is_borrowing;
-    bool is_stopped; /* By the host's SIGSTOP. Its threads keep their states, but none is chosen. */
+    bool is_stopped; /* Its threads keep their states, but none is chosen. */
+    int stop_signal; /* 0 unless a signal has stopped it. The host's pause is none, and no parent hears of it. */
+    bool
+        has_job_change; /* A signal has stopped or continued it, and its parent has not waited for that yet. */
     bool has_ended;
     int status; /* As wait4 reports it. */
     uint64_t cpu_ns;
@@ -437,6 +440,8 @@ void linux_functions_free(struct linux_kernel *kernel);
 
 /* --- lock_sites.c --- */
 
+/* Call when a program has been loaded. */
+void linux_lock_sites_arm(struct linux_kernel *kernel, struct linux_tracee *tracee, const char *host_path);
 /* The thread has stopped at the breakpoint of this site. */
 void linux_lock_site_reached(struct linux_thread *thread, uint32_t slot);
 void linux_lock_sites_free(struct linux_kernel *kernel);
@@ -487,6 +492,9 @@ struct linux_thread *linux_thread_find(struct linux_kernel *kernel, int tid);
 void linux_process_vacate(struct linux_process *process, struct linux_thread *survivor);
 /* Ended threads and processes stay allocated until linux_process_collect. */
 void linux_process_end(struct linux_process *process, int status);
+/* `signal` is 0 for the host's pause. */
+void linux_process_stop(struct linux_process *process, int signal);
+void linux_process_continue(struct linux_process *process);
 /* Abandons the run because the tracee is gone. */
 void linux_process_lost(struct linux_process *process);
 /* `selector` is the first argument of kill or wait4. */

@@ -250,8 +250,7 @@ static bool step(struct linux_thread *thread)
     scheduler->is_delay_due = false;
     thread->was_delayed = false;
     linux_signal_deliver(thread, false);
-    return thread->state == LINUX_RUNNABLE && execute(thread) &&
-           (linux_call_enter(thread) || linux_call_continue(thread));
+    return can_run(thread) && execute(thread) && (linux_call_enter(thread) || linux_call_continue(thread));
 }
 
 static bool may_run(const struct linux_kernel *kernel)

@@ -2,7 +2,7 @@
  *
  * A signal is pending for one thread or for the whole process, at most once in each: real-time signals do not
  * queue up. Sending only records it and wakes the possible receivers, whose blocked calls then run again and
- * decide whether to fail. SIGKILL alone takes effect at once.
+ * decide whether to fail. Only killing, stopping and continuing take effect at once.
  *
  * A signal is delivered when its thread leaves a system call or is scheduled, which is a deterministic
  * instruction. An ignored signal is dropped when it is sent, unless every receiver blocks it. A call such as ppoll
@@ -38,6 +38,63 @@ void linux_signal_set_mask(struct linux_thread *thread, uint64_t mask)
     thread->mask = mask & ~(linux_signal_bit(SIGKILL) | linux_signal_bit(SIGSTOP));
 }
 
+static bool is_stop_signal(int signal)
+{
+    return signal >= SIGSTOP && signal <= SIGTTOU;
+}
+
+/* No process of its session could continue it: credentials(7). */
+static bool is_in_orphaned_group(const struct linux_process *process)
+{
+    for (const struct linux_process *member = process->kernel->processes; member; member = member->next) {
+        const struct linux_process *parent = member->parent;
+        if (member->group == process->group && !member->has_ended && parent &&
+            parent->group != member->group && parent->session == member->session) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void maybe_stop(struct linux_process *process, int signal)
+{
+    if (signal == SIGSTOP || !is_in_orphaned_group(process)) {
+        linux_process_stop(process, signal);
+    }
+}
+
+/* SIGCONT and the stop signals cancel each other. */
+static void discard_opposite(struct linux_process *process, int signal)
+{
+    uint64_t set = is_stop_signal(signal) ? linux_signal_bit(SIGCONT) : 0;
+    for (int stop = SIGSTOP; signal == SIGCONT && stop <= SIGTTOU; stop++) {
+        set |= linux_signal_bit(stop);
+    }
+    process->pending.set &= ~set;
+    for (struct linux_thread *thread = process->kernel->scheduler.threads; set != 0 && thread;
+         thread = thread->next) {
+        if (thread->process == process) {
+            thread->pending.set &= ~set;
+        }
+    }
+}
+
+static bool stops_at_once(const struct linux_process *process, const struct linux_thread *thread, int signal)
+{
+    if (!is_stop_signal(signal) || process->actions[signal - 1].handler != (uintptr_t)SIG_DFL ||
+        is_ignored(process, signal)) {
+        return false;
+    }
+    for (const struct linux_thread *other = process->kernel->scheduler.threads; other; other = other->next) {
+        bool may_receive =
+            other->process == process && other->state != LINUX_ENDED && (!thread || other == thread);
+        if (may_receive && !(other->mask & linux_signal_bit(signal))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void linux_signal_send(struct linux_process *process, struct linux_thread *thread, int signal,
                        struct linux_signal_origin origin)
 {
@@ -49,7 +106,14 @@ void linux_signal_send(struct linux_process *process, struct linux_thread *threa
         linux_process_end(process, SIGKILL);
         return;
     }
-    process->is_stopped &= signal != SIGCONT;
+    discard_opposite(process, signal);
+    if (signal == SIGCONT) {
+        linux_process_continue(process);
+    }
+    if (stops_at_once(process, thread, signal)) {
+        maybe_stop(process, signal);
+        return;
+    }
     bool is_blocked = true;
     for (struct linux_thread *other = kernel->scheduler.threads; other; other = other->next) {
         if (other->process == process && other->state != LINUX_ENDED && (!thread || other == thread)) {
@@ -131,8 +195,8 @@ static void act(struct linux_thread *thread, const siginfo_t *info)
     int signal = info->si_signo;
     struct linux_action *action = &thread->process->actions[signal - 1];
     linux_digest(thread->kernel, &signal, sizeof signal);
-    if (action->handler == (uintptr_t)SIG_DFL && signal >= SIGSTOP && signal <= SIGTTOU) {
-        (void)linux_unsupported(thread->kernel, 0, "stopping a process by a signal");
+    if (action->handler == (uintptr_t)SIG_DFL && is_stop_signal(signal)) {
+        maybe_stop(thread->process, signal);
     } else if (action->handler == (uintptr_t)SIG_DFL) {
         if (signal == thread->fault_signal || (info->si_code <= 0 && info->si_pid == thread->process->pid)) {
             linux_backtrace_fatal(thread, signal);
