@@ -399,7 +399,15 @@
 ---@field may_exit? boolean `may_exit = false`: an exit is not a finding
 ---@field exits? table<string, string|integer|string[]|integer[]> `exits = {}`: its final state, its statuses after stop, and the messages with which it may exit after disk_error, bad_data or lost_data
 ---@field optional_calls? string|string[] `optional_calls = {}`: unsupported system calls that it copes without, as Faultline names them
+---@field thread_delay? faultline.duration `thread_delay = nil`: replaces the cluster option of that name on its machine
+---@field is_test? boolean `is_test = false`: it runs tests, so the finding of its exit names the first that failed, in place of its last line
 ---@field fuzz? boolean `fuzz = true`: false spares it from --faults, as for a workload or an observer
+
+---@class faultline.application_hold_at_options
+---@field hold? faultline.duration `hold = 20*ms`: how long the goroutine waits
+---@field times? integer `times = 1`: how many goroutines are held, one after the other
+---@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each holds for `hold`, or a half, a quarter or an eighth of it
+---@field lasting? boolean `lasting = false`: it applies to every Go process of the machine for the rest of the run, also after restarts
 
 ---@class faultline.application_signal_options
 ---@field process? string `process = nil`: a part of its command line; nil: the first process
@@ -410,6 +418,8 @@
 ---@class faultline.hold_at_options
 ---@field hold? faultline.duration `hold = 20*ms`: how long the goroutine waits
 ---@field times? integer `times = 1`: how many goroutines are held, one after the other
+---@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each holds for `hold`, or a half, a quarter or an eighth of it
+---@field lasting? boolean `lasting = false`: it applies to every Go process of the machine for the rest of the run, also after restarts
 
 ---@class faultline.may_exit_options
 ---@field process? string|integer `process = nil`: as for m:signal
@@ -549,6 +559,10 @@ function cluster:await_leader(options) end
 
 ---`c:end_boot()`: with seeds_per_boot: from here on, each seed makes its own random choices
 function cluster:end_boot() end
+
+---`c:seed()`: return the seed; with seeds_per_boot, that of the boot
+---@return integer
+function cluster:seed() end
 
 ---`c:explore(machines)`: with --exhaust: try the steps from here on, of these machines or of all; false ends that part
 function cluster:explore(machines) end
@@ -1202,6 +1216,10 @@ function application:processes() end
 ---`a:signal(name, {process=})`: send a signal to one process, as m:signal does
 ---@param options? faultline.application_signal_options
 function application:signal(name, options) end
+
+---`a:hold_at(site, {hold=, times=})`: hold goroutines at this line in each of its Go processes, as m:hold_at does
+---@param options? faultline.application_hold_at_options
+function application:hold_at(site, options) end
 
 ---`a:pause()`: suspend all its processes
 function application:pause() end

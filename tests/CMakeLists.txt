@@ -190,6 +190,7 @@ include(debugger/tests.cmake)
 include(exhaust/tests.cmake)
 include(models/tests.cmake)
 include(workloads/tests.cmake)
+include(suites/tests.cmake)
 
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
 faultline_test_script(help "campaign" campaign/help.sh $<TARGET_FILE:faultline>)

@@ -26,7 +26,7 @@ faultline_label(sim/bench cli)
 faultline_label(sim/campaign exhaust_parsers campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
-faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults campaign_guesses results results_last results_outputs sweep trace server_commands)
+faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults campaign_guesses results results_last suites_command results_outputs sweep trace server_commands)
 faultline_label(sim/compat installed released)
 faultline_label(sim/deployment "compose_(containers|differential|environment|files|forms|fuzz|public|specification)"
     "kubernetes_reader.*")

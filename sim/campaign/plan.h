@@ -74,6 +74,7 @@ struct campaign_plan_options {
     const char *native;        /* "" with --native, and otherwise NULL. */
     const char *cluster;       /* The first argument of --cluster, or NULL. It takes effect through `target`. */
     const char *more_cluster_files[15]; /* The others; the list ends with NULL, unless it is full. */
+    const char *workspaces[64]; /* --workspace, for applications. */
 };
 
 /* One scenario and its seeds, both ends included. */

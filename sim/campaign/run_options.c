@@ -26,6 +26,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--server-build", CAMPAIGN_OPTION_TEXT, FIELD(server_build), 1},
     {"--program", CAMPAIGN_OPTION_TRUSTED, FIELD(programs), 32},
     {"--mount", CAMPAIGN_OPTION_TRUSTED, FIELD(mounts), 16},
+    {"--workspace", CAMPAIGN_OPTION_TRUSTED, FIELD(workspaces), 64},
     {"--app-image", CAMPAIGN_OPTION_TRUSTED, FIELD(app_image), 1},
     {"--compose", CAMPAIGN_OPTION_TRUSTED, FIELD(compose), 1},
     {"--images", CAMPAIGN_OPTION_TRUSTED, FIELD(images), 16},

@@ -55,6 +55,11 @@ target_sources(faultline PRIVATE
     skeleton.c
     sweep_changes.c
     target.c
+    test/capture.c
+    test/options.c
+    test/reduce.c
+    test/report.c
+    test/test.c
     trace.c
     trial.c
     until_sure.c

@@ -42,6 +42,7 @@ int cmd_trace(int argc, char **argv);
 int cmd_wal(int argc, char **argv);
 int cmd_fuzz(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
+int cmd_test(int argc, char **argv);
 int cmd_core(int argc, char **argv);
 int cmd_server(int argc, char **argv);
 int cmd_init(int argc, char **argv);

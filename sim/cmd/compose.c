@@ -141,7 +141,8 @@ static const char **copy_paths(const struct campaign_plan_options *options)
 
 bool cmd_has_applications(const struct campaign_plan_options *options)
 {
-    return options->compose || options->app_image || options->programs[0] || options->mounts[0];
+    return options->compose || options->app_image || options->programs[0] || options->mounts[0] ||
+           options->workspaces[0];
 }
 
 bool cmd_runs_processes(const struct campaign_plan_options *options)
@@ -261,7 +262,8 @@ bool cmd_compose_find(struct campaign_plan_options *options, const char *command
         fprintf(stderr, "faultline %s: %s\n", command, error);
         return false;
     }
-    if (!options->compose && (options->images[0] || options->allowed_binds[0] || options->variables[0])) {
+    bool has_idle_variables = options->variables[0] && !options->workspaces[0];
+    if (!options->compose && (options->images[0] || options->allowed_binds[0] || has_idle_variables)) {
         fprintf(stderr, "faultline %s: found --images, --allow-bind or --env without a Compose file\n",
                 command);
         return false;
@@ -297,6 +299,20 @@ bool cmd_compose_is_in_environment(const char *setting)
     return true;
 }
 
+/* A Compose file says which variables it reads. For a workspace, only the pins do. */
+static void add_pinned_variables(const struct campaign_plan_options *options, json_t *variables)
+{
+    const char *setting;
+    for (size_t i = 0; (setting = setting_at(options, i)); i++) {
+        const char *name = name_of(setting);
+        const char *value = getenv(name);
+        if (sim_setting_is_pin(setting) && value && !json_object_get(variables, name)) {
+            (void)json_object_set_new(variables, name, json_string_nocheck(value));
+            sim_environment_add(name, value);
+        }
+    }
+}
+
 void cmd_compose_give(const struct campaign_plan_options *options, struct server_options *server)
 {
     enum { PATHS_MAX = sizeof options->images / sizeof options->images[0] };
@@ -311,6 +327,9 @@ void cmd_compose_give(const struct campaign_plan_options *options, struct server
     server->images = images;
     server->allowed_binds = allowed_binds;
     server->variables = given_variables(options);
+    if (options->workspaces[0]) {
+        add_pinned_variables(options, server->variables);
+    }
     server->refusals = json_array();
     (void)keep(server->refusals);
 }

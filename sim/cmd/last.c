@@ -228,7 +228,7 @@ static void read_given(struct given *given, int argc, char *const *argv)
 static bool is_superseded(const struct given *given, const char *option)
 {
     static const char *const of_recorded_run[] = {"--digest", "--inputs", "--server-build", "--preempt"};
-    static const char *const named[] = {"--param", "--env", "--mount", "--program"};
+    static const char *const named[] = {"--param", "--env", "--mount", "--program", "--workspace"};
     if (given->changes_run &&
         is_among(option, of_recorded_run, sizeof of_recorded_run / sizeof of_recorded_run[0])) {
         return true;

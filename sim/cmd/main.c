@@ -20,6 +20,8 @@ const struct cmd cmd_all[] = {
     {"run", "run scenarios as written, on many seeds", cmd_run, "failures --seeds 20 --html report.html",
      "Find failures"},
     {"fuzz", "search for failures with random faults", cmd_fuzz, "--server etcd --time 10min", NULL},
+    {"test", "run a project's own test, and give a flaky failure a seed", cmd_test, "--seeds 50 ./raft.test",
+     NULL},
     {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep, "failover.lua -o figures",
      NULL},
     {"check", "check a recorded client history against a consistency model", cmd_check,

@@ -56,13 +56,15 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
      cmd_plan_set_program, "a name, a path or NAME=PATH, at most 32 times"}, \
     {"--mount", "/PATH=FOLDER|NAME", "show applications a folder, or a download of server --get; repeatable", \
      cmd_plan_set_mount, "/PATH=FOLDER, at most 16 times"}, \
+    {"--workspace", "FOLDER", "show applications a folder at its own path, with writes on the simulated disk", \
+     cmd_plan_set_workspace, "a folder, at most 64 times"}, \
     CMD_PLAN_APP_IMAGE, \
     {"--deployment", "FILE", "a Compose file or Kubernetes manifest, if no PATH is one; repeatable", \
      cmd_plan_set_compose, "a file"}, \
     {"--compose", "FILE", "the same as --deployment; replay lines use this name", cmd_plan_set_compose, "a file"}, \
     {"--images", "PATH", "the deployment's images: an archive, a layout or a folder of them; repeatable", \
      cmd_plan_set_images, "a file or folder, at most 16 times"}, \
-    {"--env", "NAME[=VALUE]", "set or unset a variable of the Compose file; replay lines set it", \
+    {"--env", "NAME[=VALUE]", "set or unset a variable of a Compose file or workspace; replay lines set it", \
      cmd_plan_set_env, "NAME or NAME=VALUE in UTF-8, at most 128 times"}, \
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
@@ -138,6 +140,7 @@ bool cmd_plan_set_image(void *target, const char *value);
 bool cmd_plan_set_server_binary(void *target, const char *value);
 bool cmd_plan_set_program(void *target, const char *value);
 bool cmd_plan_set_mount(void *target, const char *value);
+bool cmd_plan_set_workspace(void *target, const char *value);
 bool cmd_plan_set_app_image(void *target, const char *value);
 bool cmd_plan_set_compose(void *target, const char *value);
 bool cmd_plan_set_images(void *target, const char *value);

@@ -41,7 +41,7 @@ static void on_scenario(void *context, const struct campaign *campaign, const st
     }
     bool is_in_advice = campaign_is_setting(tally) && campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD &&
                         run->printer.volume != CAMPAIGN_LOUD;
-    if (!run->files.tap && !is_in_advice && !campaign_failures_wait(&run->printer, campaign)) {
+    if (!run->command->print && !run->files.tap && !is_in_advice && !campaign_failures_wait(&run->printer, campaign)) {
         run->printer.last = run->printer.is_short ? cmd_last_remember_scenario(campaign, tally) : NULL;
         campaign_print_scenario(&run->printer, campaign, tally);
     }
@@ -123,6 +123,9 @@ static bool on_plan(void *context, const struct campaign_plan *plan, char error[
         warn_without_gnuplot(plan);
     }
     run->has_planned = true;
+    if (run->command->planned) {
+        run->command->planned(run, plan);
+    }
     sim_guard_clear_old_verdicts(); /* A campaign may be killed before it can do so. */
     if (run->db_path && !open_db(run, plan, error)) {
         return false;
@@ -417,43 +420,34 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
     return true;
 }
 
-static int campaign_command(int argc, char **argv, const struct command *command)
+void cmd_run_init(struct run *run, const struct command *command)
 {
-    struct run *run = campaign_alloc(sizeof *run);
     run->command = command;
     run->plan.options.kind = command->kind;
     run->plan.is_fuzzing = command->adds_faults;
     run->printer.volume = CAMPAIGN_NORMAL;
-    struct campaign_arguments arguments = {.command = command->name,
-                                           .usage = command->usage,
-                                           .known = command->options->known,
-                                           .known_count = command->options->count,
-                                           .target = run};
+}
+
+int cmd_run_finish(struct run *run, struct campaign_arguments *arguments, bool is_read)
+{
+    const struct command *command = run->command;
     int status = CMD_WRONG;
-    bool is_read = cmd_usage_read(&arguments, argc, argv, NULL);
-    cmd_find_words(&arguments);
-    if (arguments.word_count == 0 && run->plan.options.cluster && !command->folder) {
-        run->printer.is_brief |= command->kind == CAMPAIGN_SCENARIOS;
-    }
-    if (is_read && command->adds_faults) {
-        cmd_plan_default_faults(&run->plan, arguments.words, arguments.word_count);
-    }
     bool is_planned =
         is_read && cmd_plan_find_shard(&run->plan, command->name) &&
-        (!run->resumes || (take_asked(run, &arguments) && cmd_plan_find_shard(&run->plan, command->name)));
+        (!run->resumes || (take_asked(run, arguments) && cmd_plan_find_shard(&run->plan, command->name)));
     if (!is_planned) {
-        status = cmd_usage_status(&arguments);
-    } else if (arguments.word_count == 0 && !has_default_scenarios(run)) {
+        status = cmd_usage_status(arguments);
+    } else if (arguments->word_count == 0 && !has_default_scenarios(run)) {
         fprintf(stderr, "faultline %s: found no PATH, expected scenario files or folders\n", command->name);
         if (command->kind == CAMPAIGN_SCENARIOS) {
             cmd_guess_no_path(&run->plan.options);
         }
     } else {
-        if (arguments.word_count == 0) {
-            arguments.words[arguments.word_count++] = default_scenarios(run);
+        if (arguments->word_count == 0) {
+            arguments->words[arguments->word_count++] = default_scenarios(run);
         }
-        run->plan.options.paths = arguments.words;
-        run->plan.options.path_count = arguments.word_count;
+        run->plan.options.paths = arguments->words;
+        run->plan.options.path_count = arguments->word_count;
         if (open_target(run)) {
             prepare(run);
             status = run_campaign(run);
@@ -468,7 +462,28 @@ static int campaign_command(int argc, char **argv, const struct command *command
     free(run->known);
     free(run->made);
     free(run->sure.trials);
-    free(arguments.words);
+    free(arguments->words);
+    return status;
+}
+
+static int campaign_command(int argc, char **argv, const struct command *command)
+{
+    struct run *run = campaign_alloc(sizeof *run);
+    cmd_run_init(run, command);
+    struct campaign_arguments arguments = {.command = command->name,
+                                           .usage = command->usage,
+                                           .known = command->options->known,
+                                           .known_count = command->options->count,
+                                           .target = run};
+    bool is_read = cmd_usage_read(&arguments, argc, argv, NULL);
+    cmd_find_words(&arguments);
+    if (arguments.word_count == 0 && run->plan.options.cluster && !command->folder) {
+        run->printer.is_brief |= command->kind == CAMPAIGN_SCENARIOS;
+    }
+    if (is_read && command->adds_faults) {
+        cmd_plan_default_faults(&run->plan, arguments.words, arguments.word_count);
+    }
+    int status = cmd_run_finish(run, &arguments, is_read);
     free(run);
     return status;
 }

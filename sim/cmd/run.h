@@ -22,6 +22,8 @@ struct cmd_run_options {
     uint32_t count;
 };
 
+struct run;
+
 /* What run, fuzz and sweep differ in. */
 struct command {
     const char *name;
@@ -31,6 +33,10 @@ struct command {
     const char *folder; /* The default PATH, below scenarios/; NULL if a PATH is required. */
     bool says_speed;
     bool adds_faults;
+    /* Both may be NULL. The first comes before any run. The second replaces what a campaign prints, and remembers the
+     * last failure itself. */
+    void (*planned)(struct run *run, const struct campaign_plan *plan);
+    void (*print)(struct run *run, const struct campaign *campaign);
 };
 
 struct run {
@@ -66,6 +72,12 @@ struct run {
     struct report_db_lock db_lock;
     struct report_db_lock folder_lock;
 };
+
+/* run.c */
+/* `run` must be zeroed. */
+void cmd_run_init(struct run *run, const struct command *command);
+/* Runs the campaign if `is_read`, and releases both arguments. Returns the exit status. */
+int cmd_run_finish(struct run *run, struct campaign_arguments *arguments, bool is_read);
 
 /* run_options.c */
 extern const struct cmd_run_options cmd_scenario_options;

@@ -170,7 +170,6 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
 {
     campaign_progress_clear(&run->progress);
     int status = campaign_exit_status(campaign);
-    run->printer.last = cmd_last_remember_campaign(campaign);
     run->campaign.bugs = script_catalogue_bugs(run->plan.options.target);
     if (run->coverage_path) {
         take_coverage(run);
@@ -181,6 +180,12 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
     if (campaign->tallied == 0 && !cmd_run_cannot_store(run)) {
         explain_nothing(run);
     }
+    if (run->command->print) {
+        run->command->print(run, campaign);
+        return write_reports(run, campaign) || status != CMD_HELD ? status : CMD_UNJUDGED;
+    }
+
+    run->printer.last = cmd_last_remember_campaign(campaign);
     struct campaign_options model_options;
     struct campaign model;
     if (run->printer.with_claims && run->plan.options.server &&

@@ -71,7 +71,10 @@ void cmd_server_explain_divergence(const struct script_file *file, uint32_t numb
 {
     const struct sim_target *target = script_file_target(file);
     struct comparison runs = {0};
-    const struct server_observer observer = {&runs, on_log, ignore, on_call};
+    const struct server_observer observer = {.context = &runs,
+                                             .log = on_log,
+                                             .unsupported = ignore,
+                                             .call = on_call};
     struct script_worlds *worlds = NULL;
     server_observe(target, &observer);
     for (int i = 0; i < 2; i++) {

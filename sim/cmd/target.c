@@ -59,6 +59,13 @@ bool cmd_plan_set_mount(void *target, const char *value)
            campaign_run_option_add(campaign_run_option_named("--mount"), &plan->options, value);
 }
 
+bool cmd_plan_set_workspace(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--workspace"), &plan->options, value);
+}
+
 bool cmd_plan_set_app_image(void *target, const char *value)
 {
     struct cmd_plan *plan = target;
@@ -205,7 +212,9 @@ struct server_options cmd_server_options(const struct campaign_plan_options *opt
                                     .programs = options->programs,
                                     .program_count = count_values(options, "--program"),
                                     .mounts = options->mounts,
-                                    .mount_count = count_values(options, "--mount")};
+                                    .mount_count = count_values(options, "--mount"),
+                                    .workspaces = options->workspaces,
+                                    .workspace_count = count_values(options, "--workspace")};
     while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
         server.binary_count++;
     }
@@ -289,8 +298,7 @@ static bool open_target(struct cmd_plan *plan, const char *command)
                 command);
         return false;
     }
-    if (!options->server &&
-        (options->programs[0] || options->mounts[0] || options->app_image || options->compose)) {
+    if (!options->server && cmd_has_applications(options)) {
         fprintf(stderr,
                 "faultline %s: found an option for applications without --server; add --server etcd\n",
                 command);

@@ -57,6 +57,7 @@ struct sim_machine;
 /* "inner < outer": the functions from which a thread makes its current system call. */
 void debug_name_caller(struct sim_machine *machine, int tid, char *text, size_t size);
 char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *outcome);
+char *debug_whole_stacks(struct sim_world *world, const struct script_outcome *outcome);
 int debug_read_file(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *bytes);
 int debug_list_files(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *names);
 

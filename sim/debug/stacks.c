@@ -204,7 +204,7 @@ bool debug_print_stacks(const struct debug_subject *subject)
     return true;
 }
 
-char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *outcome)
+static char *stacks_text(struct sim_world *world, const struct script_outcome *outcome, bool is_summary)
 {
     int fd = memfd_create("stacks", MFD_CLOEXEC);
     FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
@@ -214,7 +214,7 @@ char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *o
     struct server_node *node = debug_node_blamed(world, outcome);
     struct linux_thread_view thread;
     node = node && debug_find_process(node, 0, &thread) ? node : NULL;
-    print_job((struct job){.subject = {.world = world, .node = node, .out = file}, .is_summary = true});
+    print_job((struct job){.subject = {.world = world, .node = node, .out = file}, .is_summary = is_summary});
     off_t size = fflush(file) == 0 ? lseek(fd, 0, SEEK_END) : 0;
     char *text = size > 0 ? calloc(1, (size_t)size + 1) : NULL;
     if (text) {
@@ -222,4 +222,14 @@ char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *o
     }
     (void)fclose(file);
     return text;
+}
+
+char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *outcome)
+{
+    return stacks_text(world, outcome, true);
+}
+
+char *debug_whole_stacks(struct sim_world *world, const struct script_outcome *outcome)
+{
+    return stacks_text(world, outcome, false);
 }

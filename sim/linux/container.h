@@ -68,7 +68,7 @@ struct linux_container_mount {
 
 /* The pointers are borrowed for the life of the kernel, except `mounts`, which is copied. */
 struct linux_container {
-    const char *root; /* The image, as a folder of the host. */
+    const char *root; /* The image, as a folder of the host; NULL for an empty one. */
     const char *host_name;
     struct linux_addresses addresses;
     const char *directory;                      /* For spawned programs; created if necessary. */
@@ -115,6 +115,8 @@ bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, co
 /* Like linux_kernel_write_file, with these permissions. */
 int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
                               struct base_bytes bytes);
+/* Likewise a symbolic link. */
+int linux_kernel_install_link(struct linux_kernel *kernel, const char *path, const char *target);
 /* Changes nothing if the path has no installed file. */
 void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user, uint32_t group);
 

@@ -131,6 +131,7 @@ UNREACHABLE(void linux_kernel_regroup_volume(struct linux_kernel *kernel, const 
                                              bool trusts_root))
 UNREACHABLE(void linux_kernel_discard_volume(struct linux_kernel *kernel, const char *kept))
 UNREACHABLE(void linux_kernel_set_address(struct linux_kernel *kernel, uint32_t address))
+UNREACHABLE(int linux_kernel_install_link(struct linux_kernel *kernel, const char *path, const char *target))
 UNREACHABLE(void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user,
                                         uint32_t group))
 UNREACHABLE(bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error))
@@ -151,6 +152,13 @@ UNREACHABLE(int linux_kernel_stopped_caller(const struct linux_kernel *kernel))
 UNREACHABLE(uint64_t linux_kernel_retransmission_ns(struct linux_kernel *kernel))
 UNREACHABLE(bool linux_lock_sites_attach(struct linux_kernel *kernel,
                                          const struct linux_lock_program *program))
+UNREACHABLE(void linux_lock_sites_visit(struct linux_kernel *kernel, linux_process_visitor visit,
+                                        void *context))
+UNREACHABLE(void linux_lock_sites_watch(struct linux_kernel *kernel, linux_process_visitor visit,
+                                        void *context))
+UNREACHABLE(void linux_lock_site_hold_in(struct linux_kernel *kernel, struct linux_tracee *process,
+                                         const struct linux_lock_program *program, uint32_t slot,
+                                         uint64_t hold_ns, uint32_t times))
 UNREACHABLE(bool linux_lock_site_poll(struct linux_kernel *kernel, uint32_t slot))
 UNREACHABLE(void linux_lock_site_hold(struct linux_kernel *kernel, uint32_t slot, uint64_t hold_ns,
                                       uint32_t times))

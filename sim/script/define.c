@@ -139,6 +139,7 @@ static const struct {
     {"cluster", "lease_margin", "duration?"},
     {"cluster", "cost", "table<string, number>"},
     {"cluster", "reset", "integer"},
+    {"cluster", "seed", "integer"},
     {"application", "processes", "string[]"},
     {"member", "lock_sites", "table[]?"},
     {"member", "processes", "string[]"},

@@ -99,7 +99,8 @@ static bool needs_members(const char *class, const char *method)
                                          "http",    "end_boot", "members", "partition",     "isolate",
                                          "cut",     "hold",     "release", "link",          "reset",
                                          "dns",     "heal",     "network", "nemesis",       "cost",
-                                         "explore", "evict",    "rollout", "inject",        "tolerates"};
+                                         "explore", "evict",    "rollout", "inject",        "tolerates",
+                                         "seed"};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (strcmp(others[i], method) == 0) {
             return false;

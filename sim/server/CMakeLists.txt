@@ -47,6 +47,8 @@ add_library(faultline_server STATIC
     apps/http.c
     apps/process.c
     apps/programs.c
+    apps/test_runners.c
+    apps/workspace.c
     clients.c
     etcd/backup.c
     etcd/command.c

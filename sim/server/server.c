@@ -44,6 +44,11 @@ static void begin_run(struct sim_world *world)
     server_native_begin_run(world);
     server_functions_begin_run(world->target->context);
     server_inputs_reset(&((struct server *)world->target->context)->inputs);
+
+    const struct server_observer *observer = ((struct server *)world->target->context)->observer;
+    if (observer && observer->begin) {
+        observer->begin(observer->context, world->seed);
+    }
 }
 
 static void conclude(struct sim_world *world)
@@ -56,6 +61,7 @@ static void conclude(struct sim_world *world)
         }
     }
     server_exits_conclude(world);
+    server_holds_conclude(world);
     server_check_final_states(world);
     server_syncs_conclude(world);
     check_deferred_conclude(world->check);

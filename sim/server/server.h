@@ -36,7 +36,9 @@ struct server_options {
     struct json_t *refusals;  /* Likewise. */
     const char *login;        /* These two are the options of those names, or NULL. */
     const char *cluster_domain;
-    const char *faultline; /* Identifies this build; may be NULL. */
+    const char *faultline;         /* Identifies this build; may be NULL. */
+    const char *const *workspaces; /* For applications; they then get `variables` too. */
+    uint32_t workspace_count;
 };
 
 /* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */
@@ -60,13 +62,17 @@ struct server_core_config {
 
 bool server_configure_core(const char *path, struct server_core_config *out, char error[SERVER_ERROR_MAX]);
 
-/* Diagnostics for `faultline server`. They do not change a run. */
+/* For `faultline server` and `faultline test`. They do not change a run, and each may be NULL. */
 struct server_observer {
     void *context;
     void (*log)(void *context, const char *machine, const char *line);
     void (*unsupported)(void *context, const char *request);
-    /* May be NULL. `digest` covers the machine's system calls up to this one. */
+    /* `digest` covers the machine's system calls up to this one. */
     void (*call)(void *context, const char *machine, uint64_t time_ns, const char *name, uint64_t digest);
+    void (*begin)(void *context, uint64_t seed); /* Also if a run starts again. */
+    void (*wrote)(void *context, int stream, struct base_bytes bytes);
+    /* Once for each site that a hold in all processes has reached. */
+    void (*held)(void *context, const char *site, const char *function, uint64_t hold_ns);
 };
 
 /* The observer is borrowed. */

@@ -129,7 +129,8 @@ struct server_node {
     struct server_dirty_files *dirty; /* NULL until needed. */
 
     struct server_processor processor;
-    const struct symbols_lock_sites *lock_sites; /* Those that its kernel watches, or NULL. */
+    struct server_holds *holds; /* NULL until needed. */
+    bool has_failed_test;       /* `last_line` names it, and stays. */
 
     uint64_t command_hash;
     uint64_t served_hash;    /* The command that was last ready on this directory; 0 if none. */

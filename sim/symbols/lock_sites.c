@@ -140,6 +140,18 @@ static enum operation called_operation(const struct search *search, uint64_t tar
 
 /* --- sites --- */
 
+/* "(*Raft).Apply" of "github.com/hashicorp/raft.(*Raft).Apply", also where that is inlined. */
+static const char *short_function_at(const struct go_table *table, const struct function *function,
+                                     uint32_t place)
+{
+    struct go_inlining inlining = go_inlining_of(table, function->record);
+    uint32_t slot = inlining.calls != 0 ? go_value_at(table, inlining.calls, place) : GO_INLINED_MAX;
+    const char *name = slot < GO_INLINED_MAX ? go_inlined_call(table, &inlining, slot).name : function->name;
+    const char *slash = memrchr(name, '/', strcspn(name, "(["));
+    const char *dot = strchr(slash ? slash : name, '.');
+    return dot ? dot + 1 : name;
+}
+
 static void add_site(struct search *search, const struct function *function, uint32_t place,
                      uint32_t source_place)
 {
@@ -160,6 +172,8 @@ static void add_site(struct search *search, const struct function *function, uin
     site->address = function->entry + place;
     site->fingerprint = fingerprint_of(table, function);
     (void)snprintf(site->name, sizeof site->name, "%.80s:%u", folder ? folder + 1 : path, (unsigned)line);
+    (void)snprintf(site->function, sizeof site->function, "%s",
+                   short_function_at(table, function, source_place));
 }
 
 static void search_function(struct search *search, const struct function *function)
@@ -214,4 +228,17 @@ struct symbols_lock_sites symbols_read_lock_sites(const char *path)
     struct symbols_lock_sites sites = {0};
     (void)symbols_with_go_table(path, search_program, &sites);
     return sites;
+}
+
+static void note_table(const struct go_table *table, void *is_found)
+{
+    (void)table;
+    *(bool *)is_found = true;
+}
+
+bool symbols_is_go(const char *path)
+{
+    bool is_found = false;
+    (void)symbols_with_go_table(path, note_table, &is_found);
+    return is_found;
 }

@@ -3,6 +3,7 @@
 #ifndef SIM_SYMBOLS_LOCK_SITES_H
 #define SIM_SYMBOLS_LOCK_SITES_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum { SYMBOLS_SITE_NAME_BYTES = 96 };
@@ -12,7 +13,8 @@ struct symbols_lock_site {
     uint64_t address; /* As in the file. */
     /* Of the function's name and of the layout of its lines. It stays if the function only moves. */
     uint64_t fingerprint;
-    char name[SYMBOLS_SITE_NAME_BYTES]; /* "folder/file.go:LINE". Several sites may share it. */
+    char name[SYMBOLS_SITE_NAME_BYTES];     /* "folder/file.go:LINE". Several sites may share it. */
+    char function[SYMBOLS_SITE_NAME_BYTES]; /* Of that line, without its package. */
 };
 
 struct symbols_lock_sites {
@@ -23,5 +25,6 @@ struct symbols_lock_sites {
 
 /* A file that is damaged or no Go program has fewer sites or none. */
 struct symbols_lock_sites symbols_read_lock_sites(const char *path);
+bool symbols_is_go(const char *path);
 
 #endif

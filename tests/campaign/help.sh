@@ -10,7 +10,7 @@ for topic in man bash zsh fish options; do
     mv said "$topic"
 done
 commands=$("$faultline" help | sed -n 's/^  \([a-z]*\) .*/\1/p' | grep -vx -e help -e version)
-is "commands with options" 19 "$(echo "$commands" | wc -l)"
+is "commands with options" 20 "$(echo "$commands" | wc -l)"
 
 for command in $commands; do
     "$faultline" help "$command" >full

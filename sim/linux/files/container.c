@@ -119,6 +119,11 @@ int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uin
     return -linux_files_install(kernel, path, S_IFREG | mode, bytes);
 }
 
+int linux_kernel_install_link(struct linux_kernel *kernel, const char *path, const char *target)
+{
+    return -linux_files_install(kernel, path, S_IFLNK | 0777, base_bytes_of(target));
+}
+
 void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user, uint32_t group)
 {
     struct linux_node node;
@@ -166,8 +171,10 @@ static void replace_root(struct linux_kernel *kernel, const struct linux_contain
 {
     struct linux_files *files = kernel->files;
     linux_mounts_free(files);
-    linux_kernel_mount(kernel, "/", container->root, true);
-    files->mounts->is_image = true;
+    if (container->root) {
+        linux_kernel_mount(kernel, "/", container->root, true);
+        files->mounts->is_image = true;
+    }
     set_attributes(kernel, "/dev", (struct sim_disk_attributes){.mode = 0755});
     prepare_layer(kernel);
     if (container->memory_bytes != 0) { /* Entry scripts size heaps and caches by it. */
@@ -182,11 +189,11 @@ static void find_in_image(const struct linux_files *files, struct linux_node *no
 {
     const struct linux_mount *image = files->mounts;
     struct stat status;
-    while (!image->is_image) {
+    while (image && !image->is_image) {
         image = image->next;
     }
-    if (!linux_mount_translate(image, node->path, node->host_path) || lstat(node->host_path, &status) != 0 ||
-        !S_ISDIR(status.st_mode)) {
+    if (!image || !linux_mount_translate(image, node->path, node->host_path) ||
+        lstat(node->host_path, &status) != 0 || !S_ISDIR(status.st_mode)) {
         node->host_path[0] = '\0';
     }
 }

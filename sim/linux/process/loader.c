@@ -294,6 +294,7 @@ bool linux_executable_load(struct linux_kernel *kernel, struct linux_executable 
     }
     linux_computation_meter(kernel, memory, program->node.host_path, program->bias);
     linux_functions_arm(kernel, memory->tracee, program->node.host_path, program->bias);
+    linux_lock_sites_arm(kernel, memory->tracee, program->node.host_path);
     memory->layout.heap_start = program->bias + program->elf.end;
     memory->layout.heap_end = memory->layout.heap_start;
     registers->rip = first->bias + first->elf.header.e_entry;

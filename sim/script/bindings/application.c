@@ -189,6 +189,11 @@ static int script_app_processes(lua_State *lua)
     return script_processes(lua, script_app_self(lua, "processes"));
 }
 
+static int script_app_hold_at(lua_State *lua)
+{
+    return script_hold_at(lua, script_app_self(lua, "hold_at"));
+}
+
 static int script_app_on(lua_State *lua)
 {
     return script_output_on(lua, script_app_self(lua, "on"));

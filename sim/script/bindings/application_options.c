@@ -218,7 +218,9 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
     struct flags {
         bool may_exit;
         bool is_fuzzed;
-    } flags = {.may_exit = base->may_exit, .is_fuzzed = true};
+        bool is_test;
+        uint64_t thread_delay_ns;
+    } flags = {base->may_exit, true, base->is_test, base->thread_delay_ns};
     const struct script_key keys[] = {
         {"env", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"files", SCRIPT_TABLE, 0, 0, 0, NULL},
@@ -227,6 +229,8 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
         {"cwd", SCRIPT_ANY, 0, 0, 0, NULL},
         {"exits", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"may_exit", SCRIPT_BOOL, offsetof(struct flags, may_exit), 0, 0, NULL},
+        {"is_test", SCRIPT_BOOL, offsetof(struct flags, is_test), 0, 0, NULL},
+        {"thread_delay", SCRIPT_NS, offsetof(struct flags, thread_delay_ns), 0, 0, NULL},
         is_fuzzed ? (struct script_key){"fuzz", SCRIPT_BOOL, offsetof(struct flags, is_fuzzed), 0, 0, NULL}
                   : (struct script_key){"image", SCRIPT_ANY, 0, 0, 0, NULL},
         {"on", SCRIPT_ANY, 0, 0, 0, NULL}, /* Last, because a restart lacks it. */
@@ -244,6 +248,8 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
     struct sim_app_options *options = base_arena_alloc(reading.arena, sizeof *options);
     *options = *base;
     options->may_exit = flags.may_exit;
+    options->is_test = flags.is_test;
+    options->thread_delay_ns = flags.thread_delay_ns;
     if (count_entries(lua, TABLE, true) > 0) {
         options->arguments = read_list(&reading, NULL, TABLE);
     }
@@ -274,6 +280,10 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
     }
     if (lua_getfield(lua, NAMED, "on") != LUA_TNIL) {
         options->host = script_check_member(lua, lua_gettop(lua), "c:app: on");
+    }
+    if (options->host != 0 && options->thread_delay_ns > 0) {
+        script_error(lua, "%s: found thread_delay on a member's machine, which has the member's",
+                     reading.path.call);
     }
     if (is_fuzzed) {
         *is_fuzzed = flags.is_fuzzed;

@@ -111,22 +111,31 @@ int script_lock_sites(lua_State *lua, sim_machine_number member)
     return 1;
 }
 
-int script_hold_at(lua_State *lua, sim_machine_number member)
+int script_hold_at(lua_State *lua, sim_machine_number machine)
 {
     enum { USUAL_HOLD_NS = 20000000, TIMES_MAX = 1000000 };
-    struct reading {
-        uint64_t hold_ns;
-        uint32_t times;
-    } reading = {.hold_ns = USUAL_HOLD_NS, .times = 1};
-    static const char call[] = "m:hold_at";
-    static const struct script_key keys[] = {{"hold", SCRIPT_NS, offsetof(struct reading, hold_ns), 1, 0,
-                                              NULL},
-                                             {"times", SCRIPT_U32, offsetof(struct reading, times), 1,
-                                              TIMES_MAX, NULL}};
+    static const struct script_key keys[] = {
+        {"hold", SCRIPT_NS, offsetof(struct sim_lock_hold, hold_ns), 1, 0, NULL},
+        {"times", SCRIPT_U32, offsetof(struct sim_lock_hold, times), 1, TIMES_MAX, NULL},
+        {"share", SCRIPT_PPM, offsetof(struct sim_lock_hold, share_ppm), 0, 0, NULL},
+        {"lasting", SCRIPT_BOOL, offsetof(struct sim_lock_hold, is_lasting), 0, 0, NULL}};
+    const char *call = sim_is_app_number(machine) ? "a:hold_at" : "m:hold_at";
     struct sim_world *world = world_of(lua, call);
-    const char *site = script_check_text(lua, 2, call);
-    script_read_table(lua, 3, &(struct script_path){.call = call}, keys, 2, &reading);
-    script_check_done(lua, call, sim_lock_site_hold(world, member, site, reading.hold_ns, reading.times));
+    struct sim_lock_hold hold = {.site = script_check_text(lua, 2, call),
+                                 .hold_ns = USUAL_HOLD_NS,
+                                 .times = 1};
+    script_read_table(lua, 3, &(struct script_path){.call = call}, keys, sizeof keys / sizeof keys[0], &hold);
+    if ((strcmp(hold.site, "*") == 0) != (hold.share_ppm > 0)) {
+        script_error(lua,
+                     "%s: found only one of the site \"*\" and a share above 0, expected both or neither",
+                     call);
+    }
+
+    if (sim_is_app_number(machine) || hold.share_ppm > 0 || hold.is_lasting) {
+        script_check_done(lua, call, sim_lock_site_hold_in_all(world, machine, &hold));
+    } else {
+        script_check_done(lua, call, sim_lock_site_hold(world, machine, hold.site, hold.hold_ns, hold.times));
+    }
     return 0;
 }
 

@@ -23,6 +23,13 @@ int script_cluster_end_boot(lua_State *lua)
     return 0;
 }
 
+int script_cluster_seed(lua_State *lua)
+{
+    const struct script_run *run = script_cluster_self(lua, "seed");
+    lua_pushinteger(lua, (lua_Integer)script_boot_seed(run->scenario, run->options->seed));
+    return 1;
+}
+
 static int call_branch_point(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, "branch_point");

@@ -5,6 +5,7 @@
 
 #include "sim/check/tallies.h"
 #include "sim/linux/control.h"
+#include "sim/server/apps/test_runners.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/etcd/discovery.h"
 #include "sim/server/kubernetes/pods.h"
@@ -13,6 +14,7 @@
 #include "sim/server/sdk/sdk.h"
 
 #include <assert.h>
+#include <jansson.h>
 #include <signal.h>
 #include <stdio.h>
 
@@ -42,11 +44,24 @@ static bool has_variable(const char *const *settings, const char *setting)
     return false;
 }
 
-/* The scenario's variables override the presets, and those override the driver's. */
+static void add_workspace_variables(const struct server_options *options,
+                                    struct server_arguments *environment)
+{
+    json_t *variables = options->workspace_count > 0 ? options->variables : NULL;
+    for (void *at = json_object_iter(variables); at; at = json_object_iter_next(variables, at)) {
+        const char *value = json_string_value(json_object_iter_value(at));
+        if (value) {
+            server_arguments_add(environment, "%s=%s", json_object_iter_key(at), value);
+        }
+    }
+}
+
+/* The scenario's variables override those of --env, then come the presets, and last the driver's. */
 static void add_environment(struct server_node *node, struct server_command *command)
 {
     const char *const *own = options_of(node)->environment;
     struct server_command presets = {.binary = command->binary, .arguments = command->arguments};
+    add_workspace_variables(&node->server->options, &presets.environment);
     server_programs_add_path(node->server, &presets.environment);
     server_arguments_add(&presets.environment, "HOME=/tmp");
     server_arguments_add(&presets.environment, "HOSTNAME=%s", server_host_of(node)->machine->name);
@@ -131,6 +146,10 @@ static void start(struct sim_machine *machine)
         sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s", refusal);
         return;
     }
+    if (options->thread_delay_ns > 0) {
+        machine->options.thread_delay_ns = options->thread_delay_ns;
+    }
+    node->has_failed_test = false;
     if (server_host_of(node) == node) {
         server_node_boot(node);
     }
@@ -189,7 +208,17 @@ void server_app_output(struct server_node *node, int pid, struct base_bytes line
     if (node->pid == 0 || pid != node->pid) {
         return;
     }
-    if (line.size > 1 || (line.size == 1 && line.data[0] != '\r')) {
+    /* A runner goes on after a failed test, and its last line is the same for all of them. */
+    struct base_bytes failed = {0};
+    if (options_of(node)->is_test && !node->has_failed_test) {
+        failed = server_failed_test(text);
+    }
+    if (failed.size > 0) {
+        (void)snprintf(node->last_line, sizeof node->last_line, "%.*s failed", (int)failed.size,
+                       (const char *)failed.data);
+        node->has_failed_test = true;
+    }
+    if (!node->has_failed_test && (line.size > 1 || (line.size == 1 && line.data[0] != '\r'))) {
         (void)snprintf(node->last_line, sizeof node->last_line, "%s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
         server_exits_see_line(node, text);

@@ -5,6 +5,7 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/apps/workspace.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
 #include "sim/server/host/mounts.h"
@@ -20,6 +21,7 @@ struct server_programs {
     struct server_binaries files;
     struct server_arguments folders; /* For PATH. */
     struct server_tree_hash hash;
+    uint32_t workspace_count; /* The first items of the mounts are those of --workspace; 0 without it. */
 };
 
 /* --- the command line --- */
@@ -95,7 +97,7 @@ static bool locate(const struct server_programs *programs, const char *word, str
     return (!is_name || server_find_on_path(word, path)) && realpath(is_name ? path : word, out->host_path);
 }
 
-static bool add_program(struct server_programs *programs, const char *name, const char *word,
+static bool add_program(struct server_programs *programs, const char *name, const char *word, bool is_renamed,
                         char error[SERVER_ERROR_MAX]);
 
 /* Naming a script names its interpreter too. */
@@ -106,7 +108,7 @@ static bool add_interpreter(struct server_programs *programs, char *head, char e
     while (word) {
         const char *name = strrchr(word, '/') ? strrchr(word, '/') + 1 : word;
         if (word[0] != '-' && !server_binary_named(&programs->files, name) &&
-            !add_program(programs, name, word, error)) {
+            !add_program(programs, name, word, false, error)) {
             return false;
         }
         word = word[0] == '-' || strcmp(name, "env") == 0 ? strtok_r(NULL, " \t\r\n", &rest) : NULL;
@@ -114,7 +116,7 @@ static bool add_interpreter(struct server_programs *programs, char *head, char e
     return true;
 }
 
-static bool add_program(struct server_programs *programs, const char *name, const char *word,
+static bool add_program(struct server_programs *programs, const char *name, const char *word, bool is_renamed,
                         char error[SERVER_ERROR_MAX])
 {
     struct server_binaries *files = &programs->files;
@@ -150,7 +152,9 @@ static bool add_program(struct server_programs *programs, const char *name, cons
     (void)snprintf(binary.name, sizeof binary.name, "%s", name);
     if (!binary.is_in_image) {
         (void)snprintf(binary.path, sizeof binary.path, "/opt/bin/%s", name);
-        server_mounts_place(files, files->mounts.count, &binary, &programs->folders);
+        /* With a workspace, a program of NAME=PATH has the same path wherever its file is. */
+        bool is_moved = programs->workspace_count > 0 && is_renamed;
+        server_mounts_place(files, is_moved ? 0 : files->mounts.count, &binary, &programs->folders);
     }
     files->items[files->count++] = binary;
     base_sha256_put(&programs->hash.sha, base_bytes_of(name));
@@ -165,10 +169,11 @@ static bool read_program(struct server_programs *programs, const char *option, c
     char name[128];
     size_t length = strcspn(option, "=/");
     if (option[length] != '=') {
-        return add_program(programs, strrchr(option, '/') ? strrchr(option, '/') + 1 : option, option, error);
+        return add_program(programs, strrchr(option, '/') ? strrchr(option, '/') + 1 : option, option, false,
+                           error);
     }
     (void)snprintf(name, sizeof name, "%.*s", (int)length, option);
-    return add_program(programs, name, option + length + 1, error);
+    return add_program(programs, name, option + length + 1, true, error);
 }
 
 static bool open_root(struct server *server, char error[SERVER_ERROR_MAX])
@@ -176,6 +181,11 @@ static bool open_root(struct server *server, char error[SERVER_ERROR_MAX])
     struct server_programs *programs = server->programs;
     const char *name = server->options.app_image;
     char cause[SERVER_ERROR_MAX];
+    if (server->options.workspace_count > 0) {
+        bool is_open = server_workspace_open(&server->options, &programs->files, error);
+        programs->workspace_count = programs->files.mounts.count;
+        return is_open;
+    }
     if (name && !(programs->files.image = server_image_open(name, cause))) {
         (void)snprintf(error, SERVER_ERROR_MAX, "--app-image: %.1000s", cause);
         return false;
@@ -261,6 +271,40 @@ const char *server_programs_find(struct sim_world *world, const char *word, stru
                       word, names[0], names[1][0] ? ", " : "", names[1]);
 }
 
+static bool is_in_workspace(const struct server_programs *programs, const char *path)
+{
+    for (uint32_t i = 0; i < programs->workspace_count; i += 2) {
+        if (server_path_below(path, programs->files.mounts.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void mount_workspace(struct server_node *node)
+{
+    const struct server_binaries *own = &node->server->binaries;
+    const struct server_programs *programs = node->server->programs;
+    const struct server_arguments *given = &programs->files.mounts;
+    struct server_arguments mounts = {0};
+    for (uint32_t i = 0; i < given->count; i += 2) {
+        bool is_shown = i >= programs->workspace_count && strcmp(given->items[i], given->items[i + 1]) == 0 &&
+                        is_in_workspace(programs, given->items[i]);
+        if (!is_shown) {
+            server_arguments_add(&mounts, "%s", given->items[i]);
+            server_arguments_add(&mounts, "%s", given->items[i + 1]);
+        }
+    }
+    for (uint32_t i = 0; i < own->count; i++) {
+        if (!server_binary_named(&programs->files, own->items[i].name)) {
+            server_arguments_add(&mounts, "%s", own->items[i].path);
+            server_arguments_add(&mounts, "%s", own->items[i].host_path);
+        }
+    }
+    server_workspace_mount(node, &mounts, programs->workspace_count);
+    server_arguments_release(&mounts);
+}
+
 void server_programs_mount(struct server_node *node)
 {
     const struct server_binaries *own = &node->server->binaries;
@@ -269,6 +313,10 @@ void server_programs_mount(struct server_node *node)
         return;
     }
     node->has_programs = true;
+    if (node->server->programs->workspace_count > 0 && node->machine->role == SIM_ROLE_APPLICATION) {
+        mount_workspace(node);
+        return;
+    }
     if (files->image && node->machine->role == SIM_ROLE_APPLICATION) {
         server_image_mount(files->image, node->kernel);
     }

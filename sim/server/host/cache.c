@@ -2,13 +2,17 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/host/cache.h"
 
+#include "core/base/hash.h"
 #include "sim/base/memory.h"
 
 #include <dirent.h>
+#include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 /* The XDG Base Directory Specification says to ignore a relative path. */
@@ -104,6 +108,28 @@ void server_cache_prune(const char *part, uint32_t count_max)
     }
     free(entries);
     (void)closedir(folder);
+}
+
+bool server_cache_program(struct base_bytes bytes, char out[SERVER_PATH_MAX])
+{
+    enum { PROGRAMS_MAX = 64, FRESH_SECONDS = 600 };
+    char name[40];
+    struct stat facts;
+    (void)snprintf(name, sizeof name, "%016" PRIx64 "%016" PRIx64, base_hash_bytes(0, bytes),
+                   base_hash_bytes(1, bytes));
+    if (!server_cache_path("programs/", name, out)) {
+        return false;
+    }
+
+    if (stat(out, &facts) == 0 && (size_t)facts.st_size == bytes.size) {
+        if (time(NULL) - facts.st_mtime >
+            FRESH_SECONDS) { /* Not every time: that would void its cached hash. */
+            (void)utimensat(AT_FDCWD, out, NULL, 0);
+        }
+        return true;
+    }
+    server_cache_prune("programs/", PROGRAMS_MAX - 1);
+    return server_cache_write(out, bytes, 0700);
 }
 
 bool server_is_release(const char *word)

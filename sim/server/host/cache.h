@@ -17,6 +17,8 @@ bool server_cache_path(const char *part, const char *name, char out[SERVER_PATH_
 bool server_cache_write(const char *path, struct base_bytes bytes, unsigned mode);
 /* Removes all but the most recently modified files of a part. */
 void server_cache_prune(const char *part, uint32_t count_max);
+/* Stores a program under a hash of its bytes. Only the 64 most recently used ones stay. */
+bool server_cache_program(struct base_bytes bytes, char out[SERVER_PATH_MAX]);
 /* Does the word have the form "etcd@VERSION"? */
 bool server_is_release(const char *word);
 /* Finds the server binary of such a release, or explains how to get it. */

@@ -12,4 +12,13 @@ const char *server_lock_site_hold(struct sim_machine *machine, const char *name,
                                   uint32_t times);
 void server_lock_sites_free(struct server *server);
 
+struct server_node;
+
+void server_holds_add(struct sim_machine *machine, const struct sim_lock_hold *wanted);
+/* Gives a new kernel the machine's lasting holds. */
+void server_holds_attach(struct server_node *node);
+/* Halts the run if no program had a site that a hold names. */
+void server_holds_conclude(struct sim_world *world);
+void server_holds_free(struct server_node *node);
+
 #endif

@@ -131,7 +131,7 @@ static bool gather(const struct server_node *node, struct server_arguments *requ
         if (i == requests->count) {
             server_arguments_add(requests, "%s", request);
         }
-        if (observer) {
+        if (observer && observer->unsupported) {
             observer->unsupported(observer->context, request);
         }
     }
@@ -195,6 +195,12 @@ static void advise(const struct sim_machine *suspect, const struct server_argume
 {
     advice[0] = '\0';
     if (!takes_programs(suspect)) {
+        return;
+    }
+
+    if (suspect->as_app.options->is_test) {
+        (void)snprintf(advice, LIST_BYTES,
+                       ". If the test copes without, give the call to faultline test --optional-call");
         return;
     }
 

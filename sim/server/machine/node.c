@@ -23,6 +23,7 @@
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/host/functions.h"
+#include "sim/server/host/lock_sites.h"
 #include "sim/server/kubernetes/network.h"
 #include "sim/server/machine/names.h"
 #include "sim/server/machine/native.h"
@@ -235,6 +236,7 @@ static void create_kernel(struct server_node *node)
     }
     linux_kernel_hook_calls(node->kernel, observes_calls(node));
     server_functions_attach(node);
+    server_holds_attach(node);
 }
 
 static void free_kernel(struct server_node *node)
@@ -301,6 +303,7 @@ void server_node_boot(struct server_node *node)
 
 void server_node_free(struct server_node *node)
 {
+    server_holds_free(node);
     server_tools_end(node, false);
     server_http_end(node, false);
     server_pod_end_actions(node);

@@ -257,4 +257,5 @@ const struct sim_process_host server_process_host = {.list = list,
                                                      .retransmission_ns = retransmission_ns,
                                                      .count = server_count_resource,
                                                      .poll_lock_sites = server_lock_sites_poll,
-                                                     .hold_lock_site = server_lock_site_hold};
+                                                     .hold_lock_site = server_lock_site_hold,
+                                                     .hold_in_all = server_holds_add};

@@ -40,7 +40,7 @@ void server_node_log(const struct server_node *node, struct base_bytes line, cha
     if (size > 0) {
         sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
     }
-    if (size > 0 && observer) {
+    if (size > 0 && observer && observer->log) {
         observer->log(observer->context, node->machine->name, text);
     }
     if (line.size >= SERVER_LINE_MAX) {
@@ -101,6 +101,14 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     }
 }
 
+static void wrote(void *context, int stream, struct base_bytes bytes)
+{
+    const struct server_observer *observer = ((struct server_node *)context)->server->observer;
+    if (observer && observer->wrote) {
+        observer->wrote(observer->context, stream, bytes);
+    }
+}
+
 static void note_fatal(struct server_node *node, int pid, const char *place)
 {
     if (node && !node->has_exited) {
@@ -142,6 +150,7 @@ static void out_of_memory(void *context, int pid, const char *program, uint64_t 
 void server_spawn_bind(struct linux_host *host)
 {
     host->output = output;
+    host->wrote = wrote;
     host->exited = exited;
     host->fatal = fatal;
     host->child_exited = child_exited;

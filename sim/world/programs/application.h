@@ -31,7 +31,9 @@ struct sim_app_options {
     struct sim_exit_messages exits;
     sim_machine_number host; /* The member whose machine it shares, or 0. */
     bool may_exit;
-    const void *service; /* The target's own description, if it is a service of a Compose file. */
+    const void *service;      /* The target's own description, if it is a service of a Compose file. */
+    uint64_t thread_delay_ns; /* 0: the cluster's. */
+    bool is_test;             /* It prints what test runners do. */
 };
 
 enum sim_app_report_kind {

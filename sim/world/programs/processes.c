@@ -97,6 +97,18 @@ const char *sim_lock_site_hold(struct sim_world *world, sim_machine_number membe
     return host_of(world)->hold_lock_site(machine, name, hold_ns, times);
 }
 
+const char *sim_lock_site_hold_in_all(struct sim_world *world, sim_machine_number number,
+                                      const struct sim_lock_hold *hold)
+{
+    const char *why = sim_is_app_number(number) ? sim_colocated_refusal(world, number, true) : NULL;
+    struct sim_machine *machine = why ? NULL : reachable(world, number, &why);
+    if (machine) {
+        sim_count_miss(world, SIM_KIND_LOCK_HOLD);
+        host_of(world)->hold_in_all(machine, hold);
+    }
+    return why;
+}
+
 void sim_note_held_goroutine(struct sim_machine *machine, uint64_t hold_ns)
 {
     uint64_t until_ns = machine->world->now_ns + hold_ns;

@@ -20,6 +20,14 @@ typedef void (*sim_process_visitor)(void *context, const char *command);
 /* `is_changed`: the base binary lacks the site's function, or has another version of it. */
 typedef void (*sim_lock_site_visitor)(void *context, const char *name, bool is_changed);
 
+struct sim_lock_hold {
+    const char *site;   /* Ignored if there is a share. */
+    uint32_t share_ppm; /* Of all sites, chosen by the seed; or 0. */
+    uint64_t hold_ns;
+    uint32_t times;  /* In each process, at each site. */
+    bool is_lasting; /* It also applies to processes that start later. */
+};
+
 /* What the target does. Machines are alive, and not in a step. */
 struct sim_process_host {
     void (*list)(struct sim_machine *machine, sim_process_visitor visit, void *context);
@@ -34,6 +42,7 @@ struct sim_process_host {
     bool (*poll_lock_sites)(struct sim_machine *machine, sim_lock_site_visitor visit, void *context);
     const char *(*hold_lock_site)(struct sim_machine *machine, const char *name, uint64_t hold_ns,
                                   uint32_t times);
+    void (*hold_in_all)(struct sim_machine *machine, const struct sim_lock_hold *hold);
 };
 
 /* The command lines of a member's or application's processes, oldest first. */
@@ -65,6 +74,9 @@ const char *sim_lock_sites_poll(struct sim_world *world, sim_machine_number memb
 /* Holds the next `times` goroutines of that process that reach the site. */
 const char *sim_lock_site_hold(struct sim_world *world, sim_machine_number member, const char *name,
                                uint64_t hold_ns, uint32_t times);
+/* The same in every Go process of a member's or an application's machine. */
+const char *sim_lock_site_hold_in_all(struct sim_world *world, sim_machine_number number,
+                                      const struct sim_lock_hold *hold);
 /* The target reports that such a hold begins. */
 void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const char *text);
 /* The checkers must also know of a hold at a failpoint, which does not count as a fault. */

@@ -1,0 +1,141 @@
+/* The file is a series of records: a kind, a size and that many bytes. Each run of the seed starts it anew. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE
+#include "sim/cmd/test/test.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/server/apps/test_runners.h"
+
+#include <assert.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+enum record_kind { RECORD_START, RECORD_STDOUT, RECORD_STDERR, RECORD_SITE };
+
+struct record {
+    uint32_t kind;
+    uint32_t size;
+};
+
+/* --- writing --- */
+
+static void put(const struct test_capture *capture, enum record_kind kind, const void *bytes, size_t size)
+{
+    struct record record = {kind, (uint32_t)size};
+    const struct iovec parts[] = {{&record, sizeof record}, {(void *)(uintptr_t)bytes, size}};
+    if (capture->is_on) {
+        (void)!writev(capture->fd, parts, 2);
+    }
+}
+
+static void on_begin(void *context, uint64_t seed)
+{
+    struct test_capture *capture = context;
+    capture->is_on = seed == capture->seed && ftruncate(capture->fd, 0) == 0;
+    put(capture, RECORD_START, NULL, 0);
+}
+
+static void on_write(void *context, int stream, struct base_bytes bytes)
+{
+    put(context, stream == STDOUT_FILENO ? RECORD_STDOUT : RECORD_STDERR, bytes.data, bytes.size);
+}
+
+static void on_hold(void *context, const char *site, const char *function, uint64_t hold_ns)
+{
+    struct test_delay delay = {.duration_ns = hold_ns};
+    (void)snprintf(delay.name, sizeof delay.name, "%s", site);
+    (void)snprintf(delay.function, sizeof delay.function, "%s", function);
+    put(context, RECORD_SITE, &delay, sizeof delay);
+}
+
+bool test_capture_init(struct test_capture *capture)
+{
+    *capture = (struct test_capture){
+        .observer = {.context = capture, .begin = on_begin, .wrote = on_write, .held = on_hold},
+        .fd = memfd_create("faultline-test", MFD_CLOEXEC)};
+    return capture->fd >= 0 && fcntl(capture->fd, F_SETFL, O_APPEND) == 0;
+}
+
+/* --- reading --- */
+
+bool test_capture_read(const struct test_capture *capture, struct base_buffer *out)
+{
+    off_t size = lseek(capture->fd, 0, SEEK_END);
+    return size > 0 && pread(capture->fd, base_buffer_extend(out, (size_t)size), (size_t)size, 0) == size;
+}
+
+/* Returns false at the end, or at a record that a dying worker has left unfinished. */
+static bool next(struct base_bytes *records, enum record_kind *kind, struct base_bytes *bytes)
+{
+    struct record record;
+    if (records->size < sizeof record) {
+        return false;
+    }
+    memcpy(&record, records->data, sizeof record);
+    if (records->size - sizeof record < record.size) {
+        return false;
+    }
+
+    *kind = (enum record_kind)record.kind;
+    *bytes = (struct base_bytes){records->data + sizeof record, record.size};
+    *records = (struct base_bytes){bytes->data + bytes->size, records->size - sizeof record - record.size};
+    return true;
+}
+
+void test_capture_print(struct base_bytes records)
+{
+    enum record_kind kind;
+    struct base_bytes bytes;
+    while (next(&records, &kind, &bytes)) {
+        if (kind == RECORD_STDOUT) {
+            (void)fwrite(bytes.data, 1, bytes.size, stdout);
+        } else if (kind == RECORD_STDERR) {
+            (void)fflush(stdout); /* Both streams may be one pipe. */
+            (void)fwrite(bytes.data, 1, bytes.size, stderr);
+        }
+    }
+    (void)fflush(stdout);
+}
+
+void test_capture_add_sites(struct base_bytes records, struct test_delays *delays)
+{
+    enum record_kind kind;
+    struct base_bytes bytes;
+    while (next(&records, &kind, &bytes)) {
+        if (kind == RECORD_SITE) {
+            struct test_delay delay;
+            assert(bytes.size == sizeof delay);
+            memcpy(&delay, bytes.data, sizeof delay);
+            test_delays_add(delays, &delay);
+        }
+    }
+}
+
+void test_capture_find_failed_test(struct base_bytes records, char *name, size_t size)
+{
+    enum record_kind kind;
+    struct base_bytes bytes;
+    char line[1024];
+    size_t used = 0;
+    while (next(&records, &kind, &bytes)) {
+        for (size_t at = 0; kind == RECORD_STDOUT && at < bytes.size; at++) {
+            if (bytes.data[at] != '\n') {
+                line[used] = (char)bytes.data[at];
+                used += used + 1 < sizeof line;
+                continue;
+            }
+
+            line[used] = '\0';
+            used = 0;
+            struct base_bytes found = server_failed_test(line);
+            if (found.size > 0) {
+                (void)snprintf(name, size, "%.*s", (int)found.size, (const char *)found.data);
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,347 @@
+/* Prints one run's output as the program wrote it: that of the reduced failure, or else of the first seed. Our own report
+ * follows on standard error. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/cmd/test/test.h"
+
+#include "sim/base/environment.h"
+#include "sim/campaign/command_line.h"
+#include "sim/campaign/conclusion.h"
+#include "sim/campaign/failure_text.h"
+#include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
+#include "sim/campaign/memory.h"
+#include "sim/cmd/last.h"
+#include "sim/script/unconfirmed.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { NAME_BYTES = 256, DELAYS_SHOWN = 8 };
+
+struct report {
+    struct test *test;
+    const struct campaign_unit *unit;
+    const struct campaign_tally *tally;
+    char name[NAME_BYTES]; /* Of the failed test, or else of the program. */
+};
+
+static const struct campaign_failure *first_of(const struct campaign_tally *tally,
+                                               enum campaign_failure_kind kind)
+{
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        if (tally->failures[i].kind == kind) {
+            return &tally->failures[i];
+        }
+    }
+    return NULL;
+}
+
+static void print_share(uint64_t count, uint64_t runs)
+{
+    fprintf(stderr, "in %" PRIu64 " of %" PRIu64 " seed%s", count, runs, runs == 1 ? "" : "s");
+}
+
+/* --- commands --- */
+
+static void print_word(FILE *out, const char *word)
+{
+    fputc(' ', out);
+    campaign_print_quoted(out, word);
+}
+
+static void print_own_options(FILE *out, const struct report *report, const char *hold, uint64_t seed)
+{
+    const struct server_arguments *repeated = &report->test->repeated;
+    campaign_print_program(out);
+    fputs(" test --hold", out);
+    print_word(out, hold);
+    if (seed > report->unit->scenario->seeds) {
+        fprintf(out, " --seeds %" PRIu64 "..%" PRIu64, seed, seed + report->unit->scenario->seeds - 1);
+    }
+    for (uint32_t i = 0; i < repeated->count; i++) {
+        print_word(out, repeated->items[i]);
+    }
+    fputs(" --", out);
+}
+
+/* `go test` adds these itself. */
+static bool is_from_go(const char *argument)
+{
+    return strcmp(argument, "-test.paniconexit0") == 0 || strcmp(argument, "-test.timeout=10m0s") == 0 ||
+           strcmp(argument, "-test.v=test2json") == 0;
+}
+
+static void print_go_command(const struct report *report, const char *hold, uint64_t seed)
+{
+    const struct server_arguments *command = &report->test->command;
+    char *wrapper = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&wrapper, &size);
+    if (out) {
+        print_own_options(out, report, hold, seed);
+        (void)fclose(out);
+    }
+    fputs("go test -exec", stderr);
+    print_word(stderr, wrapper ? wrapper : "");
+    print_word(stderr, report->test->directory);
+    for (uint32_t i = 1; i < command->count; i++) {
+        if (!is_from_go(command->items[i])) {
+            print_word(stderr, command->items[i]);
+        }
+    }
+    free(wrapper);
+}
+
+static void print_check_of_fix(const struct report *report, const struct test_delays *delays, uint64_t seed)
+{
+    const struct test *test = report->test;
+    char *hold = test_delays_text(delays);
+    fputs("check a fix:  ", stderr);
+    if (test->temporary_program) {
+        print_go_command(report, hold, seed);
+    } else {
+        print_own_options(stderr, report, hold, seed);
+        for (uint32_t i = 0; i < test->command.count; i++) {
+            print_word(stderr, test->command.items[i]);
+        }
+    }
+    fputc('\n', stderr);
+    free(hold);
+}
+
+/* Remembers the failure, and says how to look at it. */
+static void print_next_steps(const struct report *report, const char *hold,
+                             const struct campaign_failure *failure)
+{
+    struct script_param params[CMD_PARAMS_MAX + 1];
+    const struct campaign_plan_options plan = test_plan_with(report->test, hold, params);
+    bool is_stored = cmd_last_remember(&(struct cmd_failure){.plan = &plan,
+                                                             .file = report->unit->file,
+                                                             .scenario = report->unit->scenario,
+                                                             .failure = failure,
+                                                             .top_folder = report->test->top_folder});
+
+    /* Whoever reads the log of a CI job is on another machine. */
+    bool is_portable = !is_stored || getenv("CI") || report->test->run.printer.volume == CAMPAIGN_LOUD;
+    if (is_stored) {
+        fputs("repeat it:    ", stderr);
+        campaign_print_program(stderr);
+        fputs(" replay last\ndebug it:     ", stderr);
+        campaign_print_program(stderr);
+        fputs(" debug last\n", stderr);
+    }
+    if (is_portable) {
+        fputs("in full:      ", stderr);
+        campaign_print_replay(stderr, &plan, report->unit->scenario, failure->seed);
+        campaign_print_recorded(stderr, failure);
+        fputc('\n', stderr);
+    }
+}
+
+/* --- a violation --- */
+
+static void print_delay(const struct test_delay *delay)
+{
+    static const char *const kinds[][2] = {{"syncs", "for a median sync, and 1 % take ten times as long"},
+                                           {"threads", "at most, for 2 % of thread switches"},
+                                           {"pauses", "at most, for pauses of the whole machine"}};
+    fprintf(stderr, "  %.4g ms ", (double)delay->duration_ns / 1e6);
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        if (strcmp(delay->name, kinds[i][0]) == 0) {
+            fprintf(stderr, "%s\n", kinds[i][1]);
+            return;
+        }
+    }
+    fprintf(stderr, "at %s, in %s\n", delay->name, delay->function);
+}
+
+static void print_needs(const struct test_reduction *reduction, uint64_t seed, bool fails_always)
+{
+    const struct test_delays *delays = &reduction->run.delays;
+    if (delays->count == 0 && fails_always) {
+        fputs(", without any delay.\nCompare it with a native run. If that passes, the test may lack a "
+              "variable (--env) or "
+              "a folder (--workspace).\n",
+              stderr);
+        return;
+    }
+
+    fprintf(stderr, ". Seed %" PRIu64 " ", seed);
+    if (delays->count == 0) {
+        fputs("needs no delay.\n", stderr);
+    } else if (reduction->is_late) {
+        fprintf(stderr, "needs at most %" PRIu32 " delay%s; --reduce gives the search more time:\n",
+                delays->count, delays->count == 1 ? "" : "s");
+    } else if (delays->count == 1) {
+        fputs("needs one delay:\n", stderr);
+    } else {
+        fprintf(stderr, "needs %" PRIu32 " delays:\n", delays->count);
+    }
+    for (uint32_t i = 0; i < delays->count && i < DELAYS_SHOWN; i++) {
+        print_delay(&delays->items[i]);
+    }
+    if (delays->count > DELAYS_SHOWN) {
+        fprintf(stderr, "  and %" PRIu32 " more\n", delays->count - DELAYS_SHOWN);
+    }
+}
+
+static uint64_t count_alike(const struct campaign_tally *tally, const char *signature)
+{
+    for (size_t i = 0; i < tally->finding_count; i++) {
+        if (strcmp(tally->findings[i].signature, signature) == 0) {
+            return tally->findings[i].count;
+        }
+    }
+    return tally->violated;
+}
+
+static void print_other_findings(const struct campaign_tally *tally, const char *signature)
+{
+    for (size_t i = 0; i < tally->finding_count; i++) {
+        const struct campaign_finding *finding = &tally->findings[i];
+        if (strcmp(finding->signature, signature) != 0) {
+            fputs(finding->is_known ? "A known failure " : "Another failure ", stderr);
+            print_share(finding->count, tally->runs);
+            fprintf(stderr, ", such as --seed %" PRIu64 ": %s\n", finding->seed, finding->violation.sentence);
+        }
+    }
+}
+
+static void report_reduced(struct report *report, uint64_t seed, const struct test_reduction *reduction)
+{
+    const struct test_run *run = &reduction->run;
+    const struct campaign_tally *tally = report->tally;
+    char signature[CHECK_SIGNATURE_MAX];
+    bool is_hang = run->outcome.finding && run->outcome.finding->is_hang;
+    script_outcome_signature(&run->outcome, signature);
+    if (is_hang) {
+        fprintf(stderr, "Still running after %.0f simulated seconds (--limit), with these stacks:\n%s\n",
+                (double)run->outcome.violation.time_ns / 1e9, run->stacks ? run->stacks : "");
+    } else {
+        test_capture_find_failed_test(base_buffer_view(&run->capture), report->name, sizeof report->name);
+        sim_environment_hide_in(report->name, sizeof report->name, SIM_HIDE_LONG);
+    }
+
+    fprintf(stderr, "%s %s ", report->name, is_hang ? "hangs" : "fails");
+    print_share(count_alike(tally, signature), tally->runs);
+    print_needs(reduction, seed, tally->violated == tally->runs && tally->runs > 1);
+
+    struct campaign_tally reduced;
+    campaign_tally_init(&reduced, report->unit);
+    (void)campaign_tally_add(&reduced, seed, &(struct campaign_result){.outcome = run->outcome});
+    if (reduced.failure_count > 0) {
+        print_next_steps(report, run->hold, &reduced.failures[0]);
+    }
+    campaign_tally_release(&reduced);
+
+    if (run->delays.count > 0 && report->test->command.count > 0) {
+        print_check_of_fix(report, &run->delays, seed);
+    }
+    print_other_findings(tally, signature);
+}
+
+static void report_violation(struct report *report, const struct campaign_failure *failure)
+{
+    struct test_reduction reduction;
+    test_reduce(report->test, report->unit, failure, &reduction);
+    test_capture_print(base_buffer_view(&reduction.run.capture));
+    if (reduction.repeats) {
+        report_reduced(report, failure->seed, &reduction);
+    } else {
+        fprintf(stderr, "%s fails ", report->name);
+        print_share(report->tally->violated, report->tally->runs);
+        fprintf(stderr,
+                ", but seed %" PRIu64
+                " did not fail again: %s\nIts files may have changed; --verify tests determinism.\n",
+                failure->seed, failure->sentence);
+        print_next_steps(report, NULL, failure);
+    }
+    test_run_release(&reduction.run);
+}
+
+/* --- the rest --- */
+
+static void print_first_output(const struct report *report)
+{
+    struct test *test = report->test;
+    struct base_buffer records = {.allocator = &campaign_memory};
+    if (test_capture_read(&test->capture, &records)) {
+        test_capture_print(base_buffer_view(&records));
+    }
+    base_buffer_release(&records);
+}
+
+static void print_doubt(const struct report *report, const char *what, uint64_t count,
+                        const struct campaign_failure *failure)
+{
+    struct campaign_failure_text text;
+    campaign_failure_text(failure, &text);
+    fprintf(stderr, "%s is %s ", report->name, what);
+    print_share(count, report->tally->runs);
+    fprintf(stderr, ". Seed %" PRIu64 ": %s\n", failure->seed,
+            text.doubt[0] != '\0' ? text.doubt : text.rule);
+}
+
+static void print_without_failure(const struct report *report, const struct campaign *campaign)
+{
+    struct campaign_printer printer = {.out = stderr, .volume = CAMPAIGN_QUIET};
+    if (campaign_exit_status(campaign) != 0) {
+        campaign_print_scenario(&printer, campaign, report->tally);
+    } else if (report->test->run.printer.volume != CAMPAIGN_QUIET) {
+        fprintf(stderr, "%s passes ", report->name);
+        print_share(report->tally->held, report->tally->runs);
+        fputs(".\n", stderr);
+        print_other_findings(report->tally, "");
+    }
+}
+
+void test_report(struct run *run, const struct campaign *campaign)
+{
+    struct test *test = (struct test *)run;
+    const struct campaign_tally *tally = &campaign->tallies[0];
+    struct report report = {.test = test, .unit = &campaign->plan.units[0], .tally = tally};
+    const char *program = test->command.count > 0 ? test->command.items[0] : "The test";
+    (void)snprintf(report.name, sizeof report.name, "%s",
+                   strrchr(program, '/') ? strrchr(program, '/') + 1 : program);
+
+    const struct campaign_failure *wrong = first_of(tally, CAMPAIGN_WRONG);
+    if (wrong) {
+        /* The mistake is in the command line, so the scenario's line would not help. */
+        const char *file = report.unit->scenario->file;
+        const char *rest = strncmp(wrong->sentence, file, strlen(file)) == 0
+                               ? strstr(wrong->sentence + strlen(file), ": ")
+                               : NULL;
+        fprintf(stderr, "faultline test: %s\n", rest ? rest + strlen(": ") : wrong->sentence);
+        return;
+    }
+
+    const struct campaign_failure *violation = first_of(tally, CAMPAIGN_VIOLATED);
+    const struct campaign_failure *unjudged = first_of(tally, CAMPAIGN_UNJUDGED);
+    const struct campaign_failure *diverged = first_of(tally, CAMPAIGN_PARTED);
+    if (tally->failure_count > 0) {
+        test_options_keep_program(test);
+    }
+    if (violation) {
+        report_violation(&report, violation);
+    } else {
+        print_first_output(&report);
+    }
+    if (unjudged) {
+        print_doubt(&report, "not judged", tally->unjudged, unjudged);
+    }
+    if (diverged) {
+        print_doubt(&report, "not deterministic", tally->parted, diverged);
+    }
+    if (!violation && (unjudged || diverged)) {
+        print_next_steps(&report, NULL, unjudged ? unjudged : diverged);
+    } else if (!violation) {
+        print_without_failure(&report, campaign);
+    }
+    /* These qualify a pass. */
+    if (!violation || run->printer.volume == CAMPAIGN_LOUD) {
+        campaign_limits_print(stderr, tally, 1);
+    }
+    campaign_print_conclusion(stderr, campaign);
+}

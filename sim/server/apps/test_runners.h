@@ -1,0 +1,11 @@
+/* What test runners print when a test fails. It only labels a failure; the exit status decides. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_APPS_TEST_RUNNERS_H
+#define SIM_SERVER_APPS_TEST_RUNNERS_H
+
+#include "core/base/bytes.h"
+
+/* The part of the line that names a failed test; empty if it has none. */
+struct base_bytes server_failed_test(const char *line);
+
+#endif

@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+# Moves to an empty repository, with the program on PATH as `faultline`.
+here=$(cd "$(dirname "$0")" && pwd)
+root=$(dirname "$(dirname "$here")")
+if [ "$(uname -m)" != x86_64 ]; then
+    echo "skipped: real programs need x86-64"
+    exit 77
+fi
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
+mkdir -p tools/bin project/.git
+ln -s "$faultline" tools/bin/faultline
+export XDG_CACHE_HOME="$work/cache" PATH="$work/tools/bin:$PATH"
+unset CI
+cd project || exit
+
+lacks() { ! grep -q -- "$1" "${2:-out}" || fail "did not expect \"$1\" in ${2:-the output}"; }
+
+# needs COMMAND…: skips the test unless it succeeds.
+needs() { "$@" >/dev/null 2>&1 || { echo "skipped: needs $*" && exit 77; }; }
+
+# runner STATUS PATTERN COMMAND…: like `gives`, for a command that starts Faultline.
+runner() {
+    expected=$1 pattern=$2 status=0
+    shift 2
+    "$@" >out 2>&1 || status=$?
+    if [ "$status" != "$expected" ] || ! grep -q -- "$pattern" out; then
+        fail "$*: status $status, expected $expected and \"$pattern\""
+    fi
+}
+
+# json FILE EXPRESSION: evaluates it for the report's only scenario, `s`.
+json() { python3 -c 'import json, sys; s = json.load(open(sys.argv[1]))["scenarios"][0]; print(eval(sys.argv[2]))' "$@"; }
