@@ -247,8 +247,7 @@ size_t report_html_claims_of(const struct campaign *campaign, const struct campa
     }
     (void)write_claims(campaign, &claims, mode, false, out);
     if (is_folded) {
-        fprintf(out, "<details class=\"fold\"><summary>Guarantees that held: %zu</summary>\n",
-                upheld_count);
+        fprintf(out, "<details class=\"fold\"><summary>Guarantees that held: %zu</summary>\n", upheld_count);
     }
     (void)write_claims(campaign, &claims, mode, true, out);
     if (is_folded) {

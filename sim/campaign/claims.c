@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/claims.h"
 
+#include "sim/campaign/conclusion.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/units.h"
 #include "sim/script/claims.h"
@@ -259,6 +260,9 @@ static enum campaign_verdict verdict_of_result(const struct campaign_tally *tall
     }
     if (result == SCRIPT_CLAIM_VIOLATED && tally->violated == 0 && tally->known > 0) {
         return CAMPAIGN_VERDICT_KNOWN;
+    }
+    if (result == SCRIPT_CLAIM_UNREACHED && !campaign_verdict_fails(whole)) {
+        return CAMPAIGN_VERDICT_NOT_RUN; /* "Not judged" would fail the campaign. */
     }
     bool has_unmet_demand = whole == CAMPAIGN_VERDICT_VIOLATED && tally->violated == 0;
     if (result == SCRIPT_CLAIM_HELD && (whole == CAMPAIGN_VERDICT_NOT_JUDGED || has_unmet_demand)) {

@@ -263,5 +263,5 @@ plays 1 'write lost\|not linearizable' 'claim("leader.elected", function() expec
 plays 2 'oops' 'claim("leader.elected", function() error("oops") end)' "$own"
 plays 2 "one of the scenario's claims" 'claim("other", print)' "$own"
 given 'a claim that no block tested has no result' ''
-plays 0 '^leader.elected .* not judged' '' "$own"
+plays 0 '^leader.elected .* not run' '' "$own"
 finish

@@ -139,7 +139,7 @@ lacks inputs
 ends_saying 3 'the driver guarantees "lease"' fuzz --server d.lua --seeds 1 --jobs 1 --param workloads=leases,registers
 verdict 0 'cli:put("k", "v"); expect(not cli:grant(5))' --server d.lua
 verdict 0 'cli:put("k", "v")' --server d.lua
-says 'since no scenario tested them: lease'
+says 'guarantees that no scenario tested: lease'
 
 test_case 'a workload whose requests all fail'
 driver 'function d.delete() fail("no") end'

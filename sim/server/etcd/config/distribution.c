@@ -4,7 +4,7 @@
  * keys of their own. Arguments override those keys, and keys override the defaults.
  *
  * These files also hold tokens and private keys. So only the places in the table are read, and no error quotes a value.
- * The manual's etcd-reference.md names the source of each row. */
+ * scenarios/manual/etcd-reference.md names the source of each row. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/config/distribution.h"
 
