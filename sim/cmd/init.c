@@ -269,7 +269,7 @@ static bool begin_example(struct init *init)
     }
     size_t own_count = init->files.count;
     if (init->has_ci) {
-        struct cmd_job job = {.server = example->server, .packages = example->packages};
+        struct cmd_job job = {.server = example->server, .packages = example->packages, .build = example->build};
         cmd_job_add(&job, example->name, "%s", example->arguments);
         add_job(init, &job);
     }
@@ -286,17 +286,19 @@ static bool begin_example(struct init *init)
     }
     print_download(example->server);
 
-    if (example->arguments && strcmp(init->folder, ".") != 0) {
-        printf("Next, in %s, run\n  ", init->folder);
-        campaign_print_program(stdout);
-    } else {
+    if (!example->arguments) {
         print_next();
-    }
-    if (example->arguments) {
-        printf(" %s\n", example->arguments);
-    } else {
         printf(" help %s\n", example->page);
+        return true;
     }
+
+    bool is_elsewhere = strcmp(init->folder, ".") != 0;
+    printf("Next, %s%s%srun\n  ", is_elsewhere ? "in " : "", is_elsewhere ? init->folder : "", is_elsewhere ? ", " : "");
+    if (example->build) {
+        printf("%s && ", example->build);
+    }
+    campaign_print_program(stdout);
+    printf(" %s\n", example->arguments);
     return true;
 }
 

@@ -16,6 +16,7 @@ struct cmd_example {
     const char *page;      /* Of the manual. */
     const char *server;    /* That it needs, or NULL. */
     const char *packages;  /* Of Debian, that it needs; or NULL. */
+    const char *build;     /* A shell command to run first, or NULL. */
 };
 
 struct cmd_example_file {

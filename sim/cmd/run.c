@@ -345,7 +345,7 @@ static int run_campaign(struct run *run)
     if (sweeps_description(run)) {
         cmd_sweep_choose_changes(run);
     }
-    bool has_own_opening = run->printer.is_brief || run->files.tap || sweeps_description(run);
+    bool has_own_opening = run->command->print || run->printer.is_brief || run->files.tap || sweeps_description(run);
     run->lacks_subject = run->printer.is_short && run->printer.volume == CAMPAIGN_NORMAL && !has_own_opening;
     if (run->campaign.sure_most > 0 && !make_sure(run, error)) {
         return refuse(run, error);

@@ -61,6 +61,7 @@ static const struct summary {
     {"fuzz",
      "--server --program --mount --images --core --faults --seeds --time --fail-fast --jobs --html -v ",
      RUN_AND_FUZZ},
+    {"test", "--seeds --seed --hold --delays --env --workspace --time --fail-fast --jobs --html --junit -v ", ""},
     {"sweep", "--cluster --server --core --seeds --filter --param --until-sure --jobs -o --tables --html -v ",
      ""},
     {"replay", "--seed --scenario --param --server --core --native --until --stacks --html --export --md -v ",

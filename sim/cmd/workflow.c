@@ -266,7 +266,7 @@ void cmd_job_add_failure_modes(struct cmd_job *job, const char *server)
 static void write_steps(FILE *out, const struct cmd_job *job)
 {
     const char *indent = job->is_gitlab ? GITLAB_INDENT : GITHUB_INDENT;
-    if (!job->is_gitlab && (job->server || job->packages)) {
+    if (!job->is_gitlab && (job->server || job->packages || job->build)) {
         fputs("      - name: get what is tested\n        run: |\n", out);
     }
     if (job->packages) {
@@ -275,6 +275,9 @@ static void write_steps(FILE *out, const struct cmd_job *job)
     }
     if (job->server) {
         write_download(out, indent, job->server);
+    }
+    if (job->build) {
+        fprintf(out, "%s%s\n", indent, job->build);
     }
 
     for (unsigned i = 0; i < job->step_count; i++) {

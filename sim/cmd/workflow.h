@@ -22,6 +22,7 @@ struct cmd_job {
     bool is_gitlab;
     const char *server;   /* To fetch first, as above; or NULL. */
     const char *packages; /* Of Debian, to install first; or NULL. */
+    const char *build;    /* A shell command to run then, or NULL. */
     struct {
         const char *name; /* Also of its reports. */
         char arguments[CMD_JOB_COMMAND_BYTES];

@@ -49,7 +49,7 @@ echo 'return { disk = { sync = { p50 = 4*ms, p99 = 25 } } }' >d.lua
 ends_saying 2 "did you mean 25*ms?" run --cluster d.lua
 
 test_case "-h has about twelve options"
-for command in run fuzz sweep replay explain shrink debug list server; do
+for command in run fuzz test sweep replay explain shrink debug list server; do
     gives 0 "^faultline $command --help lists all" "$command" -h
     count=$(grep -c '^  -' out)
     if [ "$count" -lt 5 ] || [ "$count" -gt 12 ]; then fail "$command -h has $count options"; fi

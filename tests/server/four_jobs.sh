@@ -37,6 +37,20 @@ has "needless elections .*: missed, with .* from the disks' stalls"
 has '^  faultline sweep --cluster m1.txt'
 fits 30
 
+begin flaky go.mod node.go node_test.go
+if command -v go >/dev/null; then
+    export GOCACHE="$root/build/go-cache" CGO_ENABLED=0
+    follow 1 test
+    has 'fails in [0-9]* of 100 seeds'
+    has 'node.go:[0-9]*, in (\*Node)'
+    ! grep -q 'as written' out || fail "the program's output has a line of Faultline's"
+    fits 30
+    follow 1 replay
+    has 'a goroutine is held'
+else
+    echo "skipped: the flaky test needs Go"
+fi
+
 begin app app.lua lead.sh
 follow 1 fuzz --jobs 1 --seeds 20
 is "the first line" "app.lua on etcd" "$(head -n 1 out | cut -d ' ' -f 1-3)"
@@ -87,4 +101,7 @@ test_case "--ci adds a job that runs the example"
 ends 0 init gated --example app --ci github
 has 'faultline server --get etcd' gated/.github/workflows/faultline.yml
 has 'run: faultline fuzz app.lua --server etcd ' gated/.github/workflows/faultline.yml
+ends 0 init built --example flaky --ci gitlab
+has '^    - go test -c -o node.test$' built/.gitlab-ci.yml
+has '^    - faultline test --seeds 100 --html .*xml -- ./node.test$' built/.gitlab-ci.yml
 finish

@@ -12,7 +12,7 @@ fi
 mkdir -p tools/bin project/.git
 ln -s "$faultline" tools/bin/faultline
 export XDG_CACHE_HOME="$work/cache" PATH="$work/tools/bin:$PATH"
-unset CI
+unset CI FAULTLINE_OUTPUT
 cd project || exit
 
 lacks() { ! grep -q -- "$1" "${2:-out}" || fail "did not expect \"$1\" in ${2:-the output}"; }

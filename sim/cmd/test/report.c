@@ -11,6 +11,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/remedies.h"
 #include "sim/cmd/last.h"
 #include "sim/script/unconfirmed.h"
 
@@ -123,8 +124,7 @@ static void print_next_steps(const struct report *report, const char *hold,
                                                              .failure = failure,
                                                              .top_folder = report->test->top_folder});
 
-    /* Whoever reads the log of a CI job is on another machine. */
-    bool is_portable = !is_stored || getenv("CI") || report->test->run.printer.volume == CAMPAIGN_LOUD;
+    bool is_portable = !is_stored || !report->test->run.printer.is_short;
     if (is_stored) {
         fputs("repeat it:    ", stderr);
         campaign_print_program(stderr);
@@ -282,6 +282,7 @@ static void print_doubt(const struct report *report, const char *what, uint64_t 
     print_share(count, report->tally->runs);
     fprintf(stderr, ". Seed %" PRIu64 ": %s\n", failure->seed,
             text.doubt[0] != '\0' ? text.doubt : text.rule);
+    campaign_remedy_print(stderr, 0, failure->remedy);
 }
 
 static void print_without_failure(const struct report *report, const struct campaign *campaign)
