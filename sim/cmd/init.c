@@ -269,7 +269,9 @@ static bool begin_example(struct init *init)
     }
     size_t own_count = init->files.count;
     if (init->has_ci) {
-        struct cmd_job job = {.server = example->server, .packages = example->packages, .build = example->build};
+        struct cmd_job job = {.server = example->server,
+                              .packages = example->packages,
+                              .build = example->build};
         cmd_job_add(&job, example->name, "%s", example->arguments);
         add_job(init, &job);
     }
@@ -293,7 +295,8 @@ static bool begin_example(struct init *init)
     }
 
     bool is_elsewhere = strcmp(init->folder, ".") != 0;
-    printf("Next, %s%s%srun\n  ", is_elsewhere ? "in " : "", is_elsewhere ? init->folder : "", is_elsewhere ? ", " : "");
+    printf("Next, %s%s%srun\n  ", is_elsewhere ? "in " : "", is_elsewhere ? init->folder : "",
+           is_elsewhere ? ", " : "");
     if (example->build) {
         printf("%s && ", example->build);
     }

@@ -62,7 +62,8 @@ static const struct row {
      .edits = raft_edits},
     {{.name = "workers",
       .summary = "two workers in Python that share a lock, and their scenarios",
-      .arguments = "run workers.lua --scenario 'paused holder' --server etcd --program python3 --mount /app=.",
+      .arguments =
+          "run workers.lua --scenario 'paused holder' --server etcd --program python3 --mount /app=.",
       .server = "etcd",
       .packages = "python3"},
      .shipped = "applications/tutorial"},
