@@ -157,14 +157,17 @@ all.interrupted_snapshot = {
     on.c:heal()
     -- The leader sends the snapshot again until the member's log has it, so it can die at one step after another.
     local step, has_died = choose { 0, 1, 1, 2 }, false
+    -- A recovery renames a snapshot too. Most must run to their end, or a second kill would hide a failure there.
+    local spares_recovery = false
+    at("receive MsgSnap", { member = m }, function() spares_recovery = false end)
     at("after:syscall renameat", { member = m }, function()
-      if await or on.is_over or step == INSTALLATION_SYNCS then return end
+      if await or spares_recovery or on.is_over or step == INSTALLATION_SYNCS then return end
       step = step + 1
       await = arm(on, m, "after:syscall fdatasync " .. (step <= 2 and "/wal/" or "/"), step, true)
     end)
     while stage.await(2*s, function() return await end) do
       has_died = await(1*s) or has_died
-      await = nil
+      await, spares_recovery = nil, not m.alive and random(4) > 1
       compound.revive { m }
     end
     step = INSTALLATION_SYNCS
