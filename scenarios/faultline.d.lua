@@ -1349,6 +1349,17 @@ function sometimes(name, cond) end
 ---@param options? faultline.record_options
 function record(name, number, options) end
 
+---`observe(call, input, outcome, {tolerance=, effect=})`: with --base-binary: fail the run if the base build's outcome differs, under three timings. `tolerance` maps fields to distances, and `effect` says what the call did to the server's state
+function observe(call, input, outcome, options) end
+
+---`begin_step(number)`: give the script a random stream that depends only on the seed and this number; return false if --param only_steps leaves the step out
+---@return boolean
+function begin_step(number) end
+
+---`compared_systems()`: with --base-binary: return the names of the base and the new build, as a list that is the same in the runs of both; otherwise nil
+---@return string[]?
+function compared_systems() end
+
 ---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 

@@ -152,6 +152,7 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
             {"--server: no service or client used its members. They run beside the services of "
              "the Compose file, which the server's checkers do not see",
              ""},
+        [SCRIPT_INPUT_BASE] = {"--base-binary: no run called observe(), so nothing was compared", ""},
         [SCRIPT_INPUT_FAULTS] =
             {"--faults: found no scenario that calls c:app or is a fuzzer, so it injected nothing. A "
              "scenario can call c:nemesis",

@@ -113,6 +113,8 @@ const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCR
         (void)snprintf(lead, sizeof lead, "%" PRIu64 " excused exit%s", count, count == 1 ? "" : "s");
     } else if (limit->limit.kind == CHECK_LIMIT_NOTE) {
         (void)snprintf(lead, sizeof lead, "note");
+    } else if (limit->limit.kind == CHECK_LIMIT_KNOWN && limit->limit.checkers == 0) {
+        (void)snprintf(lead, sizeof lead, "checking continued after a known finding");
     } else if (limit->limit.kind == CHECK_LIMIT_KNOWN && (limit->limit.checkers & CHECK_ASKS_AGAIN)) {
         uint64_t others = limit->limit.checkers & CHECK_ALL & ~CHECK_BIT(EXPECT);
         (void)snprintf(lead, sizeof lead, "%s%sdependent expectations disabled after a known finding",
@@ -138,10 +140,36 @@ static void print_list(FILE *out, const char *indent, const struct campaign_limi
     }
 }
 
+/* Prints the notes that name further findings, and takes them out of `all`. They come from counts, because no limit on
+ * the length of a list may hide one. Returns the number of limits that remain. */
+static size_t print_further_findings(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                                     struct campaign_limit *all, size_t count)
+{
+    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            const struct campaign_limit *entry = &tally->counts[i];
+            const char *note = check_tally_subject(entry->limit.text, CHECK_TALLY_FINDING_NOTE);
+            if (note) {
+                fprintf(out, "%s (%" PRIu64 " run%s; first: seed %" PRIu64 ")\n", note, entry->runs,
+                        entry->runs == 1 ? "" : "s", entry->first_seed);
+            }
+        }
+    }
+
+    size_t kept_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (campaign_count_of(tallies, tally_count, CHECK_TALLY_FINDING_NOTE, all[i].limit.text, NULL) == 0) {
+            all[kept_count++] = all[i];
+        }
+    }
+    return kept_count;
+}
+
 void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
 {
     size_t count = 0;
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
+    count = print_further_findings(out, tallies, tally_count, all, count);
     fputs(count > 0 ? "exemptions\n" : "", out);
     print_list(out, "  ", all, count);
     free(all);
@@ -152,6 +180,7 @@ void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies
 {
     size_t count = 0;
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
+    count = print_further_findings(out, tallies, tally_count, all, count);
     struct campaign_limit *notes = campaign_alloc((count + 1) * sizeof *notes);
     size_t note_count = 0;
     size_t exemption_count = 0;

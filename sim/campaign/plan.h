@@ -75,6 +75,7 @@ struct campaign_plan_options {
     const char *cluster;       /* The first argument of --cluster, or NULL. It takes effect through `target`. */
     const char *more_cluster_files[15]; /* The others; the list ends with NULL, unless it is full. */
     const char *workspaces[64]; /* --workspace, for applications. */
+    const char *base_binaries[8];       /* --base-binary. It takes effect through `target`. */
 };
 
 /* One scenario and its seeds, both ends included. */

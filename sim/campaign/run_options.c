@@ -21,6 +21,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--server", CAMPAIGN_OPTION_TRUSTED, FIELD(server), 1},
     {"--image", CAMPAIGN_OPTION_TRUSTED, FIELD(image), 1},
     {"--server-binary", CAMPAIGN_OPTION_PROGRAM, FIELD(server_binaries), 8},
+    {"--base-binary", CAMPAIGN_OPTION_PROGRAM, FIELD(base_binaries), 8},
     {"--server-args", CAMPAIGN_OPTION_TEXT, FIELD(server_args), 1},
     {"--server-config", CAMPAIGN_OPTION_TRUSTED, FIELD(server_config), 1},
     {"--server-build", CAMPAIGN_OPTION_TEXT, FIELD(server_build), 1},

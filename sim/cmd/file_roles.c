@@ -61,6 +61,7 @@ static const struct {
     {"--deployment", ROLE_INPUT, 0, NULL},
     {"--images", ROLE_INPUT, 0, NULL},
     {"--server-binary", ROLE_NAMED_INPUT, 0, NULL},
+    {"--base-binary", ROLE_NAMED_INPUT, 0, NULL},
     {"--program", ROLE_NAMED_INPUT, 0, NULL},
     {"--mount", ROLE_NAMED_INPUT, 0, NULL},
     {"--image", ROLE_IMAGE, 0, NULL},

@@ -25,6 +25,7 @@ struct cmd_plan {
     struct sim_marks marks; /* --preempt */
     bool is_fuzzing;
     bool is_single_run;
+    uint64_t shrink_ns; /* The --time of shrink; 0 for other commands. */
     struct report_costs costs;
     struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
@@ -42,6 +43,9 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
 #define CMD_PLAN_SERVER_CONFIG \
     {"--server-config", "FILE", "give members the settings of etcd's own file, unit or pod, or of k3s and others", \
      cmd_plan_set_server_config, "one file"}
+#define CMD_PLAN_BASE_BINARY \
+    {"--base-binary", "[NAME=]PATH", "the server without your change; a run fails if the builds' answers differ", \
+     cmd_plan_set_base_binary, "a path or NAME=PATH, at most 8 times"}
 #define CMD_PLAN_SERVER \
     {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, a shipped driver's name, or a file", \
      cmd_plan_set_server, "a server's name or a driver"}, \
@@ -83,6 +87,7 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \
     CMD_PLAN_SERVER,                                                                                         \
+        CMD_PLAN_BASE_BINARY,                                                                                \
         {"--cluster", "FILE", "your cluster's /metrics page, snapshot, configuration or description; repeatable", \
          cmd_plan_set_cluster, "up to 16 files, with one configuration"},                                                              \
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
@@ -138,6 +143,7 @@ bool cmd_plan_set_core_options(void *target, const char *value);
 bool cmd_plan_set_server(void *target, const char *value);
 bool cmd_plan_set_image(void *target, const char *value);
 bool cmd_plan_set_server_binary(void *target, const char *value);
+bool cmd_plan_set_base_binary(void *target, const char *value);
 bool cmd_plan_set_program(void *target, const char *value);
 bool cmd_plan_set_mount(void *target, const char *value);
 bool cmd_plan_set_workspace(void *target, const char *value);

@@ -192,6 +192,9 @@ static const char *default_scenarios(const struct run *run)
     if (!server) {
         return cmd_find_scenarios(run->command->folder);
     }
+    if (run->plan.options.base_binaries[0]) {
+        return cmd_find_scenarios("swarm/comparison.lua");
+    }
     return cmd_find_scenarios(strcmp(server, "etcd") == 0 ? "swarm/servers.lua" : "swarm/drivers.lua");
 }
 

@@ -12,6 +12,7 @@
 #include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/watchdog.h"
+#include "sim/check/finding/finding.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
@@ -19,6 +20,8 @@
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
+#include "sim/script/comparison/comparison.h"
+#include "sim/script/comparison/recording.h"
 #include "sim/shrink/omissions.h"
 #include "sim/shrink/pins.h"
 
@@ -315,11 +318,63 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
     return status;
 }
 
+/* The scenario that computes the observations must stay, so the result is a command and not a file. */
+static void print_steps(const struct shrinking *shrinking, const struct campaign_unit *unit,
+                        const struct script_outcome *outcome, const char *steps)
+{
+    struct script_param params[CMD_PARAMS_MAX + 1];
+    struct campaign_plan_options plan = shrinking->plan.options;
+    plan.params = params;
+    plan.param_count = 0;
+    for (uint32_t slot = 0; slot < shrinking->plan.options.param_count; slot++) {
+        if (strcmp(shrinking->plan.options.params[slot].name, SCRIPT_STEPS_PARAM) != 0) {
+            params[plan.param_count++] = shrinking->plan.options.params[slot];
+        }
+    }
+    params[plan.param_count++] = (struct script_param){SCRIPT_STEPS_PARAM, steps};
+
+    printf("%s\n", outcome->violation.sentence);
+    for (uint32_t slot = outcome->finding->witness_count; slot-- > 0;) {
+        printf("  %s\n", outcome->finding->witness[slot].text);
+    }
+    fputs("replay it with\n  ", stdout);
+    campaign_print_replay(stdout, &plan, unit->scenario, plan.seed_first);
+    fputc('\n', stdout);
+    if (shrinking->output) {
+        fputs("faultline shrink: warning: -o: no file was written, because a difference needs its own scenario\n", stderr);
+    }
+}
+
+/* Returns false unless the seed's finding is a difference between two builds, in a scenario with steps. */
+static bool shrink_difference(const struct shrinking *shrinking, const struct campaign_unit *unit)
+{
+    const struct campaign_plan_options *plan = &shrinking->plan.options;
+    const struct script_run_options options = {
+        .seed = plan->seed_first, .params = plan->params, .param_count = plan->param_count};
+    struct script_worlds *worlds = NULL;
+    struct script_outcome outcome;
+    script_run(unit->file, unit->scenario->number, &options, &worlds, &outcome);
+
+    const struct check_operand *steps = NULL;
+    if (script_is_difference(outcome.finding)) {
+        steps = check_finding_operand(outcome.finding, SCRIPT_STEPS_PARAM);
+    }
+    if (steps) {
+        print_steps(shrinking, unit, &outcome, (const char *)steps->bytes.data);
+    }
+
+    bool is_shrunk = steps != NULL;
+    script_outcome_release(&outcome);
+    script_worlds_free(worlds);
+    return is_shrunk;
+}
+
 static int shrink(struct shrinking *shrinking)
 {
     struct campaign_plan plan;
     char error[SCRIPT_TEXT_MAX];
     shrinking->plan.options.strict = NULL; /* The scenarios that it generates discard results. */
+    shrinking->plan.shrink_ns = shrinking->limit_ns;
     if (!cmd_plan_use_core(&shrinking->plan, "shrink")) {
         return CMD_WRONG;
     }
@@ -334,6 +389,8 @@ static int shrink(struct shrinking *shrinking)
                 plan.unit_count);
     } else if (shrinking->output && !cmd_file_can_write(shrinking->output)) {
         status = report_write_error("shrink", shrinking->output, errno);
+    } else if (shrinking->plan.options.base_binaries[0] && shrink_difference(shrinking, &plan.units[0])) {
+        status = CMD_VIOLATED;
     } else {
         status = shrink_unit(shrinking, &plan.units[0]);
     }

@@ -8,6 +8,7 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
 #include "sim/check/signature.h"
+#include "sim/cmd/base_build.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
@@ -515,5 +516,6 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
            (!plan->options.known || accept_known(plan, command)) &&
            (!plan->options.exhaust || select_trial(plan, command)) &&
            ((!plan->options.plant && !plan->options.faults && !plan->is_fuzzing) ||
-            select_plants(plan, command));
+            select_plants(plan, command)) &&
+           (!plan->options.base_binaries[0] || cmd_base_build_open(plan, command));
 }

@@ -59,6 +59,7 @@ static const struct campaign_argument known[] = {
     CMD_PLAN_SERVER_CONFIG,
     {"--server-binary", "[NAME=]PATH", "the server's binary", cmd_plan_set_server_binary,
      "a path or NAME=PATH"},
+    CMD_PLAN_BASE_BINARY,
     {"--program", "[NAME=]PROGRAM", "a program of the bundle's applications", cmd_plan_set_program,
      "a name, a path or NAME=PATH"},
     CMD_PLAN_APP_IMAGE,

@@ -46,6 +46,11 @@ faultline_sources(sim
         catalogue/slicing/slice.c
         claim_counts.c
         claims.c
+        comparison/answers.c
+        comparison/comparison.c
+        comparison/difference.c
+        comparison/recording.c
+        comparison/shorten.c
         data.c
         define.c
         description/description.c

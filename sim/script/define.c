@@ -88,6 +88,8 @@ static const struct {
     {"", "shuffle", "any[]"},
     {"", "param", "any"},
     {"", "choose_evenly", "any"},
+    {"", "begin_step", "boolean"},
+    {"", "compared_systems", "string[]?"},
     {"", "declare_param", "string?"},
     {"", "cluster_description", "table?"},
     {"", "fault_kinds", "table<string, table>"},

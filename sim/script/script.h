@@ -280,6 +280,7 @@ struct script_run_options {
     const char *marks; /* In place of --preempt. */
     struct sim_step_log *step_log;
     struct script_progress *progress; /* Kept up to date for another process; may be NULL. */
+    struct script_recording *recording; /* Set by script_run itself, under --base-binary. */
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

@@ -10,6 +10,7 @@
 #include "sim/check/selection.h"
 
 struct guest_core;
+struct script_comparison;
 struct script_outcome;
 struct script_sources;
 struct sim_app_host;
@@ -167,6 +168,7 @@ struct sim_target {
     void (*await_step)(struct sim_world *world);
     const char *description;                       /* The Lua file among those of --cluster, or NULL. */
     const struct sim_cluster_files *cluster_files; /* NULL without --cluster. */
+    const struct script_comparison *comparison;    /* NULL without --base-binary. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

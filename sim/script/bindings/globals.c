@@ -3,6 +3,7 @@
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/metric_options.h"
+#include "sim/script/comparison/recording.h"
 #include "sim/script/condition.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/script/dist.h"
@@ -280,6 +281,21 @@ static int call_choose(lua_State *lua)
 static int call_choose_evenly(lua_State *lua)
 {
     return script_call_choose_evenly(lua);
+}
+
+static int call_observe(lua_State *lua)
+{
+    return script_call_observe(lua);
+}
+
+static int call_begin_step(lua_State *lua)
+{
+    return script_call_begin_step(lua);
+}
+
+static int call_compared_systems(lua_State *lua)
+{
+    return script_call_compared_systems(lua);
 }
 
 static int call_reached(lua_State *lua)

@@ -19,6 +19,7 @@ enum script_input {
     SCRIPT_INPUT_PARAM,      /* One --param. */
     SCRIPT_INPUT_COMPOSE,    /* The Compose file. */
     SCRIPT_INPUT_SERVER,     /* The members of --server, beside a Compose file. */
+    SCRIPT_INPUT_BASE,       /* --base-binary, for which a scenario must observe something. */
     SCRIPT_INPUT_FAULTS,     /* --faults, which a fuzzer must take. */
     SCRIPT_INPUT_FAULT_KIND, /* One word of it, which must take effect. */
     SCRIPT_INPUT_GUARANTEE,  /* One that the driver declares: see sim/world/ending/evidence/used.h. */

@@ -13,6 +13,8 @@
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/observations.h"
 #include "sim/script/catalogue/unmask.h"
+#include "sim/script/comparison/comparison.h"
+#include "sim/script/comparison/recording.h"
 #include "sim/script/data.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/script/faults/intercept.h"
@@ -103,7 +105,7 @@ static int set_up(lua_State *lua)
         script_intercept_options(run->intercept, &run->start, &worlds->options);
         script_branch_if_due(run, setup->options->variation, 0);
     }
-    uint64_t seed = script_boot_seed(run->scenario, setup->options->seed);
+    uint64_t seed = script_recording_world_seed(run, script_boot_seed(run->scenario, setup->options->seed));
     if (worlds->world) {
         sim_world_reset(worlds->world, &worlds->options, seed);
     } else {
@@ -344,7 +346,9 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     if (script_catalogue_covers(script_file_target(file))) {
         setup.evidence = script_evidence_new(sim_target_can(script_file_target(file), SIM_CAN_NATIVE));
     }
+    script_recording_begin(&run);
     run_trapped(&setup, out);
+    script_recording_end(&run);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
         script_catalogue_identify(setup.evidence, out->finding);
         check_finding_render(out->finding, &out->violation);
@@ -484,6 +488,8 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
     sim_budget_begin();
     if (sim_target_or_default(script_file_target(file))->plants != 0) {
         script_run_planted(run_marked, file, number, options, worlds, out);
+    } else if (script_file_target(file)->comparison) {
+        script_run_compared(run_marked, file, number, options, worlds, out);
     } else {
         run_marked(file, number, options, worlds, out);
     }

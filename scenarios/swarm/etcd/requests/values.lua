@@ -9,6 +9,7 @@ local schema = require "etcd.requests.schema"
 ---@field leases integer[]
 ---@field member string the id of a voter
 ---@field learner? string the id of a learner that never starts
+---@field domains? table<string, function> replace those below
 
 local values = {}
 
@@ -97,7 +98,8 @@ local draw_message
 ---@return string json
 local function draw_value(name, focus, depth)
   if schema.messages[name] then return draw_message(schema.messages[name], focus, depth) end
-  return json.encode(domains[name](focus, depth))
+  local domain = focus.domains and focus.domains[name] or domains[name]
+  return json.encode(domain(focus, depth))
 end
 
 ---@param type string as in the schema

@@ -1,0 +1,196 @@
+-- The steps of comparison.lua for a server with a Lua driver: the operations and faults that the driver declares. Which
+-- member leads depends on timing, so no step asks.
+
+local KEYS, LOGS = { "a", "b", "c", "a/b", "A.b" }, { 1, 2 }
+local PATIENCE = 60 -- In election timeouts.
+
+local c ---@type faultline.cluster
+local clients = {} ---@type table<faultline.member, faultline.client>
+local lost ---@type faultline.member? the member that is down or cut off
+local written = {} ---@type table<string, string> the last value sent for each key
+
+---@return faultline.member[]
+local function reachable()
+  local members = {}
+  for _, m in ipairs(c:members()) do
+    if m ~= lost then table.insert(members, m) end
+  end
+  return members
+end
+
+---@param m faultline.member
+---@return faultline.client
+local function client_of(m)
+  clients[m] = clients[m] or c:client { endpoints = m, timeout = 10*s }
+  return clients[m]
+end
+
+---@param call string
+---@param input string
+---@param is_write boolean
+---@param result any
+---@param err? faultline.error
+local function observe_result(call, input, is_write, result, err)
+  local status = result == false and err and err.code or "ok"
+  observe(call, input, { status = status, result = result }, { effect = is_write and status == "ok" })
+end
+
+---@return string
+local function draw_value()
+  if random(5) > 1 then return tostring(random(1000)) end
+  return choose { "0", "-1", "é", ("x"):rep(60) }
+end
+
+-- The checkers want a value that no other step has sent, and it must not depend on which steps ran.
+---@return integer
+local function draw_element() return random(1 << 30) end
+
+-- Each returns the input, and a function that sends the request.
+---@type table<string, { needs: string, is_write: boolean?, draw: fun(cli: faultline.client): string, function }>
+local operations = {}
+
+operations.get = { needs = "registers", draw = function(cli)
+  local key = choose(KEYS)
+  return key, function() return cli:get(key) end
+end }
+
+operations.put = { needs = "registers", is_write = true, draw = function(cli)
+  local key, value = choose(KEYS), draw_value()
+  written[key] = value
+  return key .. " = " .. value, function() return cli:put(key, value) end
+end }
+
+operations.delete = { needs = "delete", is_write = true, draw = function(cli)
+  local key = choose(KEYS)
+  return key, function() return cli:delete(key) end
+end }
+
+operations.cas = { needs = "cas", is_write = true, draw = function(cli)
+  local key, value = choose(KEYS), draw_value()
+  local expected = random(3) > 1 and written[key]
+  local compare = expected and { key, "value", "=", expected } or { key, "version", "=", 0 }
+  return ("%s = %s if it is %s"):format(key, value, expected or "absent"), function()
+    local result, err = cli:txn { compare = { compare }, success = { { "put", key, value } } }
+    return result and { succeeded = result.succeeded }, err
+  end
+end }
+
+operations.transact = { needs = "transactions", is_write = true, draw = function(cli)
+  local appended, element, read = choose(LOGS), draw_element(), choose(LOGS)
+  return ("append %d to %d, read %d"):format(element, appended, read), function()
+    return cli:transact { { "append", appended, element }, { "read", read } }
+  end
+end }
+
+for name, needs in pairs { append = "logs", add = "sets", enqueue = "queues" } do
+  operations[name] = { needs = needs, is_write = true, draw = function(cli)
+    local key, element = choose(LOGS), draw_element()
+    return ("%d to %d"):format(element, key), function() return cli[name](cli, key, element) end
+  end }
+end
+
+operations.read_log = { needs = "logs", draw = function(cli)
+  local key, from = choose(LOGS), choose { 0, 1, 2, 1000 }
+  return ("%d from %d"):format(key, from), function() return cli:read_log(key, from) end
+end }
+
+operations.read_set = { needs = "sets", draw = function(cli)
+  local key = choose(LOGS)
+  return tostring(key), function()
+    local elements, err = cli:read_set(key)
+    if elements then table.sort(elements) end
+    return elements, err
+  end
+end }
+
+operations.dequeue = { needs = "queues", is_write = true, draw = function(cli)
+  local key = choose(LOGS)
+  return tostring(key), function() return cli:dequeue(key) end
+end }
+
+local OFFERED = {}
+for name, operation in pairs(operations) do
+  if offers(operation.needs) then table.insert(OFFERED, name) end
+end
+
+local function request()
+  local name, m = choose(OFFERED), choose(reachable())
+  local input, send = operations[name].draw(client_of(m))
+  observe_result(name, ("on %s: %s"):format(m.name, input), operations[name].is_write or false, send())
+  if operations[name].is_write then sleep(50*ms) end -- A replica may serve reads.
+end
+
+-- A client would otherwise lose its next request on a connection that is already broken.
+local function settle()
+  sleep(lost and 4*E or E)
+  if not (lost and lost.alive) then c:await_healthy { within = PATIENCE * E } end
+  for _, m in ipairs(c:members()) do
+    if clients[m] then clients[m]:disconnect() end
+  end
+end
+
+local function mend()
+  if not lost then return end
+  observe("repair", lost.name, true)
+  c:heal()
+  if not lost.alive then lost:restart() end
+  lost = nil
+  settle()
+end
+
+local function restart()
+  mend()
+  local kind = choose { "crash", "crash", "power_off" }
+  local victims = random(2) == 1 and c:members() or { choose(c:members()) }
+  if not c:tolerates(kind) then return end
+  observe("restart", kind .. " of " .. (#victims > 1 and "all" or victims[1].name), true)
+  for _, m in ipairs(victims) do m[kind](m) end
+  for _, m in ipairs(victims) do m:restart() end
+  settle()
+end
+
+local function lose()
+  local kind, m = choose { "crash", "isolate" }, choose(c:members())
+  if lost or #c < 3 or not offers("failover") or not c:tolerates(kind) then return mend() end
+  observe("fault", kind .. " of " .. m.name, true)
+  lost = m
+  if kind == "crash" then m:crash() else c:isolate(m) end
+  settle()
+end
+
+local function audit()
+  for _, m in ipairs(offers("registers") and reachable() or {}) do
+    for _, key in ipairs(KEYS) do
+      observe_result("get", ("on %s: %s"):format(m.name, key), false, client_of(m):get(key))
+    end
+  end
+
+  local descriptors = 0 -- The sum does not depend on who leads.
+  for _, m in ipairs(reachable()) do descriptors = descriptors + (m.descriptors or 0) end
+  observe("resources", "", { descriptors = descriptors }, { tolerance = { descriptors = 5 * #c } })
+end
+
+local members = param("members", 0) -- 0: the driver's.
+local system = { step_count = 100, cluster = { members = members > 0 and members or nil } }
+
+---@param cluster faultline.cluster
+---@return boolean can_continue
+function system.begin(cluster)
+  c = cluster
+  if #OFFERED == 0 then error("the driver has no operation to compare; write a scenario that calls observe", 0) end
+  c:await_healthy { within = PATIENCE * E }
+  return true
+end
+
+---@return boolean can_continue
+function system.step()
+  if random(12) > 1 then request() else choose { restart, restart, lose, lose, audit }() end
+  return true
+end
+
+function system.finish()
+  mend()
+  audit()
+end
+
+return system

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/cmd/base_build.h"
+
+#include "sim/campaign/run_options.h"
+#include "sim/script/comparison/comparison.h"
+#include "sim/server/host/cache.h"
+#include "sim/server/server.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CACHE_PART "answers/"
+
+enum { CACHED_RUNS_MAX = 2000 };
+
+bool cmd_plan_set_base_binary(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--base-binary"), &plan->options, value);
+}
+
+static json_t *load_answers(const char *name)
+{
+    char path[SERVER_PATH_MAX];
+    return server_cache_path(CACHE_PART, name, path) ? json_load_file(path, 0, NULL) : NULL;
+}
+
+/* A cache that cannot be written only costs time. */
+static void store_answers(const char *name, const json_t *answers)
+{
+    char path[SERVER_PATH_MAX];
+    char *text = json_dumps(answers, JSON_COMPACT);
+    if (text && server_cache_path(CACHE_PART, name, path)) {
+        (void)server_cache_write(path, base_bytes_of(text), 0600);
+    }
+    free(text);
+}
+
+/* A target's identity covers its binaries. --known decides only about runs that are not cached. */
+static bool affects_answers(const struct campaign_run_option *option)
+{
+    return option->kind != CAMPAIGN_OPTION_PROGRAM && strcmp(option->name, "--server-build") != 0 &&
+           strcmp(option->name, "--known") != 0;
+}
+
+/* For free(). NULL if runs can read a folder of the host, whose data is part of no identity. */
+static char *describe_settings(const struct campaign_plan_options *options, const char *faultline)
+{
+    if (options->mounts[0] || options->workspaces[0]) {
+        return NULL;
+    }
+
+    json_t *words = json_pack("[s]", faultline);
+    for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
+        const char *value = NULL;
+        for (size_t slot = 0;
+             affects_answers(option) && (value = campaign_run_option_value(option, options, slot)); slot++) {
+            if (json_array_append_new(words, json_pack("[ss]", option->name, value)) !=
+                0) { /* It is not UTF-8. */
+                json_decref(words);
+                return NULL;
+            }
+        }
+    }
+    char *text = json_dumps(words, JSON_COMPACT);
+    json_decref(words);
+    return text;
+}
+
+/* Of "NAME=" in "NAME=PATH"; 0 for a path alone. */
+static size_t name_size(const char *binary)
+{
+    size_t size = strcspn(binary, "=/");
+    return binary[size] == '=' ? size + 1 : 0;
+}
+
+/* The base has the new build's binaries, except those that --base-binary replaces. */
+static uint32_t list_binaries(const struct campaign_plan_options *options,
+                              const char *out[2 * SERVER_BINARIES_MAX])
+{
+    uint32_t base_count = 0;
+    for (; base_count < SERVER_BINARIES_MAX && options->base_binaries[base_count]; base_count++) {
+        out[base_count] = options->base_binaries[base_count];
+    }
+
+    uint32_t count = base_count;
+    for (uint32_t slot = 0; slot < SERVER_BINARIES_MAX && options->server_binaries[slot]; slot++) {
+        const char *binary = options->server_binaries[slot];
+        bool is_replaced = false;
+        for (uint32_t other = 0; other < base_count; other++) {
+            is_replaced |= name_size(out[other]) == name_size(binary) &&
+                           strncmp(out[other], binary, name_size(binary)) == 0;
+        }
+        if (!is_replaced) {
+            out[count++] = binary;
+        }
+    }
+    return count;
+}
+
+static const char *find_conflict(const struct campaign_plan_options *options)
+{
+    if (!options->server) {
+        return "it needs --server";
+    }
+    if (options->compose) {
+        return "the services of a deployment run their images' binaries";
+    }
+    if (options->native) {
+        return "runs with --native cannot be repeated, so no difference could be confirmed";
+    }
+    if (options->exhaust || options->plant) {
+        return "--exhaust and --plant choose moments of one build's run, which the other build lacks";
+    }
+    return NULL;
+}
+
+static void copy_choices(struct sim_target *base, const struct sim_target *own)
+{
+    base->checks = own->checks;
+    base->faults = own->faults;
+    base->is_fuzzing = own->is_fuzzing;
+    base->is_strict = own->is_strict;
+    base->description = own->description;
+    base->cluster_files = own->cluster_files;
+    base->comparison = own->comparison;
+}
+
+bool cmd_base_build_open(struct cmd_plan *plan, const char *command)
+{
+    /* These live as long as the targets. */
+    static const char *binaries[2 * SERVER_BINARIES_MAX];
+    static struct script_comparison comparison;
+
+    const char *conflict = find_conflict(&plan->options);
+    if (conflict) {
+        fprintf(stderr, "faultline %s: --base-binary: %s\n", command, conflict);
+        return false;
+    }
+
+    struct server_options server = cmd_server_options(&plan->options);
+    server.name = server_is_release(server.name) ? "etcd" : server.name;
+    server.binaries = binaries;
+    server.binary_count = list_binaries(&plan->options, binaries);
+    char error[SERVER_ERROR_MAX] = "found too many binaries, together with those of --server-binary";
+    struct sim_target *base = server.binary_count <= SERVER_BINARIES_MAX ? server_open(&server, error) : NULL;
+    if (!base) {
+        fprintf(stderr, "faultline %s: --base-binary: %s\n", command, error);
+        return false;
+    }
+
+    plan->checked_target = *plan->options.target;
+    plan->checked_target.comparison = &comparison;
+    plan->options.target = &plan->checked_target;
+    copy_choices(base, &plan->checked_target);
+    comparison =
+        (struct script_comparison){.targets = {[SCRIPT_BASE] = base, [SCRIPT_NEW] = &plan->checked_target},
+                                   .shrink_ns = plan->shrink_ns,
+                                   .settings = describe_settings(&plan->options, server.faultline),
+                                   .load = load_answers,
+                                   .store = store_answers};
+    server_cache_prune(CACHE_PART, CACHED_RUNS_MAX);
+    return true;
+}
