@@ -1,15 +1,16 @@
 #!/bin/sh
-# Tests a change to a server in four parts: its claims, random faults, a fault at each step, and its costs.
+# Tests a change to a server in five parts: its claims, its answers, random faults, a fault at each step, and its costs.
 #
 #   sh pull-request.sh BINARY [BASE-BINARY] [OPTION…]
 #
-# BINARY is the server with the change, and BASE-BINARY the one without, for the comparison of costs. Options such as
+# BINARY is the server with the change, and BASE-BINARY the one without, for comparing answers and costs. Options such as
 # --jobs go to every campaign; --fail-fast also skips the parts after a failure. The file known.txt, if there is
 # one, replaces the shipped list of accepted findings. Reports go to the folder faultline-report.
 # The exit status is 1 if any part found a violation, else 2 or 3 if one was wrong or not judged, else 0.
 set -eu
 server=etcd
 fuzz_seeds=${FAULTLINE_SEEDS:-120}
+compare_seeds=${FAULTLINE_COMPARE_SEEDS:-25}
 reports=faultline-report
 
 usage() {
@@ -32,7 +33,7 @@ for option; do
 done
 set -- --server "$server" ${known:+--known "$known"} -q "$@"
 mkdir -p "$reports"
-for name in claims fuzz steps base costs; do
+for name in claims compare fuzz steps base costs; do
     rm -f "$reports/$name.db" "$reports/$name.html" "$reports/$name.xml"
 done
 result=0 summary=''
@@ -59,6 +60,11 @@ part() {
 }
 
 part claims run servers/claims --seeds 1 "$@"
+if [ -n "$base" ]; then
+    part compare fuzz --seeds "$compare_seeds" --base-binary "$base" "$@"
+else
+    summary="${summary}compare: skipped without BASE-BINARY\n"
+fi
 # The fuzzer prefers to hold goroutines in the functions that differ from the base.
 part fuzz fuzz --seeds "$fuzz_seeds" ${base:+--server-binary "base=$base"} "$@"
 part steps run procedures/snapshots.lua procedures/maintenance.lua --exhaust crash,power_off "$@"

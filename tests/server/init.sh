@@ -45,7 +45,7 @@ gives 0 pull-request.sh init with --server d.lua
 recipe() {
     expected=$1 status=0
     shift
-    PATH=$(dirname "$faultline"):$PATH FAULTLINE_SEEDS=4 sh etcd/pull-request.sh "$@" --jobs 1 >out 2>&1 || status=$?
+    PATH=$(dirname "$faultline"):$PATH FAULTLINE_SEEDS=4 FAULTLINE_COMPARE_SEEDS=1 sh etcd/pull-request.sh "$@" --jobs 1 >out 2>&1 || status=$?
     is "the status" "$expected" "$status"
 }
 
@@ -57,16 +57,17 @@ has '<failure' faultline-report/claims.xml
 test_case "--help passes nothing, and an empty base is none"
 recipe 2 "$etcd" --help
 recipe 2 missing ''
+has '^compare: skipped'
 has '^costs: skipped'
 
 test_case "the recipe fails in every part if the binary is missing"
 recipe 2 missing missing
-is "failed parts" 4 "$(grep -c ': failed with status 2' out)"
+is "failed parts" 5 "$(grep -c ': failed with status 2' out)"
 [ ! -s faultline-report/claims.xml ] || fail "the previous report is left"
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     test_case "the recipe passes an unchanged server"
     recipe 0 "$etcd" "$etcd"
-    is "passed parts" 4 "$(grep -c ': passed' out)"
+    is "passed parts" 5 "$(grep -c ': passed' out)"
 fi
 finish
