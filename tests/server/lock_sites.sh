@@ -39,6 +39,10 @@ test_case "a site that is never reached, or does not exist"
 on 3 'lock_hold' run cases.lua --scenario hold --param site=unreached
 on 2 'cases.lua:[0-9]*: m:hold_at: found "racy/server.go:1", expected' run cases.lua --scenario hold --param site=racy/server.go:1
 
+test_case "a lasting hold outlives a restart, beside a plain one and a share of all sites"
+on 1 'an increment was lost' run cases.lua --scenario lasting --param site=after-read
+on 0 '^faults injected: [0-9]* .*lock_hold' run cases.lua --scenario lasting --param site=after-write --verify
+
 test_case "explain and shrink name the line"
 line=racy/server.go:$(grep -n after-read racy/server.go | cut -d : -f 1)
 on 1 "s  needed .*hold of m1 at $line" explain cases.lua --scenario several --seed 1 --jobs 1

@@ -32,6 +32,18 @@ once 2 'expected a folder other than /' --workspace / -- true
 test_case "it runs programs that it has copied"
 once 0 '^copied' -- sh -ec 'cp /bin/echo /tmp/echo; /tmp/echo copied'
 
+test_case "a scenario's application has a workspace beside mounts and programs"
+cat >../own.lua <<END
+scenario "own" { seeds = 1, run = function(c)
+  local script = "echo \$MODE >data; cat data /other/data; echo x >/other/data || $PWD/subject unsupported"
+  local app = c:app { "sh", "-c", script, cwd = "$PWD", may_exit = true }
+  sleep(1*s)
+  expect(app.status == 1 and app:read_file("$PWD/data") == "fast\n")
+end }
+END
+gives 0 '1 held' run ../own.lua --workspace . --mount /other=../other --program ./subject --env MODE=fast
+gives 2 'do not merge in a workspace' run ../own.lua --workspace . --mount /usr/share=../other
+
 test_case "a race in C needs a late thread, and the advice checks a fix"
 gives 1 '^subject fails in [1-9] of 12 seeds. Seed [0-9]* needs one delay:$' test --seeds 12 --json ../report.json -- ./subject
 has '^the worker is not ready$'

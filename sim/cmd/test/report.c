@@ -161,9 +161,9 @@ static void print_needs(const struct test_reduction *reduction, uint64_t seed, b
 {
     const struct test_delays *delays = &reduction->run.delays;
     if (delays->count == 0 && fails_always) {
-        fputs(", without any delay.\nCompare it with a native run. If that passes, the test may lack a "
-              "variable (--env) or "
-              "a folder (--workspace).\n",
+        fputs(", without any delay.\nCompare it with a native run, also on one processor (taskset 1). If "
+              "those pass, the test may lack\n"
+              "a variable (--env) or a folder (--workspace).\n",
               stderr);
         return;
     }

@@ -66,6 +66,13 @@ static bool read_mount(struct server_programs *programs, const char *option, cha
                        "--mount: found %s, expected a path outside /data, the simulated disk", path);
         return false;
     }
+    if (programs->workspace_count > 0 && (strcmp(path, "/") == 0 || server_workspace_is_system(path))) {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "--mount: found %s, expected a path outside the system's folders, because "
+                       "folders do not merge in a workspace",
+                       path);
+        return false;
+    }
     if (!realpath(host_path, real)) {
         (void)snprintf(error, SERVER_ERROR_MAX, "--mount: %.800s: %s", host_path, strerror(errno));
         return false;

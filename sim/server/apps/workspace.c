@@ -188,8 +188,7 @@ void server_workspace_mount(struct server_node *node, const struct server_argume
     for (uint32_t i = 0; i < mounts->count; i += 2) {
         const char *path = mounts->items[i];
         /* A --program of the workspace is there already. */
-        bool is_needless =
-            i >= writable_count && (server_workspace_is_system(path) || strcmp(path, "/") == 0);
+        bool is_needless = i >= writable_count && server_workspace_is_system(path);
         if (!is_needless && !read_system_link(path, target)) {
             list[count++] = (struct linux_container_mount){.kind = LINUX_MOUNT_HOST,
                                                            .path = path,
