@@ -21,6 +21,10 @@ sequence 0 '1 run: a restarted voter was asked again' invalid_requests,invalid_c
 has '1 run: invalid reads, writes and compactions were refused'
 has '1 run: unsafe and invalid changes of membership were refused'
 
+test_case 'follow-up requests and a reused address, with lasting holds'
+sequence 0 '1 run: a member with an old view reached' follow_ups,reused_address --param lasting_holds=true --known shipped
+has "1 run: a reply's lease or revision went to another member"
+
 test_case 'a learner does not keep the store full'
 sequence 0 '1 held' full_store --param features=quota --param members=2 --param learners=1
 

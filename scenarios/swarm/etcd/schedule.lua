@@ -32,6 +32,8 @@ local REQUESTS = { "invalid_changes", "lease_queue", "invalid_requests", "alarms
 -- A round of seeds goes through all lists. Its other turns are for random faults.
 local SCRIPTED_TURNS, RANDOM_TURNS = math.max(#CONSENSUS, #STORAGE), 10
 
+local has_drawn_holds = false
+
 ---@param swarm swarm.state
 ---@param of_features string[] the sequences that test the boot's features
 ---@param are_wanted boolean false leaves only those that the user names
@@ -47,17 +49,33 @@ function schedule.draw(swarm, of_features, are_wanted)
     for _, list in ipairs { REQUESTS, STORAGE, CONSENSUS } do
       drawn[#drawn + 1] = sequences.usable(swarm, list[(turn - 1) % #list + 1], list)
     end
+    if turn % 4 == 1 then drawn[#drawn + 1] = sequences.usable(swarm, "follow_ups", {}) end
+    if turn == SCRIPTED_TURNS then drawn[#drawn + 1] = sequences.usable(swarm, "reused_address", {}) end
 
     -- Last, because generated requests often meet a known bug that ends the run.
     local overlap = turn % 3 == 0 and "overlapping_maintenance" or "generated_requests"
     drawn[#drawn + 1] = sequences.usable(swarm, overlap, { "generated_requests", "overlapping_maintenance" })
   end
+  has_drawn_holds = are_wanted and choose_evenly("lasting holds", { false, false, false, true })
   return sequences.choose(drawn)
+end
+
+declare_param("lasting_holds", {})
+
+-- They apply in every sequence, and so also during elections and recoveries. Each is far shorter than a heartbeat
+-- interval, so that it changes the order of goroutines, but not what a sequence may expect.
+---@param c faultline.cluster
+local function hold_throughout(c)
+  for _, m in ipairs(c:members()) do
+    local has_sites = not offers("native") and m:lock_sites()
+    if has_sites then m:hold_at("*", { share = 0.05, hold = 4*ms, times = 50, lasting = true }) end
+  end
 end
 
 ---@param swarm swarm.state
 ---@param chosen string[]
 function schedule.run(swarm, chosen)
+  if #chosen > 0 and param("lasting_holds", has_drawn_holds) then hold_throughout(swarm.c) end
   for _, name in ipairs(chosen) do
     sequences.run(swarm, name)
     faults.await_answer(swarm, faults.prober(swarm))

@@ -213,6 +213,53 @@ all.full_store = {
   end,
 }
 
+-- Each gets the clients of two different members. The second uses what a reply through the first has just returned.
+-- The checkers know what the answers must be.
+---@type fun(first: faultline.client, second: faultline.client)[]
+local FOLLOW_UPS = {
+  function(first, second)
+    local lease = first:grant(1*hour)
+    if not lease then return end
+    local known = second:lease(lease.id)
+    choose {
+      function() second:put(KEY, now(), { lease = known }) end,
+      function() known:keepalive() end,
+      function() known:ttl() end,
+    }()
+    known:revoke()
+  end,
+  function(first, second)
+    local revision = first:put(KEY, now())
+    if not revision then return end
+    choose {
+      function() second:get(KEY, { rev = revision }) end,
+      function() second:txn { compare = { { KEY, "mod", "=", revision } }, success = { { "put", KEY, now() } } } end,
+      function()
+        local watch = second:watch(KEY, { rev = revision })
+        api.drain(watch, revision)
+        if watch then watch:cancel() end
+      end,
+    }()
+  end,
+}
+
+-- Clients are nearer than peers, so the second member has usually not applied the first request yet.
+all.follow_ups = {
+  state = "a reply's lease or revision went to another member at once", voters = 2,
+  run = function(on)
+    local clients = { on:patient_client(on.leader) }
+    for i, m in ipairs(on.followers) do clients[i + 1] = on:patient_client(m) end
+    for _, cli in ipairs(clients) do cli:get(KEY) end -- Connecting would take longer than the replication.
+
+    on:delay_peers(choose { 5*ms, E / 20 })
+    for _ = 1, 2 * ROUNDS do
+      shuffle(clients)
+      choose(FOLLOW_UPS)(clients[1], clients[2])
+    end
+    return true
+  end,
+}
+
 ---@type table<string, fun(on: swarm.stage, m: faultline.member)>
 local MAINTENANCE = {
   defragmentation = function(_, m) m:defrag() end,

@@ -240,4 +240,30 @@ all.retention = {
   end,
 }
 
+-- A member that was removed while it was cut off still runs, and still sends to the addresses that it knows. One of
+-- those now belongs to a member with another id.
+all.reused_address = {
+  state = "a member with an old view reached a new member at a known address", voters = 3,
+  run = function(on)
+    local c, outdated, replaced = on.c, on.followers[1], on.followers[2]
+    local subject = create(on, replaced, { "history", "leases" })
+    c:isolate(outdated)
+    subject.change()
+    if not c:remove_member(outdated) then return false end
+
+    local substitute = administration.add(c, {})
+    c:isolate(outdated) -- From the substitute too.
+    if not (substitute.alive and c:remove_member(replaced)) then return false end
+    eventually(function() return not replaced.alive end, { within = 60*s, every = 100*ms })
+    replaced:wipe()
+    administration.add(c, { on = replaced })
+
+    local has_old_view = outdated.alive
+    c:heal()
+    eventually(function() return not outdated.alive end, { within = 60*s, every = 100*ms })
+    conclude(on, replaced, subject)
+    return has_old_view
+  end,
+}
+
 return all
