@@ -27,7 +27,7 @@ static void put_value(const struct report_trend_row *row, size_t slot, FILE *out
     if (isnan(value)) {
         fputs("–", out);
     } else if (row->kind == REPORT_METRIC) {
-        report_html_value(row->figure, &row->declared, value, out);
+        report_html_declared_value(row->figure, &row->declared, value, out);
     } else {
         fprintf(out, "%.4g%s%s", value, row->unit[0] == '\0' || row->unit[0] == '%' ? "" : " ", row->unit);
     }

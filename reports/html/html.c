@@ -52,10 +52,16 @@ void report_html_name(const char *metric, FILE *out)
     free(clean);
 }
 
-void report_html_value(const char *metric, const struct campaign_declaration *declared, double value, FILE *out)
+void report_html_declared_value(const char *metric, const struct campaign_declaration *declared, double value,
+                                FILE *out)
 {
     char text[CAMPAIGN_VALUE_TEXT_MAX];
     fputs(campaign_value_text(metric, declared, value, text), out);
+}
+
+void report_html_value(const char *metric, double value, FILE *out)
+{
+    report_html_declared_value(metric, &(struct campaign_declaration){0}, value, out);
 }
 
 void report_html_figure_label(const char *claim, const char *metric, FILE *out)

@@ -15,8 +15,10 @@ bool report_html_has_failed(const struct campaign_tally *tally);
 /* Writes "election_time" as "election time". */
 void report_html_name(const char *metric, FILE *out);
 /* Writes a metric's value with the unit that its name implies. */
-void report_html_value(const char *metric, const struct campaign_declaration *declared, double value,
-                       FILE *out);
+void report_html_value(const char *metric, double value, FILE *out);
+/* The same with the unit that `record` has declared, if it has. */
+void report_html_declared_value(const char *metric, const struct campaign_declaration *declared, double value,
+                                FILE *out);
 /* Writes a metric's distribution, median, range and count. */
 void report_html_figure(const struct campaign_metric *metric, FILE *out);
 

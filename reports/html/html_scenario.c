@@ -61,7 +61,7 @@ static void write_metrics(const struct campaign_tally *tally, FILE *out)
         fputs("</td>", out);
         for (size_t j = 0; j < sizeof figures / sizeof figures[0]; j++) {
             fputs("<td>", out);
-            report_html_value(metric->name, &metric->declared, figures[j], out);
+            report_html_declared_value(metric->name, &metric->declared, figures[j], out);
             fputs("</td>", out);
         }
         fputs("<td>", out);
