@@ -8,6 +8,7 @@
 #include "sim/linux/linux.h"
 #include "sim/linux/lock_sites.h"
 #include "sim/linux/native/native.h"
+#include "sim/linux/process/refused.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,6 +48,7 @@ void linux_kernel_free(struct linux_kernel *kernel)
 
 UNREACHABLE(struct linux_kernel *linux_kernel_new(const struct linux_host *host,
                                                   const struct linux_options *options))
+UNREACHABLE(bool linux_is_refused_program(const char *request, char name[LINUX_PROGRAM_NAME_BYTES]))
 UNREACHABLE(bool linux_native_enter(struct linux_error *error))
 UNREACHABLE(struct linux_native_run *linux_native_run_new(uint64_t window_ns))
 UNREACHABLE(void linux_native_run_free(struct linux_native_run *run))
