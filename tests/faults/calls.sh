@@ -119,7 +119,7 @@ END
 ends 1 run marked.lua --db marked.db
 ends 1 report marked.db -o campaign.html
 ends 1 replay marked.lua --seed 1 --html run.html
-is "faults in the timeline" "hold link timer" \
+is "faults in the timeline" "link timer traffic" \
     "$(sed -n 's/^<li class="fault">.*<span>\([a-z]*\).*/\1/p' campaign.html | sort -u | paste -sd ' ')"
 is "marked events" 4 "$(sqlite3 marked.db "SELECT json_array_length(json, '\$.fault_events') FROM activity")"
 is "faults on the run page" "$(sqlite3 marked.db "SELECT json_extract(json, '\$.fault_events') FROM activity")" \
