@@ -43,7 +43,7 @@ end
 
 -- The checkers want a value that no other step has sent, and it must not depend on which steps ran.
 ---@return integer
-local function draw_element() return random(1 << 30) end
+local function draw_element() return random(999999999) end
 
 -- Each returns the input, and a function that sends the request.
 ---@type table<string, { needs: string, is_write: boolean?, draw: fun(cli: faultline.client): string, function }>
@@ -116,17 +116,31 @@ end
 local function request()
   local name, m = choose(OFFERED), choose(reachable())
   local input, send = operations[name].draw(client_of(m))
-  observe_result(name, ("on %s: %s"):format(m.name, input), operations[name].is_write or false, send())
+  observe_result(name, ("%s: %s"):format(m.name, input), operations[name].is_write or false, send())
   if operations[name].is_write then sleep(50*ms) end -- A replica may serve reads.
 end
 
--- A client would otherwise lose its next request on a connection that is already broken.
+-- Keys and logs may elect their leaders separately, and the driver names only one of those.
+---@param cli faultline.client
+---@return boolean
+local function serves_reads(cli)
+  if offers("registers") and cli:get(KEYS[1]) == false then return false end
+  return not offers("logs") or cli:read_log(LOGS[1], 0) ~= false
+end
+
+-- A member that never serves again shows that in the steps that follow.
+local function await_service()
+  local deadline = now() + PATIENCE * E
+  for _, m in ipairs(reachable()) do
+    client_of(m):disconnect() -- It would lose its next request on a connection that is already broken.
+    while not serves_reads(client_of(m)) and now() < deadline do sleep(E / 4) end
+  end
+end
+
 local function settle()
   sleep(lost and 4*E or E)
   if not (lost and lost.alive) then c:await_healthy { within = PATIENCE * E } end
-  for _, m in ipairs(c:members()) do
-    if clients[m] then clients[m]:disconnect() end
-  end
+  await_service()
 end
 
 local function mend()
@@ -161,7 +175,7 @@ end
 local function audit()
   for _, m in ipairs(offers("registers") and reachable() or {}) do
     for _, key in ipairs(KEYS) do
-      observe_result("get", ("on %s: %s"):format(m.name, key), false, client_of(m):get(key))
+      observe_result("get", ("%s: %s"):format(m.name, key), false, client_of(m):get(key))
     end
   end
 
@@ -179,6 +193,7 @@ function system.begin(cluster)
   c = cluster
   if #OFFERED == 0 then error("the driver has no operation to compare; write a scenario that calls observe", 0) end
   c:await_healthy { within = PATIENCE * E }
+  await_service()
   return true
 end
 
