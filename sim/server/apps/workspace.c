@@ -147,6 +147,17 @@ static bool store_program(void *context, struct base_bytes bytes, char host_path
     return server_cache_program(bytes, host_path);
 }
 
+static void note_denial(void *context, uint32_t user, const char *path,
+                        const struct sim_disk_attributes *file)
+{
+    const struct server_node *node = context;
+    char printable[160];
+    (void)server_printable(base_bytes_of(path), printable, sizeof printable);
+    check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                "user %u of %s was denied access to %s, which has owner %u:%u and mode %03o", user,
+                node->machine->name, printable, file->user, file->group, file->mode & 07777);
+}
+
 /* Most hosts link /bin and /lib to /usr, and runtimes resolve such links to find their files. */
 static bool read_system_link(const char *path, char target[SERVER_PATH_MAX])
 {
@@ -202,7 +213,9 @@ void server_workspace_mount(struct server_node *node, const struct server_argume
                                               .user = {.id = USER_ID, .group = USER_ID},
                                               .mounts = list,
                                               .mount_count = count,
+                                              .context = node,
                                               .describe = describe_file,
+                                              .denied = note_denial,
                                               .store_program = store_program};
     struct linux_error error;
     if (!linux_kernel_use_container(node->kernel, &container, &error)) {
