@@ -126,7 +126,8 @@ bool campaign_can_confirm(const struct campaign_plan_options *plan, const struct
     const struct campaign_plan_options *own = campaign_run_options_of(plan, tally->scenario);
     bool has_images = own->compose || own->image || own->app_image;
     bool is_varied = plan->branch || plan->without || own->plant || own->exhaust;
-    bool needs_simulation = failure->needs_simulation || failure->judge == CHECK_PERSISTED;
+    bool needs_simulation =
+        failure->needs_simulation || failure->judge == CHECK_PERSISTED || plan->workspaces[0];
     return tally->is_server && !has_images && !is_varied && !needs_simulation;
 }
 

@@ -44,6 +44,10 @@ bool cmd_native_check(const struct campaign_plan_options *options, const char *c
     if (options->image || options->app_image) {
         return refuse(command, "container images", " run only in the simulation; use --server-binary");
     }
+    if (options->workspaces[0]) {
+        return refuse(command, "faultline test and --workspace",
+                      " need the simulated disk; run the program by itself instead");
+    }
     if (!options->server) {
         return refuse(command, "found no --server", "; only etcd and the servers of drivers run natively");
     }
