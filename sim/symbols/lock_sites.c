@@ -1,6 +1,7 @@
 /* Finds lock sites without a disassembler. A call is the opcode E8 with the exact distance to one of a few functions.
  * An inlined Lock or Unlock is an atomic instruction that Go's inlining tree attributes to a mutex. Both patterns are
- * too specific to match inside another instruction. */
+ * too specific to match inside another instruction. The compiler often attributes a Lock's atomic instruction to the
+ * caller; the inlined code that follows it then identifies it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/symbols/lock_sites.h"
 
@@ -101,6 +102,22 @@ static enum operation inlined_operation(const struct go_table *table, const stru
     return OPERATION_NONE;
 }
 
+/* Does the rest of a Lock that was inlined at the line of `place` follow it? */
+static bool starts_inlined_lock(const struct go_table *table, const struct function *function, uint32_t place)
+{
+    enum { DISTANCE_MAX = 32 }; /* Padding and spills of registers may come between. */
+    uint32_t lines = go_u32(table, function->record + GO_FUNC_LINES);
+    uint32_t line = go_value_at(table, lines, place);
+    for (uint32_t at = place + 1; at < place + DISTANCE_MAX && at < function->size; at++) {
+        uint32_t caller = at;
+        if (inlined_operation(table, function, &caller) == OPERATION_WAIT &&
+            go_value_at(table, lines, caller) == line) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* --- instructions --- */
 
 /* The length of a `lock cmpxchg` or `lock xadd` at this offset, or 0 if there is none. */
@@ -153,7 +170,7 @@ static const char *short_function_at(const struct go_table *table, const struct 
 }
 
 static void add_site(struct search *search, const struct function *function, uint32_t place,
-                     uint32_t source_place)
+                     uint32_t source_place, bool is_inferred)
 {
     const struct go_table *table = search->table;
     struct symbols_lock_sites *sites = search->sites;
@@ -170,6 +187,7 @@ static void add_site(struct search *search, const struct function *function, uin
     sites->items = sim_grow(sites->items, &sites->capacity, sites->count + 1, sizeof *sites->items);
     struct symbols_lock_site *site = &sites->items[sites->count++];
     site->address = function->entry + place;
+    site->is_inferred = is_inferred;
     site->fingerprint = fingerprint_of(table, function);
     (void)snprintf(site->name, sizeof site->name, "%.80s:%u", folder ? folder + 1 : path, (unsigned)line);
     (void)snprintf(site->function, sizeof site->function, "%s",
@@ -193,7 +211,10 @@ static void search_function(struct search *search, const struct function *functi
         }
 
         if (operation != OPERATION_NONE) {
-            add_site(search, function, operation == OPERATION_UNLOCK ? at + length : at, source_place);
+            add_site(search, function, operation == OPERATION_UNLOCK ? at + length : at, source_place, false);
+        } else if (code.data[at] == LOCK_PREFIX && length > 0 &&
+                   starts_inlined_lock(search->table, function, at)) {
+            add_site(search, function, at, at, true);
         }
     }
 }

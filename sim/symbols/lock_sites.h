@@ -15,6 +15,7 @@ struct symbols_lock_site {
     uint64_t fingerprint;
     char name[SYMBOLS_SITE_NAME_BYTES];     /* "folder/file.go:LINE". Several sites may share it. */
     char function[SYMBOLS_SITE_NAME_BYTES]; /* Of that line, without its package. */
+    bool is_inferred; /* An inlined Lock whose instruction the compiler attributes to the caller. */
 };
 
 struct symbols_lock_sites {

@@ -6,6 +6,7 @@
 #include "sim/linux/lock_sites.h"
 #include "sim/server/state.h"
 #include "sim/symbols/lock_sites.h"
+#include "sim/world/programs/application.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -73,6 +74,12 @@ void server_lock_sites_free(struct server *server)
     }
 }
 
+/* Further sites on members would change what the seeds of their fuzzers run. */
+static bool has_site(const struct server_node *node, const struct symbols_lock_site *site)
+{
+    return !site->is_inferred || !sim_is_member(node->machine);
+}
+
 static bool will_hold(void *context, const void *all, uint32_t slot, uint64_t hold_ns)
 {
     const struct symbols_lock_sites *sites = all;
@@ -138,7 +145,7 @@ static const struct symbols_lock_sites *sites_of_base(struct server *server)
 static bool has_function(const struct symbols_lock_sites *sites, uint64_t fingerprint)
 {
     for (uint32_t slot = 0; slot < sites->count; slot++) {
-        if (sites->items[slot].fingerprint == fingerprint) {
+        if (!sites->items[slot].is_inferred && sites->items[slot].fingerprint == fingerprint) {
             return true;
         }
     }
@@ -156,7 +163,7 @@ bool server_lock_sites_poll(struct sim_machine *machine, sim_lock_site_visitor v
     const struct symbols_lock_sites *base = sites_of_base(node->server);
     for (uint32_t slot = 0; slot < sites->count; slot++) {
         const struct symbols_lock_site *site = &sites->items[slot];
-        if (linux_lock_site_poll(node->kernel, slot)) {
+        if (has_site(node, site) && linux_lock_site_poll(node->kernel, slot)) {
             visit(context, site->name, base && !has_function(base, site->fingerprint));
         }
     }
@@ -174,7 +181,7 @@ const char *server_lock_site_hold(struct sim_machine *machine, const char *name,
 
     bool is_found = false;
     for (uint32_t slot = 0; slot < sites->count; slot++) {
-        if (strcmp(sites->items[slot].name, name) == 0) {
+        if (has_site(node, &sites->items[slot]) && strcmp(sites->items[slot].name, name) == 0) {
             linux_lock_site_hold(node->kernel, slot, hold_ns, times);
             is_found = true;
         }
@@ -232,6 +239,9 @@ static void apply(struct server_node *node, struct hold *hold, struct linux_trac
     const struct server_lock_sites *own = sites_of(node->server, host_path);
     const struct linux_lock_program program = program_of(node, own);
     for (uint32_t slot = 0; slot < own->sites.count; slot++) {
+        if (!has_site(node, &own->sites.items[slot])) {
+            continue;
+        }
         uint64_t hold_ns = hold_of(hold, own->sites.items[slot].name);
         if (hold_ns > 0) {
             linux_lock_site_hold_in(node->kernel, process, &program, slot, hold_ns, hold->times);
@@ -323,9 +333,13 @@ static void check_named_hold(const struct server_node *node, const struct hold *
         if (hold->nearest_line != 0) {
             (void)snprintf(hint, sizeof hint, "; the nearest such line is %ld", hold->nearest_line);
         }
+        const struct sim_machine *machine = node->machine;
+        bool is_test = !sim_is_member(machine) && machine->as_app.options->is_test;
         sim_world_halt(node->world, SIM_HALT_USAGE,
-                       "cannot hold at %s: no Go program of %s uses a lock or a channel there%s", hold->name,
-                       node->machine->name, hint);
+                       "cannot hold at %s: no Go program of %s has a lock site there%s%s", hold->name,
+                       machine->name, hint,
+                       is_test ? ". If a fix has moved or removed the line, run faultline test without --hold"
+                               : "");
         return;
     }
 
