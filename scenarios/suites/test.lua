@@ -4,6 +4,7 @@
 -- Each seed has a list of delays, which is drawn as the parameter `hold`: "locks=4ms,threads=20ms", "api.go:780=2ms" or
 -- "none". `--hold` sets that list for all seeds, and reducing a failure shortens it.
 local SHARE_OF_SITES, HOLDS_PER_SITE = 0.05, 50
+local NAME_BYTES = 80
 local USUAL = { locks = "locks=4ms", threads = "threads=20ms", syncs = "syncs=10ms", pauses = "pauses=100ms" }
 local UNITS = { us = us, ms = ms, s = s }
 
@@ -73,7 +74,19 @@ local function pause_often(app, longest)
   end
 end
 
-scenario "test" {
+---Reports name the case after the command, without its folder and the arguments that `go test` adds itself.
+---@return string
+local function name_case()
+  local words = {}
+  for word in param("command", "test"):gmatch "[^ ]+" do
+    local is_from_go = word:find "^%-test%.paniconexit0" or word:find "^%-test%.timeout=" or word:find "^%-test%.v="
+      or word:find "^%-test%.testlogfile="
+    if not is_from_go then table.insert(words, #words == 0 and word:match "[^/]*$" or word) end
+  end
+  return table.concat(words, " "):sub(1, NAME_BYTES)
+end
+
+scenario(name_case()) {
   needs = { "processes" },
   seeds = 20,
   cpu = 1, -- Otherwise two snapshots may be taken in the same millisecond.

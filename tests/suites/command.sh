@@ -15,7 +15,8 @@ test_case "output and arguments pass unchanged, once"
 faultline test --seeds 3 --jobs 2 -- sh -c 'printf "[%s]" "$@"; printf "\r\n\n\377"; echo error >&2' sh '' 'a b' %20 "$(printf '\376')" \
     >stdout 2>stderr
 printf '[][a b][%%20][\376]\r\n\n\377' | cmp -s - stdout || fail "standard output is $(od -c stdout)"
-is "standard error" "$(printf 'error\nsh passes in 3 of 3 seeds.')" "$(cat stderr)"
+is "standard error" "$(printf 'error\nsh passes in 3 of 3 seeds.')" "$(sed '$d' stderr)"
+has '^Seeds after the first use --delays locks,threads,syncs (locks only in Go programs). To search further, raise --seeds.$' stderr
 
 test_case "it sees the repository from its working directory, and writes only to the simulated disk"
 (cd sub && once 0 "^$PWD original changed new\$" -- sh -ec \
@@ -28,6 +29,10 @@ once 1 'No such file' -- cat ../other/data
 once 0 '^outside' --workspace ../other -- cat ../other/data
 once 0 '^outside' -- cat "$(realpath ../other/data)"
 once 2 'expected a folder other than /' --workspace / -- true
+
+test_case "the parents of visible folders are not writable"
+once 1 'Permission denied' -- mkdir /opt/x
+once 0 'note: user 1000 of a1 was denied access to /opt' -- sh -c '! echo x >/opt/x'
 
 test_case "it runs programs that it has copied"
 once 0 '^copied' -- sh -ec 'cp /bin/echo /tmp/echo; /tmp/echo copied'
@@ -47,16 +52,20 @@ gives 2 'do not merge in a workspace' run ../own.lua --workspace . --mount /usr/
 test_case "a race in C needs a late thread, and the advice checks a fix"
 gives 1 '^subject fails in [1-9] of 12 seeds. Seed [0-9]* needs one delay:$' test --seeds 12 --json ../report.json -- ./subject
 has '^the worker is not ready$'
-has '^check a fix:  faultline test --hold threads=20ms -- ./subject$'
+has '^check a fix:  faultline test --hold threads=20ms\( --seeds [0-9]*\)\? -- ./subject$'
+has 'These delays are random'
 is "the report's count" "$(sed -n 's/^subject fails in \([0-9]*\).*/\1/p' out)" "$(json ../report.json 's["seeds"]["violated"]')"
 gives 1 'the worker is not ready' replay last
-lacks differs
+lacks 'differs\|--native\|param delays'
+gives 2 'need the simulated disk' replay last --native
 gives 0 'passes in 12 of 12' test --seeds 12 --delays none -- ./subject
 
 test_case "a failure in every seed"
 gives 1 '^false fails in 3 of 3 seeds, without any delay.$' test --seeds 3 -- false
 has 'native run'
 lacks 'check a fix'
+once 1 'fails in 1 of 1 seed, without any delay' --junit ../false.xml -- false -test.paniconexit0 -test.run=A
+has '<testcase .* name="false -test.run=A"' ../false.xml
 
 test_case "a hang prints the stacks"
 once 1 '^subject hangs in 1 of 1 seed' --limit 20s -- ./subject hang
@@ -97,8 +106,11 @@ done
 test_case "invalid command lines"
 gives 2 'found no PROGRAM' test
 gives 2 'found no program "absent"' test -- absent
+gives 2 '"./absent", expected an executable file' test -- ./absent
+gives 2 'put -- first: faultline test -- ./subject' test ./subject -test.run X
+gives 2 'a binary from go test -c' test -- ./absent/go test
 gives 2 'found "api.go=2ms", expected FILE.go:LINE' test --hold api.go=2ms -- true
 gives 2 'found "lock", expected locks' test --delays lock -- true
 gives 2 'expected one of them' test --delays locks --hold syncs=1ms -- true
-gives 2 'no Go program of a1 uses a lock' test --hold api.go:780=2ms -- true
+gives 2 'no Go program of a1 has a lock site.*without --hold' test --hold api.go:780=2ms -- true
 finish

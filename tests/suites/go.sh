@@ -10,9 +10,39 @@ cp -r "$root/scenarios/suites/tutorial" node
 cat >node/idle_test.go <<'END'
 package node
 
-import "testing"
+import (
+	"flag"
+	"sync"
+	"testing"
+	"time"
+)
 
-func TestIdle(t *testing.T) {}
+var isBroken = flag.Bool("broken", false, "")
+
+func TestIdle(t *testing.T) {
+	for *isBroken {
+		time.Sleep(time.Second)
+	}
+}
+
+//go:noinline
+func lockBoth(a, b *sync.Mutex) {
+	a.Lock()
+	b.Lock() // second
+	b.Unlock()
+	a.Unlock()
+}
+
+func TestOrder(t *testing.T) {
+	if !*isBroken {
+		return
+	}
+	var a, b sync.Mutex
+	done := make(chan bool)
+	go func() { lockBoth(&a, &b); done <- true }()
+	lockBoth(&b, &a)
+	<-done
+}
 END
 unlock=node.go:$(grep -n '^	n.mutex.Unlock()' node/node.go | cut -d : -f 1)
 go_test() { (cd node && go test -vet=off "$@"); }
@@ -46,8 +76,18 @@ several="--seed 1 --hold $unlock=4ms,node_test.go:13=1us,syncs=1ms,node.go:46=1u
 }
 
 test_case "a hold needs a lock, and a goroutine that gets there"
-gives 2 "cannot hold at node.go:25: .*the nearest such line is ${unlock#*:}\$" test --hold node.go:25=1ms -- ./node.test
+gives 2 "cannot hold at node.go:25: .*the nearest such line is ${unlock#*:}\. If a fix .* without --hold\$" test --hold node.go:25=1ms -- ./node.test
 gives 3 "no goroutine reached the hold at $unlock" test --seeds 2 --hold "$unlock=1ms" -- ./node.test -test.run TestIdle
+has 'node.test is not judged: a delay of --hold took effect in no seed'
+lacks intends
+
+test_case "an inlined Lock is a site"
+second=idle_test.go:$(grep -n '// second' node/idle_test.go | cut -d : -f 1)
+gives 1 "1 ms at $second, in lockBoth" test --seeds 1 --hold "$second=1ms" -- ./node.test -test.run TestOrder -broken
+
+test_case "Go's own timeout is a hang"
+gives 1 '^node.test hangs in 1 of 1' test --seeds 1 -- ./node.test -test.run TestIdle -broken -test.timeout 5s
+lacks 'a variable'
 
 test_case "holds reach a copy that a script starts, and repeat"
 gives 1 "ms at $unlock" test --seeds 1 --verify --hold "$unlock=4ms" -- sh -c 'cp node.test /tmp/copy && /tmp/copy'

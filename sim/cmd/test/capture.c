@@ -115,6 +115,19 @@ void test_capture_add_sites(struct base_bytes records, struct test_delays *delay
     }
 }
 
+bool test_capture_has_timeout(struct base_bytes records)
+{
+    static const char words[] = "test timed out after "; /* Go writes "panic: " separately. */
+    enum record_kind kind;
+    struct base_bytes bytes;
+    while (next(&records, &kind, &bytes)) {
+        if (kind == RECORD_STDERR && memmem(bytes.data, bytes.size, words, strlen(words))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void test_capture_find_failed_test(struct base_bytes records, char *name, size_t size)
 {
     enum record_kind kind;

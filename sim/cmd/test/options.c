@@ -261,7 +261,9 @@ static char *find_program(const char *word)
     char *found = strchr(word, '/') ? campaign_text_copy(word) : campaign_program_find(word);
     struct stat facts;
     if (!found || stat(found, &facts) != 0 || !S_ISREG(facts.st_mode) || access(found, X_OK) != 0) {
-        fprintf(stderr, "faultline test: found no program \"%s\"; give its path, such as ./NAME\n", word);
+        fprintf(stderr, "faultline test: found no program \"%s\"%s\n", word,
+                strchr(word, '/') ? ", expected an executable file"
+                                  : " on PATH; give its path, such as ./NAME");
         free(found);
         return NULL;
     }
@@ -329,12 +331,15 @@ static void add_program(struct test *test, const char *program, const char *dire
     (void)cmd_plan_set_param(test, join_words(test, "command=", path, &test->command));
     (void)cmd_plan_set_param(test, test_keep_text(test, "directory=", directory));
 
-    /* Go runs all goroutines of this machine on one thread, so delays of threads would find nothing. */
-    const char *delays = symbols_is_go(program) ? "locks,syncs" : "locks,threads,syncs";
+    /* Go runs all goroutines of this machine on one thread, so delays of threads find only races with timers. */
+    test->is_go = symbols_is_go(program);
+    if (!test->hold && !test->delays) {
+        test->delays = test->is_go ? "locks,syncs" : "locks,threads,syncs";
+    }
     if (test->hold) {
         (void)cmd_plan_set_param(test, test_keep_text(test, "hold=", test->hold));
     } else {
-        (void)cmd_plan_set_param(test, test_keep_text(test, "delays=", test->delays ? test->delays : delays));
+        (void)cmd_plan_set_param(test, test_keep_text(test, "delays=", test->delays));
     }
     if (test->limit) {
         (void)cmd_plan_set_param(test, test_keep_text(test, "limit=", test->limit));

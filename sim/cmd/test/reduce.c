@@ -70,7 +70,9 @@ struct campaign_plan_options test_plan_with(const struct test *test, const char 
     struct campaign_plan_options plan = test->run.plan.options;
     uint32_t count = 0;
     for (uint32_t i = 0; i < plan.param_count; i++) {
-        if (!hold || strcmp(plan.params[i].name, "hold") != 0) {
+        bool chooses_delays =
+            strcmp(plan.params[i].name, "hold") == 0 || strcmp(plan.params[i].name, "delays") == 0;
+        if (!hold || !chooses_delays) {
             params[count++] = plan.params[i];
         }
     }

@@ -13,19 +13,21 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/remedies.h"
 #include "sim/cmd/last.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/unconfirmed.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { NAME_BYTES = 256, DELAYS_SHOWN = 8 };
+enum { NAME_BYTES = 256, DELAYS_SHOWN = 8, FAILURES_WANTED = 5 };
 
 struct report {
     struct test *test;
     const struct campaign_unit *unit;
     const struct campaign_tally *tally;
     char name[NAME_BYTES]; /* Of the failed test, or else of the program. */
+    uint64_t check_seeds;  /* How many seeds a check of a fix needs. */
 };
 
 static const struct campaign_failure *first_of(const struct campaign_tally *tally,
@@ -58,8 +60,10 @@ static void print_own_options(FILE *out, const struct report *report, const char
     campaign_print_program(out);
     fputs(" test --hold", out);
     print_word(out, hold);
-    if (seed > report->unit->scenario->seeds) {
-        fprintf(out, " --seeds %" PRIu64 "..%" PRIu64, seed, seed + report->unit->scenario->seeds - 1);
+    if (seed > report->check_seeds) {
+        fprintf(out, " --seeds %" PRIu64 "..%" PRIu64, seed, seed + report->check_seeds - 1);
+    } else if (report->check_seeds > report->unit->scenario->seeds) {
+        fprintf(out, " --seeds %" PRIu64, report->check_seeds);
     }
     for (uint32_t i = 0; i < repeated->count; i++) {
         print_word(out, repeated->items[i]);
@@ -95,9 +99,28 @@ static void print_go_command(const struct report *report, const char *hold, uint
     free(wrapper);
 }
 
-static void print_check_of_fix(const struct report *report, const struct test_delays *delays, uint64_t seed)
+/* Only a hold at a line is the same in every seed. */
+static bool has_random_delay(const struct test_delays *delays)
+{
+    for (uint32_t i = 0; i < delays->count; i++) {
+        if (!strchr(delays->items[i].name, ':')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void print_check_of_fix(struct report *report, const struct test_delays *delays, uint64_t seed,
+                               uint64_t failure_count)
 {
     const struct test *test = report->test;
+    bool is_random = has_random_delay(delays);
+    uint64_t enough = FAILURES_WANTED * report->tally->runs / failure_count;
+    report->check_seeds = report->unit->scenario->seeds;
+    if (is_random && enough > report->check_seeds) {
+        report->check_seeds = enough;
+    }
+
     char *hold = test_delays_text(delays);
     fputs("check a fix:  ", stderr);
     if (test->temporary_program) {
@@ -109,6 +132,10 @@ static void print_check_of_fix(const struct report *report, const struct test_de
         }
     }
     fputc('\n', stderr);
+    if (is_random) {
+        fputs("              These delays are random, so first see how often that fails without the fix.\n",
+              stderr);
+    }
     free(hold);
 }
 
@@ -157,9 +184,14 @@ static void print_delay(const struct test_delay *delay)
     fprintf(stderr, "at %s, in %s\n", delay->name, delay->function);
 }
 
-static void print_needs(const struct test_reduction *reduction, uint64_t seed, bool fails_always)
+static void print_needs(const struct test_reduction *reduction, uint64_t seed, bool fails_always, bool hangs)
 {
     const struct test_delays *delays = &reduction->run.delays;
+    if (delays->count == 0 && fails_always && hangs) {
+        fputs(", without any delay.\nThe stacks above show where it waits. Compare it with a native run.\n",
+              stderr);
+        return;
+    }
     if (delays->count == 0 && fails_always) {
         fputs(", without any delay.\nCompare it with a native run, also on one processor (taskset 1). If "
               "those pass, the test may lack\n"
@@ -224,9 +256,10 @@ static void report_reduced(struct report *report, uint64_t seed, const struct te
         sim_environment_hide_in(report->name, sizeof report->name, SIM_HIDE_LONG);
     }
 
-    fprintf(stderr, "%s %s ", report->name, is_hang ? "hangs" : "fails");
+    bool hangs = is_hang || test_capture_has_timeout(base_buffer_view(&run->capture));
+    fprintf(stderr, "%s %s ", report->name, hangs ? "hangs" : "fails");
     print_share(count_alike(tally, signature), tally->runs);
-    print_needs(reduction, seed, tally->violated == tally->runs && tally->runs > 1);
+    print_needs(reduction, seed, tally->violated == tally->runs, hangs);
 
     struct campaign_tally reduced;
     campaign_tally_init(&reduced, report->unit);
@@ -237,7 +270,7 @@ static void report_reduced(struct report *report, uint64_t seed, const struct te
     campaign_tally_release(&reduced);
 
     if (run->delays.count > 0 && report->test->command.count > 0) {
-        print_check_of_fix(report, &run->delays, seed);
+        print_check_of_fix(report, &run->delays, seed, count_alike(tally, signature));
     }
     print_other_findings(tally, signature);
 }
@@ -285,16 +318,40 @@ static void print_doubt(const struct report *report, const char *what, uint64_t 
     campaign_remedy_print(stderr, 0, failure->remedy);
 }
 
+/* A pass says little unless the reader knows what was tried. */
+static void print_further_search(const struct report *report)
+{
+    const struct test *test = report->test;
+    if (test->hold) {
+        fputs("No other delays were tried; run it without --hold too.\n", stderr);
+    } else if (test->delays) {
+        fprintf(stderr, "Seeds after the first use --delays %s%s. To search further, raise --seeds%s.\n",
+                test->delays,
+                !test->is_go && strstr(test->delays, "locks") ? " (locks only in Go programs)" : "",
+                strstr(test->delays, "threads") ? "" : ", or add threads for a test that sleeps");
+    }
+}
+
 static void print_without_failure(const struct report *report, const struct campaign *campaign)
 {
     struct campaign_printer printer = {.out = stderr, .volume = CAMPAIGN_QUIET};
-    if (campaign_exit_status(campaign) != 0) {
+    const char *unused = report->tally->unused_input;
+    const char *fault = NULL;
+    bool is_hold_idle =
+        report->test->hold && unused && script_input_of(unused, &fault) == SCRIPT_INPUT_OWN_FAULT;
+    if (is_hold_idle) {
+        fprintf(stderr,
+                "%s is not judged: a delay of --hold took effect in no seed. Select a test that gets there.\n"
+                "If a fix has removed that path, run it without --hold.\n",
+                report->name);
+    } else if (campaign_exit_status(campaign) != 0) {
         campaign_print_scenario(&printer, campaign, report->tally);
     } else if (report->test->run.printer.volume != CAMPAIGN_QUIET) {
         fprintf(stderr, "%s passes ", report->name);
         print_share(report->tally->held, report->tally->runs);
         fputs(".\n", stderr);
         print_other_findings(report->tally, "");
+        print_further_search(report);
     }
 }
 

@@ -144,6 +144,27 @@ static void on_plan(struct run *run, const struct campaign_plan *plan)
     run->campaign.with_events = run->db_path || run->files.html || run->files.json || run->files.junit;
 }
 
+static void warn_if_go_builds(const struct server_arguments *command)
+{
+    const char *slash = strrchr(command->items[0], '/');
+    bool is_go = strcmp(slash ? slash + 1 : command->items[0], "go") == 0;
+    if (is_go && command->count > 1 && strcmp(command->items[1], "test") == 0) {
+        fputs("faultline test: warning: each seed will compile the tests again, which is slow; use\n"
+              "go test -exec 'faultline test --' ./..., or a binary from go test -c\n",
+              stderr);
+    }
+}
+
+static bool has_separator(int argc, char *const *argv)
+{
+    for (int i = 1; i < argc; i++) {
+        if (strcmp(argv[i], "--") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns false after printing an error. */
 static bool prepare(struct test *test, struct campaign_arguments *arguments)
 {
@@ -167,6 +188,7 @@ static bool prepare(struct test *test, struct campaign_arguments *arguments)
         return is_stored;
     }
 
+    warn_if_go_builds(&test->command);
     arguments->words[arguments->word_count++] = cmd_find_scenarios("suites/test.lua");
     if (!test_options_derive(test)) {
         return false;
@@ -198,6 +220,11 @@ int cmd_test(int argc, char **argv)
                                            .known = known,
                                            .known_count = KNOWN_COUNT,
                                            .target = &test};
-    bool is_read = cmd_usage_read(&arguments, argc, argv, notes) && prepare(&test, &arguments);
+    bool is_read = cmd_usage_read(&arguments, argc, argv, notes);
+    if (!is_read && !arguments.wants_help && arguments.word_count > 0 && !has_separator(argc, argv)) {
+        fprintf(stderr, "If that option is the program's, put -- first: faultline test -- %s …\n",
+                arguments.words[0]);
+    }
+    is_read = is_read && prepare(&test, &arguments);
     return cmd_run_finish(&test.run, &arguments, is_read);
 }

@@ -52,9 +52,10 @@ struct test {
     struct server_arguments texts;    /* Owns the values of the plan's options. */
     struct server_arguments optional_calls;
     const char *hold;
-    const char *delays;
+    const char *delays; /* The user's, or the default for the program; NULL with `hold`. */
     const char *limit;
     uint64_t reduction_ns;
+    bool is_go;
     const char *directory;
     char *top_folder;        /* The repository, or else the working directory. */
     char *temporary_program; /* The path of a program that `go test` will delete, or NULL. */
@@ -79,6 +80,8 @@ bool test_capture_read(const struct test_capture *capture, struct base_buffer *o
 /* Writes the program's output to our own streams. */
 void test_capture_print(struct base_bytes records);
 void test_capture_add_sites(struct base_bytes records, struct test_delays *delays);
+/* Has a Go test ended itself at its -test.timeout? */
+bool test_capture_has_timeout(struct base_bytes records);
 /* Leaves `name` as it is unless a test runner has named a failed test. */
 void test_capture_find_failed_test(struct base_bytes records, char *name, size_t size);
 
