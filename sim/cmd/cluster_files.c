@@ -1,12 +1,77 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/cluster_files.h"
 
+#include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/file_kind.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+
+static const char *added_configuration; /* The one that --cluster has given, or NULL. */
+
+static bool takes_next_word(const struct campaign_arguments *arguments, const char *word)
+{
+    for (uint32_t i = 0; i < arguments->known_count; i++) {
+        if (strcmp(arguments->known[i].name, word) == 0) {
+            return arguments->known[i].takes != NULL;
+        }
+    }
+    return false;
+}
+
+static bool has_cluster_option(const struct campaign_arguments *arguments, int argc, char *const *argv)
+{
+    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i += 1 + takes_next_word(arguments, argv[i])) {
+        if (strcmp(argv[i], "--cluster") == 0 || strncmp(argv[i], "--cluster=", strlen("--cluster=")) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A scenario may quote a page. */
+static bool is_page_or_snapshot(const char *path)
+{
+    const char *extension = strrchr(path, '.');
+    if (path[0] == '-' || (extension && strcmp(extension, ".lua") == 0)) {
+        return false;
+    }
+    enum cmd_file_kind kind = cmd_file_kind_of(path);
+    return kind == CMD_FILE_METRICS || kind == CMD_FILE_SNAPSHOT;
+}
+
+char **cmd_cluster_files_expand(const struct campaign_arguments *arguments, int *argc, char *const *argv)
+{
+    static char option[] = "--cluster";
+    char **expanded = campaign_alloc((2 * (size_t)*argc + 1) * sizeof *expanded);
+    int count = 0;
+    bool is_active = has_cluster_option(arguments, *argc, argv);
+    bool is_path_expected = false; /* The first word is the command. */
+
+    for (int i = 0; i < *argc; i++) {
+        is_active &= strcmp(argv[i], "--") != 0;
+        if (is_active && is_path_expected && is_page_or_snapshot(argv[i])) {
+            expanded[count++] = option;
+        }
+        expanded[count++] = argv[i];
+        is_path_expected = !is_path_expected || !takes_next_word(arguments, argv[i]);
+    }
+    *argc = count;
+    return expanded;
+}
+
+void cmd_cluster_files_name_option(const char *configuration, char *error)
+{
+    static const char known[] = "--server-config";
+    static const char given[] = "--cluster";
+    if (configuration && configuration == added_configuration && strncmp(error, known, strlen(known)) == 0) {
+        const char *rest = error + strlen(known);
+        memmove(error + strlen(given), rest, strlen(rest) + 1);
+        memcpy(error, given, sizeof given - 1);
+    }
+}
 
 /* A configuration becomes --server-config, so that replay lines and results files have one way to name it. It stays among
  * the files of --cluster only while it is the only one, since that option also selects the failures to measure. */
@@ -17,6 +82,7 @@ bool cmd_cluster_files_add(struct campaign_plan_options *options, const char *pa
             return false;
         }
         options->server_config = path;
+        added_configuration = path;
         if (!options->cluster) {
             options->cluster = path;
         }
@@ -43,7 +109,8 @@ static bool has_page(const struct sim_cluster_files *files, const char *path)
 static const char *sort_file(const char *path, struct sim_cluster_files *files, const char **description)
 {
     if (access(path, R_OK) != 0) {
-        return "cannot be read";
+        bool is_usual_description = strcmp(path, "cluster.lua") == 0 && access(path, F_OK) != 0;
+        return is_usual_description ? "cannot be read; faultline init writes one" : "cannot be read";
     }
 
     switch (cmd_file_kind_of(path)) {

@@ -457,7 +457,8 @@ int cmd_init(int argc, char **argv)
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &init};
     int status = CMD_WRONG;
-    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+    char **expanded = cmd_cluster_files_expand(&arguments, &argc, argv);
+    if (!cmd_usage_read(&arguments, argc, expanded, NULL)) {
         status = cmd_usage_status(&arguments);
     } else if (arguments.word_count > 1 || (arguments.word_count == 1 && arguments.words[0][0] == '\0')) {
         fprintf(stderr, "faultline init: found %s, expected at most one FOLDER\n",
@@ -470,5 +471,6 @@ int cmd_init(int argc, char **argv)
     }
     cmd_example_release(&init.files);
     free(arguments.words);
+    free(expanded);
     return status;
 }

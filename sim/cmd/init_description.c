@@ -90,6 +90,7 @@ static bool print_settings(FILE *out, const char *configuration)
     struct server_core_config config = {.options = "{\"election\": 1, \"heartbeat\": 0.1}"};
     char error[SERVER_ERROR_MAX];
     if (configuration && !server_configure_core(configuration, &config, error)) {
+        cmd_cluster_files_name_option(configuration, error);
         fprintf(stderr, "faultline init: %s\n", error);
         return false;
     }

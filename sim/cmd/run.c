@@ -15,6 +15,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/stop.h"
+#include "sim/cmd/cluster_files.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
@@ -478,7 +479,8 @@ static int campaign_command(int argc, char **argv, const struct command *command
                                            .known = command->options->known,
                                            .known_count = command->options->count,
                                            .target = run};
-    bool is_read = cmd_usage_read(&arguments, argc, argv, NULL);
+    char **expanded = cmd_cluster_files_expand(&arguments, &argc, argv);
+    bool is_read = cmd_usage_read(&arguments, argc, expanded, NULL);
     cmd_find_words(&arguments);
     if (arguments.word_count == 0 && run->plan.options.cluster && !command->folder) {
         run->printer.is_brief |= command->kind == CAMPAIGN_SCENARIOS;
@@ -487,6 +489,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
         cmd_plan_default_faults(&run->plan, arguments.words, arguments.word_count);
     }
     int status = cmd_run_finish(run, &arguments, is_read);
+    free(expanded);
     free(run);
     return status;
 }

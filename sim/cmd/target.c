@@ -252,6 +252,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     }
     struct sim_target *target = server_open(&server, why);
     if (!target) {
+        cmd_cluster_files_name_option(options->server_config, why);
         fprintf(stderr, "faultline %s: %s%s\n", command,
                 strncmp(why, "--", 2) == 0 || strcmp(server.name, SERVER_NONE) == 0 ? "" : "--server: ", why);
         cmd_compose_print_refusals(&server);
@@ -459,6 +460,7 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
     static struct server_core_config config; /* Lives as long as the target. */
     char error[SERVER_ERROR_MAX];
     if (!server_configure_core(plan->options.server_config, &config, error)) {
+        cmd_cluster_files_name_option(plan->options.server_config, error);
         fprintf(stderr, "faultline %s: %s\n", command, error);
         if (plan->options.cluster) {
             fputs("  --cluster reads a file as a configuration unless it is a /metrics page, a snapshot or "

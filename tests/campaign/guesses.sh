@@ -64,4 +64,21 @@ is "questions" 4 "$(head -n 6 said | grep -c '?  *faultline ')"
 has 'Getting started' "$("$faultline" help manual)"
 has '^# Getting started' "$("$faultline" help getting-started)"
 ends 2 help ../README
+
+test_case "one --cluster takes the pages that the shell expands, in their order"
+cp "$root"/scenarios/examples/metrics/m?.txt .
+echo 'return { objectives = {} }' >any.lua
+ends_saying 0 'm1.txt, m2.txt, m3.txt: 3 members' run --cluster m?.txt --filter 'no fault' --seeds 1 --jobs 1 \
+    --cluster any.lua
+ends 0 init --cluster m3.txt m1.txt pages --cluster=m2.txt
+has 'm3.txt.*m1.txt.*m2.txt' pages/cluster.lua
+for command in sweep fuzz; do ends_saying 2 'm2.txt: found this page twice' $command --cluster m?.txt m2.txt; done
+
+test_case "an error names the option that was given"
+echo 'Client sent an HTTP request to an HTTPS server.' >tls.txt
+ends_saying 2 'run: --cluster: tls.txt' run --cluster m1.txt --cluster tls.txt
+ends_saying 2 'init: --cluster: tls.txt' init --cluster tls.txt other
+ends_saying 2 'run: --server-config: tls.txt' run --cluster m1.txt --server-config tls.txt
+mkdir empty
+(cd empty && ends_saying 2 'faultline init' run --cluster cluster.lua)
 finish
