@@ -250,17 +250,11 @@ static void print_instead(const struct campaign_printer *printer, const struct c
 
 static void print_worst(FILE *out, const struct campaign_plan_options *plan, const struct campaign_tally *tally)
 {
-    for (uint32_t i = 0; i < tally->scenario->expect_count; i++) {
-        const struct script_expect *row = &tally->scenario->expects[i];
-        const struct campaign_point *worst = campaign_worst_of(tally, row);
-        if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
-            fprintf(out, "              replay the worst run with\n  ");
-            campaign_print_replay(out, plan, tally->scenario, worst->seed);
-            /* Only a strict replay holds a single run to an estimate. */
-            bool is_strict = campaign_has_strict_bounds(tally) || (plan->target && plan->target->is_strict);
-            fputs(script_bound_binds(tally->scenario, row, is_strict) ? "\n" : " --strict\n", out);
-            return;
-        }
+    struct campaign_miss miss;
+    if (campaign_worst_miss(tally, plan->target, &miss)) {
+        fprintf(out, "              replay the worst run with\n  ");
+        campaign_print_replay(out, plan, tally->scenario, miss.seed);
+        fputs(miss.needs_strict ? " --strict\n" : "\n", out);
     }
 }
 

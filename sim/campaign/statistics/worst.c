@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/worst.h"
 
+#include "sim/campaign/statistics/expect.h"
+#include "sim/target/target.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
@@ -69,4 +71,20 @@ const char *campaign_nearest_metric(const struct campaign_tally *tally, const ch
     const char *nearest = sim_nearest(name, names, tally->metric_count);
     free(names);
     return nearest;
+}
+
+bool campaign_worst_miss(const struct campaign_tally *tally, const struct sim_target *target,
+                         struct campaign_miss *out)
+{
+    for (uint32_t i = 0; i < tally->scenario->expect_count; i++) {
+        const struct script_expect *row = &tally->scenario->expects[i];
+        const struct campaign_point *worst = campaign_worst_of(tally, row);
+        if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
+            bool is_strict = campaign_has_strict_bounds(tally) || (target && target->is_strict);
+            *out = (struct campaign_miss){.seed = worst->seed,
+                                          .needs_strict = !script_bound_binds(tally->scenario, row, is_strict)};
+            return true;
+        }
+    }
+    return false;
 }

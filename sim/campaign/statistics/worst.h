@@ -17,4 +17,13 @@ bool campaign_lacks_metric(const struct campaign_tally *tally);
 /* The recorded metric whose name is closest, or NULL. */
 const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name);
 
+struct campaign_miss {
+    uint64_t seed;
+    bool needs_strict; /* Only a strict replay holds a single run to an estimate. */
+};
+
+/* Finds the worst run of the first missed bound that has one. `target` may be NULL. */
+bool campaign_worst_miss(const struct campaign_tally *tally, const struct sim_target *target,
+                         struct campaign_miss *out);
+
 #endif
