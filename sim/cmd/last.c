@@ -15,6 +15,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
+#include "sim/campaign/statistics/worst.h"
 #include "sim/cmd/file.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/file_hash.h"
@@ -157,10 +158,31 @@ static struct cmd_failure choose(const struct campaign *campaign, size_t tally_c
     return chosen;
 }
 
+/* Such a run has held in the campaign, so the tally has no failure for it. */
+static void maybe_remember_missed_bound(const struct campaign *campaign)
+{
+    struct campaign_plan_options plan = campaign->options->plan;
+    for (const struct campaign_tally *tally = campaign->tallies; tally < campaign->tallies + campaign->tally_count;
+         tally++) {
+        struct campaign_miss miss;
+        if (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED && campaign_worst_miss(tally, plan.target, &miss)) {
+            plan.strict = miss.needs_strict ? "" : plan.strict;
+            const struct campaign_failure run = {.seed = miss.seed};
+            (void)cmd_last_remember(&(struct cmd_failure){
+                .plan = &plan, .file = tally->file, .scenario = tally->scenario, .failure = &run});
+            return;
+        }
+    }
+}
+
 const struct campaign_failure *cmd_last_remember_campaign(const struct campaign *campaign)
 {
     struct cmd_failure chosen = choose(campaign, campaign->tally_count);
-    return chosen.failure && cmd_last_remember(&chosen) ? chosen.failure : NULL;
+    if (!chosen.failure) {
+        maybe_remember_missed_bound(campaign);
+        return NULL;
+    }
+    return cmd_last_remember(&chosen) ? chosen.failure : NULL;
 }
 
 const struct campaign_failure *cmd_last_remember_scenario(const struct campaign *campaign,

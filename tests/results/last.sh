@@ -69,6 +69,13 @@ for size in $(seq 0 13 "$(wc -c <whole)"); do
     "$faultline" replay last >out 2>&1 || [ $? -le 2 ] || fail "a record of $size bytes"
 done
 
+test_case "a missed objective has its worst run"
+echo 'return { objectives = { write_latency = 0.1*ms } }' >fast.lua
+gives 1 'missed' run --cluster fast.lua --filter 'no fault' --seeds 2 --jobs 1
+seed=$(sed -n 's/.*faultline replay .* --seed \([0-9]*\) .*/\1/p' out)
+gives 1 "seed $seed\$" replay last
+has write_latency
+
 test_case "a server's failure keeps its digest, unless the run is changed"
 write_case 'sleep(1*s) expect(param("passes", false))'
 on_member 1 'replay it with' run case.lua
