@@ -33,10 +33,15 @@ static const struct campaign_remedy of_no_fault = {"start an application, or cal
 static const struct campaign_remedy of_trials = {"let all trials run to their end",
                                                  "the-campaign-is-incomplete"};
 
+static const struct campaign_remedy of_unfit_core = {"try --server etcd, or choose other scenarios",
+                                                     "nothing-was-checked"};
+static const struct campaign_remedy of_unfit_server = {"choose other scenarios, or another target",
+                                                       "nothing-was-checked"};
+
 static const struct campaign_remedy of_objections[CAMPAIGN_OBJECTION_KIND_COUNT] = {
     [CAMPAIGN_OBJECTION_REGRESSION] = {"run more seeds in both campaigns", "nothing-was-checked"},
     [CAMPAIGN_OBJECTION_UNFINISHED] = {"run the missing seeds", "the-campaign-is-incomplete"},
-    [CAMPAIGN_OBJECTION_NO_RUN] = {"allow more time, or choose other scenarios", "nothing-was-checked"},
+    [CAMPAIGN_OBJECTION_NO_RUN] = {"allow more time", "nothing-was-checked"},
     [CAMPAIGN_OBJECTION_NO_PLANT] = {"add a workload, or run more seeds", "nothing-was-checked"},
 };
 
@@ -92,6 +97,9 @@ const struct campaign_remedy *campaign_remedy_of_campaign(const struct campaign 
     const struct campaign_objection *objection = campaign_deciding_objection(&conclusion);
     if (!objection || objection->verdict != CAMPAIGN_VERDICT_NOT_JUDGED) {
         return NULL;
+    }
+    if (objection->kind == CAMPAIGN_OBJECTION_NO_RUN && campaign->tallied > 0) {
+        return campaign->tallies[0].is_server ? &of_unfit_server : &of_unfit_core;
     }
     assert(of_objections[objection->kind].advice);
     return &of_objections[objection->kind];

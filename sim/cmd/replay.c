@@ -701,14 +701,15 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
     }
     bool is_same = is_as_recorded(replay, &outcome);
     if (!is_same && tally.failure_count == 0 && outcome.verdict != SCRIPT_INAPPLICABLE) {
-        fputs("not judged: the replay differs from the recorded run, and shows no failure. To check this run "
-              "on its own, ",
-              replay->printer.out);
+        fputs("what to do: to check this run on its own, ", replay->printer.out);
         if (cmd_last_is_used()) {
-            fprintf(replay->printer.out, "add --seed %" PRIu64 "\n", replay->plan.options.seed_first);
+            fprintf(replay->printer.out, "add --seed %" PRIu64, replay->plan.options.seed_first);
         } else {
-            fputs("remove --digest\n", replay->printer.out);
+            fputs("remove --digest", replay->printer.out);
         }
+        fputs("; see scenarios/manual/images.md#when-a-replay-differs\n"
+              "not judged: the replay differs from the recorded run, and shows no failure\n",
+              replay->printer.out);
         outcome.verdict = SCRIPT_UNJUDGED;
     } else if (outcome.verdict == SCRIPT_INAPPLICABLE) {
         fprintf(replay->printer.out, "does not apply: %s\n", outcome.error);

@@ -114,6 +114,7 @@ scenario idle 'c:await_leader()' >idle.lua
 remedy no-fault-took-effect fuzz idle.lua --seeds 1
 scenario foreign '' "needs = { 'processes' }," >foreign.lua
 remedy nothing-was-checked run foreign.lua --seeds 1
+has 'what to do: try --server etcd'
 is "the last line" "not judged: no scenario applies to this target" "$(tail -n 1 out)"
 
 test_case "the manual has each remedy's section"
