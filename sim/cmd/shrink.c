@@ -93,7 +93,39 @@ static const struct campaign_argument known[] = {
     {"--no-checkpoints", NULL, "run every candidate of a server from the start", set_no_checkpoints, NULL},
 };
 
-static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns, FILE *out)
+static void print_effort(FILE *out, uint64_t run_count, uint64_t real_ns, uint64_t limit_ns, bool is_late)
+{
+    enum { LONGER_FACTOR = 5 };
+    fprintf(out, "; %" PRIu64 " runs in %.1f s", run_count, (double)real_ns / 1e9);
+    if (is_late) {
+        fprintf(out, ", out of time (try --time %.9gs)", LONGER_FACTOR * (double)limit_ns / 1e9);
+    }
+}
+
+/* Rewrites one line on a terminal; in a log, adds a line every ten seconds. `context` is the time of the last one. */
+static void show_progress(void *context, const struct campaign_schedule *schedule, uint64_t runs)
+{
+    uint64_t *shown_ns = context;
+    bool is_terminal = isatty(STDERR_FILENO);
+    uint64_t now_ns = campaign_real_ns();
+    if (now_ns - *shown_ns < (is_terminal ? 100000000 : UINT64_C(10000000000))) {
+        return;
+    }
+    *shown_ns = now_ns;
+
+    fprintf(stderr, "%sshrinking: %" PRIu64 " run%s", is_terminal ? "\r\033[K" : "", runs, runs == 1 ? "" : "s");
+    if (schedule) {
+        fprintf(stderr, ", %zu action%s left", schedule->act_count, schedule->act_count == 1 ? "" : "s");
+    }
+    fputs(is_terminal ? "" : "\n", stderr);
+}
+
+static void clear_progress(void)
+{
+    fputs(isatty(STDERR_FILENO) ? "\r\033[K" : "", stderr);
+}
+
+static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns, uint64_t limit_ns, FILE *out)
 {
     const struct campaign_shrink_figures *before = &shrink->before;
     const struct campaign_shrink_figures *after = &shrink->after;
@@ -102,8 +134,7 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
             before->members == 1 ? "member" : "members", after->members, (double)before->time_ns / 1e9,
             (double)after->time_ns / 1e9);
     if (real_ns > 0) {
-        fprintf(out, "; %" PRIu64 " runs in %.1f s%s", shrink->run_count, (double)real_ns / 1e9,
-                shrink->is_late ? ", stopped by --time" : "");
+        print_effort(out, shrink->run_count, real_ns, limit_ns, shrink->is_late);
     }
     if (shrink->lacks_control) {
         fputs("; the expectation also fails without the faults, so any action may be its set-up", out);
@@ -149,7 +180,7 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
                    scenario->name, shrinking->plan.options.seed_first);
     print_comment(text, out);
     fprintf(out, "-- ");
-    print_figures(shrink, 0, out);
+    print_figures(shrink, 0, 0, out);
     fprintf(out, ".\n-- %zu of %zu other seeds also fail.\n", shrink->seeds_breaking, shrink->seeds_tried);
     print_lost("-- ", shrink->lost_count, out);
     fputs("--\n--   faultline run ", out);
@@ -222,9 +253,9 @@ static void print_smaller(const struct shrinking *shrinking, const struct campai
         plan.param_count = pins.count;
         fprintf(stderr, "The original scenario also fails with simpler parameters:\n  ");
         campaign_print_replay(stderr, &plan, options->scenario, options->seed);
-        fprintf(stderr, "\n%" PRIu64 " events → %" PRIu64 "; %" PRIu64 " runs in %.1f s%s\n",
-                pins.events_before, pins.events_after, pins.run_count,
-                (double)(campaign_real_ns() - began_ns) / 1e9, pins.is_late ? ", stopped by --time" : "");
+        fprintf(stderr, "\n%" PRIu64 " events → %" PRIu64, pins.events_before, pins.events_after);
+        print_effort(stderr, pins.run_count, campaign_real_ns() - began_ns, options->limit_ns, pins.is_late);
+        fputc('\n', stderr);
     }
     print_lost("faultline shrink: warning: ", pins.lost_count, stderr);
     campaign_pins_release(&pins);
@@ -261,6 +292,7 @@ static bool print_fewer_faults(const struct shrinking *shrinking, const struct c
 {
     struct campaign_omissions omissions;
     campaign_omissions_init(&omissions, options, began_ns + options->limit_ns);
+    clear_progress();
     bool has_removed = omissions.kept_count < omissions.faults.count;
     if (has_removed) {
         print_omissions(shrinking, options, &omissions);
@@ -269,28 +301,22 @@ static bool print_fewer_faults(const struct shrinking *shrinking, const struct c
         }
     }
     if (omissions.faults.count > 0) {
-        fprintf(stderr, "%" PRIu32 " fault%s → %" PRIu32 "; %" PRIu64 " runs in %.1f s%s\n", omissions.faults.count,
-                omissions.faults.count == 1 ? "" : "s", omissions.kept_count, omissions.run_count,
-                (double)(campaign_real_ns() - began_ns) / 1e9,
-                omissions.is_late || shrink->is_late ? ", stopped by --time" : "");
+        fprintf(stderr, "%" PRIu32 " fault%s → %" PRIu32, omissions.faults.count,
+                omissions.faults.count == 1 ? "" : "s", omissions.kept_count);
+        print_effort(stderr, omissions.run_count, campaign_real_ns() - began_ns, options->limit_ns,
+                     omissions.is_late || shrink->is_late);
+        fputc('\n', stderr);
     }
     print_lost("faultline shrink: warning: ", omissions.lost_count, stderr);
     campaign_omissions_release(&omissions);
     return has_removed;
 }
 
-static void show_progress(void *context, const struct campaign_schedule *schedule, uint64_t runs)
-{
-    (void)context;
-    fprintf(stderr, "\r\033[K%zu actions, %u members, %" PRIu64 " runs", schedule->act_count,
-            schedule->members, runs);
-}
-
 static int shrink_unit(const struct shrinking *shrinking, const struct campaign_unit *unit)
 {
     struct campaign_shrink shrink;
     const struct campaign_plan_options *plan = &shrinking->plan.options;
-    bool is_watched = isatty(STDERR_FILENO) != 0;
+    uint64_t shown_ns = campaign_real_ns();
     struct campaign_shrink_options options = {.file = unit->file,
                                               .scenario = unit->scenario,
                                               .params = plan->params,
@@ -299,18 +325,19 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
                                               .avoids_checkpoints = shrinking->avoids_checkpoints,
                                               .jobs = shrinking->jobs,
                                               .limit_ns = shrinking->limit_ns,
-                                              .progress = is_watched ? show_progress : NULL};
+                                              .progress = show_progress,
+                                              .context = &shown_ns};
     uint64_t began_ns = campaign_real_ns();
     campaign_shrink_init(&shrink, &options);
     uint64_t real_ns = campaign_real_ns() - began_ns;
-    fputs(is_watched ? "\r\033[K" : "", stderr);
+    clear_progress();
     int status = explain(shrinking, unit->scenario, &shrink);
     if (shrink.end == CAMPAIGN_SHRINK_UNTOLD && !print_fewer_faults(shrinking, &options, &shrink, began_ns)) {
         print_smaller(shrinking, &options, &shrink);
     }
     if (shrink.end == CAMPAIGN_SHRUNK) {
         status = write_scenario(shrinking, unit->scenario, &shrink) ? status : CMD_UNJUDGED;
-        print_figures(&shrink, real_ns, stderr);
+        print_figures(&shrink, real_ns, options.limit_ns, stderr);
         fprintf(stderr, "\n");
     }
     print_lost("faultline shrink: warning: ", shrink.lost_count, stderr);

@@ -96,6 +96,9 @@ static bool count_result(struct search *search, uint64_t task, enum result resul
 {
     search->omissions->run_count++;
     search->omissions->lost_count += result == LOST;
+    if (search->options->progress) {
+        search->options->progress(search->options->context, NULL, search->omissions->run_count);
+    }
     if (result == FAILED && search->found == UINT64_MAX) {
         search->found = task;
     }

@@ -81,8 +81,13 @@ static void adopt(struct search *search, struct campaign_schedule *take_schedule
     shrink->schedule = *take_schedule;
     shrink->after.time_ns = trial->time_ns;
     memcpy(shrink->sentence, trial->sentence, sizeof shrink->sentence);
+}
+
+static void report_progress(void *context)
+{
+    const struct search *search = context;
     if (search->options->progress) {
-        search->options->progress(search->options->context, &shrink->schedule, search->trials.run_count);
+        search->options->progress(search->options->context, &search->shrink->schedule, search->trials.run_count);
     }
 }
 
@@ -736,6 +741,8 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
                                        .target = script_file_target(options->file),
                                        .stop_ns = UINT64_MAX,
                                        .slack_ns = UINT64_C(60000000000)}};
+    search.trials.on_trial = report_progress;
+    search.trials.context = &search;
     memcpy(search.used_wait, used_wait, sizeof used_wait);
     search.trials.slack_ns += time_ns > end_ns ? 2 * (time_ns - end_ns) : 0;
     if (search.trials.target->deployment) { /* Its supervisor waits out probes and back-off after the script's end. */

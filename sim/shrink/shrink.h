@@ -20,7 +20,7 @@ struct campaign_shrink_options {
     uint64_t seed;
     uint32_t jobs;
     uint64_t limit_ns; /* Of real time. */
-    /* Told now and then how far it is; NULL: nobody. */
+    /* Called after each trial; may be NULL. `schedule` is the best so far, or NULL if the seed's own faults are removed. */
     void (*progress)(void *context, const struct campaign_schedule *schedule, uint64_t runs);
     void *context;
     bool avoids_checkpoints;

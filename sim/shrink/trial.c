@@ -212,6 +212,9 @@ static bool done(void *context, uint64_t task, struct base_bytes result)
     struct base_reader reader;
     round->trials->run_count += result.size > 0;
     round->trials->lost_count += result.size > 0 && result.data[0] == TRIAL_LOST;
+    if (round->trials->on_trial) {
+        round->trials->on_trial(round->trials->context);
+    }
     if (result.size == 0 || result.data[0] != TRIAL_FAILED) {
         return true;
     }

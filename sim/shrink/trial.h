@@ -22,6 +22,8 @@ struct campaign_trials {
     const struct sim_target *target;
     char signature[256]; /* What a violation with a rule must have; "" accepts each. */
     bool avoids_checkpoints;
+    void (*on_trial)(void *context); /* Called when one has ended; may be NULL. */
+    void *context;
 };
 
 /* What a schedule that breaks the promise came to. */
