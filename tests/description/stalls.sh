@@ -10,6 +10,13 @@ gives 1 'needless elections (at most 1 a day): missed, with [34][0-9] a day' run
 has 'seen: 69 leader changes'
 has 'sweep --cluster stalls.txt$'
 
+test_case "a figure that rounds to its limit is just over it"
+gives 1 missed run --cluster stalls.txt --filter stalls --json r.json
+limit=$(python3 -c 'import json
+print(max(s["metrics"]["needless_elections_per_day"]["max"] for s in json.load(open("r.json"))["scenarios"]) - 0.001)')
+describe "objectives = { needless_elections_per_day = $limit }"
+gives 1 '(at most \([0-9]* a day\)): missed, with just over \1' run --cluster stalls.txt --cluster d.lua --filter stalls
+
 test_case "no needless election at all is missed however rare the stalls are, and only if they are long enough"
 stall() { describe "disk = { sync = empirical({ 1*ms, 2*ms, $1, $1 }, { 0, 1 - 1e-9, 1 - 1e-9, 1 }) }, objectives = { $2 }"; }
 stall 3 'needless_elections = 0'

@@ -55,6 +55,14 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
     fputs(" from the disks' stalls", out);
 }
 
+/* "0.0 %" reads like "0 %". */
+static bool reads_alike(const char *a, const char *b)
+{
+    char *a_unit = NULL;
+    char *b_unit = NULL;
+    return strtod(a, &a_unit) == strtod(b, &b_unit) && strcmp(a_unit, b_unit) == 0;
+}
+
 static void print_miss(FILE *out, const struct campaign *campaign, const struct campaign_tally *tally,
                        const struct campaign_objective *objective)
 {
@@ -66,7 +74,13 @@ static void print_miss(FILE *out, const struct campaign *campaign, const struct 
         struct campaign_measured elections = campaign_measured_of(tally, "needless_elections");
         fprintf(out, "some in %zu of %zu runs", elections.positive_count, elections.count);
     } else {
-        fputs(objective->format(campaign_expect_found(tally, bound)).text, out);
+        struct campaign_amount found = objective->format(campaign_expect_found(tally, bound));
+        struct campaign_amount limit = objective->format(bound->max);
+        if (reads_alike(found.text, limit.text)) {
+            fprintf(out, "just over %s", limit.text);
+        } else {
+            fputs(found.text, out);
+        }
         fputs(is_other_metric ? " from the repair" : "", out);
     }
     print_failure(out, campaign, tally);

@@ -276,7 +276,7 @@ static void add_client_gap(struct campaign_table *table)
             struct campaign_text_stream text;
             bool has_ended = campaign_measured_of(row->tally, "members_not_serving").worst == 0;
             fprintf(campaign_text_open(&text),
-                    "The longest gap that a single client saw was %s%s, in \"%s\".",
+                    "The longest gap of a client (some know only one member) was %s%s, in \"%s\".",
                     has_ended ? "" : "at least ", campaign_seconds(longest).text, row->title);
             add_note(table, campaign_text_close(&text));
             return;
