@@ -45,7 +45,9 @@ static const char for_server[] =
 static const char after_server[] =
     "echo The run can go forward and back. `at MOMENT` moves in it, and `monitor help` lists more.\\n\n";
 
+/* SIG34 is SIGRTMIN, the tick of the watchdog of an exec: core. */
 static const char for_core[] =
+    "handle SIG34 nostop noprint pass\n"
     "run\n"
     "tbreak sim_world_step\n"
     "continue\n"

@@ -32,6 +32,9 @@ printf '#!/bin/sh\nprintf "%%s|" "$@"\n' >bin/gdb
 chmod +x bin/gdb
 PATH=$work/bin:$PATH gives 0 "|--batch|.*|mine.lua|--seed|${head##* }|--scenario|it's odd|--param|word=a b|" \
     debug last -- --batch
+# shellcheck disable=SC2016 # The script expands it.
+printf '#!/bin/sh\ncat "$3"\n' >bin/gdb
+PATH=$work/bin:$PATH gives 0 "^handle SIG$(python3 -c 'import signal; print(int(signal.SIGRTMIN))') nostop" debug last
 
 test_case "further options change the run, but not the record"
 gives 1 'word c' replay last --param word=c
