@@ -97,6 +97,11 @@ test_case "too few runs are no verdict"
 runs 0 'too few runs to tell: sometimes' "$crash sometimes('never', false)"
 omits 'not judged'
 
+test_case "the end of a slowdown does not read like a fault"
+scenario slow 'c:await_leader() c[1]:slow(10, "lessor") sleep(1*s) c[1]:slow(1, "lessor") expect(not c[1].alive)' >slow.lua
+gives 1 'm1  *a slowdown ends$' run slow.lua --seeds 1
+omits '1\.000 times'
+
 test_case "each reason for not judged has a remedy"
 # remedy SECTION ARGUMENT…
 remedy() {

@@ -143,6 +143,11 @@ static void keep_fault(struct campaign_story *timeline, const struct sim_event *
 {
     const struct sim_recorder *recorder = timeline->sink.recorder;
     struct campaign_kept *row = keep(timeline, CAMPAIGN_OF_FAULT, event, NULL);
+    if (event->kind == SIM_EVENT_FAULT && strstr(row->text, SIM_SLOWDOWN_ENDED)) {
+        free(row->text); /* It reads like a fault, but is part of the digest and so cannot change. */
+        row->text = campaign_text_copy("a slowdown ends");
+    }
+
     if (event->kind == SIM_EVENT_DISK_LOST) {
         bool is_named = campaign_subject_has(&timeline->subject.machines, event->machine);
         row->suspicion |= timeline->has_log && is_named ? CAMPAIGN_LOST_DATA : 0U;

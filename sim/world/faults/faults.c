@@ -400,7 +400,7 @@ const char *sim_member_slow(struct sim_world *world, sim_machine_number member, 
         sim_stage_set(machine, (enum host_stage)stage, thousandths);
     }
     char text[64];
-    (void)snprintf(text, sizeof text, "%s at %" PRIu32 ".%03" PRIu32 " times its usual cost",
+    (void)snprintf(text, sizeof text, "%s at %" PRIu32 ".%03" PRIu32 SIM_TIMES_USUAL_COST,
                    is_all ? "processor" : sim_stage_texts[stage], thousandths / 1000, thousandths % 1000);
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(text));
     sim_disturb(machine, world->now_ns);

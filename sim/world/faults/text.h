@@ -11,6 +11,10 @@ enum { SIM_FAULT_WORDS = 240 };
 
 /* The words of a call that has changed nothing, which timelines leave out. */
 #define SIM_DISK_UNCHANGED "disk is unchanged"
+/* Follows the factor in the event of a slowdown. */
+#define SIM_TIMES_USUAL_COST " times its usual cost"
+/* The end of the event that ends one. */
+#define SIM_SLOWDOWN_ENDED " at 1.000" SIM_TIMES_USUAL_COST
 
 bool sim_delays_are_same(const struct sim_dist *a, const struct sim_dist *b);
 
