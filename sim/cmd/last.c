@@ -162,10 +162,11 @@ static struct cmd_failure choose(const struct campaign *campaign, size_t tally_c
 static void maybe_remember_missed_bound(const struct campaign *campaign)
 {
     struct campaign_plan_options plan = campaign->options->plan;
-    for (const struct campaign_tally *tally = campaign->tallies; tally < campaign->tallies + campaign->tally_count;
-         tally++) {
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
         struct campaign_miss miss;
-        if (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED && campaign_worst_miss(tally, plan.target, &miss)) {
+        if (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED &&
+            campaign_worst_miss(tally, plan.target, &miss)) {
             plan.strict = miss.needs_strict ? "" : plan.strict;
             const struct campaign_failure run = {.seed = miss.seed};
             (void)cmd_last_remember(&(struct cmd_failure){

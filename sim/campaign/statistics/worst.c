@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/worst.h"
 
-#include "sim/campaign/statistics/expect.h"
-#include "sim/target/target.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/expect.h"
 #include "sim/check/tallies.h"
 #include "sim/script/bounds.h"
 #include "sim/script/run/inputs.h"
+#include "sim/target/target.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -81,8 +81,9 @@ bool campaign_worst_miss(const struct campaign_tally *tally, const struct sim_ta
         const struct campaign_point *worst = campaign_worst_of(tally, row);
         if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
             bool is_strict = campaign_has_strict_bounds(tally) || (target && target->is_strict);
-            *out = (struct campaign_miss){.seed = worst->seed,
-                                          .needs_strict = !script_bound_binds(tally->scenario, row, is_strict)};
+            *out =
+                (struct campaign_miss){.seed = worst->seed,
+                                       .needs_strict = !script_bound_binds(tally->scenario, row, is_strict)};
             return true;
         }
     }
