@@ -683,7 +683,7 @@ function cluster:force_new_cluster(m) end
 ---@return { status: integer, stdout: string, stderr: string }
 function cluster:exec(options, options) end
 
----`c:app{program, …, env=, files=, cwd=, on=, keys=, may_exit=, exits=, optional_calls=, fuzz=}`: with --server: start a program on a machine of its own, or on a member's; return the application
+---`c:app{program, …, env=, files=, cwd=, on=, keys=, may_exit=, exits=, optional_calls=, fuzz=}`: start a program on a machine of its own, or with --server on a member's; return the application
 ---@param options? faultline.app_options
 ---@return faultline.application
 function cluster:app(options) end

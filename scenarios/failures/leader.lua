@@ -75,7 +75,7 @@ end
 for _, n in ipairs { 3, 5, 7 } do
   local m = n - 1
   local mean = (10 + 9 / (m + 1)) * 100*ms
-  -- The reference model of README.md §8.2 at a latency of a hundredth of a tick;
+  -- The reference model of README.md §1.2 at a latency of a hundredth of a tick;
   -- it has no figures for so fast a network with seven members.
   local reference = ({ [3] = { median = 1.25, p99 = 1.87 }, [5] = { median = 1.11, p99 = 1.63 } })[n]
   local expected = { { stat = "mean", of = "since_last_heartbeat", near = mean, within = 0.1 } }
@@ -131,7 +131,7 @@ for _, n in ipairs { 3, 5, 7 } do
 
   -- True for what a member without a leader takes. What was passed on to the dead
   -- leader is not sent again: it ends in a timeout that does not say whether it
-  -- happened. (a) to (d) are the phases of README.md §8, S13.
+  -- happened. (a) to (d) are the phases of README.md §1, S13.
   scenario("writes sent during the election wait for the new leader, n=" .. n) {
     claims = { "leader.queued" },
     measures = { ["leader.queued"] = { "queued_for", "forwarded_error_after",
