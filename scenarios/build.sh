@@ -35,7 +35,7 @@ case $destination in *.deb | *.tar.gz | *.tgz)
     ;;
 esac
 case $destination in
-*.deb) sh "$root/scenarios/install.sh" dpkg-dev file ;; # These determine the package's dependencies.
+*.deb) sh "$root/scenarios/install.sh" dpkg-dev file mkdocs ;; # The first two determine the package's dependencies.
 *.tar.gz | *.tgz) sh "$root/scenarios/install.sh" patchelf ;;
 *) sh "$root/scenarios/install.sh" ;;
 esac
@@ -130,6 +130,11 @@ quietly() {
     tail -n 5 "$log" >&2
     exit 3
 }
+
+# An installation includes the rendered manual if there is one.
+if [ -n "$destination" ] && command -v mkdocs >/dev/null 2>&1; then
+    quietly python3 "$root/scenarios/manual/site/render.py" "$folder/generated/html"
+fi
 
 case $destination in
 '') ;;

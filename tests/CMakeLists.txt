@@ -264,6 +264,8 @@ faultline_test_script(cores_etcd "sim;script" cores/etcd.sh ${PROJECT_SOURCE_DIR
 faultline_test_script(cores_installed "sim;script" cores/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER}
     ${CMAKE_CXX_COMPILER})
 faultline_test_script(links "core;sim;scenarios;reports" links.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(site "scenarios;unsanitized" site.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(from_git "core;unsanitized" from_git.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(labels "layering" labels.sh ${CMAKE_CURRENT_BINARY_DIR}/labels.txt)
 
 # The core once more without link-time optimisation, so that nm tells the truth.

@@ -12,8 +12,11 @@ install(FILES ${generated}/zsh DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-c
 install(FILES ${generated}/fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d RENAME faultline.fish)
 install(DIRECTORY scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline
     REGEX "/scenarios/[a-z]+\\.sh$" EXCLUDE
+    REGEX "/manual/site$" EXCLUDE
     REGEX "\\.(gitignore|so|o)$" EXCLUDE
     REGEX "/cores/.*(include|etcd-raft|__pycache__)$" EXCLUDE) # Build products.
+# scenarios/build.sh renders it, so that a build does not need MkDocs.
+install(DIRECTORY ${generated}/html DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/faultline OPTIONAL)
 
 # The licence, under the name that Debian looks for.
 file(CONFIGURE OUTPUT ${generated}/copyright @ONLY CONTENT [=[

@@ -1,0 +1,53 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# site.sh ROOT: the rendered manual has every page, needs nothing remote, and can be searched as a file.
+set -eu
+root=$(realpath -e "$1")
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/helpers.sh"
+command -v mkdocs >/dev/null || { echo "skipped: mkdocs is not installed"; exit 77; }
+render=$root/scenarios/manual/site/render.py
+
+test_case "a folder with other files is not replaced"
+mkdir mine
+echo kept >mine/file
+! python3 "$render" mine 2>out || fail "it was accepted"
+is "the file" kept "$(cat mine/file)"
+
+test_case "every page of the manual is rendered"
+python3 "$render" site >out 2>&1 || abort "rendering failed"
+for page in "$root"/scenarios/manual/[a-z]*.md; do
+    [ -s "site/scenarios/manual/$(basename "$page" .md).html" ] || fail "$page is missing"
+done
+! grep -rl --include='*.html' '```' site/scenarios/manual >out || fail "a code block was not recognised"
+
+test_case "links resolve, and nothing remote is loaded"
+python3 - site >out <<'END' || fail "the site has wrong references"
+import re, sys
+from pathlib import Path
+
+pages = {page.resolve(): page.read_text(encoding="utf-8") for page in Path(sys.argv[1]).rglob("*.html")}
+errors = []
+for page, text in pages.items():
+    for tag, address in re.findall(r'<(\w+) [^>]*?(?:href|src|action)="([^"]*)"', text):
+        if tag == "a" and address.startswith("http"):
+            continue
+        path, _, anchor = address.partition("#")
+        target = (page.parent / path).resolve() if path else page
+        if not target.is_file() or (anchor and f'id="{anchor}"' not in pages[target]):
+            errors.append(f"{page}: {address}")
+print(*errors, sep="\n")
+sys.exit(bool(errors))
+END
+
+test_case "the search needs no web server"
+if chromium --version >/dev/null 2>&1; then
+    # Chromium cannot use its sandbox as root.
+    set --
+    [ "$(id -u)" != 0 ] || set -- --no-sandbox
+    chromium --headless "$@" --disable-gpu --disable-background-networking --user-data-dir="$work/profile" \
+        --dump-dom "file://$work/site/scenarios/manual/index.html?q=quorum+alive+healing" >page 2>out
+    is "the first result" ../../scenarios/manual/verdicts.html#no-quorum-was-alive-after-healing \
+        "$(grep -o '<h3><a href="[^"]*' page | head -n 1 | cut -d '"' -f 2)"
+fi
+finish
