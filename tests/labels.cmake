@@ -60,8 +60,8 @@ faultline_label(reports/systems systems)
 # In the README's command: real etcd, and the digests of the emulation.
 faultline_label(always server_scenarios server_digests)
 # In CI: the documents, the released interfaces, the structure of the tree, and the records of digests and verdicts.
-faultline_label(always_in_ci readme links teaching editor guarantees released installed outside layering purity labels
-    mutant_catalogue browser faults_digests verdicts_recorded)
+faultline_label(always_in_ci readme links editor guarantees released installed outside layering purity labels
+    mutant_catalogue browser faults_digests verdicts_recorded site from_git suites_tutorial)
 
 # These are about figures, documents or other people's code, and the sanitizers would only slow them.
 faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")

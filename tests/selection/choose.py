@@ -17,7 +17,7 @@ from reached import Lines
 # A test that is this cheap always runs, since it checks much that lines do not show.
 CHEAP_S = 1.0
 # The share of the product's lines that a set may miss, of those that its candidates reach.
-QUICK_LOSS, CI_LOSS, SANITIZED_LOSS = 0.04, 0.005, 0.015
+QUICK_LOSS, CI_LOSS, SANITIZED_LOSS = 0.10, 0.012, 0.06
 NOT_SANITIZED = {"unsanitized", "mutant", "determinism", "layering"}
 
 

@@ -8,9 +8,10 @@ build=$PWD/build-measure
 sh scenarios/install.sh --tests
 sh scenarios/servers/download.sh etcd
 
-# -O1 keeps the lines of a block together, and the tests' costs near those of a release.
-cmake -S . -B "$build" -G Ninja -DCMAKE_C_COMPILER=gcc -DCMAKE_CXX_COMPILER=g++ -DCMAKE_BUILD_TYPE=Debug \
-    -DCMAKE_C_FLAGS_DEBUG='-O1 -pipe -w' -DCMAKE_CXX_FLAGS_DEBUG=-O1 \
+# -O1 keeps the lines of a block together, and the tests' costs near those of a release. A debug build would also
+# check the core's invariants, which stop some mutants before the checker that a test expects.
+cmake -S . -B "$build" -G Ninja -DCMAKE_C_COMPILER=gcc -DCMAKE_CXX_COMPILER=g++ -DCMAKE_BUILD_TYPE=MinSizeRel \
+    -DCMAKE_C_FLAGS_MINSIZEREL='-O1 -pipe -w' -DCMAKE_CXX_FLAGS_MINSIZEREL=-O1 \
     -DCMAKE_PROJECT_INCLUDE="$PWD/tests/selection/instrument.cmake"
 cmake --build "$build"
 

@@ -45,7 +45,7 @@ python3 - <<'END' || fail "wrong choice"
 from choose import Test, choose
 def test(name, seconds, first, count, *labels):
     return Test(name, seconds, (2 ** count - 1) << first, frozenset(labels))
-tests = [test("broad", 10, 0, 900), test("slow twin", 90, 0, 900), test("cheap", 0.5, 0, 1), test("rare", 20, 900, 30),
+tests = [test("broad", 10, 0, 900), test("slow twin", 90, 0, 900), test("cheap", 0.5, 0, 1), test("rare", 20, 900, 80),
          test("feature", 5, 0, 10, "sim/image"), test("etcd", 9, 0, 10, "always", "unsanitized"), test("docs", 9, 0, 0, "always_in_ci")]
 quick, ci, sanitized = ({test.name for test in chosen} for chosen in choose(tests, 1000))
 assert quick == {"broad", "cheap", "feature", "etcd"}, quick
