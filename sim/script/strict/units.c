@@ -5,6 +5,7 @@
 
 #include "sim/script/strict/calls.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -80,7 +81,10 @@ static double bare_seconds(const struct script_node *value)
 static void report_option(struct script_lint *lint, uint32_t line, struct base_bytes key,
                           const struct script_node *value)
 {
-    const struct base_bytes number = bare_number(value)->token;
+    const struct script_node *bare = bare_number(value);
+    assert(bare);
+
+    const struct base_bytes number = bare->token;
     const int size = number.size < 32 ? (int)number.size : 31;
     const char *text = (const char *)number.data;
     script_lint_report(lint, lint->source->path, line, "%.*s = %.*s is %.*s seconds: did you mean %.*s*ms?",
