@@ -122,6 +122,16 @@ static void check_emulated(lua_State *lua, const char *method)
     }
 }
 
+const char *script_method_offer(const char *class, const char *method)
+{
+    for (size_t i = 0; i < sizeof needs / sizeof needs[0]; i++) {
+        if (strcmp(needs[i].name, method) == 0 && strcmp(needs[i].class, class) == 0) {
+            return script_offers[needs[i].capability];
+        }
+    }
+    return NULL;
+}
+
 void script_need_method(lua_State *lua, const char *class, const char *method)
 {
     const struct sim_target *target = script_target(lua);

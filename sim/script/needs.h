@@ -16,6 +16,8 @@ bool script_is_offered(size_t offer);
 
 const struct sim_target *script_target(lua_State *lua);
 void script_need(lua_State *lua, enum sim_capability capability);
+/* The capability that a method or field needs, as `offers` names it, or NULL. */
+const char *script_method_offer(const char *class, const char *method);
 /* The script is about to use this method or field. */
 void script_need_method(lua_State *lua, const char *class, const char *method);
 void script_need_options(lua_State *lua, const struct sim_cluster_options *options);

@@ -3,13 +3,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/reference.h"
 
+#include "sim/script/needs.h"
 #include "sim/script/script.h"
 
 #include <assert.h>
 #include <ctype.h>
 #include <string.h>
 
-enum { NAME_BYTES_MAX = 64 };
+enum { NAME_BYTES_MAX = 64, CLASS_BYTES_MAX = 16 };
 
 /* The consecutive options of one table. */
 struct group {
@@ -48,12 +49,20 @@ static bool is_value_of_option(const char *name)
     return false;
 }
 
+/* "member", for a call of "a member m". Global functions have no class. */
+static void name_class(const struct script_api_line *call, char class[CLASS_BYTES_MAX])
+{
+    const char *words = strchr(call->of, ' ') ? strchr(call->of, ' ') + 1 : "";
+    (void)snprintf(class, CLASS_BYTES_MAX, "%.*s", (int)strcspn(words, " "), words);
+}
+
 /* m:disk, of "a member m", takes "member_disk". Most calls take the group of their own name. */
 static struct group group_of_call(const struct script_api_line *call)
 {
     char name[NAME_BYTES_MAX];
-    const char *class = strchr(call->of, ' ') ? strchr(call->of, ' ') + 1 : "";
-    (void)snprintf(name, sizeof name, "%.*s_%s", (int)strcspn(class, " "), class, call->name);
+    char class[CLASS_BYTES_MAX];
+    name_class(call, class);
+    (void)snprintf(name, sizeof name, "%s_%s", class, call->name);
     struct group group = find_group(name);
     bool has_no_arguments = strstr(call->written, "()") != NULL; /* m:delete() is not cli:delete(key, {…}). */
     return group.count > 0 || has_no_arguments || is_value_of_option(call->name) ? group
@@ -124,6 +133,16 @@ static void print_usage(const char *written, bool has_group, FILE *out)
     }
 }
 
+static void print_need(const struct script_api_line *call, FILE *out)
+{
+    char class[CLASS_BYTES_MAX];
+    name_class(call, class);
+    const char *offer = script_method_offer(class, call->name);
+    if (offer) {
+        fprintf(out, " (needs [`%s`](#targets))", offer);
+    }
+}
+
 /* Capitalize a group name such as "the cluster c". */
 static void print_heading(const char *of, FILE *out)
 {
@@ -146,6 +165,7 @@ static uint32_t print_calls(FILE *out)
         }
         struct group group = group_of_call(&lines[i]);
         print_usage(lines[i].written, group.count > 0, out);
+        print_need(&lines[i], out);
         fprintf(out, ": %s\n", lines[i].text);
         print_group(group, "  ", out);
         option_count += group.count;
