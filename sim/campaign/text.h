@@ -1,4 +1,4 @@
-/* Words on a command line: numbers, ranges and durations (scenarios/manual/commands.md "Numbers"). */
+/* Words on a command line: numbers, ranges and durations (`faultline help options` describes them). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TEXT_H
 #define SIM_CAMPAIGN_TEXT_H

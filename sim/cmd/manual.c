@@ -147,6 +147,8 @@ bool cmd_manual_print(FILE *out)
             return false;
         }
     }
+    (void)fputs(".SH VALUES\n", out);
+    print_text(out, cmd_usage_values);
     (void)fputs(".SH EXIT STATUS\n"
                 ".TP\n"
                 "0\n"

@@ -242,6 +242,13 @@ static void print_options(const struct campaign_arguments *arguments)
     }
 }
 
+const char cmd_usage_values[] =
+    "Durations are written 10ms, 1.5s, 2min or 1hour; a bare number is seconds.\n"
+    "The range A..B includes both ends. The shard 2/8 is the second of eight.\n"
+    "If you repeat an option that takes one value, the last applies; --checks and --known refuse a second.\n"
+    "For --scenario, --server-args, --exhaust and the like, the command warns about the ignored one.\n"
+    "Put several flags into one value, as in --server-args \"--snapshot-count 100 --max-txn-ops 256\".\n";
+
 bool cmd_usage_print_shared(void)
 {
     if (!cmd_usage_abbreviate_shared()) {
@@ -257,6 +264,7 @@ bool cmd_usage_print_shared(void)
     census.count = 0; /* Print them in full. */
     printf("Options that several commands take.\n");
     print_options(&arguments);
+    printf("\n%s", cmd_usage_values);
     return true;
 }
 

@@ -21,6 +21,9 @@ typedef void cmd_usage_visitor(void *context, const char *heading, const struct 
 /* Visits the listed options in the order of the help. */
 void cmd_usage_visit(const struct campaign_arguments *arguments, cmd_usage_visitor *visit, void *context);
 
+/* How values and repeated options are read, as lines of text. */
+extern const char cmd_usage_values[];
+
 /* Prints once each option that several commands describe alike. Returns false on failure. */
 bool cmd_usage_print_shared(void);
 /* From now on, the help of a command only names those. Returns false on failure. */
