@@ -61,7 +61,7 @@ faultline_label(reports/systems systems)
 faultline_label(always server_scenarios server_digests)
 # In CI: the documents, the released interfaces, the structure of the tree, and the records of digests and verdicts.
 faultline_label(always_in_ci readme links editor guarantees released installed outside layering purity labels
-    mutant_catalogue browser faults_digests verdicts_recorded site from_git suites_tutorial)
+    mutant_catalogue browser faults_digests verdicts_recorded site from_git suites_tutorial search_lists)
 
 # These are about figures, documents or other people's code, and the sanitizers would only slow them.
 faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")

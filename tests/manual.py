@@ -25,7 +25,8 @@ and, for blocks that run:
 
 Quote values as in a shell. Other blocks are ignored. In shell blocks that do not run, the
 flags of faultline commands are still checked against --help. The index must link to every
-page. REWRITE=1 updates `output` and `from` blocks; review the prose around them afterwards.
+page, except those with the title "Moved": they keep an old file name, and no page may link to them.
+REWRITE=1 updates `output` and `from` blocks; review the prose around them afterwards.
 """
 import difflib
 import os
@@ -63,6 +64,16 @@ def list_tutorials(index: Path) -> list[Path]:
     """The pages that the index names before its how-to guides. A link to a section names no page."""
     text = index.read_text(encoding="utf-8")
     return [MANUAL / name for name in re.findall(r"\]\(([a-z-]+\.md)\)", text[:text.index("## How-to guides")])]
+
+
+def check_listing(page: Path, index: Path) -> list[str]:
+    if page.parent != MANUAL or page == index:
+        return []
+    if not page.read_text(encoding="utf-8").startswith("# Moved\n"):
+        return [] if f"]({page.name})" in index.read_text(encoding="utf-8") else [f"{index}: no link to {page.name}"]
+    link = re.compile(rf"\]\(([./a-z]*manual/)?{re.escape(page.name)}[#)]")
+    return [f"{other}: a link to {page.name}, which has moved" for other in [ROOT / "README.md", *MANUAL.glob("*.md")]
+            if link.search(other.read_text(encoding="utf-8"))]
 
 
 def imitate_source(program: Path, work: Path) -> Path:
@@ -185,8 +196,7 @@ def main() -> int:
     pages = tutorials if arguments == ["--tutorials"] else [Path(argument).resolve() for argument in arguments]
     with tempfile.TemporaryDirectory() as shared:
         for page in pages or [ROOT / "README.md", *sorted(MANUAL.glob("*.md"))]:
-            if page.parent == MANUAL and page != index and f"]({page.name})" not in index.read_text(encoding="utf-8"):
-                errors.append(f"{index}: no link to {page.name}")
+            errors += check_listing(page, index)
             with tempfile.TemporaryDirectory() as name:
                 work, prefix = Path(name), Path(shared) / "usr"
                 folder = install(program, prefix) if page in tutorials else imitate_source(program, work)

@@ -17,6 +17,7 @@ is "the file" kept "$(cat mine/file)"
 test_case "every page of the manual is rendered"
 python3 "$render" site >out 2>&1 || abort "rendering failed"
 for page in "$root"/scenarios/manual/[a-z]*.md; do
+    [ "$(head -n 1 "$page")" != "# Moved" ] || continue # It only keeps an old file name.
     [ -s "site/scenarios/manual/$(basename "$page" .md).html" ] || fail "$page is missing"
 done
 ! grep -rl --include='*.html' '```' site/scenarios/manual >out || fail "a code block was not recognised"

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Regenerate run-page.png, the picture in findings.md. Needs chromium.
+# For the picture in applications.md, run it after that page's fuzz command, with PICTURE=application-page.png and `last`.
 # usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
 # Run it from the source directory. The default run is a failure of etcd, which must have been downloaded.
 set -eu
@@ -18,4 +19,4 @@ set --
 [ "$(id -u)" != 0 ] || set -- --no-sandbox
 chromium --headless "$@" --disable-gpu --disable-background-networking --hide-scrollbars --log-level=3 \
     --user-data-dir="$work/profile" --window-size="${SIZE:-1400,800}" --virtual-time-budget=2000 \
-    --screenshot="$here/run-page.png" "file://$work/run.html"
+    --screenshot="$here/${PICTURE:-run-page.png}" "file://$work/run.html"

@@ -1,5 +1,5 @@
 /* Metrics as people read them. Unless `record` has declared a metric's unit and direction, its name implies them: see
- * scenarios/manual/scenarios.md. */
+ * scenarios/manual/measurements.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_UNITS_H
 #define SIM_CAMPAIGN_UNITS_H

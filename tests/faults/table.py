@@ -11,7 +11,7 @@ from pathlib import Path
 def main() -> int:
     printed = subprocess.run([sys.argv[1], "list", "--fault-table"], check=True, capture_output=True, text=True).stdout
     status = 0
-    for name, table in zip(["faults.md", "fuzzing.md", "exhaustive.md"], printed.split("\n\n"), strict=True):
+    for name, table in zip(["faults.md", "fuzzer-reference.md", "exhaustive.md"], printed.split("\n\n"), strict=True):
         path = Path(sys.argv[2], "scenarios/manual", name)
         page, table = path.read_text(), table.strip() + "\n"
         heading = "|".join(table.split("|")[:3])

@@ -11,6 +11,6 @@ cp "$here/case.lua" "$root/scenarios/swarm/etcd/tour.lua" .
 "$damage_fields" "$etcd" case.lua >damages.jsonl 2>out || abort "$(cat out)"
 
 test_case "the manual's table is what the damages show"
-python3 "$here/table.py" "$root/scenarios/manual/checkers.md" damages.jsonl >out || fail "$(cat out)"
+python3 "$here/table.py" "$root/sim/check/client/README.md" damages.jsonl >out || fail "$(cat out)"
 cat out
 finish

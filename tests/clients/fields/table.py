@@ -13,7 +13,7 @@ def quoted(cell: str) -> list[str]:
 
 def main(manual: str, output: str) -> int:
     damages: list[dict[str, str]] = [json.loads(line) for line in Path(output).read_text().splitlines()]
-    section = Path(manual).read_text(encoding="utf-8").split("### The fields of etcd's replies")[1].split("\n#")[0]
+    section = Path(manual).read_text(encoding="utf-8").split("## The fields of etcd's replies")[1].split("\n#")[0]
     unlisted = {damage["field"] for damage in damages}
     errors = []
     for row in re.findall(r"^\| (`.*)\|$", section, re.MULTILINE):
