@@ -26,6 +26,28 @@ table 0 '^The objective is met' --filter stalls
 stall 0.85 'needless_elections = 0'
 table 0 'Expect 0 needless elections a day' --filter stalls
 
+test_case "a load that only reads does not stop the syncs"
+describe 'metrics = "stalls.txt", load = { rate = 50, mix = { get = 1 } }, objectives = { needless_elections = 0 }'
+table 1 'missed, with [34][0-9] a day' --filter stalls
+
+test_case "a rate of zero needs a leader that survives its stalls"
+describe 'metrics = "stalls.txt", cluster = { async_storage = true }, objectives = { needless_elections = 0 }'
+table 0 'Expect 0 needless elections a day' --filter stalls
+cp -r scenarios/servers/claims copy
+cat >copy/leaderless.lua <<'LUA'
+local stalls = require "stalls"
+scenario "no leader" { run = function(c)
+  c:await_healthy()
+  c:partition({ c[1] }, { c[2] }, { c[3] })
+  sleep(5*s)
+  expect(stalls.measure(c, { disk = { sync = 3*s }, trials = 2 }) == nil)
+  c:heal()
+  expect(c:client { endpoints = c:await_leader() }:put("k", "v"))
+end }
+LUA
+describe ''
+table 0 '1 held' copy/leaderless.lua
+
 test_case "the page's own count stands beside the estimate"
 for changes in 70 7000; do
     sed "s/seen_total 70/seen_total $changes/" stalls.txt >week-$changes.txt

@@ -137,8 +137,10 @@ if described then
     network = { tcp = true },
     run = function(c)
       common.settle(c)
-      stalls.record(stalls.measure(c, { disk = described.disk or {}, leader = described.leader, with_interval = true,
-                                        trials = offers("processes") and 20 or 200 }))
+      local rate = stalls.measure(c, { disk = described.disk or {}, leader = described.leader, with_interval = true,
+                                       trials = offers("processes") and 20 or 200 })
+      if not rate then error("the cluster has no stable leader, so its needless elections cannot be estimated", 0) end
+      stalls.record(rate)
     end,
   }
 end

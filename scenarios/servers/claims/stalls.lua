@@ -40,19 +40,18 @@ local function share_above(delay, limit)
   return 1 - low
 end
 
+---A load that only reads says nothing about the cluster's writes.
 ---@return number writes a second
 local function write_rate()
   local described = cluster_description()
-  local load = described.load or {}
-  if load.rate then
-    local writes, all = 0, 0
-    for operation, weight in pairs(load.mix or { put = 1 }) do
-      all = all + weight
-      if operation ~= "get" and operation ~= "range" and operation ~= "watch" then writes = writes + weight end
-    end
-    return load.rate * writes / all
+  local load, writes, all = described.load or {}, 0, 0
+  for operation, weight in pairs(load.mix or { put = 1 }) do
+    all = all + weight
+    if operation ~= "get" and operation ~= "range" and operation ~= "watch" then writes = writes + weight end
   end
-  if load.clients then return math.huge end -- A closed loop keeps the disk busy.
+
+  if writes > 0 and load.rate then return load.rate * writes / all end
+  if writes > 0 and load.clients then return math.huge end -- A closed loop keeps the disk busy.
   return (described.observed or {}).sync_rate or ASSUMED_RATE
 end
 
@@ -81,17 +80,20 @@ local function has_later_term(c, term)
   return false
 end
 
----Makes the leader's next sync outlast every follower's timeout. Returns the threshold, or nil if no new term has
----begun, as when a follower's disk happens to stall too.
----@type fun(c: faultline.cluster, clients: faultline.client[]): number?
-local function find_threshold(c, clients)
+---Makes the leader's next sync outlast every follower's timeout.
+---@param c faultline.cluster
+---@param clients faultline.client[]
+---@param disk table as in a description
+---@return number? threshold nil if no new term has begun, as when a follower's disk happens to stall too
+---@return boolean? has_survived whether the member still led after its stall
+local function find_threshold(c, clients, disk)
   local STALL = 3 * E
   sleep((1 + random()) * E) -- The followers have heard from the leader, and its heartbeats have any phase.
   local leader = await_leader(c)
   if not leader then return nil end
 
   local term, began = leader.term, now()
-  leader:disk { stall = STALL, only = (cluster_description().disk or {}).log_apart and "log" or nil }
+  leader:disk { stall = STALL, only = disk.log_apart and "log" or nil }
   spawn(function() clients[leader.id]:put("measure/stall", "v") end)
   for poll = 1, 3 * POLLS do
     sleep(E / POLLS)
@@ -100,7 +102,7 @@ local function find_threshold(c, clients)
       return (poll - 0.5) * E / POLLS
     end
   end
-  return nil
+  return nil, c:leader() == leader
 end
 
 ---Counts the elections of an idle cluster, whose cause can only be the network or the timeouts.
@@ -180,7 +182,8 @@ end
 ---@field trials integer
 ---@field with_interval? boolean
 
----@type fun(c: faultline.cluster, options: faultline.stall_options): faultline.election_rate
+---Returns nil if no trial has shown what a stall does, because the cluster had no stable leader.
+---@type fun(c: faultline.cluster, options: faultline.stall_options): faultline.election_rate?
 function stalls.measure(c, options)
   local syncs, clients, leaders, longest = {}, {}, {}, 0
   for member = 1, topology.size do
@@ -205,9 +208,14 @@ function stalls.measure(c, options)
   for _, sync in ipairs(syncs) do result.sync_rate = math.max(result.sync_rate, sync_rate(sync)) end
   if #syncs == 1 then return result end -- It has no follower that could time out.
 
-  local thresholds = {}
-  for _ = 1, options.trials do thresholds[#thresholds + 1] = find_threshold(c, clients) end
-  if #thresholds == 0 then return result end -- No stall deposes this leader, as with async_storage.
+  local thresholds, survivals = {}, 0
+  for _ = 1, options.trials do
+    local threshold, has_survived = find_threshold(c, clients, options.disk)
+    thresholds[#thresholds + 1] = threshold
+    if has_survived then survivals = survivals + 1 end
+  end
+  if survivals == options.trials then return result end -- No stall deposes this leader, as with async_storage.
+  if #thresholds == 0 then return nil end
 
   local rates = list_rates(syncs, thresholds)
   result.per_day = idle + elections_in_a_day(rates, thresholds, leaders, options.leader ~= nil)

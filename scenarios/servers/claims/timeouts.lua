@@ -140,10 +140,12 @@ local function misses_objective(figures)
   return is_missed
 end
 
----@type fun(c: faultline.cluster, setup: faultline.setup, first_leader: faultline.member): table<string, number>
+---@type fun(c: faultline.cluster, setup: faultline.setup, first_leader: faultline.member): table<string, number>?
 local function measure(c, setup, first_leader)
   local rate = stalls.measure(c, { disk = setup.disk, leader = setup.leader, heartbeat = setup.heartbeat,
                                    trials = offers("processes") and 10 or 25 })
+  if not rate then return nil end
+
   local place = setup.leader or (#topology.places > 1 and choose_evenly("leader", topology.places))
   if place then topology.move_leader(c, place) end
   if setup.keepalive then
@@ -182,8 +184,8 @@ local function run(c, point)
   record("change_kind", kind)
 
   local first_leader = find_leader(c)
-  if not first_leader then return record("objectives_missed", 1) end
-  local figures = measure(c, setup, first_leader)
+  local figures = first_leader and measure(c, setup, first_leader)
+  if not figures then return record("objectives_missed", 1) end
 
   local has_gap_objective = topology.objectives.write_gap or topology.objectives.read_gap
   local is_doomed = has_gap_objective and (topology.size < common.FAULT_TOLERANT or find_site_with_quorum(c) ~= nil)
