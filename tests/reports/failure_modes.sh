@@ -197,6 +197,15 @@ cp "$root/tests/reports/old/results-30f22bc2.db" old.db
 ends 0 report old.db -o page.html
 has 'writes stop for">1.1 s<.*gave up">-<' page.html
 
+test_case "a described cluster's table and advice of version 0.7.0 keep their figures"
+cp "$root/tests/reports/old/results-f3097260.db" old.db
+ends 0 report old.db -o page.html
+has 'writes stop for">2.9 s<' page.html
+cp "$root/tests/reports/old/sweep-f3097260.db" old.db
+ends 0 report old.db -o page.html
+has 'an election timeout of 700 ms, with a heartbeat of 70 ms' page.html
+has '700 ms  *70 ms .* 0 needless elections a minute' page.html
+
 test_case "a cluster that is out of space still has its writes read back"
 measures 0 'cluster = { quota = 256*KiB }, tolerance = "exceeded",' '
     c:followers()[1]:slow(2)

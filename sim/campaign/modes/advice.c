@@ -118,6 +118,11 @@ static void print_line(FILE *out, const struct campaign *campaign, const struct 
             print_cell(row, campaign, tally, &campaign_objectives[i], line);
         }
     }
+    /* A results file of 0.7.0 has only this rate. */
+    if (tally && campaign_tally_metric(tally, "elections_per_minute") &&
+        !campaign_tally_metric(tally, "needless_elections_per_day")) {
+        fprintf(row, "%g needless elections a minute  ", worst_of(tally, "elections_per_minute"));
+    }
     fputs(tally ? remark_on(tally) : "", row);
 
     char *text = campaign_text_close(&stream);
