@@ -143,7 +143,7 @@ local function settle()
   await_service()
 end
 
-local function mend()
+local function repair()
   if not lost then return end
   observe("repair", lost.name, true)
   c:heal()
@@ -153,7 +153,7 @@ local function mend()
 end
 
 local function restart()
-  mend()
+  repair()
   local kind = choose { "crash", "crash", "power_off" }
   local victims = random(2) == 1 and c:members() or { choose(c:members()) }
   if not c:tolerates(kind) then return end
@@ -165,7 +165,7 @@ end
 
 local function lose()
   local kind, m = choose { "crash", "isolate" }, choose(c:members())
-  if lost or #c < 3 or not offers("failover") or not c:tolerates(kind) then return mend() end
+  if lost or #c < 3 or not offers("failover") or not c:tolerates(kind) then return repair() end
   observe("fault", kind .. " of " .. m.name, true)
   lost = m
   if kind == "crash" then m:crash() else c:isolate(m) end
@@ -204,7 +204,7 @@ function system.step()
 end
 
 function system.finish()
-  mend()
+  repair()
   audit()
 end
 

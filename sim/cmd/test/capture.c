@@ -1,4 +1,4 @@
-/* The file is a series of records: a kind, a size and that many bytes. Each run of the seed starts it anew. */
+/* The file is a series of records: a kind, a size and that many bytes. Each run of the seed starts it again. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/cmd/test/test.h"

@@ -77,7 +77,7 @@ static bool heal(struct script_run *run, struct script_stop *stop)
     return true;
 }
 
-/* For whoever watches or varies the run. */
+/* Tells the observers of the run, and its variation. */
 static void announce_step(struct script_run *run)
 {
     const struct script_run_options *options = run->options;
