@@ -14,8 +14,14 @@ local ALL_KEYS = '{"key":"AA==","range_end":"AA==","serializable":true}'
 -- These count bytes, Raft entries or requests in flight, or hold a time or a limit of the host.
 local NOISY_GAUGES = { "bytes", "proposals_[ac]", "fd_", "db_compaction_last", "open_read", "snap", "limit" }
 
--- Connections that are being opened or closed account for so many.
-audit.TOLERANCE = { goroutines = 8, descriptors = 5 }
+-- While the streams to a peer are down, Raft messages open up to four more connections in each direction, which then
+-- stay open. Their number depends on timing. An outgoing one has two goroutines, and an incoming one has one.
+-- The least tolerance is for connections that are being opened or closed.
+---@param peer_count integer
+---@return table<string, integer>
+function audit.tolerance(peer_count)
+  return { goroutines = math.max(8, 12 * peer_count), descriptors = math.max(5, 8 * peer_count) }
+end
 
 ---@param page string of /metrics
 ---@return table<string, string>
@@ -76,7 +82,7 @@ function audit.run()
   local sampled = cluster.pick(nodes)
   for _, node in ipairs(nodes) do
     observe("resources", cluster.describe(node), { goroutines = node.m.goroutines, descriptors = node.m.descriptors },
-            { tolerance = audit.TOLERANCE })
+            { tolerance = audit.tolerance(#cluster.nodes - 1) })
     observe_files(node)
   end
   for _, node in ipairs(nodes) do

@@ -194,14 +194,14 @@ function cluster.settle(wanted)
     cluster.leader = actual or cluster.leader
     if actual and is_settled(actual) then
       cluster.is_fresh = true
-      if actual == wanted or not wanted.id then return end
+      if actual == wanted or not wanted.id then return observe("recovery", "", { status = "ok" }, { effect = true }) end
       cluster.admin(actual, "maintenance/transfer-leadership", { targetID = wanted.id }, 3*s)
     end
     sleep(250*ms)
   end
 
   cluster.is_stuck, cluster.leader = true, cluster.leader or wanted
-  observe("recovery", "", { status = "the cluster does not settle" })
+  observe("recovery", "", { status = "the cluster does not settle" }, { effect = false })
 end
 
 -- A lease with a short TTL outlives a few quick steps. Whether it outlives a slow one would depend on timing.
