@@ -14,7 +14,7 @@
 #include <stdlib.h>
 
 enum {
-    TIMING_COUNT = 3,
+    TIMING_COUNT = 4, /* An answer that is a coin toss passes the three other timings once in 64 times. */
     ROUNDS_MAX = 4,
     OCCURRENCES_MAX =
         3, /* Of one signature in a round. The first may be an effect of timing, and a later one real. */

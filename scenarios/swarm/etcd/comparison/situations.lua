@@ -257,6 +257,8 @@ function situations.repair()
   cluster.c:heal()
   for _, node in ipairs(cluster.nodes) do
     if node.state == "down" then node.m:restart() end
+    -- TCP's backoff would decide whether it is back at once or in a minute, and leases would age meanwhile.
+    if node.state == "cut off" then cluster.c:reset(node.m) end
     node.state = "up"
   end
   observe("repair", "", true)
