@@ -63,4 +63,9 @@ scenario "normalisations" { seeds = 1, cluster = { members = 1 }, run = function
     expect(view(value) == view(alike), name)
     expect(view(value) ~= view(different), name)
   end
+
+  -- engine.sh tests that a tolerance covers only its distance. Without peers, none of theirs applies.
+  local alone, of_three = audit.tolerance(0), audit.tolerance(2)
+  expect(alone.goroutines == 8 and alone.descriptors == 5)
+  expect(of_three.goroutines == 24 and of_three.descriptors == 16)
 end }

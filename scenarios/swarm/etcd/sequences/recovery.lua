@@ -161,6 +161,7 @@ all.interrupted_snapshot = {
     local spares_recovery = false
     at("receive MsgSnap", { member = m }, function() spares_recovery = false end)
     at("after:syscall renameat", { member = m }, function()
+      reached("a recovery from a half-installed snapshot was left to finish", spares_recovery)
       if await or spares_recovery or on.is_over or step == INSTALLATION_SYNCS then return end
       step = step + 1
       await = arm(on, m, "after:syscall fdatasync " .. (step <= 2 and "/wal/" or "/"), step, true)
