@@ -9,6 +9,13 @@ local function reply(name)
   return function(value) return json.encode(calls.outcome(name, value)) end
 end
 
+local function lease(has_checkpoints)
+  return function(value)
+    database.has_checkpoints = has_checkpoints
+    return database.record("lease", "id", value)
+  end
+end
+
 local function record(bucket)
   return function(pair) return database.record(bucket, pair[1], pair[2]) end
 end
@@ -45,7 +52,8 @@ local cases = {
   expired = { reply "LeaseTimeToLive", { TTL = "1" }, { TTL = "1" }, { TTL = "-1" } },
   gauges = { gauges, "mvcc_db_total_size_in_bytes 1", "mvcc_db_total_size_in_bytes 2", "debugging_mvcc_keys_total 1" },
   salt = { record "authUsers", password("a", "r1"), password("b", "r1"), password("a", "r2") },
-  checkpoint = { record "lease", { "1", "50 s" }, { "1", "40 s" }, { "2", "50 s" } },
+  checkpoint = { lease(true), "\8\24\16\200\1\24\150\1", "\8\24\16\200\1", "\8\24\16\201\1" },
+  no_checkpoint = { lease(false), "\8\1\16\50", "\8\1\16\50", "\8\1\16\50\24\50" },
   stored_member = { record "members", member "1", member "2", member("1", ',"isLearner":true') },
   stored_alarm = { record "alarm", { "\8\1\16\1", "" }, { "\8\2\16\1", "" }, { "\8\1\16\2", "" } },
   stored_version = { record "cluster", { "v", "3.4.0" }, { "v", "3.5.0" }, { "v", "" } },

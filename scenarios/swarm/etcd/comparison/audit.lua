@@ -55,6 +55,7 @@ local function observe_files(node)
   for _, name in ipairs(node.m:list_files(folder) or {}) do
     if not name:find "%.snap" then table.insert(others, (name:gsub("%d+", "N"))) end
   end
+  database.has_checkpoints = cluster.options.lease_checkpoint == true
   local is_read, buckets = pcall(database.read, file)
   observe("stored", cluster.describe(node), { buckets = is_read and buckets or "unreadable", files = others })
 end

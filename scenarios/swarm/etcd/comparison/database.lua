@@ -2,7 +2,9 @@
 
 local normal = require "etcd.comparison.normal"
 
-local database = {}
+local database = {
+  has_checkpoints = false, -- Whether the cluster stores the remaining times of leases.
+}
 
 -- The layout of bbolt's pages, as offsets from their start.
 local PAGE_BYTES, HEADER_BYTES, ELEMENT_BYTES = 4096, 16, 16
@@ -34,10 +36,18 @@ end
 
 local BCRYPT_HASH = "%$2a%$%d%d%$" .. ("."):rep(53)
 
+-- A lease has the protobuf fields 1 to 3, all numbers: its id, its TTL, and the time that remained at a checkpoint.
+---@param lease string
+---@return string
+local function without_remaining_time(lease)
+  local REMAINING_TIME = "\24"
+  return (lease:gsub("(.)([\128-\255]*.)", function(tag) return tag == REMAINING_TIME and "" or nil end))
+end
+
 -- What is compared of a record, by bucket. In the other buckets, that is all of it.
 ---@type table<string, fun(key: string, value: string): string>
 local stable_parts = {
-  lease = function(key) return key end, -- A checkpoint holds the remaining time.
+  lease = function(key, value) return key .. (database.has_checkpoints and without_remaining_time(value) or value) end,
   authUsers = function(key, value) return key .. value:gsub(BCRYPT_HASH, "HASH") end, -- Its salt is random.
   cluster = function(key, value) return key .. value:gsub("^%d+%.%d+%.%d+$", "VERSION") end,
 
