@@ -6,6 +6,7 @@
 #include "core/base/sha256.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/script/comparison/comparison.h"
 #include "sim/script/snapshots.h"
 #include "sim/target/target.h"
 
@@ -184,6 +185,11 @@ char *report_origin_new(const struct campaign_plan *plan, const struct report_wo
     const char *server = plan->file_count > 0 ? script_file_target(plan->files[0])->identity : NULL;
     if (server) {
         json_object_set_new(all, "server", text_of(server));
+    }
+    const struct script_comparison *comparison =
+        server ? script_file_target(plan->files[0])->comparison : NULL;
+    if (comparison) {
+        json_object_set_new(all, "base", text_of(comparison->targets[SCRIPT_BASE]->identity));
     }
     json_object_set_new(all, "scripts", scripts_of(plan));
     add_snapshots(all, plan);

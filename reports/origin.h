@@ -4,6 +4,7 @@
  *   tree                "clean", "changed", "archive", or "unknown" if built outside git
  *   compiler, options   how the program was built
  *   command, seeds      the command line; "1..100" or "each scenario's own"
+ *   server, base        the versions and hashes of the binaries, and of those of --base-binary
  *   scripts             the SHA-256 of each file */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_ORIGIN_H

@@ -270,6 +270,12 @@ static void add_totals(const struct campaign_tally *tallies, size_t tally_count,
     if (is_short ? assertions > 0 : has_assertions) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
+
+    uint64_t compared = campaign_count_of(tallies, tally_count, CHECK_TALLY_OBSERVATIONS_COMPARED, "", NULL);
+    if (compared > 0) {
+        sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "observations compared with the base: %" PRIu64,
+                        compared);
+    }
 }
 
 static void add_warnings(const struct campaign_tally *tallies, size_t tally_count,

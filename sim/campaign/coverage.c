@@ -150,7 +150,9 @@ static void print_asked(FILE *out, const struct campaign_tally *tally)
             has_any = true;
         }
     }
-    fprintf(out, "%s", has_any ? "\n" : "");
+    if (has_any) {
+        fputs(tally->is_server ? " (requests of c:http and of programs are not counted)\n" : "\n", out);
+    }
 }
 
 /* A count, or a dash where there can be none. */

@@ -28,6 +28,7 @@
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
 #include "sim/script/bounds.h"
+#include "sim/script/comparison/comparison.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 #include "sim/check/finding/prose.h"
@@ -164,7 +165,7 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
     if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant &&
-        !plan->exhaust) {
+        !plan->exhaust && !script_is_difference(failure->finding)) {
         fprintf(out, "find its cause with\n  ");
         campaign_print_command(out, "explain", plan, tally->scenario, failure->seed);
         fprintf(out, "\n");

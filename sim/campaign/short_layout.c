@@ -12,6 +12,7 @@
 #include "sim/campaign/reached.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/run_options.h"
+#include "sim/script/comparison/comparison.h"
 #include "sim/target/target.h"
 
 #include <stdlib.h>
@@ -55,8 +56,13 @@ void campaign_short_print_subject(struct campaign_printer *printer,
         fprintf(printer->out, "%zu scenarios of %zu files", plan->unit_count, file_count);
     }
     const char *system = options->core ? options->core : sim_target_or_default(options->target)->name;
-    fprintf(printer->out, " on %s%s, %s\n", system, campaign_plan_is_native(options) ? " and real Linux" : "",
+    const struct script_comparison *comparison = sim_target_or_default(options->target)->comparison;
+    fprintf(printer->out, " on %s%s, %s", system, campaign_plan_is_native(options) ? " and real Linux" : "",
             method_of(options));
+    if (comparison) {
+        fprintf(printer->out, "; the base is %s", comparison->targets[SCRIPT_BASE]->name);
+    }
+    fputc('\n', printer->out);
     (void)fflush(printer->out);
 }
 
@@ -125,7 +131,7 @@ bool campaign_can_confirm(const struct campaign_plan_options *plan, const struct
 {
     const struct campaign_plan_options *own = campaign_run_options_of(plan, tally->scenario);
     bool has_images = own->compose || own->image || own->app_image;
-    bool is_varied = plan->branch || plan->without || own->plant || own->exhaust;
+    bool is_varied = plan->branch || plan->without || own->plant || own->exhaust || own->base_binaries[0];
     bool needs_simulation =
         failure->needs_simulation || failure->judge == CHECK_PERSISTED || plan->workspaces[0];
     return tally->is_server && !has_images && !is_varied && !needs_simulation;
@@ -148,13 +154,14 @@ void campaign_short_print_commands(const struct campaign_printer *printer,
     bool is_hang = campaign_is_hang(failure);
     bool can_debug =
         tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || is_hang);
+    bool has_own_steps = script_is_difference(failure->finding); /* `shrink` finds those that matter. */
     const struct {
         bool applies;
         const char *purpose;
         const char *arguments;
     } commands[] = {
         {!printer->is_replaying, "replay it:", "replay last"},
-        {can_vary && !printer->is_explaining, "find its cause:", "explain last"},
+        {can_vary && !printer->is_explaining && !has_own_steps, "find its cause:", "explain last"},
         {can_debug && is_hang, "debug it:", "debug last"},
         {can_vary, "reduce it:", "shrink last"},
         {is_violation && campaign_can_confirm(plan, tally, failure),
@@ -241,14 +248,17 @@ static void print_undecided(FILE *out, const struct campaign *campaign)
     }
 }
 
-/* The list would only repeat a single failure that the catalogue knows nothing about. */
+/* The list would only repeat a single failure that the catalogue knows nothing about. But a difference
+ * from the base is often intended, and the list has the line that accepts it. */
 static bool needs_list_of_findings(const struct campaign *campaign)
 {
     size_t count = 0;
     struct campaign_finding *all = campaign_findings(campaign, &count);
     bool is_catalogued = count == 1 && (all[0].bug[0] != '\0' || all[0].record->bug.resembles);
     free(all);
-    return count > 1 || is_catalogued || campaign->options->plan.known;
+
+    const struct campaign_plan_options *plan = &campaign->options->plan;
+    return count > 1 || is_catalogued || plan->known || plan->base_binaries[0];
 }
 
 void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/base_build.h"
 
 #include "sim/campaign/run_options.h"
@@ -10,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define CACHE_PART "answers/"
 
@@ -118,6 +120,18 @@ static const char *find_conflict(const struct campaign_plan_options *options)
     return NULL;
 }
 
+/* server_open would advise --server-binary. A path may also name a release, or lie in an image. */
+static const char *find_missing(const struct campaign_plan_options *options)
+{
+    for (uint32_t slot = 0; slot < SERVER_BINARIES_MAX && options->base_binaries[slot]; slot++) {
+        const char *path = options->base_binaries[slot] + name_size(options->base_binaries[slot]);
+        if (!options->image && !server_is_release(path) && access(path, F_OK) != 0) {
+            return path;
+        }
+    }
+    return NULL;
+}
+
 static void copy_choices(struct sim_target *base, const struct sim_target *own)
 {
     base->checks = own->checks;
@@ -141,6 +155,14 @@ bool cmd_base_build_open(struct cmd_plan *plan, const char *command)
         return false;
     }
 
+    const char *missing = find_missing(&plan->options);
+    if (missing) {
+        fprintf(stderr,
+                "faultline %s: --base-binary: found no file %s, expected the server without the change\n",
+                command, missing);
+        return false;
+    }
+
     struct server_options server = cmd_server_options(&plan->options);
     server.name = server_is_release(server.name) ? "etcd" : server.name;
     server.binaries = binaries;
@@ -150,6 +172,14 @@ bool cmd_base_build_open(struct cmd_plan *plan, const char *command)
     if (!base) {
         fprintf(stderr, "faultline %s: --base-binary: %s\n", command, error);
         return false;
+    }
+
+    /* That is no error: a change to the documentation leaves the binary as it was. */
+    if (strcmp(base->identity, plan->options.target->identity) == 0) {
+        fprintf(
+            stderr,
+            "faultline %s: warning: --base-binary: both builds have the same bytes, so they cannot differ\n",
+            command);
     }
 
     plan->checked_target = *plan->options.target;

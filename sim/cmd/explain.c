@@ -25,6 +25,7 @@
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
 #include "sim/explain/experiments.h"
+#include "sim/script/comparison/comparison.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -250,6 +251,11 @@ static int explain_seed(struct command *command)
     struct campaign_result result = {0};
     int status = CMD_HELD;
     run_original(command, &faults, &result.outcome);
+    if (script_is_difference(result.outcome.finding)) {
+        fputs("faultline explain: this is a difference from the base; faultline shrink finds its steps much "
+              "sooner\n",
+              stderr);
+    }
     if (result.outcome.verdict == SCRIPT_VIOLATED) {
         struct campaign_tally tally;
         campaign_tally_init(&tally, command->options.unit);

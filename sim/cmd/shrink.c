@@ -186,7 +186,9 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
     fputs("--\n--   faultline run ", out);
     campaign_print_path(out, shrinking->output ? shrinking->output : "FILE");
     fprintf(out, " --seed %" PRIu64, shrinking->plan.options.seed_first);
-    campaign_print_core(out, &shrinking->plan.options);
+    struct campaign_plan_options alone = shrinking->plan.options;
+    alone.base_binaries[0] = NULL; /* The shrunk scenario observes nothing. */
+    campaign_print_core(out, &alone);
     fprintf(out, "\n\n");
     (void)snprintf(text, sizeof text, "shrunk: %.900s", scenario->name);
     struct base_buffer lua = {0};
@@ -368,7 +370,7 @@ static void print_steps(const struct shrinking *shrinking, const struct campaign
     campaign_print_replay(stdout, &plan, unit->scenario, plan.seed_first);
     fputc('\n', stdout);
     if (shrinking->output) {
-        fputs("faultline shrink: warning: -o: no file was written, because a difference needs its own scenario\n", stderr);
+        fputs("faultline shrink: warning: -o: no file was written, because only the original scenario shows a difference; use the replay line\n", stderr);
     }
 }
 

@@ -41,6 +41,28 @@ cached() { find cache/faultline/answers -type f | wc -l; }
 
 test_case "equal answers hold"
 compares 0 held 'observe("get", "k", { list = { 1, 2.0, "\xff" } })'
+has '^observations compared with the base: 1$'
+has "\"base\": *\".*sha256:$(sha256sum base/kv | cut -c 1-12)" report.json
+lacks 'same bytes'
+
+test_case "one build twice gets a warning"
+gives 0 'both builds have the same bytes' run case.lua --jobs 1 --server d.lua --server-binary kv --base-binary base/kv
+
+test_case "the default layout gives the line that accepts a difference, and only commands that help"
+write 'observe("get", "k", pick(1, 2))'
+(
+    unset CI FAULTLINE_OUTPUT
+    on_both 1 '^  expect: the builds differ: get: outcome$' run case.lua --jobs 1
+)
+has '; the base is '
+has 'shrink last'
+lacks 'explain\|--native'
+on_both 1 'faultline shrink finds its steps' explain case.lua --seed 1 --runs 1 --time 1s
+
+test_case "the command for a checker's shrunk finding has no base"
+gives 1 '^--   faultline run .*new/kv' shrink case.lua --seed 1 --jobs 1 --server kv_driver.lua \
+    --server-binary new/kv --base-binary base/kv
+lacks base-binary
 
 test_case "a difference has a signature by call and field, and shows both values"
 compares 1 'the builds differ: get: items.value was "a", and is now "b", for k' \
@@ -54,7 +76,7 @@ test_case "bytes differ from their own escape"
 compares 1 'get: outcome' 'observe("get", "", pick("\xff", "\\xff"))'
 
 test_case "a list of another length is one difference"
-compares 1 'get: items was \[1\], and is now \[2,3\]' 'observe("get", "", { items = pick({ 1 }, { 2, 3 }) })'
+compares 1 'get: items was \[1\], and is now \[2,3\] (its length was 1, and is now 2)' 'observe("get", "", { items = pick({ 1 }, { 2, 3 }) })'
 
 test_case "a status stands for the whole outcome, and both are in the signature"
 compares 1 'put: status: ok → full' 'observe("put", "", pick({ status = "ok", revision = 2 }, { status = "full" }))'
@@ -135,7 +157,7 @@ for list in '' 0 1,,2 '1,' 3..2 1.. -1 1x 99999999999999999999; do
     compares 2 'only_steps' 'begin_step(1)' --param "only_steps=$list"
 done
 compares 2 'base-binary: --exhaust' '' --exhaust crash
-gives 2 'base-binary: .*absent' run case.lua --server d.lua --base-binary absent/kv
+gives 2 'base-binary: found no file absent/kv' run case.lua --server d.lua --base-binary absent/kv
 gives 2 'base-binary: it needs --server' run case.lua --base-binary base/kv
 
 write 'local seen = {}

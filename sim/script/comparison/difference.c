@@ -279,6 +279,19 @@ static const char *excerpt(struct check_finding *finding, const char *text, cons
                               start[size] ? "…" : "");
 }
 
+/* An excerpt does not show that a list has grown or shrunk. */
+static const char *describe_lengths(struct check_finding *finding, const struct script_difference *difference)
+{
+    const json_t *base = difference->values[SCRIPT_BASE];
+    const json_t *changed = difference->values[SCRIPT_NEW];
+    if (!json_is_array(base) || !json_is_array(changed) ||
+        json_array_size(base) == json_array_size(changed)) {
+        return "";
+    }
+    return check_finding_text(finding, " (its length was %zu, and is now %zu)", json_array_size(base),
+                              json_array_size(changed));
+}
+
 static void add_text(struct check_finding *finding, const char *name, const char *text)
 {
     check_finding_bytes(finding, name, CHECK_OPERAND_TEXT, base_bytes_of(text));
@@ -307,8 +320,8 @@ struct check_finding *script_difference_finding(const struct script_difference *
     } else {
         finding->message = check_finding_text(finding, "%s: %s", call, field);
         finding->detail =
-            check_finding_text(finding, " was %s, and is now %s", excerpt(finding, base, changed),
-                               excerpt(finding, changed, base));
+            check_finding_text(finding, " was %s, and is now %s%s", excerpt(finding, base, changed),
+                               excerpt(finding, changed, base), describe_lengths(finding, difference));
     }
     bool shows_input = input[0] != '\0' && difference->kind != SCRIPT_DIFFERS_IN_COURSE;
     finding->detail = check_finding_text(finding, "%s%s%s", finding->detail, shows_input ? ", for " : "",

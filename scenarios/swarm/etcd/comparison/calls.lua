@@ -212,7 +212,8 @@ function calls.send(name, node, manner)
 
   local outcome = calls.outcome(name, reply)
   outcome.latency = latency
-  observe(name, ("%s on %s: %s"):format(user, cluster.describe(node), normal.message(body)), outcome,
+  local sender = token and user or "a client without a token"
+  observe(name, ("%s on %s: %s"):format(sender, cluster.describe(node), normal.message(body)), outcome,
           { tolerance = calls.TOLERANCE, effect = effect_of(name, body, reply) })
 
   if changes_members then
