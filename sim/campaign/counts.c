@@ -80,7 +80,9 @@ size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_
 bool campaign_lacks_faults(const struct campaign_tally *tally)
 {
     uint64_t judged = tally->runs - tally->inapplicable;
-    return judged > 0 && tally->held + tally->known + tally->shown == judged &&
+    /* A comparison with the base tests the answers, so a short sequence needs no fault. */
+    bool has_compared = campaign_count_of(tally, 1, CHECK_TALLY_OBSERVATIONS_COMPARED, "", NULL) > 0;
+    return judged > 0 && !has_compared && tally->held + tally->known + tally->shown == judged &&
            campaign_count_of(tally, 1, CHECK_TALLY_RUNS_WITHOUT_FAULT, "", NULL) >= judged;
 }
 

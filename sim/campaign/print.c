@@ -170,7 +170,8 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
         campaign_print_command(out, "explain", plan, tally->scenario, failure->seed);
         fprintf(out, "\n");
     }
-    if (tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || campaign_is_hang(failure))) {
+    if (tally->is_server && !plan->plant && !script_is_difference(failure->finding) &&
+        (is_violation || failure->event_count > 0 || campaign_is_hang(failure))) {
         print_debug_command(out, plan, tally, failure);
     }
     fprintf(out, "replay it with\n  ");

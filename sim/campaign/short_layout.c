@@ -152,16 +152,17 @@ void campaign_short_print_commands(const struct campaign_printer *printer,
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED;
     bool can_vary = is_violation && !plan->branch && !plan->without && !plan->plant && !plan->exhaust;
     bool is_hang = campaign_is_hang(failure);
-    bool can_debug =
-        tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || is_hang);
-    bool has_own_steps = script_is_difference(failure->finding); /* `shrink` finds those that matter. */
+    /* A difference appears only after both builds have run, and `shrink` finds the steps that matter. */
+    bool is_difference = script_is_difference(failure->finding);
+    bool can_debug = tally->is_server && !plan->plant && !is_difference &&
+                     (is_violation || failure->event_count > 0 || is_hang);
     const struct {
         bool applies;
         const char *purpose;
         const char *arguments;
     } commands[] = {
         {!printer->is_replaying, "replay it:", "replay last"},
-        {can_vary && !printer->is_explaining && !has_own_steps, "find its cause:", "explain last"},
+        {can_vary && !printer->is_explaining && !is_difference, "find its cause:", "explain last"},
         {can_debug && is_hang, "debug it:", "debug last"},
         {can_vary, "reduce it:", "shrink last"},
         {is_violation && campaign_can_confirm(plan, tally, failure),
