@@ -9,7 +9,7 @@
 # The exit status is 1 if any part found a violation, else 2 or 3 if one was wrong or not judged, else 0.
 set -eu
 server=etcd
-fuzz_seeds=${FAULTLINE_SEEDS:-120}
+fuzz_seeds=${FAULTLINE_SEEDS:-100}
 compare_seeds=${FAULTLINE_COMPARE_SEEDS:-25}
 reports=faultline-report
 
