@@ -41,12 +41,6 @@ struct inquiry {
     struct script_outcome *out;
 };
 
-bool script_is_difference(const struct check_finding *finding)
-{
-    return finding && finding->checker == CHECK_EXPECT && finding->rule &&
-           strcmp(finding->rule, SCRIPT_DIFFERENCE_RULE) == 0;
-}
-
 static bool is_accepted(const struct script_session *session, const struct check_finding *finding)
 {
     const struct sim_target *target = script_file_target(session->file);

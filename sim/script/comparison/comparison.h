@@ -3,7 +3,10 @@
 #ifndef SIM_SCRIPT_COMPARISON_COMPARISON_H
 #define SIM_SCRIPT_COMPARISON_COMPARISON_H
 
+#include "sim/check/finding/finding.h"
 #include "sim/script/run/planted_run.h"
+
+#include <string.h>
 
 #define SCRIPT_DIFFERENCE_RULE "the builds differ"
 
@@ -27,6 +30,11 @@ void script_run_compared(script_runner *run, const struct script_file *file, uin
                          const struct script_run_options *options, struct script_worlds **worlds,
                          struct script_outcome *out);
 
-bool script_is_difference(const struct check_finding *finding);
+/* Inline, so that a report can ask without linking the interpreter. */
+static inline bool script_is_difference(const struct check_finding *finding)
+{
+    return finding && finding->checker == CHECK_EXPECT && finding->rule &&
+           strcmp(finding->rule, SCRIPT_DIFFERENCE_RULE) == 0;
+}
 
 #endif
