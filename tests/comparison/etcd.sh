@@ -19,14 +19,15 @@ on_etcd 0 '1 held' fuzz $small --base-binary "$etcd" --faults none
 has '"call":"stored"' cache/faultline/answers/*
 ! grep -q unreadable cache/faultline/answers/* || fail "the database was not read"
 
-# The name of a bucket is the same length, so that the binary stays valid. No reply shows it.
-test_case "a change of the stored records is found"
+# The new names have the same length, so that the binary stays valid. No reply shows them.
+test_case "a change of the stored records or of a metric's name is found"
 mkdir changed
-LC_ALL=C sed 's/members_removed/members_evicted/g' "$etcd" >changed/etcd
+LC_ALL=C sed 's/members_removed/members_evicted/g; s/slow_apply_total/late_apply_total/g' "$etcd" >changed/etcd
 chmod +x changed/etcd
 # shellcheck disable=SC2086
 gives 1 'the builds differ: stored: buckets.members_evicted.*has 1 step' fuzz $small --faults none --server etcd \
     --server-binary changed/etcd --base-binary "$etcd"
 has 'a further new finding: expect: the builds differ: stored: buckets.members_removed'
+has 'a further new finding: expect: the builds differ: metrics: server_slow_apply_total'
 
 finish

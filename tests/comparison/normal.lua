@@ -51,6 +51,13 @@ local cases = {
   hash_of_keys = { reply "HashKV", { hash = 1 }, { hash = 1 }, { hash = 2 } },
   expired = { reply "LeaseTimeToLive", { TTL = "1" }, { TTL = "1" }, { TTL = "-1" } },
   gauges = { gauges, "mvcc_db_total_size_in_bytes 1", "mvcc_db_total_size_in_bytes 2", "debugging_mvcc_keys_total 1" },
+  metrics = {
+    function(page) return json.encode(audit.metric_kinds(page)) end,
+    "# TYPE etcd_a_total counter\netcd_a_total 1\n# TYPE etcd_b histogram\netcd_b_count 1\n",
+    "# TYPE etcd_a_total counter\netcd_a_total 2\n# TYPE etcd_b histogram\netcd_b_count 2\n"
+      .. '# TYPE etcd_c_total counter\netcd_c_total{to="m1"} 1\n',
+    "# TYPE etcd_a_total counter\netcd_a_total 1\n",
+  },
   salt = { record "authUsers", password("a", "r1"), password("b", "r1"), password("a", "r2") },
   checkpoint = { lease(true), "\8\24\16\200\1\24\150\1", "\8\24\16\200\1", "\8\24\16\201\1" },
   no_checkpoint = { lease(false), "\8\1\16\50", "\8\1\16\50", "\8\1\16\50\24\50" },

@@ -35,6 +35,19 @@ function audit.gauges(page)
   return gauges
 end
 
+-- Dashboards and alerts rely on these names. A metric with labels appears only after its first event, which may depend
+-- on timing. So do the values of counters and histograms.
+---@param page string of /metrics
+---@return table<string, string> kinds by the name of each metric of etcd without labels
+function audit.metric_kinds(page)
+  local kinds = {}
+  for name, kind in page:gmatch "# TYPE etcd_([%w_]+) (%a+)" do
+    local sample = "\netcd_" .. name .. (kind == "counter" and " " or "_count ")
+    if page:find(sample, 1, true) then kinds[name] = kind end
+  end
+  return kinds
+end
+
 ---@param node comparison.node
 ---@param name string of a call
 ---@param body? string
@@ -73,6 +86,7 @@ local function observe_details(node)
 
   local page = c:http("GET", c:endpoints { node.m } .. "/metrics")
   observe("gauges", cluster.describe(node), audit.gauges(page and page.body or ""))
+  observe("metrics", cluster.describe(node), audit.metric_kinds(page and page.body or ""))
 end
 
 function audit.run()
