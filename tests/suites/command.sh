@@ -24,6 +24,10 @@ test_case "it sees the repository from its working directory, and writes only to
 is "the host's file" original "$(cat data)"
 if [ -e sub/new ] || [ ! -e subject ]; then fail "the host's folder has changed"; fi
 
+test_case "a failed test is named, also behind the mark of go test -json"
+once 1 '^TestA fails' -- sh -c 'printf "\026--- FAIL: TestA (0.00s)\n\026FAIL\n"; exit 1'
+gives 1 'after: TestA failed' replay last
+
 test_case "other folders need --workspace, or an argument that names them"
 once 1 'No such file' -- cat ../other/data
 once 0 '^outside' --workspace ../other -- cat ../other/data

@@ -15,10 +15,11 @@ struct base_bytes server_failed_test(const char *line)
         {"FAILED ", ""},          /* pytest */
         {"[  FAILED  ] ", " ("},  /* GoogleTest */
     };
-    const char *go = strstr(line, forms[0].before);
-    if (go && go - line <= (ptrdiff_t)strlen("\\x16") &&
-        line[0] != ' ') { /* go test -json marks its own lines. */
-        line = go;
+
+    /* Since Go 1.20, go test -json marks its own lines with a control character, which a log shows as a space. */
+    bool is_marked = strstr(line, forms[0].before) == line + 1;
+    if (is_marked) {
+        line++;
     }
 
     for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
