@@ -5,9 +5,11 @@ local calls = require "etcd.comparison.calls"
 local database = require "etcd.comparison.database"
 local normal = require "etcd.comparison.normal"
 
-local function reply(name)
-  return function(value) return json.encode(calls.outcome(name, value)) end
+local function reply(name, is_catching_up)
+  return function(value) return json.encode(calls.outcome(name, value, is_catching_up)) end
 end
+
+local function at_revision(number) return { header = { revision = number } } end
 
 local function lease(has_checkpoints)
   return function(value)
@@ -50,6 +52,15 @@ local cases = {
   whole_hash = { reply "Hash", { hash = 1 }, { hash = 2 }, {} },
   hash_of_keys = { reply "HashKV", { hash = 1 }, { hash = 1 }, { hash = 2 } },
   expired = { reply "LeaseTimeToLive", { TTL = "1" }, { TTL = "1" }, { TTL = "-1" } },
+  forwarded = {
+    reply("LeaseTimeToLive", true), at_revision "1", at_revision "2", { header = { revision = "1" }, TTL = "-1" },
+  },
+  forwarded_stream = {
+    reply("LeaseKeepAlive", true), { replies = { at_revision "1" } }, { replies = { at_revision "2" } },
+    { replies = { { header = { revision = "1" }, TTL = "5" } } },
+  },
+  forwarded_in_step = { reply "LeaseTimeToLive", at_revision "1", at_revision "1", at_revision "2" },
+  not_forwarded = { reply("Range", true), at_revision "1", at_revision "1", at_revision "2" },
   gauges = { gauges, "mvcc_db_total_size_in_bytes 1", "mvcc_db_total_size_in_bytes 2", "debugging_mvcc_keys_total 1" },
   metrics = {
     function(page) return json.encode(audit.metric_kinds(page)) end,

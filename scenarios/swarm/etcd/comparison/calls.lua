@@ -141,6 +141,9 @@ local function remember(name, request, reply)
   if name == "LeaseGrant" or name == "LeaseRevoke" then cluster.read_leases() end
 end
 
+-- A follower forwards these outside the log, and adds the revision that it has when the answer arrives.
+local ANSWERED_BY_LEADER = { LeaseTimeToLive = true, LeaseKeepAlive = true }
+
 calls.TOLERANCE = {
   latency = 0.5*s,
   remaining_ttl = 30*s, -- It counts from the last election.
@@ -148,9 +151,15 @@ calls.TOLERANCE = {
 
 ---@param name string
 ---@param reply table
+---@param is_catching_up? boolean the member applies missed entries while it answers
 ---@return table outcome
-function calls.outcome(name, reply)
+function calls.outcome(name, reply, is_catching_up)
   local outcome = normal.outcome(reply)
+  if is_catching_up and ANSWERED_BY_LEADER[name] then
+    for _, each in ipairs(outcome.replies or { outcome }) do
+      if each.header then each.header.revision = "*" end
+    end
+  end
   if name == "Hash" and outcome.hash then outcome.hash = "*" end -- Unlike that of HashKV, it covers ids and salts.
   if name == "LeaseTimeToLive" and tonumber(outcome.TTL or 0) > 0 then
     outcome.remaining_ttl, outcome.TTL = tonumber(outcome.TTL), "positive"
@@ -210,7 +219,7 @@ function calls.send(name, node, manner)
   if (reply.message or ""):find "space exceeded" then cluster.has_alarm = true end
   if latency > 1*s then cluster.was_slow = true end
 
-  local outcome = calls.outcome(name, reply)
+  local outcome = calls.outcome(name, reply, node.is_lagging)
   outcome.latency = latency
   local sender = token and user or "a client without a token"
   observe(name, ("%s on %s: %s"):format(sender, cluster.describe(node), normal.message(body)), outcome,

@@ -8,6 +8,7 @@ local normal = require "etcd.comparison.normal"
 ---@field state "up"|"down"|"cut off"
 ---@field id? string
 ---@field is_learner? boolean
+---@field is_lagging? boolean it misses entries, which it gets during the current request
 
 ---@class comparison.cluster
 ---@field c faultline.cluster

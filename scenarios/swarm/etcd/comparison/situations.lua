@@ -158,6 +158,7 @@ function situations.lag()
     if not cluster.brief_steps then calls.send(name, leader) end
   end
 
+  node.is_lagging = true
   calls.send(choose(calls.QUICK), node, function(send)
     local caught_up = now() + 150*ms
     spawn(function()
@@ -168,6 +169,7 @@ function situations.lag()
     sleep(math.max(0, caught_up - now()))
     return reply
   end)
+  node.is_lagging = false
 end
 
 -- The client leaves while its member waits for the disk.
