@@ -46,7 +46,8 @@ struct linux_credentials linux_credentials_of(struct linux_kernel *kernel, int p
 static bool is_about_groups(const struct linux_thread *thread)
 {
     return thread->call == SYS_getgid || thread->call == SYS_getegid || thread->call == SYS_getresgid ||
-           thread->call == SYS_setgid || thread->call == SYS_setregid || thread->call == SYS_setresgid;
+           thread->call == SYS_setgid || thread->call == SYS_setregid || thread->call == SYS_setresgid ||
+           thread->call == SYS_setfsgid;
 }
 
 static uint32_t *ids_of(struct linux_thread *thread)
@@ -115,6 +116,19 @@ int64_t linux_sys_setuid(struct linux_thread *thread)
             (process->credentials.is_privileged && process->settings.keeps_capabilities);
     }
     return 0;
+}
+
+/* After setfsuid(2), which returns the previous id even if it refuses. ncurses passes the real id before it opens a
+ * file, which changes nothing in most processes. Here files are always accessed with the effective id. */
+int64_t linux_sys_setfsuid(struct linux_thread *thread)
+{
+    const uint32_t *ids = ids_of(thread);
+    uint32_t wanted = thread->arg[0].u32;
+    bool is_permitted = thread->process->credentials.is_privileged || has_id(ids, wanted);
+    if (is_permitted && wanted != UNCHANGED && wanted != ids[LINUX_EFFECTIVE]) {
+        (void)linux_unsupported(thread->kernel, EPERM, "a file system id other than the effective one");
+    }
+    return ids[LINUX_EFFECTIVE];
 }
 
 int64_t linux_sys_getgroups(struct linux_thread *thread)

@@ -214,6 +214,8 @@ CASE(identity)
     SHOW(getresuid(ids, ids + 1, ids + 2) == 0 && ids[0] == getuid() && ids[1] == geteuid());
     SHOW(getresgid(ids, ids + 1, ids + 2) == 0 && ids[0] == getgid() && ids[1] == getegid());
     SHOW(setuid(getuid()) + setgid(getgid()) + setresuid(-1, -1, -1) + setresgid(-1, -1, -1));
+    SHOW(syscall(SYS_setfsuid, geteuid()) == geteuid() && syscall(SYS_setfsuid, -1) == geteuid());
+    SHOW(syscall(SYS_setfsgid, getegid()) == getegid() && syscall(SYS_setfsgid, -1) == getegid());
     SHOW(getgroups(0, NULL) >= 0);
     SHOW(syscall(SYS_setgroups, 1 << 20, NULL) < 0); /* The error depends on the host's user. */
     CALL(chroot, "missing");
