@@ -2,11 +2,13 @@
 # FAULTLINE_QUICK_BUILD optimises only where runs spend their time, so that the first result comes sooner.
 # The lists come from `perf record` of the fuzzers and of `faultline bench`; any other file gets -Og.
 
-# The simulation of cores, which gains from inlining across files.
-string(JOIN "|" hot "^core/" "^sim/(base|disk|trace|target|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
-    "^sim/world(/client|/ending|/faults|/memory|/network)?/[^/]*$")
-# What takes long on large inputs, or runs at each step.
-set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/(life|tasks).c")
+# Only the core is optimised across files. For the simulator, that would gain 4 %, and compile it twice, because the
+# tests link its objects.
+set(hot "^core/")
+# The simulation of cores, and what takes long on large inputs, or runs at each step.
+string(JOIN "|" warm "^sim/(base|disk|trace|target|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
+    "^sim/world(/client|/ending|/faults|/memory|/network)?/[^/]*$"
+    "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/(life|tasks).c")
 # What runs once per command or failure.
 string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|explain|image|shrink|world/plant)/"
     "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|etcd/config|host|kubernetes|members)/")
