@@ -71,6 +71,7 @@ local cases = {
   },
   salt = { record "authUsers", password("a", "r1"), password("b", "r1"), password("a", "r2") },
   checkpoint = { lease(true), "\8\24\16\200\1\24\150\1", "\8\24\16\200\1", "\8\24\16\201\1" },
+  lease_id = { record "lease", { "1", "" }, { "1", "" }, { "2", "" } },
   no_checkpoint = { lease(false), "\8\1\16\50", "\8\1\16\50", "\8\1\16\50\24\50" },
   stored_member = { record "members", member "1", member "2", member("1", ',"isLearner":true') },
   stored_alarm = { record "alarm", { "\8\1\16\1", "" }, { "\8\2\16\1", "" }, { "\8\1\16\2", "" } },
