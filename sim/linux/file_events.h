@@ -40,4 +40,8 @@ void linux_kernel_stop_at_calls(struct linux_kernel *kernel, bool is_on);
 /* The thread whose system call is being handled, if its stack shows that call; otherwise 0. */
 int linux_kernel_stopped_caller(const struct linux_kernel *kernel);
 
+/* In the hook before a system call: visits each line of standard output or error that the call is about to complete. */
+typedef void (*linux_line_visitor)(void *context, const char *line);
+void linux_kernel_visit_next_lines(struct linux_kernel *kernel, linux_line_visitor visit, void *context);
+
 #endif

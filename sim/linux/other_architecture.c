@@ -152,6 +152,8 @@ UNREACHABLE(void linux_kernel_current_call(struct linux_kernel *kernel, struct l
 UNREACHABLE(void linux_kernel_interrupt(struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_observe_files(struct linux_kernel *kernel, struct linux_file_observer observer))
 UNREACHABLE(void linux_kernel_stop_at_calls(struct linux_kernel *kernel, bool is_on))
+UNREACHABLE(void linux_kernel_visit_next_lines(struct linux_kernel *kernel, linux_line_visitor visit,
+                                               void *context))
 UNREACHABLE(int linux_kernel_stopped_caller(const struct linux_kernel *kernel))
 UNREACHABLE(uint64_t linux_kernel_retransmission_ns(struct linux_kernel *kernel))
 UNREACHABLE(void linux_lock_sites_host(struct linux_kernel *kernel, const struct linux_site_host *host))

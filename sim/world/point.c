@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/point.h"
 
+#include "sim/world/programs/print_point.h"
 #include "core/disk.h"
 #include "core/wire/wire.h"
 
@@ -254,6 +255,21 @@ static bool syscall_parse(const char *text, struct sim_point_match *out, char *e
     return true;
 }
 
+/* `text` is "print", or "print PART OF A LINE". */
+static bool print_parse(const char *text, struct sim_point_match *out, char *error, size_t size)
+{
+    out->verb = SIM_VERB_SYSCALL;
+    if (out->when == SIM_POINT_AFTER) {
+        snprintf(error, size, "found after:print, expected before:print; `on` reacts after a line");
+        return false;
+    }
+    if (!syscall_parse(text, out, error, size)) {
+        snprintf(error, size, "found '%.200s', expected print and at most %zu bytes", text, sizeof out->path - 1);
+        return false;
+    }
+    return true;
+}
+
 static bool function_parse(const char *name, struct sim_point_match *out, char *error, size_t size)
 {
     if (out->when == SIM_POINT_AFTER || name[0] == '\0' || strlen(name) >= sizeof out->function) {
@@ -277,6 +293,9 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
         at += 6;
     } else {
         has_when = false;
+    }
+    if (strcspn(at, " ") == strlen(SIM_PRINT_CALL) && strncmp(at, SIM_PRINT_CALL, strlen(SIM_PRINT_CALL)) == 0) {
+        return print_parse(at, out, error, size);
     }
     size_t length = strcspn(at, " :");
     const struct verb_info *verb = verb_parse(at, length, &out->verb);
@@ -318,6 +337,9 @@ bool sim_point_matches(const struct sim_point_match *match, const struct sim_poi
     if (point->verb == SIM_VERB_FUNCTION && !is_named(point->function, match->function)) {
         return false;
     }
+    if (point->verb == SIM_VERB_SYSCALL && sim_is_print_call(point->word) && !sim_is_print_call(match->call)) {
+        return false; /* The call has passed under its own name already. */
+    }
     if (point->verb == SIM_VERB_SYSCALL &&
         ((match->call[0] && strcmp(match->call, point->word) != 0) || !strstr(point->path, match->path))) {
         return false;
@@ -328,7 +350,11 @@ bool sim_point_matches(const struct sim_point_match *match, const struct sim_poi
 
 const char *sim_point_line(uint32_t number, char *text, size_t size)
 {
-    if (number >= SIM_VERB_COUNT) {
+    if (number == SIM_VERB_COUNT) {
+        snprintf(text, size, "%-26s %s", "[before:]" SIM_PRINT_CALL, "[PART OF A LINE], with --server");
+        return text;
+    }
+    if (number > SIM_VERB_COUNT) {
         return NULL;
     }
     const struct verb_info *verb = &verbs[number];

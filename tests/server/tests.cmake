@@ -17,6 +17,7 @@ faultline_test_script(server_installed "server;unsanitized" server/installed.sh 
     ${CMAKE_BINARY_DIR})
 faultline_test_script(server_functions "server" server/functions.sh $<TARGET_FILE:faultline> ${CMAKE_CXX_COMPILER})
 faultline_test_script(server_lock_sites "server" server/lock_sites.sh $<TARGET_FILE:faultline>)
+faultline_test_script(server_application_points "server" server/application_points.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_applications "server" server/applications.sh $<TARGET_FILE:faultline>
     ${CMAKE_C_COMPILER})
 add_executable(checkpoints server/checkpoints.c)

@@ -8,6 +8,7 @@
 #include "sim/campaign/timeline/causes.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/names.h"
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -617,8 +618,10 @@ static struct campaign_event event_of_row(struct row *row)
         used += (size_t)snprintf(text + used, size - used, " (%" PRIu32 " times)", row->times);
     }
     if (kept->trigger) {
-        used += (size_t)snprintf(text + used, size - used, ", triggered by \"%.120s\" on m%" PRIu32,
-                                 kept->trigger, kept->trigger_member);
+        char name[16];
+        campaign_names_machine(kept->trigger_member, name);
+        used += (size_t)snprintf(text + used, size - used, ", triggered by \"%.120s\" on %s", kept->trigger,
+                                 name);
     }
     assert(used < size);
     if (row->end_words) {

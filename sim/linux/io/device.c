@@ -1,6 +1,9 @@
 /* Character devices, and the standard output and error of spawned processes. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/file_events.h"
 #include "sim/linux/kernel.h"
+
+#include <sys/syscall.h>
 
 enum { LINE_BYTES_MAX = 1 << 22 }; /* Longer lines are split. */
 
@@ -39,6 +42,70 @@ static int64_t output_write(struct linux_file *file, struct linux_io *io)
         }
     }
     return (int64_t)io->size;
+}
+
+/* Reads the program's memory directly, which keeps the hook out of the digest. */
+static void peek_memory(struct linux_thread *thread, uint64_t address, uint64_t size,
+                        struct linux_queue *text)
+{
+    char piece[4096];
+    while (size > 0 && text->size < LINE_BYTES_MAX) {
+        size_t count =
+            linux_tracee_read(linux_tracee_of(thread), address, piece, linux_min(size, sizeof piece));
+        if (count == 0) {
+            return;
+        }
+        linux_queue_push(text, piece, count);
+        address += count;
+        size -= count;
+    }
+}
+
+static void peek_written(struct linux_thread *thread, struct linux_queue *text)
+{
+    enum { VECTORS_MAX = 1024 };
+    if (thread->call == SYS_write) {
+        peek_memory(thread, thread->arg[1].u64, thread->arg[2].u64, text);
+        return;
+    }
+
+    for (uint64_t slot = 0; slot < linux_min(thread->arg[2].u64, VECTORS_MAX); slot++) {
+        uint64_t vector[2];
+        uint64_t address = thread->arg[1].u64 + slot * sizeof vector;
+        if (linux_tracee_read(linux_tracee_of(thread), address, vector, sizeof vector) != sizeof vector) {
+            return;
+        }
+        peek_memory(thread, vector[0], vector[1], text);
+    }
+}
+
+void linux_kernel_visit_next_lines(struct linux_kernel *kernel, linux_line_visitor visit, void *context)
+{
+    struct linux_thread *thread = kernel->scheduler.current;
+    assert(thread && thread->is_in_call);
+    bool is_write = thread->call == SYS_write || thread->call == SYS_writev;
+    if (!is_write || !thread->file || thread->file->type->write != output_write ||
+        linux_is_report_file(thread->file)) {
+        return;
+    }
+
+    const struct output *output = (const struct output *)thread->file;
+    struct linux_queue text = {0};
+    if (output->line.size > 0) {
+        linux_queue_push(&text, output->line.front, output->line.size);
+    }
+    peek_written(thread, &text);
+
+    uint8_t *newline = NULL;
+    while (text.size > 0 && (newline = memchr(text.front, '\n', text.size))) {
+        *newline = '\0';
+        if (newline > text.front && newline[-1] == '\r') {
+            newline[-1] = '\0';
+        }
+        visit(context, (const char *)text.front);
+        linux_queue_pop(&text, (size_t)(newline - text.front) + 1);
+    }
+    linux_queue_release(&text);
 }
 
 static uint32_t output_poll(struct linux_file *file)

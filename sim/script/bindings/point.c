@@ -4,6 +4,8 @@
 
 #include "sim/check/evidence.h"
 #include "sim/script/api.h"
+#include "sim/script/arguments.h"
+#include "sim/script/bindings/application.h"
 #include "sim/script/bindings/callbacks.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/faults/messages.h"
@@ -12,6 +14,9 @@
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/ending/evidence/intent.h"
+#include "sim/world/faults/spans.h"
+#include "sim/world/programs/print_point.h"
+#include "sim/world/programs/processes.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -21,7 +26,7 @@ struct script_trigger {
     struct script_trigger *next; /* Of the same verb. */
     struct sim_point_match match;
     char text[120];          /* Of the point, for timelines. */
-    uint64_t members;        /* Bits; 0: any. */
+    struct sim_machine_set machines; /* Empty: any member. */
     sim_machine_number peer; /* 0: any. */
     int function;            /* A reference in the registry. */
     uint64_t nth;
@@ -30,7 +35,7 @@ struct script_trigger {
     struct script_place place;
     bool has_fired;
     uint64_t earlier_expects;
-    uint64_t counts[SIM_MEMBERS_MAX + 1]; /* Matches, by member. */
+    uint64_t counts[SIM_MEMBERS_MAX + SIM_APPS_MAX + 1]; /* Matches, by member and then by application. */
 };
 
 /* One `when`. */
@@ -65,7 +70,11 @@ static int call_at_point(lua_State *lua)
     const struct occasion *occasion = lua_touserdata(lua, 1);
     const struct sim_point *point = occasion->point;
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, occasion->trigger->function);
-    script_push_member(lua, occasion->member);
+    if (sim_is_app_number(occasion->member)) {
+        script_push_app(lua, occasion->member);
+    } else {
+        script_push_member(lua, occasion->member);
+    }
     lua_createtable(lua, 0, 4);
     script_reply_mark(lua, SCRIPT_REPLY_POINT);
     lua_pushinteger(lua, (lua_Integer)point->term);
@@ -86,7 +95,7 @@ static int call_at_point(lua_State *lua)
     }
     if (point->path) {
         (void)lua_pushstring(lua, point->path);
-        lua_setfield(lua, -2, "path");
+        lua_setfield(lua, -2, sim_is_print_call(point->word) ? "line" : "path");
     }
     lua_call(lua, 2, 1);
     bool is_of_message = point->verb == SIM_VERB_SEND || point->verb == SIM_VERB_RECEIVE;
@@ -135,20 +144,31 @@ void script_run_callback(struct script_run *run, lua_CFunction body, void *occas
     run->state->has_waited = had_waited;
 }
 
+static bool watches(const struct script_trigger *trigger, sim_machine_number machine)
+{
+    if (trigger->machines.members == 0 && trigger->machines.applications == 0) {
+        return machine <= SIM_MEMBERS_MAX;
+    }
+    return sim_machine_set_has(&trigger->machines, machine);
+}
+
 static void on_point(void *context, const struct sim_point *point)
 {
     struct script_run *run = context;
-    if (point->machine == 0 || point->machine > SIM_MEMBERS_MAX) {
+    uint32_t slot = point->machine;
+    if (sim_is_app_number(point->machine)) {
+        slot = SIM_MEMBERS_MAX + point->machine - SIM_MACHINES_MAX;
+    } else if (point->machine == 0 || point->machine > SIM_MEMBERS_MAX) {
         return;
     }
     for (struct script_trigger *trigger = run->triggers[point->verb]; trigger; trigger = trigger->next) {
-        bool is_meant = (trigger->members == 0 || (trigger->members & script_member_bit(point->machine))) &&
+        bool is_meant = watches(trigger, point->machine) &&
                         (trigger->peer == 0 || trigger->peer == point->peer) &&
                         sim_point_matches(&trigger->match, point);
         if (!is_meant) {
             continue;
         }
-        uint64_t count = ++trigger->counts[point->machine];
+        uint64_t count = ++trigger->counts[slot];
         bool is_due = trigger->nth > 0 ? count == trigger->nth : count % trigger->every == 0;
         if (is_due) {
             trigger->has_fired = true;
@@ -160,6 +180,40 @@ static void on_point(void *context, const struct sim_point *point)
                 (struct sim_triggering){sim_world_now(run->world), point->machine, trigger->text};
             script_run_callback(run, call_at_point, &occasion);
         }
+    }
+}
+
+/* Adds the member or application on top of the stack. */
+static void watch_machine(lua_State *lua, const struct script_run *run, struct script_trigger *trigger)
+{
+    const struct script_numbered *app = script_object_at(lua, -1, &script_app_class);
+    if (!app) {
+        sim_machine_set_add(&trigger->machines, script_check_member(lua, -1, "at: member"));
+        return;
+    }
+
+    sim_machine_number number = (sim_machine_number)app->number;
+    if (trigger->match.verb != SIM_VERB_SYSCALL) {
+        script_error(lua, "at: found '%s' for an application, expected the point syscall or print", trigger->text);
+    }
+    if (sim_host_of(run->world, number) != number) {
+        script_error(lua, "at: found an application on a member's machine, expected that member, whose points it passes");
+    }
+    sim_machine_set_add(&trigger->machines, number);
+}
+
+static void watch_machines(lua_State *lua, const struct script_run *run, struct script_trigger *trigger)
+{
+    if (!lua_istable(lua, -1)) {
+        watch_machine(lua, run, trigger);
+        return;
+    }
+
+    script_doubt_list(lua, lua_gettop(lua), LUA_MAXINTEGER, "at: member");
+    for (lua_Integer i = 1; i <= (lua_Integer)lua_rawlen(lua, -1); i++) {
+        (void)lua_rawgeti(lua, -1, i);
+        watch_machine(lua, run, trigger);
+        lua_pop(lua, 1);
     }
 }
 
@@ -214,7 +268,7 @@ int script_call_at(lua_State *lua)
     (void)script_where(lua, &trigger->place, NULL);
     if (lua_istable(lua, 2)) {
         if (lua_getfield(lua, 2, "member") != LUA_TNIL) {
-            trigger->members = script_check_members(lua, -1, "at: member");
+            watch_machines(lua, run, trigger);
         }
         if (lua_getfield(lua, 2, "peer") != LUA_TNIL) {
             trigger->peer = script_check_machine(lua, -1, "at: peer");

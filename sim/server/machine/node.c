@@ -135,7 +135,7 @@ static bool call(void *context, const struct linux_call *system_call)
         observer->call(observer->context, node->machine->name, node->world->now_ns, system_call->name,
                        linux_kernel_digest(node->kernel));
     }
-    if (sim_is_member(node->machine)) {
+    if (sim_is_member(node->machine) || node->machine->role == SIM_ROLE_APPLICATION) {
         server_pass_call(node, system_call);
     }
     return node->machine->doom != SIM_DOOM_NONE || node->deferred != 0;

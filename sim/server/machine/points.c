@@ -3,10 +3,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/linux/file_events.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/host/mounts.h"
 #include "sim/server/members/members.h"
 #include "sim/world/native.h"
+#include "sim/world/programs/print_point.h"
 
 static const struct {
     const char *call;
@@ -55,6 +57,11 @@ static void want_call(struct server_run *run, const char *name, bool with_socket
 static void want_calls(struct server_run *run, const struct sim_point_match *match)
 {
     static const char *const output_calls[] = {"write", "writev", "sendto", "sendmsg"};
+    if (sim_is_print_call(match->call)) {
+        want_call(run, "write", false);
+        want_call(run, "writev", false);
+        return;
+    }
     if (match->verb == SIM_VERB_SYSCALL) {
         want_call(run, match->call, !strchr(match->path, '/'));
         return;
@@ -116,7 +123,7 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
         server_functions_watch(world, match);
         return true;
     }
-    if (match->call[0] != '\0' && !linux_is_call_name(match->call)) {
+    if (match->call[0] != '\0' && !sim_is_print_call(match->call) && !linux_is_call_name(match->call)) {
         sim_world_halt(world, SIM_HALT_USAGE,
                        "at: found '%s', expected the name of an emulated system call, such as fdatasync",
                        match->call);
@@ -125,6 +132,12 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
     want_calls(run, match);
     for (uint32_t number = 1; number <= world->member_count; number++) {
         server_hook_calls(server_node_of(world->machines[number]));
+    }
+    for (uint32_t number = 1; number <= world->apps.count; number++) {
+        const struct server_node *node = sim_machine_at(world, SIM_MACHINES_MAX + number)->target_state;
+        if (node && match->verb == SIM_VERB_SYSCALL) {
+            server_hook_calls(node);
+        }
     }
     return is_passed(world, match);
 }
@@ -143,6 +156,16 @@ static bool is_data(const struct server_node *node, const char *path)
     return settings->stores[0].folder[0] == '\0' && path[0] == '/'; /* The driver does not know the folder. */
 }
 
+static void pass_line(void *context, const char *line)
+{
+    struct sim_machine *machine = context;
+    (void)sim_machine_pass(machine, &(struct sim_point){.when = SIM_POINT_BEFORE,
+                                                        .verb = SIM_VERB_SYSCALL,
+                                                        .machine = machine->number,
+                                                        .word = SIM_PRINT_CALL,
+                                                        .path = line});
+}
+
 void server_pass_call(struct server_node *node, const struct linux_call *call)
 {
     struct sim_point point = {.when = call->is_after ? SIM_POINT_AFTER : SIM_POINT_BEFORE,
@@ -150,7 +173,13 @@ void server_pass_call(struct server_node *node, const struct linux_call *call)
                               .machine = node->machine->number,
                               .word = call->name,
                               .path = call->path};
-    if (!node->machine->is_alive || !sim_machine_pass(node->machine, &point) || !is_data(node, call->path)) {
+    if (!node->machine->is_alive || !sim_machine_pass(node->machine, &point)) {
+        return;
+    }
+    if (!call->is_after && node->world->reach && !sim_world_can(node->world, SIM_CAN_NATIVE)) {
+        linux_kernel_visit_next_lines(node->kernel, pass_line, node->machine);
+    }
+    if (!sim_is_member(node->machine) || !is_data(node, call->path)) {
         return;
     }
     for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
