@@ -101,6 +101,7 @@ void member_engine_role(struct member *member, uint64_t now_ns, enum raft_role r
         member_leader_changed(member, leader);
     }
     if (is_elected) {
+        member->lessor.promoted_term = UINT64_MAX; /* None: an engine's sole voter may lead in term 0. */
         (void)member_propose(member, 0, &nothing, false); /* A leader commits nothing older alone. */
     }
     member_settle(member);

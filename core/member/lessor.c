@@ -186,7 +186,7 @@ static void revoke_later(struct member *member, int64_t lease)
 
 void member_lease_confirmed(struct member *member, const struct member_read *read)
 {
-    bool is_confirmed = read->term != 0 && member_is_leader(member) && member->term == read->term;
+    bool is_confirmed = member_is_leader(member) && member->term + 1 == read->term;
     if (read->kind == MEMBER_READ_EXPIRE) {
         struct lease_info info;
         if (is_confirmed && lease_info(member->lessor.lessor, read->lease, &info) == BASE_OK &&

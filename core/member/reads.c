@@ -158,7 +158,7 @@ static void open_round(struct member *member)
     reads->round_number = reads->number + 1;
     reads->logged = 0;
     for (uint32_t i = 0; i < reads->round.count; i++) {
-        reads->round.reads[i].term = member_is_leader(member) ? member->term : 0;
+        reads->round.reads[i].term = member_is_leader(member) ? member->term + 1 : 0;
     }
     ask(member);
 }

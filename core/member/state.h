@@ -121,7 +121,7 @@ struct member_read {
     bool is_forwarded; /* From a peer: answered as WIRE_LEASE_ANSWER. */
     uint64_t deadline_ns;
     uint64_t end_ns;              /* Not asked again after this. */
-    raft_term term;               /* Ours when its round began. */
+    raft_term term;               /* 1 + ours if we led when its round began; otherwise 0. */
     struct wire_message *request; /* Owned, flat; NULL for MEMBER_READ_EXPIRE. */
     size_t request_bytes;
     int64_t lease;
