@@ -33,6 +33,7 @@ struct init {
     const char *deployment;
     const struct cmd_example *example;
     struct campaign_plan_options cluster; /* Only the files of --cluster. */
+    bool is_maelstrom;                    /* `server` is then a driver that init writes. */
     bool keeps_files; /* Existing files stay, and the others are written. Otherwise one is an error. */
     struct cmd_example_files files; /* To write. */
 };
@@ -62,6 +63,11 @@ static bool set_example(void *target, const char *value)
 static bool set_server(void *target, const char *value)
 {
     struct init *init = target;
+    if (strcmp(value, "maelstrom") == 0) {
+        init->is_maelstrom = true;
+        value = "maelstrom.lua";
+    }
+
     if (script_is_compose_file(value)) {
         init->deployment = value;
     } else {
@@ -362,11 +368,11 @@ static void add_project_job(struct init *init, bool has_description)
     struct cmd_job job = {.server = init->server};
     cmd_job_add(&job, "scenarios", "run scenarios%s%s", init->server ? " --server " : "",
                 init->server ? init->server : "");
+    if (init->server) {
+        cmd_job_add_server_steps(&job, init->server);
+    }
     if (has_description) {
         cmd_job_add(&job, "cluster", "run --cluster cluster.lua");
-    }
-    if (init->server && !init->is_gitlab) { /* GitLab has no summary to show them in. */
-        cmd_job_add_failure_modes(&job, init->server);
     }
     add_job(init, &job);
 }
@@ -377,6 +383,9 @@ static void print_project(const struct init *init, bool has_description)
     printf("%s/scenarios/first.lua  a first scenario\n", folder);
     if (has_description) {
         printf("%s/cluster.lua  describes your cluster, for run --cluster\n", folder);
+    }
+    if (init->is_maelstrom) {
+        printf("%s/%s  starts ./node; put your node's command there\n", folder, init->server);
     }
     printf("%s/.luarc.json  points the Lua language server at faultline.d.lua\n", folder);
     printf("%s/%s  runs the scenarios%s in CI%s\n", folder, workflow_path(init),
@@ -401,6 +410,14 @@ static bool begin_project(struct init *init)
     add_embedded(init, ".luarc.json", "init/luarc.json");
     script_define(campaign_text_open(&text));
     add_text(init, "faultline.d.lua", campaign_text_close(&text));
+    if (init->is_maelstrom) {
+        add_text(init, init->server,
+                 campaign_text_copy(
+                     "return {\n  protocol = \"maelstrom\",\n"
+                     "  start = \"./node\", -- Your node, with its arguments.\n"
+                     "  cluster = { members = 5 },\n"
+                     "  tolerates = { crash = false, clock_jumps = false }, -- As in Maelstrom.\n}\n"));
+    }
     if (init->server) {
         cmd_workflow_write(campaign_text_open(&text), cmd_embedded("scenarios/ci/pull-request.sh"),
                            server_of_change(init), NULL, 0);

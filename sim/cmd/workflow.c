@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/workflow.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/text.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/embedded.h"
@@ -17,7 +18,6 @@
 #include <string.h>
 
 #define RUN "faultline run scenarios"
-#define FAILURE_MODES "run servers/claims/modes.lua --server %s%s --seeds 3 --brief"
 #define FRESH_SEEDS(number) " --seeds \"" number "0001.." number "0100\""
 #define GITHUB_INDENT "          "
 #define GITLAB_INDENT "    - "
@@ -141,15 +141,84 @@ static bool write_setting(FILE *out, const char *line)
     return true;
 }
 
-/* The job's summary then says what clients see in each of the five failures. */
-static void write_failure_modes(FILE *out, const char *server)
+/* --- steps; both CI systems get the same ones, in a single job and in shards --- */
+
+void cmd_job_add(struct cmd_job *job, const char *name, const char *format, ...)
 {
-    fprintf(out,
-            "      - name: measure the five failure modes\n"
-            "        if: ${{ strategy.job-index == 0 }}\n"
-            "        run: faultline " FAILURE_MODES "\n",
-            server, cmd_find_catalogue(server) ? " --known shipped" : "");
+    assert(job->step_count < CMD_JOB_STEPS_MAX);
+    struct cmd_job_step *step = &job->steps[job->step_count++];
+    *step = (struct cmd_job_step){.name = name, .seeds = ""};
+    if (step == job->steps) {
+        step->nightly_name = "nightly";
+    }
+
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(step->arguments, sizeof step->arguments, format, arguments);
+    va_end(arguments);
 }
+
+void cmd_job_add_server_steps(struct cmd_job *job, const char *server)
+{
+    const char *known = cmd_find_catalogue(server) ? " --known shipped" : "";
+    cmd_job_add(job, "fuzz", "fuzz --server %s%s", server, known);
+    job->steps[job->step_count - 1].nightly_name = "nightly-fuzz";
+    job->steps[job->step_count - 1].seeds = " --seeds 20";
+    cmd_job_add(job, "failures", "run servers/claims/modes.lua --server %s%s --seeds 3 --brief", server,
+                known);
+}
+
+/* The number of the workflow's run chooses the nightly seeds, so that repeating a job repeats its runs. */
+static const struct syntax {
+    const char *if_nightly, *if_first_shard, *fresh_seeds;
+} github = {"github.event_name == 'schedule'", "strategy.job-index == 0",
+            FRESH_SEEDS("${GITHUB_RUN_NUMBER}")},
+  gitlab = {"test \"$CI_PIPELINE_SOURCE\" != schedule || ", "test \"$CI_NODE_INDEX\" != 1 || ",
+            FRESH_SEEDS("${CI_PIPELINE_IID}")};
+
+static void write_step(FILE *out, const struct cmd_job *job, const struct cmd_job_step *step, bool is_nightly)
+{
+    const struct syntax *syntax = job->is_gitlab ? &gitlab : &github;
+    const char *name = is_nightly ? step->nightly_name : step->name;
+    const char *if_nightly = is_nightly ? syntax->if_nightly : "";
+    const char *if_first_shard = job->is_shard ? syntax->if_first_shard : "";
+    if (job->is_gitlab) {
+        fprintf(out, GITLAB_INDENT "%s%s", if_first_shard, if_nightly);
+    } else {
+        fprintf(out, "      - name: %s\n", name);
+        if (is_nightly || job->is_shard) {
+            fprintf(out, "        if: ${{ %s%s%s }}\n", if_first_shard,
+                    is_nightly && job->is_shard ? " && " : "", if_nightly);
+        }
+        fputs("        run: ", out);
+    }
+
+    /* The options come before any "--", because `test` passes all after that to its program. */
+    const char *rest = strstr(step->arguments, " -- ");
+    if (!rest) {
+        rest = step->arguments + strlen(step->arguments);
+    }
+    fprintf(out, "faultline %.*s%s", (int)(rest - step->arguments), step->arguments,
+            is_nightly ? syntax->fresh_seeds : step->seeds);
+    if (!job->is_shard) {
+        fprintf(out, " --html faultline-report/%s.html --junit faultline-report/%s.xml", name, name);
+    }
+    fprintf(out, "%s\n", rest);
+}
+
+static void write_steps(FILE *out, const struct cmd_job *job)
+{
+    for (unsigned i = 0; i < job->step_count; i++) {
+        write_step(out, job, &job->steps[i], false);
+    }
+    for (unsigned i = 0; i < job->step_count; i++) {
+        if (job->steps[i].nightly_name) {
+            write_step(out, job, &job->steps[i], true);
+        }
+    }
+}
+
+/* --- templates --- */
 
 static void write_line(FILE *out, const char *line, const char *server, const char *driver)
 {
@@ -190,8 +259,6 @@ static void write_line(FILE *out, const char *line, const char *server, const ch
         fprintf(out, "      - name: get the %s\n        run: |\n",
                 script_is_compose_file(server) ? "images" : "server");
         write_download(out, GITHUB_INDENT, server);
-    } else if (is_server && strstr(line, "- name: upload the shard")) {
-        write_failure_modes(out, server);
     } else if (strstr(line, "# The merge job reports violations. ")) { /* GitLab's. */
         write_download(out, GITLAB_INDENT, server);
     }
@@ -202,6 +269,12 @@ static void write_line(FILE *out, const char *line, const char *server, const ch
         fprintf(out, "%.*s" RUN " --server %s", (int)(run - line), line, server);
     }
     fputs(run ? run + strlen(RUN) : line, out);
+
+    if (run && is_server) {
+        struct cmd_job job = {.is_gitlab = sim_starts_with(line, GITLAB_INDENT), .is_shard = true};
+        cmd_job_add_server_steps(&job, server);
+        write_steps(out, &job);
+    }
 }
 
 /* Removes the template's first line, and copies it with its newline. Returns false if there is none. */
@@ -249,33 +322,7 @@ void cmd_workflow_write(FILE *out, struct base_bytes template, const char *serve
 
 /* --- a single job --- */
 
-void cmd_job_add(struct cmd_job *job, const char *name, const char *format, ...)
-{
-    assert(job->step_count < CMD_JOB_STEPS_MAX);
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(job->steps[job->step_count].arguments, CMD_JOB_COMMAND_BYTES, format, arguments);
-    va_end(arguments);
-    job->steps[job->step_count++].name = name;
-}
-
-void cmd_job_add_failure_modes(struct cmd_job *job, const char *server)
-{
-    cmd_job_add(job, "failures", FAILURE_MODES, server, cmd_find_catalogue(server) ? " --known shipped" : "");
-}
-
-/* The options come before any "--", because `test` passes all after that to its program. */
-static void write_command(FILE *out, const char *arguments, const char *options, const char *report)
-{
-    const char *rest = strstr(arguments, " -- ");
-    if (!rest) {
-        rest = arguments + strlen(arguments);
-    }
-    fprintf(out, "faultline %.*s%s --html faultline-report/%s.html --junit faultline-report/%s.xml%s\n",
-            (int)(rest - arguments), arguments, options, report, report, rest);
-}
-
-static void write_steps(FILE *out, const struct cmd_job *job)
+static void write_preparation(FILE *out, const struct cmd_job *job)
 {
     const char *indent = job->is_gitlab ? GITLAB_INDENT : GITHUB_INDENT;
     if (!job->is_gitlab && (job->server || job->packages || job->build)) {
@@ -291,26 +338,6 @@ static void write_steps(FILE *out, const struct cmd_job *job)
     if (job->build) {
         fprintf(out, "%s%s\n", indent, job->build);
     }
-
-    for (unsigned i = 0; i < job->step_count; i++) {
-        if (job->is_gitlab) {
-            fputs(GITLAB_INDENT, out);
-        } else {
-            fprintf(out, "      - name: %s\n        run: ", job->steps[i].name);
-        }
-        write_command(out, job->steps[i].arguments, "", job->steps[i].name);
-    }
-
-    /* The number of the workflow's run chooses the seeds, so that repeating a job repeats its runs. */
-    if (job->is_gitlab) {
-        fputs(GITLAB_INDENT "test \"$CI_PIPELINE_SOURCE\" != schedule || ", out);
-        write_command(out, job->steps[0].arguments, FRESH_SEEDS("${CI_PIPELINE_IID}"), "nightly");
-    } else {
-        fputs("      - name: nightly, on fresh seeds\n        if: ${{ github.event_name == 'schedule' }}\n   "
-              "     run: ",
-              out);
-        write_command(out, job->steps[0].arguments, FRESH_SEEDS("${GITHUB_RUN_NUMBER}"), "nightly");
-    }
 }
 
 void cmd_job_write(FILE *out, const struct cmd_job *job)
@@ -319,6 +346,7 @@ void cmd_job_write(FILE *out, const struct cmd_job *job)
     char line[LINE_BYTES_MAX];
     while (take_line(&template, line)) {
         if (strstr(line, "# The commands go here.")) {
+            write_preparation(out, job);
             write_steps(out, job);
         } else {
             write_line(out, line, job->server, NULL);

@@ -15,16 +15,19 @@ bool cmd_workflow_accepts(const char *server);
 void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server, const char *driver,
                         unsigned shard_count);
 
-enum { CMD_JOB_STEPS_MAX = 3, CMD_JOB_COMMAND_BYTES = 1024 };
+enum { CMD_JOB_STEPS_MAX = 4, CMD_JOB_COMMAND_BYTES = 1024 };
 
 /* A workflow with a single job. */
 struct cmd_job {
     bool is_gitlab;
+    bool is_shard;        /* The steps are those that the first shard adds to its scenarios. */
     const char *server;   /* To fetch first, as above; or NULL. */
     const char *packages; /* Of Debian, to install first; or NULL. */
     const char *build;    /* A shell command to run then, or NULL. */
-    struct {
-        const char *name; /* Also of its reports. */
+    struct cmd_job_step {
+        const char *name;         /* Also of its reports. */
+        const char *nightly_name; /* Of its repetition on fresh seeds, or NULL. */
+        const char *seeds;        /* The option for a change, or "". */
         char arguments[CMD_JOB_COMMAND_BYTES];
     } steps[CMD_JOB_STEPS_MAX];
     unsigned step_count;
@@ -32,8 +35,8 @@ struct cmd_job {
 
 void cmd_job_add(struct cmd_job *job, const char *name, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Adds a step whose summary says what clients see in each of the five failures. */
-void cmd_job_add_failure_modes(struct cmd_job *job, const char *server);
+/* Adds what every workflow runs on a server besides the project's scenarios: its fuzzer and the five failures. */
+void cmd_job_add_server_steps(struct cmd_job *job, const char *server);
 void cmd_job_write(FILE *out, const struct cmd_job *job);
 
 /* The value that a workflow gets for a FAULTLINE_ variable: the environment's, a default, or "". */

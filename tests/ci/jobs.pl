@@ -11,8 +11,8 @@ use YAML::XS qw(LoadFile);
 my ($path, $folder) = @ARGV;
 my $file  = LoadFile($path);
 my $count = 0;
-my $first_shard = '${{ strategy.job-index == 0 }}';
-my $nightly = q(${{ github.event_name == 'schedule' }});
+my $first_shard = qr/strategy\.job-index == 0/;
+my $nightly = qr/github\.event_name == 'schedule'/;
 # With NIGHT in the environment, the run is the scheduled one with that number.
 my ($event, $number) = $ENV{NIGHT} ? ('schedule', $ENV{NIGHT}) : ('push', 1);
 
@@ -79,7 +79,7 @@ sub github {
         # "always", as far as nobody cancels anything here.
         my $when = sub {
             my ($of) = @_;
-            return 'success' if !defined $of->{if} || $of->{if} eq $first_shard || $of->{if} eq $nightly;
+            return 'success' if !defined $of->{if} || $of->{if} =~ /^\$\{\{ ($first_shard|($first_shard && )?$nightly) \}\}$/;
             return 'always' if $of->{if} =~ /^\$\{\{ (!cancelled|always)\(\) \}\}$/;
             die "$path: found if: $of->{if}, which is not known here\n";
         };
@@ -89,8 +89,8 @@ sub github {
         printf $out "export %s=%s\n", $_, quoted($value->($job->{env}{$_})) for sort keys %{$job->{env} // {}};
         for my $step (@{$job->{steps}}) {
             my $with = $step->{with} // {};
-            next if ($step->{if} // '') eq $first_shard && $index > 0;
-            next if ($step->{if} // '') eq $nightly && $event ne 'schedule';
+            next if ($step->{if} // '') =~ $first_shard && $index > 0;
+            next if ($step->{if} // '') =~ $nightly && $event ne 'schedule';
             if (defined $step->{run}) {
                 step($out, $when->($step), $value->($step->{run}));
             } elsif ($step->{uses} eq 'actions/checkout@v7') {

@@ -9,9 +9,9 @@ scenario "a write survives a crash of the leader" {
     expect(cli:put("answer", "42"))
     sleep(1*s) -- Some servers replicate after they acknowledge.
 
-    old:crash()
+    if offers("crash") then old:crash() else c:isolate(old) end -- A server without a disk cannot restart.
     if offers("failover") then c:await_leader { other_than = old, within = 60*s } end
-    old:restart()
+    if offers("crash") then old:restart() else c:heal() end
     c:await_healthy()
 
     expect(c:client():get("answer") == "42", "a replicated write survives a leader crash")
