@@ -64,6 +64,25 @@ reads 3 'No line shows that n1 has served' filtered.log
 grep -v published n1.log >early.log
 reads 3 'No line shows that n1 has served' early.log
 
+test_case "a request that times out cancels earlier proof, until later work"
+reads 3 'has served since a request timed out' timeouts.log
+for number in 2 3 4; do
+    sed -n "1p; ${number}p" timeouts.log >one.log
+    reads 3 'since a request timed out' one.log
+done
+times_out() { line "$1" warn 'timed out waiting for read index response'; }
+{ cat n1.log && times_out 100; } >late.log
+reads 3 'n1 has served since a request timed out' late.log n2.log n3.log
+compacts 100 7 >>late.log
+reads 0 incidents late.log
+{ cat n1.log && line 98 info 'raft.node: a1 changed leader from a1 to b2 at term 3' && times_out 100; } >deposed.log
+reads 0 incidents deposed.log
+
+test_case "a second of log proves no daily rate"
+reads 3 '2 slow requests' second.log
+gives 3 'cover too little time' run --cluster n1.log --seeds 1 --jobs 1 --filter 'no fault'
+has 'The objective is not judged'
+
 test_case "the loss of a minority is degraded, and of a majority broken"
 for n in 2 3; do { cat n$n.log && stops 20; } >stopped$n.log; done
 reads 1 '^Your cluster is degraded' n1.log n2.log stopped3.log --db degraded.db

@@ -372,6 +372,7 @@ function stalls.record_observed(rate)
   record("page_days", chosen.seconds / DAY)
   record("page_elections_per_day_low", chosen_low * DAY)
   record("page_election_time", election)
+  if chosen.is_too_short then record("log_is_too_short", 1) end
   record("page_is_log", chosen.is_log and 1 or 0)
   record("usual_timeout_elections_per_day", observed_disks_per_day(election))
   record("is_as_observed", rate.is_as_observed and 1 or 0)

@@ -65,6 +65,19 @@ const char *const *campaign_cluster_problems(const struct campaign *campaign)
     return problems ? problems : none;
 }
 
+/* Whether an objective for the daily rate rests on a moment of log. */
+static bool is_rate_unfounded(const struct campaign *campaign)
+{
+    const struct campaign_objective *rate = &campaign_objectives[CAMPAIGN_OBJECTIVE_ELECTION_RATE];
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
+        if (campaign_tally_metric(tally, "log_is_too_short") && campaign_objective_bound(tally, rate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct script_diagnosis campaign_cluster_diagnosis(const struct campaign *campaign)
 {
     static const char *const none[] = {NULL};
@@ -77,6 +90,13 @@ struct script_diagnosis campaign_cluster_diagnosis(const struct campaign *campai
     }
 
     const char *problem = campaign_cluster_problems(campaign)[0];
+    if (!problem && !diagnosis.doubts[0] && diagnosis.is_disk_assumed && is_rate_unfounded(campaign)) {
+        static const char *const too_short[] = {
+            "The logs cover too little time to prove a daily rate of elections. "
+            "Save longer logs, add each member's metrics, or state disk.sync.",
+            NULL};
+        diagnosis.doubts = too_short;
+    }
     if (problem && !diagnosis.headline) { /* A results file of 0.9.0 has only the problems. */
         diagnosis.headline = "Your cluster is broken";
     } else if (diagnosis.doubts[0]) {

@@ -389,6 +389,14 @@ static bool is_retired(const struct etcd_ending *ending, uint32_t node)
     return false;
 }
 
+bool etcd_ending_has_timeouts(const struct etcd_ending *ending, uint32_t node)
+{
+    const struct etcd_node *own = &ending->logs->nodes[node];
+    const struct etcd_logged *start = ending->states[node].start;
+    bool has_restarted = start && start->time_us > own->timed_out_us;
+    return own->timed_out_us != 0 && own->timed_out_us >= own->worked_us && !has_restarted;
+}
+
 enum etcd_standing etcd_ending_standing(const struct etcd_ending *ending, uint32_t node)
 {
     const struct etcd_member_end *state = &ending->states[node];
@@ -402,7 +410,10 @@ enum etcd_standing etcd_ending_standing(const struct etcd_ending *ending, uint32
 
     bool is_leaderless = etcd_ending_lack_of_leader(ending, node) != NULL;
     if (has_served(ending, node)) {
-        return is_leaderless ? ETCD_LEADERLESS : ETCD_SERVING;
+        if (is_leaderless) {
+            return ETCD_LEADERLESS;
+        }
+        return etcd_ending_has_timeouts(ending, node) ? ETCD_UNPROVEN : ETCD_SERVING;
     }
 
     bool was_saved_early = ending->seen_us[node] > own->last_us + 2 * ETCD_LOG_SECOND;

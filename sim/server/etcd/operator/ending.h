@@ -71,6 +71,8 @@ struct etcd_ending {
 
 /* Borrows the logs. Release the result with free(). */
 struct etcd_ending *etcd_ending_new(const struct etcd_logs *logs);
+/* Whether a request has timed out after the last proof that the member serves. */
+bool etcd_ending_has_timeouts(const struct etcd_ending *ending, uint32_t node);
 enum etcd_standing etcd_ending_standing(const struct etcd_ending *ending, uint32_t node);
 
 /* Each returns the line that proves such trouble at the end, or NULL. A miss is a failure to reach the peer. */

@@ -690,6 +690,19 @@ static void add_unknowns(const struct analysis *analysis, json_t *evidence)
     }
 }
 
+/* A log has only the stalls that fell into it. A healthy member may log nothing after its start, so a whole log needs less
+ * time than an excerpt. */
+static bool is_too_short(const struct etcd_logs *logs, double covered_s)
+{
+    enum { WHOLE_MIN_S = 5, EXCERPT_MIN_S = 60 };
+    for (uint32_t slot = 0; slot < logs->event_count; slot++) {
+        if (logs->events[slot].event.kind == ETCD_EVENT_START) {
+            return covered_s < WHOLE_MIN_S;
+        }
+    }
+    return covered_s < EXCERPT_MIN_S;
+}
+
 /* One change is allowed for, since a bystander's log does not show that a transfer was planned. */
 static void add_history(const struct analysis *analysis, json_t *evidence)
 {
@@ -699,9 +712,10 @@ static void add_history(const struct analysis *analysis, json_t *evidence)
         covered_s = fmax(covered_s, (double)logs->nodes[i].covered_us / 1e6);
     }
     (void)json_object_set_new(evidence, "history",
-                              json_pack("{s:i, s:f, s:f, s:i, s:b}", "changes", (int)analysis->change_count,
-                                        "covered", covered_s, "seconds", fmax(covered_s, ETCD_LOG_SPAN_MIN_S),
-                                        "allowance", 1, "is_log", 1));
+                              json_pack("{s:i, s:f, s:f, s:i, s:b, s:b}", "changes",
+                                        (int)analysis->change_count, "covered", covered_s, "seconds",
+                                        fmax(covered_s, ETCD_LOG_SPAN_MIN_S), "allowance", 1, "is_log", 1,
+                                        "is_too_short", is_too_short(logs, covered_s)));
 }
 
 void etcd_logs_explain(const struct etcd_logs *logs, json_t *evidence)

@@ -392,12 +392,34 @@ static bool shows_work(const struct etcd_log_entry *entry, enum etcd_event_kind 
            sim_starts_with(message, "failed to apply request");
 }
 
+/* etcd 3.4 has no field for the error. The user's key precedes the result. */
+static bool has_timed_out(const struct etcd_log_entry *entry, enum etcd_event_kind kind)
+{
+    static const char server_timeout[] = "etcdserver: request timed out";
+    const char *message = entry->message;
+    const char *error = etcd_log_field(entry, "error");
+    if (kind == ETCD_EVENT_SLOW_REQUEST) {
+        error = error ? error : strstr(message, "with result \"error:");
+        return error && (strstr(error, server_timeout) || strstr(error, "context deadline exceeded"));
+    }
+
+    bool is_request = sim_starts_with(message, "failed to revoke") ||
+                      sim_starts_with(message, "/health error") ||
+                      sim_starts_with(message, "serving /health false");
+    return (is_request && strstr(message, server_timeout)) ||
+           sim_starts_with(message, "timed out waiting for read index");
+}
+
 struct etcd_log_event etcd_log_event_of(const struct etcd_log_entry *entry)
 {
     struct etcd_log_event event = read_known(entry);
     event.shows_work = entry->is_etcds && shows_work(entry, event.kind);
     if (event.kind == ETCD_EVENT_NONE && entry->is_error && !is_routine(entry)) {
-        return (struct etcd_log_event){.kind = ETCD_EVENT_UNKNOWN_ERROR, .number = etcd_log_shape(entry)};
+        event = (struct etcd_log_event){.kind = ETCD_EVENT_UNKNOWN_ERROR, .number = etcd_log_shape(entry)};
+    }
+    if (entry->is_etcds && has_timed_out(entry, event.kind)) {
+        enum { USUAL_TIMEOUT_S = 7 };
+        event.timed_out_s = event.seconds > 0 ? event.seconds : USUAL_TIMEOUT_S;
     }
     return event;
 }

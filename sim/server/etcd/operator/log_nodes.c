@@ -81,6 +81,9 @@ static void merge_ending(struct etcd_node *node, const struct etcd_node *own)
     if (own->voters.count > 0 && (is_latest || node->voters.count == 0)) {
         node->voters = own->voters;
     }
+    if (own->timed_out_us > node->timed_out_us) {
+        node->timed_out_us = own->timed_out_us;
+    }
     if (own->worked_us > node->worked_us) {
         node->worked_us = own->worked_us;
     }

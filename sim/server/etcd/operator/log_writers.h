@@ -29,7 +29,8 @@ struct writer {
     bool is_closed;
     bool is_starting;
     bool is_leaderless;
-    int64_t led_us; /* When it last found a leader, after it had none. */
+    int64_t elected_us; /* When it last learned of a new leader. */
+    int64_t led_us;     /* When it last found a leader, after it had none. */
     int64_t year_offset_us;
     uint32_t asked_count; /* For their votes, in its present campaign. */
     struct sighting settings[SETTING_COUNT];

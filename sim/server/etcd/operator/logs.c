@@ -295,6 +295,17 @@ static void follow_work(struct etcd_logs *logs, struct writer *writer, const str
         writer->led_us = time_us;
     }
 
+    /* A request that was sent to the former leader times out after the election. */
+    if (event->shows_work || kind == ETCD_EVENT_PUBLISHED) {
+        writer->node.timed_out_us = 0;
+    }
+    if (kind == ETCD_EVENT_ELECTED) {
+        writer->elected_us = time_us;
+    }
+    if (event->timed_out_s > 0 && time_us - (int64_t)(event->timed_out_s * 1e6) > writer->elected_us) {
+        writer->node.timed_out_us = time_us;
+    }
+
     bool has_waited = writer->is_leaderless || time_us - (int64_t)(event->seconds * 1e6) < writer->led_us;
     if (kind == ETCD_EVENT_SLOW_REQUEST && !has_waited) {
         etcd_slow_requests_add(&writer->node.slow, time_us, event->seconds, logs->writers->file,

@@ -33,8 +33,9 @@ struct etcd_node {
     const char *file; /* NULL if it has no log. */
     int64_t first_us;
     int64_t last_us;
-    int64_t covered_us;         /* Without the gaps between its files. */
-    int64_t worked_us;          /* Of its last line that shows work, or 0. */
+    int64_t covered_us;   /* Without the gaps between its files. */
+    int64_t worked_us;    /* Of its last line that shows work, or 0. */
+    int64_t timed_out_us; /* Of its last request that timed out, unless work follows in that file; or 0. */
     char host[ETCD_SOURCE_MAX]; /* As a journal names it, or "". */
     bool is_unjudged;           /* Its latest file was not understood. */
     struct etcd_voters voters;  /* As it last listed them. */

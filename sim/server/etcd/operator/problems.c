@@ -318,9 +318,12 @@ static void add_doubt(struct report *report, uint32_t node)
     }
     sim_text_add(&last, " Last lines:");
     etcd_last_lines_print(&last, &report->logs->nodes[node].last);
-    etcd_evidence_add_line(report->evidence, "doubts",
-                           "No line shows that %s has served since its last start or stop.%s",
-                           report->logs->nodes[node].name, buffer);
+    const char *since = "its last start or stop";
+    if (etcd_ending_has_timeouts(report->ending, node)) {
+        since = "a request timed out";
+    }
+    etcd_evidence_add_line(report->evidence, "doubts", "No line shows that %s has served since %s.%s",
+                           report->logs->nodes[node].name, since, buffer);
 }
 
 /* --- the quorum --- */

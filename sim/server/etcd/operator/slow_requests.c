@@ -53,6 +53,6 @@ void etcd_slow_requests_merge(struct etcd_slow_requests *slow, const struct etcd
 
 bool etcd_slow_requests_are_many(const struct etcd_slow_requests *slow, double span_s)
 {
-    return slow->has_slow_hour ||
-           (slow->count >= MANY_IN_LOG && slow->total_s >= MANY_SHARE * fmax(span_s, HOUR_S));
+    bool are_usual = slow->count >= MANY_IN_LOG || slow->total_s >= span_s;
+    return slow->has_slow_hour || (are_usual && slow->total_s >= MANY_SHARE * fmax(span_s, HOUR_S));
 }

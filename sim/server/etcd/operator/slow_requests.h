@@ -1,7 +1,8 @@
 /* Counts the requests that one member has logged as slow, which by default are those of over 100 ms.
  *
  * A healthy member logs one now and then. They are *many* if together they fill a thousandth of the time: either five or
- * more in the whole log, which counts as at least an hour, or ten or more in one of its hours. */
+ * more in the whole log, which counts as at least an hour, or ten or more in one of its hours. Fewer than five
+ * count if they took longer than the log covers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_ETCD_OPERATOR_SLOW_REQUESTS_H
 #define SIM_SERVER_ETCD_OPERATOR_SLOW_REQUESTS_H
