@@ -40,8 +40,8 @@ unittest   0 1 1 1 3 0 1 -v
 unittest   0 1 1 1 3 0 1 -q -b
 unittest   3 3 3 3 3 0 1 -f
 unittest   3 3 3 3 3 0 1 -vf
-node       1 1 1 1 3 0 1 --test-reporter=spec
-node       1 1 1 1 3 0 1 --test-reporter=tap
+node       0 1 1 1 3 0 1 --test-reporter=spec
+node       0 1 1 1 3 0 1 --test-reporter=tap
 '
 
 case $runner in
@@ -103,6 +103,8 @@ echo 'assertion: *' >../all.txt
 gives 3 'may hide another' test --seeds 1 --env MODE=exit --known ../all.txt -- $command
 if [ "$runner" = pytest ]; then
     gives 3 'without a name' test --seeds 1 --env MODE=new --known ../all.txt -- $command -rs
+    gives 3 'before its runner' test --seeds 1 --env MODE=quit -- $command -q
+    check 0 sound -qq
 elif [ "$runner" = googletest ]; then
     check 1 fixture ''
     check 3 fixture --gtest_brief=1

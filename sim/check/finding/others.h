@@ -22,5 +22,7 @@ const char *check_finding_test(const struct check_finding *finding);
 const char *check_finding_test_in_message(const struct check_finding *finding);
 /* Has the run had findings, and only known ones? */
 bool check_has_only_known(const struct check *check);
+/* Whether --known would accept that finding in this run. */
+bool check_would_accept(const struct check *check, const struct check_finding *finding);
 
 #endif

@@ -2,9 +2,11 @@
 #define _GNU_SOURCE
 #include "sim/server/apps/test_results.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/memory.h"
 #include "sim/check/evidence.h"
 #include "sim/check/finding/others.h"
+#include "sim/check/signature.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/exits/exits.h"
 #include "sim/symbols/lock_sites.h"
@@ -26,6 +28,9 @@ enum {
 void server_test_results_release(struct server_test_results *results)
 {
     server_runner_log_release(&results->log);
+    server_runner_log_release(&results->unidentified);
+    free(results->last_report);
+    free(results->reports);
     server_arguments_release(&results->suspects);
     *results = (struct server_test_results){0};
 }
@@ -62,14 +67,36 @@ void server_test_results_see_execution(struct server_node *node, const struct li
     }
 
     /* A script may start the runner. A program that a test starts is not the runner. */
-    if (!node->tests.log.is_running) {
-        server_runner_log_see_options(&node->tests.log, execution->arguments, execution->environment);
+    struct server_runner_log *log = &node->tests.log;
+    if (log->is_running) {
+        return;
     }
+    bool is_go = symbols_is_go(execution->host_path);
+    server_runner_log_see_options(log, execution->arguments, execution->environment, is_go);
 
     /* Only the first program must print a summary, since a script may send its runner's output elsewhere. */
-    if (node->pid == 0 && node->tests.log.runner == SERVER_RUNNER_NONE) {
-        server_runner_log_see_command(&node->tests.log, execution->arguments,
-                                      symbols_is_go(execution->host_path));
+    if (node->pid == 0 && log->runner == SERVER_RUNNER_NONE) {
+        server_runner_log_see_command(log, execution->arguments, is_go);
+        node->tests.is_shell = sim_ends_with(execution->host_path, "/sh") ||
+                               sim_ends_with(execution->host_path, "/dash") ||
+                               sim_ends_with(execution->host_path, "/bash");
+    }
+}
+
+/* unittest prints each traceback after its test's name, so the next name ends it. */
+static void follow_reports(struct server_test_results *results, const char *line, uint64_t now_ns)
+{
+    if (!results->last_report) {
+        results->last_report = sim_allocate(sizeof *results->last_report);
+    }
+    if (results->log.runner == SERVER_RUNNER_UNITTEST &&
+        results->log.failed.count > results->report_count + 1) {
+        results->reports =
+            sim_resize(results->reports, (results->report_count + 1) * sizeof *results->reports);
+        results->reports[results->report_count++] = *results->last_report;
+    }
+    if (line[0] != '\0') {
+        server_crash_see(results->last_report, line, now_ns);
     }
 }
 
@@ -78,11 +105,20 @@ void server_test_results_see_line(struct server_node *node, const char *line)
     note_printed_refusals(node, line);
 
     /* AddressSanitizer exits with the same status as a runner whose test has failed. */
-    bool follows_summary = node->tests.log.summary_count > 0 && !node->tests.log.is_running;
+    struct server_test_results *results = &node->tests;
+    bool is_identified = results->log.runner != SERVER_RUNNER_NONE;
+    const struct server_runner_log *log = is_identified ? &results->log : &results->unidentified;
+    bool follows_summary = log->summary_count > 0 && !log->is_running;
     node->tests.has_foreign_end |=
         follows_summary && strstr(line, "==ERROR: ") && strstr(line, "Sanitizer: ");
 
-    if (server_runner_log_see_line(&node->tests.log, line)) {
+    bool is_of_failure = server_runner_log_see_line(&results->log, line);
+    if (!is_identified) {
+        results->unidentified.reads_any = true;
+        is_of_failure |= server_runner_log_see_line(&results->unidentified, line);
+    }
+    follow_reports(results, line, node->world->now_ns);
+    if (is_of_failure) {
         node->crash = (struct server_crash){0}; /* A report before this line was that test's. */
     }
 }
@@ -126,7 +162,9 @@ static bool overrule_success(const struct server_exit *exit)
         }
         return true;
     }
-    if (!log->is_running || log->may_omit_summary) {
+    bool lacks_summary =
+        (log->is_running && !log->may_omit_summary) || (log->has_lost_summary && node->tests.is_shell);
+    if (!lacks_summary) {
         return false;
     }
 
@@ -140,6 +178,21 @@ static bool overrule_success(const struct server_exit *exit)
     return true;
 }
 
+/* A wrapper may have removed a runner's banner. Its other lines identify it if a second source confirms a named failure: the
+ * exit status, or a summary. So does a whole summary of no tests. */
+static void maybe_identify(struct server_test_results *results, bool has_failed)
+{
+    struct server_runner_log *other = &results->unidentified;
+    bool is_confirmed = other->failed.count > 0 && (has_failed || other->has_failing_summary);
+    is_confirmed |= has_failed && other->has_failing_summary;
+    if (results->log.runner == SERVER_RUNNER_NONE && (is_confirmed || server_runner_log_is_empty(other))) {
+        other->stops_at_failure = results->log.stops_at_failure;
+        server_runner_log_release(&results->log);
+        results->log = *other;
+        *other = (struct server_runner_log){0};
+    }
+}
+
 bool server_test_results_overrule(struct server_exit *exit)
 {
     struct server_node *node = exit->node;
@@ -149,6 +202,7 @@ bool server_test_results_overrule(struct server_exit *exit)
         return false;
     }
 
+    maybe_identify(&node->tests, status != 0 || exit->signal != 0);
     bool is_runners_status =
         status <= MAKE_FAILURE_STATUS || status == CTEST_FAILURE_STATUS || status == RUST_FAILURE_STATUS;
     node->tests.has_foreign_end |= exit->signal != 0 || !is_runners_status;
@@ -198,6 +252,67 @@ static struct check_finding *finding_of_test(const struct server_exit *exit, con
     return finding;
 }
 
+/* Version 0.9.0 read no names of these runners, and gave a failure the signature of its report or last line. Returns that
+ * finding of the test in this slot, or NULL if the output does not tell it from those of the other tests. */
+static struct check_finding *released_finding(const struct server_exit *exit, uint32_t slot)
+{
+    const struct server_test_results *results = &exit->node->tests;
+    enum server_runner runner = results->log.runner;
+    bool was_unnamed =
+        runner == SERVER_RUNNER_UNITTEST || runner == SERVER_RUNNER_NODE || runner == SERVER_RUNNER_RUST;
+    if (!was_unnamed || exit->signal != 0 || results->report_count + 1 != results->log.failed.count) {
+        return NULL;
+    }
+
+    struct server_crash report =
+        slot < results->report_count ? results->reports[slot] : *results->last_report;
+    struct server_exit own = *exit;
+    own.crash = &report;
+    server_exit_take_status(&own, exit->node->last_line);
+    server_exit_take_crash(&own);
+    return server_exit_finding(&own);
+}
+
+/* An entry of 0.9.0 accepts one test for each signature, so that it cannot hide a second test that fails in the same way. */
+static bool is_accepted_as_released(const struct server_exit *exit, uint32_t slot,
+                                    struct server_arguments *used)
+{
+    struct check_finding *finding = released_finding(exit, slot);
+    bool is_accepted = finding && check_would_accept(exit->node->world->check, finding);
+    if (is_accepted) {
+        char signature[CHECK_SIGNATURE_MAX];
+        check_finding_signature(finding, signature);
+        is_accepted = !has_name(used, base_bytes_of(signature));
+        server_arguments_add(used, "%s", signature);
+    }
+    check_finding_free(finding);
+    return is_accepted;
+}
+
+/* Fills `tests` with the findings of the failed tests, without those that only an entry of 0.9.0 accepts. */
+static uint32_t list_failures(const struct server_exit *exit, struct check_finding **tests)
+{
+    const struct server_arguments *names = &exit->node->tests.log.failed;
+    struct check *check = exit->node->world->check;
+    struct server_arguments used = {0};
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < names->count; slot++) {
+        struct check_finding *finding = finding_of_test(exit, names->items[slot]);
+        if (check_would_accept(check, finding) || !is_accepted_as_released(exit, slot, &used)) {
+            tests[count++] = finding;
+            continue;
+        }
+
+        char signature[CHECK_SIGNATURE_MAX];
+        check_finding_signature(finding, signature);
+        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "an entry of --known names no test; to accept only this one, write %s", signature);
+        check_finding_free(finding);
+    }
+    server_arguments_release(&used);
+    return count;
+}
+
 /* The checker keeps the first finding that is not known, so each one names the other failed tests. */
 bool server_test_results_report(const struct server_exit *exit)
 {
@@ -208,23 +323,24 @@ bool server_test_results_report(const struct server_exit *exit)
     }
 
     struct check_finding **tests = sim_allocate(names->count * sizeof(struct check_finding *));
-    for (uint32_t i = 0; i < names->count; i++) {
-        tests[i] = finding_of_test(exit, names->items[i]);
-    }
+    uint32_t count = list_failures(exit, tests);
 
     if (has_crashed_beside_tests(exit)) {
         struct check_finding *crash = server_exit_finding(exit);
         check_finding_number(crash, "runner", CHECK_OPERAND_NUMBER, exit->node->tests.log.runner);
-        check_finding_set_others(crash, tests, names->count);
+        check_finding_set_others(crash, tests, count);
         check_report(check, crash);
     }
-    for (uint32_t i = 0; i < names->count && !check_first(check); i++) {
+    if (count == 0 && !check_first(check)) {
+        check_report(check, released_finding(exit, 0));
+    }
+    for (uint32_t i = 0; i < count && !check_first(check); i++) {
         struct check_finding *finding = check_finding_copy(tests[i]);
-        check_finding_set_others(finding, tests, names->count);
+        check_finding_set_others(finding, tests, count);
         check_report(check, finding);
     }
 
-    for (uint32_t i = 0; i < names->count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         check_finding_free(tests[i]);
     }
     free((void *)tests);

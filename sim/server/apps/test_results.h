@@ -8,10 +8,17 @@
 struct linux_execution;
 struct server_node;
 struct server_exit;
+struct server_crash;
 
 /* Zero-initialise. */
 struct server_test_results {
     struct server_runner_log log;
+    struct server_runner_log unidentified; /* What any grammar finds, for as long as no runner is known. */
+    /* The crash that the output shows at its end, and after each failed test but the last. NULL without output. */
+    struct server_crash *last_report, *reports;
+    uint32_t report_count;
+    bool
+        is_shell; /* The program runs others in turn. Otherwise, a second runner is a child of the first one's test. */
     /* Like unsupported requests, these may have caused a failure: the refusals whose errors the program has printed, and the
      * rare simplifications before a failure without any message. */
     struct server_arguments suspects;

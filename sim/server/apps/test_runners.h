@@ -1,7 +1,10 @@
 /* Reads what test runners print: when they start, which tests fail, and how they sum up.
  *
  * A pattern can miss a failure, so nothing relies on the names alone. Each summary's count of failures is compared with the
- * names since the runner's start, and a runner without a summary has not finished. A script may run several in turn. */
+ * names since the runner's start, and a runner without a summary has not finished. A script may run several in turn.
+ *
+ * A test's own log can look like any runner's output. So a runner's grammar is read only once its command or a banner has
+ * identified it, and no other grammar is read until its summary. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_APPS_TEST_RUNNERS_H
 #define SIM_SERVER_APPS_TEST_RUNNERS_H
@@ -26,7 +29,8 @@ struct server_runner_session {
     bool has_pass, has_skip;          /* Only if the runner prints its progress. */
     bool is_in_list;                  /* The next line may be a name, or continue the summary. */
     bool awaits_name;                 /* GoogleTest has printed a failed assertion. */
-    uint32_t test_count;
+    uint32_t test_count, failure_count;
+    size_t failure_indent; /* Of the last failed test of Node.js. */
 };
 
 /* Zero-initialise. */
@@ -40,21 +44,25 @@ struct server_runner_log {
     bool has_failed_last; /* The latest summary reports a failure. */
     bool is_direct;  /* The program is the runner, so earlier summaries are those of its tests' children. */
     bool is_running; /* A runner has started, and its summary is still to come. */
-    bool may_omit_summary;  /* pytest prints none after -qq. */
+    bool may_omit_summary;  /* pytest prints none after -qq, but its progress shows its end. */
+    bool has_lost_summary;  /* A runner has started while an earlier one still lacked its summary. */
     bool stops_at_failure;  /* By an option. */
     bool has_stopped_early; /* Some runner has left out the rest of its tests. */
     bool has_output;        /* From a runner. Otherwise only the command has named one. */
 
     /* The reader's own state. */
+    uint32_t identified; /* A bit for each runner. */
+    bool reads_any;      /* Set this to read every grammar without identification. */
+    bool has_run_node, is_in_tap, follows_dashes, follows_test_count, has_googletest_failure;
     bool follows_blank, follows_rule, follows_go_summary, has_unittest_pass;
     struct server_runner_session session;
 };
 
 /* Some runners print nothing at their start, but the command names them. */
 void server_runner_log_see_command(struct server_runner_log *log, const char *const *arguments, bool is_go);
-/* Notes whether a command tells its runner to stop at the first failure. */
+/* Notes the runner that any command of the test names, and whether it is to stop at the first failure. */
 void server_runner_log_see_options(struct server_runner_log *log, const char *const *arguments,
-                                   const char *const *environment);
+                                   const char *const *environment, bool is_go);
 /* Returns true if the line attributes the output before it to a failed test. */
 bool server_runner_log_see_line(struct server_runner_log *log, const char *line);
 void server_runner_log_release(struct server_runner_log *log);
