@@ -65,6 +65,16 @@ static struct check_subject subject_of(const struct campaign_tally *tally)
     return (struct check_subject){tally->scenario->name, tally->scenario->file, tally->system};
 }
 
+/* A sample of trials is in the scope of its own name, and in that of the scenario which it samples. */
+static struct check_subject origin_of(const struct campaign_tally *tally)
+{
+    struct check_subject subject = subject_of(tally);
+    if (tally->scenario->exhaust && tally->scenario->exhaust->sampled_scenario) {
+        subject.scenario = tally->scenario->exhaust->sampled_scenario;
+    }
+    return subject;
+}
+
 /* Returns the slot of its group. */
 static size_t add_record(struct campaign_tally *tally, uint64_t seed, const struct check_violation *violation,
                          struct check_finding *take_record)
@@ -79,6 +89,10 @@ static size_t add_record(struct campaign_tally *tally, uint64_t seed, const stru
     write_bug(&one.record->bug, one.bug);
     const struct check_subject subject = subject_of(tally);
     enum check_match match = check_known_accepts(tally->accepted, one.record, &subject);
+    if (match == CHECK_MATCH_NONE) {
+        const struct check_subject origin = origin_of(tally);
+        match = check_known_accepts(tally->accepted, one.record, &origin);
+    }
     one.is_known = match != CHECK_MATCH_NONE;
     one.is_known_loosely = match == CHECK_MATCH_RELEASED;
     if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
@@ -170,7 +184,9 @@ static bool is_used(const struct campaign_tally *tally, size_t slot)
         has_match |= limit->kind == CHECK_LIMIT_KNOWN &&
                      check_signature_matches(tally->accepted->patterns[slot], limit->text);
     }
-    return has_match && check_known_covers(tally->accepted, slot, &subject);
+    const struct check_subject origin = origin_of(tally);
+    return has_match && (check_known_covers(tally->accepted, slot, &subject) ||
+                         check_known_covers(tally->accepted, slot, &origin));
 }
 
 const char *campaign_unused_entry(const struct campaign *campaign, size_t *slot, unsigned *line)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/plan.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/exhaust/listing.h"
@@ -27,11 +28,34 @@ bool campaign_scenario_has_tag(const struct script_scenario *scenario, const cha
     return false;
 }
 
+/* Whether the name is the point's without some of its axes. A name then survives an axis that is added to the grid. */
+static bool names_some_axes(const struct script_scenario *point, const struct script_scenario *whole, const char *name)
+{
+    const char *rest = sim_after_prefix(name, whole->name);
+    const char *separator = " [";
+    if (!rest || point == whole) {
+        return false;
+    }
+
+    for (uint32_t axis = 0; axis < whole->axis_count; axis++) {
+        const struct script_value *value = script_point_value(whole, point->point, axis);
+        char setting[SCRIPT_TEXT_MAX];
+        (void)snprintf(setting, sizeof setting, "%s%s=%s", separator, value->name, value->text);
+        const char *next = sim_after_prefix(rest, setting);
+        if (next && (next[0] == ' ' || next[0] == ']')) {
+            rest = next;
+            separator = " ";
+        }
+    }
+    return separator[1] == '\0' && strcmp(rest, "]") == 0;
+}
+
 /* All of an experiment's points have its name, too. */
 static bool has_name(const struct script_scenario *scenario, const struct script_scenario *whole,
                      const char *name)
 {
-    return strcmp(scenario->name, name) == 0 || strcmp(whole->name, name) == 0;
+    return strcmp(scenario->name, name) == 0 || strcmp(whole->name, name) == 0 ||
+           names_some_axes(scenario, whole, name);
 }
 
 static bool is_kind_meant(const struct script_scenario *scenario, enum campaign_plan_kind kind)

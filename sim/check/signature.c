@@ -268,6 +268,13 @@ static bool matches_wider_name(const struct check_finding *finding, const char *
     return is_match;
 }
 
+/* In version 0.9.0, an `expect` of the etcd fuzzer compared the members' keys. The audit now does. */
+static bool matches_former_expectation(const struct check_finding *finding, const char *pattern)
+{
+    bool is_of_audit = finding->checker == CHECK_STORE && check_finding_operand(finding, "step");
+    return is_of_audit && check_signature_matches("expect:*members agree on their keys*", pattern);
+}
+
 enum check_match check_finding_matches(const struct check_finding *finding, const char *pattern)
 {
     char text[PLACED_TEXT_BYTES];
@@ -275,7 +282,7 @@ enum check_match check_finding_matches(const struct check_finding *finding, cons
     if (matches_current(&anchored, pattern) || matches_current(finding, pattern)) {
         return CHECK_MATCH_CURRENT;
     }
-    if (matches_wider_name(finding, pattern)) {
+    if (matches_wider_name(finding, pattern) || matches_former_expectation(finding, pattern)) {
         return CHECK_MATCH_RELEASED;
     }
     struct check_violation released = {.judge = finding->checker};

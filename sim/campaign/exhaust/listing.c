@@ -5,7 +5,9 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
+#include "sim/check/signature.h"
 #include "sim/check/utf8.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
 #include <assert.h>
@@ -16,6 +18,7 @@
 struct header {
     uint64_t down_members;
     bool has_overflowed;
+    bool is_known;
     char marks[SIM_MARKS_TEXT_BYTES];
 };
 
@@ -31,6 +34,20 @@ static void keep_fuzzed_apps(struct sim_step_log *log)
         }
     }
     log->count = kept_count;
+}
+
+static bool has_known_finding(const struct exhaust_job *job, const struct script_outcome *outcome)
+{
+    if (outcome->verdict != SCRIPT_VIOLATED) {
+        return false;
+    }
+
+    const struct sim_target *target = sim_target_or_default(job->options->plan.target);
+    const struct check_subject subject = {job->unit->scenario->name, job->unit->scenario->file, target->name};
+    struct check_finding *finding = script_outcome_finding(outcome);
+    bool is_known = check_known_accepts(target->checks.known, finding, &subject) != CHECK_MATCH_NONE;
+    check_finding_free(finding);
+    return is_known;
 }
 
 static void list_steps(void *context, uint64_t task, struct base_buffer *result)
@@ -55,12 +72,14 @@ static void list_steps(void *context, uint64_t task, struct base_buffer *result)
     memset(&header, 0, sizeof header);
     header.down_members = log.down_members;
     header.has_overflowed = log.has_overflowed;
+    header.is_known = has_known_finding(job, &outcome);
     memcpy(header.marks, outcome.marks, sizeof header.marks);
     memcpy(base_buffer_extend(result, sizeof header), &header, sizeof header);
-    /* A run that fails as it is would fail at every step. The campaign reports it as a trial of its own. */
+    /* A run that fails as it is would fail at every step. The campaign reports it as a trial of its own.
+     * An accepted failure lets the campaign pass, so its steps must be tried. */
     bool is_recovery = job->plan->trials[source].level > 0;
     bool is_sound = is_recovery ? outcome.verdict != SCRIPT_VIOLATED : outcome.verdict == SCRIPT_HELD;
-    if (is_sound && log.count > 0) {
+    if ((is_sound || header.is_known) && log.count > 0) {
         size_t size = log.count * sizeof *log.steps;
         memcpy(base_buffer_extend(result, size), log.steps, size);
     }
@@ -103,6 +122,7 @@ static bool take_steps(void *context, uint64_t task, struct base_bytes result)
     if (header.has_overflowed) {
         return refuse_size(job, SIM_STEP_COUNT_MAX, "steps");
     }
+    job->has_known_finding |= header.is_known;
     size_t size = result.size - sizeof header;
     listing->marks = header.marks[0] != '\0' ? campaign_text_copy(header.marks) : NULL;
     listing->steps = memcpy(campaign_alloc(size + 1), result.data + sizeof header, size);

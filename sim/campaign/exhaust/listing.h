@@ -18,6 +18,7 @@ struct exhaust_job {
     struct exhaust_request request;
     uint64_t seed_ns;
     bool has_only_fuzzed_apps; /* The steps of other machines are left out. */
+    bool has_known_finding;    /* Set if --known has accepted the failure of a listed run. */
     char *error;
 
     /* exhaust_expand_unit sets the rest. The listings from `first` on are the tasks of a pool. */

@@ -34,19 +34,63 @@ static void name_sample(struct script_scenario *scenario, struct exhaust_plan *t
     scenario->name = trials->sample_name;
 }
 
-/* A run that fails as it is, or has no step, gives no sample. The campaign's seeds then speak for themselves. */
-static void maybe_add_sample(struct campaign_plan *plan, struct exhaust_job job, struct campaign_unit unit,
-                             uint64_t trial_count)
+/* Returns false, with nothing to release, if the seed has no step, or a failure that is not accepted. */
+static bool list_seed(struct exhaust_job *job, struct campaign_unit *unit, uint64_t seed)
 {
-    unit.seed_last = unit.seed_first;
-    bool is_listed = exhaust_expand_unit(&job, &unit);
-    if (!is_listed || !job.plan->listings[0].has_trials) {
+    unit->seed_first = unit->seed_last = seed;
+    job->has_known_finding = false;
+    bool has_trials = exhaust_expand_unit(job, unit) && job->plan->listings[0].has_trials;
+    if (!has_trials) {
+        exhaust_release_unit(unit);
+    }
+    return has_trials;
+}
+
+/* An accepted failure can end a run before most of its steps, and would end the trials too. So the first seed that holds
+ * takes its place, or else the one that gets furthest. */
+static uint64_t find_better_seed(struct exhaust_job job, const struct campaign_unit *original)
+{
+    uint64_t best_seed = original->seed_first;
+    uint32_t best_count = 0;
+    for (uint64_t offset = 0; offset < SEEDS_MIN; offset++) {
+        struct campaign_unit unit = *original;
+        uint64_t seed = original->seed_first + offset;
+        if (!list_seed(&job, &unit, seed)) {
+            continue;
+        }
+
+        uint32_t step_count = job.plan->listings[0].step_count;
         exhaust_release_unit(&unit);
+        if (!job.has_known_finding) {
+            return seed;
+        }
+        if (step_count > best_count) {
+            best_seed = seed;
+            best_count = step_count;
+        }
+    }
+    return best_seed;
+}
+
+/* A run with a new failure, or without a step, gives no sample. The campaign's seeds then speak for themselves. */
+static void maybe_add_sample(struct campaign_plan *plan, struct exhaust_job job,
+                             struct campaign_unit original, uint64_t trial_count)
+{
+    struct campaign_unit unit = original;
+    bool has_trials = list_seed(&job, &unit, original.seed_first);
+    if (job.has_known_finding) {
+        if (has_trials) {
+            exhaust_release_unit(&unit);
+        }
+        unit = original;
+        has_trials = list_seed(&job, &unit, find_better_seed(job, &original));
+    }
+    if (!has_trials) {
         return;
     }
 
     name_sample(job.scenario, job.plan);
-    unit.seed_first = 2; /* Trial 1 is the run without a fault, which has just held. */
+    unit.seed_first = 2; /* Trial 1 is the run without a fault, which has just been listed. */
     if (unit.seed_last > 1 + trial_count) {
         unit.seed_last = 1 + trial_count;
     }

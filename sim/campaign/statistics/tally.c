@@ -456,5 +456,7 @@ double campaign_metric_quantile(const struct campaign_metric *metric, double sha
 
 bool campaign_tally_is_whole(const struct campaign_tally *tally)
 {
-    return !tally->scenario->exhaust && tally->runs - tally->known >= tally->scenario->seeds;
+    /* A known finding may end its run early. That excuses an unmet demand only if it leaves too few other runs. */
+    uint64_t seeds = tally->scenario->seeds;
+    return !tally->scenario->exhaust && tally->runs >= seeds && tally->runs - tally->known >= seeds - seeds / 2;
 }

@@ -3,9 +3,11 @@
 
 #include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
+#include "sim/check/finding/others.h"
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
+#include "sim/script/diagnostics/anchor.h"
 #include "sim/target/target.h"
 #include "sim/world/programs/processes.h"
 #include "sim/world/steps/steps.h"
@@ -21,7 +23,13 @@ void script_trial_begin(struct script_run *run, const struct sim_target *target)
         bool is_valid = sim_trial_parse(&trial, text);
         assert(is_valid);
         run->is_trial = true;
-        sim_steps_begin(run->world, &trial, run->options->step_log);
+
+        struct sim_step_log *log = run->options->step_log;
+        bool is_sample = log && log->is_sample;
+        sim_steps_begin(run->world, &trial, log); /* This clears the log. */
+        if (is_sample) {
+            log->is_sample = true;
+        }
     }
 }
 
@@ -60,6 +68,16 @@ void script_end_after_known(struct script_run *run)
     forget_script(run);
 }
 
+static bool is_failure_accepted(const struct script_run *run)
+{
+    struct check_finding *finding = check_finding_copy(run->failed_expectation);
+    script_anchor_finding(run->state->sources, finding);
+    check_finding_hide_environment(finding);
+    bool is_accepted = check_would_accept(sim_world_check(run->world), finding);
+    check_finding_free(finding);
+    return is_accepted;
+}
+
 /* A fault explains a failed expectation only through a request that it made fail. Otherwise the script may have
  * found wrong data, or may only have assumed that nothing fails, and only its author can tell which. */
 static void note_early_end(struct script_run *run, const struct script_place *place)
@@ -69,7 +87,7 @@ static void note_early_end(struct script_run *run, const struct script_place *pl
     check_evidence_count(check, CHECK_EVIDENCE_TRIAL_ENDED_EARLY, "", 1);
     bool is_sample = run->options->step_log && run->options->step_log->is_sample;
     if (!is_sample && run->failed_expectation && run->refusal_count == run->refusals_before_fault &&
-        (check_plan_of(check).running & CHECK_BIT(EXPECT))) {
+        (check_plan_of(check).running & CHECK_BIT(EXPECT)) && !is_failure_accepted(run)) {
         check_fact_missing(
             check, CHECK_FACT_OPERATIONS,
             "%.200s:%u: %.100s, which failed after the fault although no request did. Set checks = "
