@@ -13,6 +13,10 @@ enum { COUNTS_MAX = 10000 };
 
 static bool has_room(const struct campaign_tally *tally, const struct check_evidence *evidence)
 {
+    if (campaign_evidence_runs_at_place(tally, evidence) > 1) {
+        return false; /* An earlier run lacked this variant, so it cannot count. */
+    }
+
     bool decides_verdict = check_evidence_row(evidence->kind)->if_unused >= CHECK_UNUSED_NOT_JUDGED;
     return decides_verdict ||
            (tally->count_count < COUNTS_MAX && !campaign_has_enough_unmatched(tally, evidence));
@@ -102,6 +106,27 @@ const struct check_evidence *campaign_evidence_find(const struct campaign_tally 
         }
     }
     return NULL;
+}
+
+uint64_t campaign_evidence_runs(const struct campaign_tally *tally, enum check_evidence_kind kind,
+                                const struct check_evidence *like)
+{
+    const struct check_evidence *found = campaign_evidence_find(tally, kind, like);
+    if (!found) {
+        return 0;
+    }
+    return tally->evidence[slot_of(tally, found)].runs;
+}
+
+uint64_t campaign_evidence_runs_at_place(const struct campaign_tally *tally,
+                                         const struct check_evidence *variant)
+{
+    const struct check_evidence whole = {check_evidence_row(variant->kind)->variant_of, "", variant->place,
+                                         "", 0};
+    if (whole.kind == CHECK_EVIDENCE_OTHER) {
+        return 0;
+    }
+    return campaign_evidence_runs(tally, whole.kind, &whole);
 }
 
 uint64_t campaign_count_of(const struct campaign_tally *tallies, size_t tally_count,

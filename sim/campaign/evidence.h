@@ -25,6 +25,12 @@ bool campaign_evidence_next(const struct campaign_tally *tally, enum check_evide
 const struct check_evidence *campaign_evidence_find(const struct campaign_tally *tally,
                                                     enum check_evidence_kind kind,
                                                     const struct check_evidence *like);
+/* The number of runs that had that evidence. */
+uint64_t campaign_evidence_runs(const struct campaign_tally *tally, enum check_evidence_kind kind,
+                                const struct check_evidence *like);
+/* The number of runs that set any trigger at a variant's place; 0 for other evidence. */
+uint64_t campaign_evidence_runs_at_place(const struct campaign_tally *tally,
+                                         const struct check_evidence *variant);
 /* The sum of the counts. `is_known`, which may be NULL, says whether any run had such evidence. */
 uint64_t campaign_count_of(const struct campaign_tally *tallies, size_t tally_count,
                            enum check_evidence_kind kind, const char *subject, bool *is_known);

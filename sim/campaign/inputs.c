@@ -26,6 +26,14 @@ static bool is_same_scenario(const struct campaign_tally *one, const struct camp
            strcmp(one->scenario->file, other->scenario->file) == 0;
 }
 
+/* Has a run set something at the variant's place, but not this variant? Or are there too few runs to tell? */
+static bool is_drawn(const struct campaign_tally *tally, const struct check_evidence *variant)
+{
+    uint64_t run_count = campaign_evidence_runs_at_place(tally, variant);
+    bool are_few = run_count > 0 && run_count < check_evidence_row(variant->kind)->runs_min;
+    return are_few || campaign_evidence_runs(tally, variant->kind, variant) < run_count;
+}
+
 bool campaign_is_unused(const struct campaign_tally *tallies, size_t tally_count,
                         const struct campaign_tally *tally, const struct check_evidence *evidence)
 {
@@ -42,7 +50,7 @@ bool campaign_is_unused(const struct campaign_tally *tallies, size_t tally_count
 
         const struct check_evidence *use =
             campaign_evidence_find(other, counts_uses ? evidence->kind : row->unless, evidence);
-        if (use && (use->count > 0 || !counts_uses)) {
+        if ((use && (use->count > 0 || !counts_uses)) || is_drawn(other, evidence)) {
             return false;
         }
     }

@@ -47,6 +47,8 @@ struct check_evidence_row {
         unless;              /* Evidence of this kind with the same fields takes over, whatever its count. */
     uint32_t runs_min;       /* With fewer runs, an unused input is named, but changes no verdict. */
     bool needs_whole_script; /* A run whose script was cut short does not count the input as unused. */
+    /* A variant counts only if every run that has this kind at its place has it too. Otherwise the seed has drawn it. */
+    enum check_evidence_kind variant_of;
 };
 
 const struct check_evidence_row *check_evidence_row(enum check_evidence_kind kind);
@@ -72,6 +74,10 @@ void check_evidence_count(struct check *check, enum check_evidence_kind kind, co
 /* The same for the `limits` of an outcome, whose checkers have finished. */
 void check_evidence_append(struct check_limit **limits, uint32_t *limit_count,
                            struct check_evidence evidence);
+
+/* Counts something that the run did not check, and adds the row's sentence as a note. */
+void check_skipped(struct check *check, enum check_evidence_kind kind, const char *subject,
+                   const char *detail);
 
 /* Walks through the limits of a run. Set the first two fields. */
 struct check_evidence_reader {

@@ -7,6 +7,8 @@
 #define _GNU_SOURCE
 #include "sim/check/evidence.h"
 
+#include "sim/check/verdict.h"
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>

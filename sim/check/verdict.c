@@ -57,8 +57,7 @@ void check_fact_waived(struct check *check, enum check_fact fact, const char *fo
     (void)vsnprintf(how, sizeof how, format, arguments);
     va_end(arguments);
     (void)maybe_worsen(check, fact, CHECK_FACT_WAIVED);
-    check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "not shown that %s: %s", check_fact_info(fact)->statement,
-                how);
+    check_skipped(check, CHECK_EVIDENCE_SKIPPED_FACT, how, check_fact_info(fact)->statement);
 }
 
 void check_facts_waived(struct check *check, const char *why)
@@ -66,7 +65,7 @@ void check_facts_waived(struct check *check, const char *why)
     for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
         (void)maybe_worsen(check, fact, CHECK_FACT_WAIVED);
     }
-    check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "recovery and the final state were not checked: %s", why);
+    check_skipped(check, CHECK_EVIDENCE_SKIPPED_ENDING, why, "");
 }
 
 void check_fact_missing(struct check *check, enum check_fact fact, const char *format, ...)
@@ -95,7 +94,7 @@ struct check_decision check_verdict_give(struct check *check)
     const struct check_facts *facts = check->facts;
     bool has_finding = check_first(check) || check_first_known(check);
     if (check->options.known && has_finding && facts->states[CHECK_FACT_OPERATIONS] == CHECK_FACT_UNKNOWN) {
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, CHECK_STOPPED_AT_FINDING);
+        check_skipped(check, CHECK_EVIDENCE_SKIPPED_REST, "", "");
     }
     if (check_first(check)) {
         return (struct check_decision){.violation = check_first(check)};

@@ -104,6 +104,7 @@ faultline_sources(sim
         run/shared_boot.c
         run/tasks.c
         run/trial_run.c
+        run/triggers.c
         sandbox/coroutine.c
         sandbox/pairs.c
         sandbox/require.c
@@ -123,6 +124,7 @@ faultline_sources(sim
         strict/methods.c
         strict/mistakes.c
         strict/replies.c
+        strict/results.c
         strict/settings.c
         strict/spies.c
         strict/spy_places.c

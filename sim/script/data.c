@@ -3,6 +3,7 @@
 #include "sim/script/data.h"
 
 #include "sim/base/file_guard.h"
+#include "sim/check/evidence.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/file.h"
 #include "sim/script/needs.h"
@@ -146,9 +147,7 @@ void script_data_begin(lua_State *lua, struct script_run *run)
     enum method method = method_of(script_target(lua));
     sim_private_values_use(file && method == INSTALLED ? &file->values : NULL);
     if (file && method != INSTALLED) {
-        check_limit(
-            check, CHECK_LIMIT_NOTE, CHECK_ALL,
-            "data: only the snapshot's size is used; its keys need --server etcd, without a deployment");
+        check_skipped(check, CHECK_EVIDENCE_SKIPPED_KEYS, "", "");
     }
     if (options->data.size_bytes == 0 || method != WRITTEN) {
         return;
@@ -156,8 +155,7 @@ void script_data_begin(lua_State *lua, struct script_run *run)
 
     const char *mode = run->scenario->failure_mode;
     if (options->cluster.start_none || (mode && strcmp(mode, "bootstrap") == 0)) {
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "data: on this target, a cluster that the scenario bootstraps starts empty");
+        check_skipped(check, CHECK_EVIDENCE_SKIPPED_DATA, "", "");
     } else {
         fill_first(lua, run);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/needs.h"
 
+#include "sim/check/evidence.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/run/run.h"
@@ -130,9 +131,7 @@ static void note_stand_in(lua_State *lua, const char *method)
     bool asks_for_role = strcmp(method, "await_leader") == 0 || strcmp(method, "leader") == 0 ||
                          strcmp(method, "followers") == 0 || strcmp(method, "role") == 0;
     if (run && asks_for_role && sim_has_unknown_roles(run->world)) {
-        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "the leader is unknown, so an arbitrary member stood in for it; give the driver `leads` "
-                    "or `leader`");
+        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_LEADER, "", "");
     }
 }
 

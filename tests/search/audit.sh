@@ -37,6 +37,15 @@ lacks 'not audited'
 given 'one line says what a driver lacks' 'd.move_leader, d.get_own, d.add_member, d.remove_member = nil'
 audits 0 'not audited: .*copy (needs get_own.*, lead (needs move_leader), membership (needs add_member'
 audits 0 '1 held' 'expect(not c:audit { steps = { "lead" } })'
+audits 3 'the step lead checked nothing, because it needs move_leader' 'expect(c:audit { steps = { "serve", "lead" } })'
+
+given 'catch_up needs an index or a copy' 'd.get_own = nil; function d.status(m) local s = old.status(m); s.commit = nil; return s end'
+audits 3 'the step catch_up checked nothing' 'local ok, why = c:audit { steps = { "catch_up", "serve" } }; expect(ok, why)'
+audits 0 'not audited: commit indexes' 'expect(select(2, c:audit { steps = { "catch_up", "serve" } }) == "incomplete")'
+lacks 'no seed ran'
+given 'it needs them of each member' \
+    'd.get_own = nil; function d.status(m) local s = old.status(m); if m.id == 2 then s.commit = nil end; return s end'
+audits 0 'not audited: catch_up, of m2, which' 'expect(not c:audit { steps = { "catch_up" } })'
 
 given 'a commit index stays behind' \
     'function d.status(m) local s = old.status(m); if m.id == 3 then s.commit = 1 end; return s end'
@@ -52,6 +61,10 @@ given 'a copy differs until the next write' \
     'function d.get_own(m, k) return m.id == 1 and m.cluster.commit == 3 and "1" or old.get_own(m, k) end'
 audits 1 '^store: members disagree: .*key "k" has "1" on m1, but "2" on m2 (audit step catch_up)'
 
+test_case 'the entry that accepted this difference in 0.9.0 still does'
+echo 'expect: state_audit.lua:*: members agree on their keys' >known.txt
+gives 0 'known finding' run a.lua --server d.lua --seeds 1 --known known.txt
+
 given 'an unreadable copy is named' \
     'function d.get_own(m, k) if m.id == 2 and now() < 100 then reject("no") end; return old.get_own(m, k) end'
 audits 0 'not audited: the copy of m2, because reading it failed with "' \
@@ -62,6 +75,12 @@ audits 1 '^store: members disagree: .*"m3" on m3, but "m2" on m2'
 given 'a key that keeps changing is no difference' \
     'local n = 0; function d.get_own(m, k) n = n + 1; return now() < 100 and "v" .. n or old.get_own(m, k) end'
 audits 0 'not audited: the keys that were still changing' 'expect(not c:audit { steps = { "catch_up" } }); sleep(100)'
+
+for steady in 1 2; do
+    given "nor is it if only the copy of m$steady stands still" "local n = 0
+        function d.get_own(m, k) n = n + 1; return now() < 100 and m.id ~= $steady and 'v' .. n or old.get_own(m, k) end"
+    audits 0 'still changing' 'expect(not c:audit { steps = { "catch_up" } }); sleep(100)'
+done
 
 given 'c:await_healthy names the member and its error' \
     'function d.get(m, k) if m.id == 2 then fail("broken") end; return old.get(m, k) end'
@@ -96,6 +115,7 @@ audits 1 '^progress: m. cannot remove a member' 'c:audit { steps = { "membership
 
 given 'a fault that has ended during the audit excuses nothing' 'function d.delete() reject("no") end'
 audits 1 'serves no delete' 'c[2]:disk { stall = 5*s }; c:audit()'
+audits 1 'serves no delete' 'local f = c:inject("slow", { on = c[2], factor = 2 }); spawn(function() sleep(15) f:undo() end); c:audit()'
 
 test_case 'a short delay excuses nothing, but a long one does'
 audits 1 'serves no delete' 'c:network { latency = E / 50 }; c:link(c[1], c[2], { latency = E / 40 }); c:audit()'

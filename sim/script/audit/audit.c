@@ -8,7 +8,11 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/measure/measure.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/inputs.h"
+#include "sim/script/run/triggers.h"
+#include "sim/script/strict/results.h"
 #include "sim/world/data/durations.h"
+#include "sim/world/ending/evidence/intent.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/member_options.h"
 #include "sim/world/roster.h"
@@ -62,6 +66,7 @@ static int describe_target(lua_State *lua)
                         (sim_target_can(target, SIM_CAN_ROLE) || sim_target_can(target, SIM_CAN_STATE));
 
     lua_newtable(lua);
+    set_flag(lua, "is_of_fuzzer", script_is_fuzzer(script_run_check(lua, call)));
     set_flag(lua, "has_driver", hooks != NULL);
     set_flag(lua, "has_own_copies", hooks && hooks->has_own_copies);
     set_flag(lua, "has_one_leader", names_leader && !sim_target_can(target, SIM_CAN_SEVERAL_LEADERS));
@@ -230,8 +235,7 @@ static int violate(lua_State *lua)
 /* native.not_audited(text) */
 static int note_not_audited(lua_State *lua)
 {
-    check_limit(sim_world_check(world_of(lua)), CHECK_LIMIT_NOTE, CHECK_ALL, "not audited: %s",
-                lua_tostring(lua, 1));
+    check_skipped(sim_world_check(world_of(lua)), CHECK_EVIDENCE_SKIPPED_AUDIT, lua_tostring(lua, 1), "");
     return 0;
 }
 
@@ -240,6 +244,36 @@ static int count_step(lua_State *lua)
 {
     check_evidence_count(sim_world_check(world_of(lua)), CHECK_EVIDENCE_AUDIT_STEP, lua_tostring(lua, 1),
                          (uint64_t)lua_tointeger(lua, 2));
+    return 0;
+}
+
+/* native.count_audit(is_complete). A strict scenario that ignores the result must complete the audit in some run. */
+static int count_audit(lua_State *lua)
+{
+    const struct script_run *run = script_run_check(lua, call);
+    bool is_exempt = script_is_fuzzer(run) || sim_intent_is_inferred(run->world) ||
+                     sim_intends(run->world, SIM_INTENT_SKIPPED_ASSERTION);
+    if (is_exempt || script_result_use_of(lua, "audit") != SCRIPT_RESULT_IGNORED) {
+        return 0;
+    }
+
+    char place[SCRIPT_CALL_PATH_BYTES];
+    script_call_path(lua, place);
+    script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_USED_AUDIT,
+                                                     .place = place,
+                                                     .count = lua_toboolean(lua, 1) != 0});
+    return 0;
+}
+
+/* native.refuse_assertion(step, need). No system could pass an assertion of a step that its target lacks. */
+static int refuse_assertion(lua_State *lua)
+{
+    if (script_result_use_of(lua, "audit") == SCRIPT_RESULT_ASSERTED) {
+        check_evidence_count(sim_world_check(world_of(lua)), CHECK_EVIDENCE_FACT_MISSING,
+                             check_fact_info(CHECK_FACT_INPUTS)->name, 1);
+        script_doom(lua, SCRIPT_UNJUDGED, "c:audit: the step %s checked nothing, because it needs %s",
+                    lua_tostring(lua, 1), lua_tostring(lua, 2));
+    }
     return 0;
 }
 
@@ -261,6 +295,7 @@ int script_audit_load(lua_State *lua)
 {
     static const luaL_Reg natives[] = {{"check_options", check_options},
                                        {"commit_lag", commit_lag},
+                                       {"count_audit", count_audit},
                                        {"count_step", count_step},
                                        {"exercise_lease", exercise_lease},
                                        {"find_fault", find_fault},
@@ -270,6 +305,7 @@ int script_audit_load(lua_State *lua)
                                        {"not_audited", note_not_audited},
                                        {"note", add_note},
                                        {"read_copy", read_copy},
+                                       {"refuse_assertion", refuse_assertion},
                                        {"target", describe_target},
                                        {"violate", violate},
                                        {"wrong", refuse_step},

@@ -13,6 +13,7 @@ local INSTANT = 1e-6
 local ABANDONED = {} -- The error that ends an audit without a finding.
 
 ---@class audit.target
+---@field is_of_fuzzer boolean
 ---@field has_driver boolean
 ---@field has_own_copies boolean
 ---@field has_one_leader boolean
@@ -37,6 +38,9 @@ local ABANDONED = {} -- The error that ends an audit without a finding.
 ---@field fault string
 ---@field had_commits boolean before the first step
 ---@field is_partial? boolean
+---@field has_completed_step? boolean
+---@field is_too_small? boolean the cluster has too few voters for a step
+---@field lack? { step: string, need: string } of a step that the target does not offer
 ---@field are_steps_named boolean
 ---@field may_have_backlog boolean
 ---@field slowdown? table the fault that slows the links to a member which is behind
@@ -138,6 +142,7 @@ function audit:fail(m, rule, problem, other, key)
     rule = rule .. (self.fault == "isolate" and " while a minority is cut off" or " while a minority is down")
     detail = ("without %s and %s"):format(self.outage.names, detail)
   end
+  native.count_step(self.step, 1)
   native.violate(self.step, m, rule, detail, other, key)
 end
 
@@ -221,22 +226,40 @@ function audit:note_gaps()
   if #gaps > 0 then native.not_audited(table.concat(gaps, ", ")) end
 end
 
----@type fun(self: audit, step: audit.step): boolean
-function audit:is_offered(step) return not (step.lacks and step.lacks(self)) end
+---Lets the report list the step if no run completes it.
+---@param step audit.step
+function audit:announce(step)
+  local lacks = step.lacks or step.may_lack
+  if not lacks(self) then native.count_step(step.name, 0) end
+end
+
+---@param step audit.step
+function audit:perform(step)
+  self.step = step.name
+  native.note("audit step " .. step.name)
+
+  local need = step.run(self)
+  assert(not self.outage and not self.slowdown, "a step ends its own faults")
+  if need then
+    self.lack = { step = step.name, need = need }
+  else
+    native.count_step(step.name, 1)
+    self.has_completed_step = true
+  end
+end
 
 ---@param step audit.step
 function audit:take(step)
-  if not self:is_offered(step) then
-    self.is_partial = self.is_partial or self.are_steps_named
+  local need = step.lacks and step.lacks(self)
+  if need then
+    self.lack = { step = step.name, need = need }
   elseif not step.suits or step.suits(self) then
-    self.step = step.name
-    native.note("audit step " .. step.name)
-    native.count_step(step.name, 1)
-    step.run(self)
+    self:perform(step)
   elseif #self.voters < self.voter_count then
     self:skip(step.name .. ", because a voter is down")
   else
-    self:skip("minority and membership, in a cluster of fewer than three voters")
+    native.not_audited("minority and membership, in a cluster of fewer than three voters")
+    self.is_too_small = true
   end
 end
 
@@ -248,6 +271,19 @@ function audit:run()
     if self.is_wanted[step.name] then self:take(step) end
   end
   self:note_gaps()
+end
+
+---An audit without named steps asks only for those that the target and the cluster's size allow.
+---@return boolean
+---@return string? reason
+function audit:conclude()
+  if self.are_steps_named and self.lack then native.refuse_assertion(self.lack.step, self.lack.need) end
+  local lacks_named_step = self.are_steps_named and (self.lack or self.is_too_small)
+  local is_complete = self.has_completed_step and not self.is_partial and not lacks_named_step
+  native.count_audit(is_complete)
+
+  if not is_complete or self.is_too_small then return false, "incomplete" end
+  return true
 end
 
 ---@param names? string[]
@@ -282,14 +318,14 @@ return function(c, options)
 
   local only_announces = self.are_steps_named and #options.steps == 0
   for _, step in ipairs(steps) do
-    if (only_announces or self.is_wanted[step.name]) and self:is_offered(step) then native.count_step(step.name, 0) end
+    if only_announces or self.is_wanted[step.name] then self:announce(step) end
   end
   if only_announces then return false, "incomplete" end
 
+  native.count_audit(false)
   local is_complete, err = pcall(self.run, self)
   if not is_complete and err ~= ABANDONED then error(err, 0) end
   self:undo_faults()
   if not is_complete then return false, "abandoned" end
-  if self.is_partial then return false, "incomplete" end
-  return true
+  return self:conclude()
 end

@@ -4,7 +4,9 @@
 local cluster, native = ...
 local offers = native.offers
 
-local KEY = "audit"
+-- A scenario may have a key "audit" of its own. Fuzzers keep that name, because released drivers map their keys.
+local KEY, KEY_OF_FUZZERS = "faultline-audit", "audit"
+local own_key = KEY
 
 ---@class audit.operation
 ---@field name string completes "serves no"
@@ -15,22 +17,22 @@ local write_count = 0
 ---@return string
 local function new_value()
   write_count = write_count + 1
-  return KEY .. write_count
+  return own_key .. write_count
 end
 
-local READ = { name = "read", attempt = function(client) return client:get(KEY) end }
-local WRITE = { name = "write", attempt = function(client) return client:put(KEY, new_value()) end }
-local DELETE = { name = "delete", attempt = function(client) return client:delete(KEY) end }
+local READ = { name = "read", attempt = function(client) return client:get(own_key) end }
+local WRITE = { name = "write", attempt = function(client) return client:put(own_key, new_value()) end }
+local DELETE = { name = "delete", attempt = function(client) return client:delete(own_key) end }
 local SWAP, WATCH, RENEWAL = { name = "swap" }, { name = "watch" }, { name = "lease" }
 
 ---@type fun(client: faultline.client): any, faultline.error?
 function SWAP.attempt(client)
-  return client:txn { compare = { { KEY, "version", "=", 0 } }, success = { { "put", KEY, new_value() } } }
+  return client:txn { compare = { { own_key, "version", "=", 0 } }, success = { { "put", own_key, new_value() } } }
 end
 
 ---@type fun(client: faultline.client, audit: audit): any, faultline.error?
 function WATCH.attempt(client, audit)
-  local watch, err = client:watch(KEY)
+  local watch, err = client:watch(own_key)
   if not watch then return false, err end
 
   local result
@@ -88,6 +90,7 @@ end
 ---@return audit.operation[] basic a write, a read and a lease, in that order
 ---@return audit.operation[] all
 function operations.offered(audit)
+  if audit.is_of_fuzzer then own_key = KEY_OF_FUZZERS end
   local all = offers("registers") and { WRITE, READ } or {}
   for _, workload in ipairs(audit.has_driver and { "transactions", "logs", "sets", "queues" } or {}) do
     if offers(workload) then

@@ -10,7 +10,8 @@ local HARMLESS_DELAYS_PER_ELECTION = 20 -- audit.c takes such a delay for no fau
 
 ---@class audit.step
 ---@field name string
----@field run fun(audit: audit)
+---@field run fun(audit: audit): string? returns what the target would need, if it had nothing to compare
+---@field may_lack? fun(audit: audit): boolean instead of `lacks`, if only running the step can tell
 ---@field suits? fun(audit: audit): boolean whether the cluster has enough voters for this step
 ---@field lacks? fun(audit: audit): string? what the target would need for this step
 
@@ -94,11 +95,27 @@ end
 local catch_up = { name = "catch_up" }
 
 ---The checkers compare the states of cores at every index, so only servers are asked for theirs.
----@param audit audit
+---@type fun(audit: audit): boolean
+local function compares_copies(audit)
+  if audit.has_driver then return audit.has_own_copies and audit.checks_store end
+  return offers("processes") and audit.checks_store
+end
+
+---A driver shows only at run time whether it reports commit indexes.
+---@type fun(audit: audit): boolean
+function catch_up.may_lack(audit) return audit.has_driver and not compares_copies(audit) end
+
+---@type fun(audit: audit): string?
 function catch_up.run(audit)
   await_positions(audit)
-  local can_read = audit.has_own_copies or offers("processes") and not audit.has_driver
-  if #audit.servers > 1 and can_read and audit.checks_store then compare_copies(audit) end
+  if #audit.servers == 1 then return nil end
+  if compares_copies(audit) then compare_copies(audit) end
+  if not catch_up.may_lack(audit) then return nil end
+
+  if not audit.had_commits then return "commit in status, or get_own and the guarantee store" end
+  for _, m in ipairs(audit.servers) do
+    if not native.commit_lag(m) then audit:skip(("catch_up, of %s, which reports no commit index"):format(m.name)) end
+  end
 end
 
 -- --- serve and idle ---
@@ -200,7 +217,7 @@ local function survive(audit, victims)
   local is_out, names, faults = {}, {}, {}
   for i, m in ipairs(victims) do is_out[m], names[i] = true, m.name end
   local servers = without(audit.servers, is_out)
-  if #servers == 0 then return end
+  if #servers == 0 then return audit:skip("minority, because no other voter serves clients") end
 
   operations.prepare_outage(audit:client(servers[1]), audit)
   for _, m in ipairs(victims) do faults[#faults + 1] = audit.c:inject(audit.fault, { on = m }) or nil end

@@ -11,6 +11,7 @@
 #include "sim/script/faults/messages.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/triggers.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/ending/evidence/intent.h"
@@ -33,6 +34,7 @@ struct script_trigger {
     uint64_t every;
     uint64_t hold_ns;
     struct script_place place;
+    const struct script_trigger_identity *identity;
     bool has_fired;
     uint64_t earlier_expects;
     uint64_t counts[SIM_MEMBERS_MAX + SIM_APPS_MAX + 1]; /* Matches, by member and then by application. */
@@ -43,7 +45,7 @@ struct script_condition {
     struct script_condition *next;
     int function; /* References in the registry. */
     int action;
-    struct script_place place;
+    const struct script_trigger_identity *identity;
     bool has_fired;
     bool was_true[SIM_MEMBERS_MAX + 1];
     struct sim_member_view seen[SIM_MEMBERS_MAX + 1];
@@ -217,6 +219,20 @@ static void watch_machines(lua_State *lua, const struct script_run *run, struct 
     }
 }
 
+static const struct script_trigger_identity *identify(lua_State *lua, const struct script_trigger *trigger)
+{
+    struct script_trigger_key key = {
+        .variant_kind = CHECK_EVIDENCE_USED_POINT_VARIANT, .drawn_kind = CHECK_EVIDENCE_USED_DRAWN_POINT,
+        .members = trigger->machines.members, .applications = trigger->machines.applications, .peers = trigger->peer};
+    (void)snprintf(key.subject, sizeof key.subject, "%s", trigger->text);
+    if (trigger->nth > 0) {
+        (void)snprintf(key.options, sizeof key.options, "nth = %llu", (unsigned long long)trigger->nth);
+    } else {
+        (void)snprintf(key.options, sizeof key.options, "every = %llu", (unsigned long long)trigger->every);
+    }
+    return script_trigger_identify(lua, &key);
+}
+
 struct at_options {
     uint64_t nth;
     uint64_t every;
@@ -274,6 +290,7 @@ int script_call_at(lua_State *lua)
             trigger->peer = script_check_machine(lua, -1, "at: peer");
         }
     }
+    trigger->identity = identify(lua, trigger);
     struct script_trigger **end = &run->triggers[match.verb];
     while (*end) {
         end = &(*end)->next;
@@ -298,23 +315,6 @@ static bool is_optional(const struct script_run *run, const struct script_trigge
            run->sometimes_count > 0;
 }
 
-void script_count_trigger(const struct script_run *run, enum check_evidence_kind kind, struct script_place place,
-                          bool has_fired, bool may_be_idle)
-{
-    /* Shards may find the file under different folders. */
-    const char *slash = strrchr(place.source->path, '/');
-    char name[256];
-    (void)snprintf(name, sizeof name, "%.200s:%u", slash ? slash + 1 : place.source->path, (unsigned)place.line);
-    may_be_idle = (may_be_idle && sim_intent_is_inferred(run->world)) ||
-                  sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
-    if (has_fired || !may_be_idle) {
-        script_evidence_add(run,
-                            (struct check_evidence){.kind = kind, .place = name, .count = has_fired});
-    } else {
-        script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_IDLE_POINT, .place = name});
-    }
-}
-
 void script_points_count(const struct script_run *run)
 {
     if (script_is_fuzzer(run)) {
@@ -323,12 +323,12 @@ void script_points_count(const struct script_run *run)
     script_message_faults_count(run);
     for (size_t verb = 0; verb < SIM_VERB_COUNT; verb++) {
         for (const struct script_trigger *trigger = run->triggers[verb]; trigger; trigger = trigger->next) {
-            script_count_trigger(run, CHECK_EVIDENCE_USED_POINT, trigger->place, trigger->has_fired, is_optional(run, trigger));
+            script_trigger_count(run, trigger->identity, trigger->has_fired, is_optional(run, trigger));
         }
     }
     /* A condition may describe a state that must never occur, so the report only lists one that stayed false. */
     for (const struct script_condition *condition = run->conditions; condition; condition = condition->next) {
-        script_count_trigger(run, CHECK_EVIDENCE_USED_POINT, condition->place, condition->has_fired, true);
+        script_trigger_count(run, condition->identity, condition->has_fired, true);
     }
 }
 
@@ -339,8 +339,11 @@ int script_call_when(lua_State *lua)
     script_check_function(lua, 1, call);
     script_check_function(lua, 2, call);
     struct script_condition *condition = base_arena_alloc(run->arena, sizeof *condition);
-    *condition = (struct script_condition){.function = refer_to(lua, 1), .action = refer_to(lua, 2), .place = run->start};
-    (void)script_where(lua, &condition->place, NULL);
+    *condition = (struct script_condition){.function = refer_to(lua, 1), .action = refer_to(lua, 2)};
+    struct script_trigger_key key = {
+        .variant_kind = CHECK_EVIDENCE_USED_POINT_VARIANT, .drawn_kind = CHECK_EVIDENCE_USED_DRAWN_POINT, .subject = "when"};
+    script_trigger_key_add_function(&key, lua, 1);
+    condition->identity = script_trigger_identify(lua, &key);
     struct script_condition **end = &run->conditions;
     while (*end) {
         end = &(*end)->next;

@@ -214,6 +214,12 @@ static int get_faults(lua_State *lua)
     return 1;
 }
 
+static int note_skipped(lua_State *lua)
+{
+    check_skipped(sim_world_check(world_of(lua)), CHECK_EVIDENCE_SKIPPED_PART, luaL_checkstring(lua, 1), "");
+    return 0;
+}
+
 static int note(lua_State *lua)
 {
     check_limit(sim_world_check(world_of(lua)), CHECK_LIMIT_NOTE, CHECK_ALL, "%s", luaL_checkstring(lua, 1));
@@ -268,6 +274,7 @@ static void load_services(lua_State *lua)
                                       {"faults", get_faults},
                                       {"count_pattern", count_pattern},
                                       {"note", note},
+                                      {"note_skipped", note_skipped},
                                       {"fail", fail},
                                       {"give_up", give_up},
                                       {"refuse", refuse},

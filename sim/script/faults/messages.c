@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/faults/messages.h"
 
+#include "sim/base/text.h"
 #include "sim/script/bindings/callbacks.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/faults/intercept.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/triggers.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/network/message_faults.h"
 
@@ -20,7 +22,7 @@ struct script_message_fault {
     struct script_message_fault *next;
     struct script_run *run;
     struct sim_message_fault *fault; /* NULL if `explain` has left it out. */
-    struct script_place place;
+    const struct script_trigger_identity *identity;
     int predicate; /* A reference in the registry. */
 };
 
@@ -204,6 +206,23 @@ static void check_target(lua_State *lua, enum sim_fault_kind kind)
     }
 }
 
+static const struct script_trigger_identity *identify(lua_State *lua, struct sim_message_rule rule)
+{
+    struct script_trigger_key key = {.variant_kind = CHECK_EVIDENCE_USED_MESSAGE_VARIANT,
+                                     .drawn_kind = CHECK_EVIDENCE_USED_DRAWN_MESSAGE,
+                                     .members = rule.senders,
+                                     .peers = rule.receivers};
+    sim_text_append(key.subject, sizeof key.subject, "%s", lua_tostring(lua, 1));
+    for (uint64_t rest = rule.types; rest != 0 && rest != UINT64_MAX; rest &= rest - 1) {
+        sim_text_append(key.subject, sizeof key.subject, " %s",
+                        sim_coverage_message_text((uint32_t)__builtin_ctzll(rest)));
+    }
+    if (lua_getfield(lua, OPTIONS, "where") != LUA_TNIL) {
+        script_trigger_key_add_function(&key, lua, lua_gettop(lua));
+    }
+    return script_trigger_identify(lua, &key);
+}
+
 /* --- the fault; it is the upvalue of its functions --- */
 
 static int repair(lua_State *lua)
@@ -230,10 +249,10 @@ int script_call_filter_messages(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, call);
     struct script_message_fault *own = base_arena_alloc(run->arena, sizeof *own);
-    *own = (struct script_message_fault){.next = run->message_faults, .run = run, .place = run->start};
-    (void)script_where(lua, &own->place, NULL);
+    *own = (struct script_message_fault){.next = run->message_faults, .run = run};
     struct sim_message_rule rule = read_rule(lua, own);
     check_target(lua, rule.kind);
+    own->identity = identify(lua, rule);
 
     char text[SIM_MESSAGE_FAULT_TEXT_MAX];
     sim_message_rule_describe(&rule, text);
@@ -257,6 +276,6 @@ void script_message_faults_count(const struct script_run *run)
     }
 
     for (const struct script_message_fault *own = run->message_faults; own; own = own->next) {
-        script_count_trigger(run, CHECK_EVIDENCE_USED_MESSAGE_FAULT, own->place, count_of(own) > 0, false);
+        script_trigger_count(run, own->identity, count_of(own) > 0, false);
     }
 }

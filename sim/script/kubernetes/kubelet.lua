@@ -113,7 +113,7 @@ local function run_hook(pod, name, limit, is_current)
   local has_passed, outcome = native.act(pod.number, name, limit)
   pod.hook_failures[name] = not has_passed and (outcome or "a missing program") or nil
   native.tell(pod.number, format("%s ends with %s", causes.FIELDS[name], outcome or "a missing program"))
-  if has_passed == nil then native.note(findings.missing_program(pod, hook, name)) end
+  if has_passed == nil then native.note_skipped(findings.missing_program(pod, hook, name)) end
   return has_passed == true
 end
 
@@ -154,7 +154,7 @@ local function probe_once(pod, name, is_current)
   local has_passed, outcome = native.act(pod.number, name, probe.timeout)
   if has_passed == nil then
     record.outcome = "a missing program"
-    native.note(findings.missing_program(pod, probe, name))
+    native.note_skipped(findings.missing_program(pod, probe, name))
   end
   if has_passed == nil or not is_current() or pod.app.paused then return nil end
   if has_passed then

@@ -211,7 +211,8 @@ function handlers.rollout()
     if set.settings.update == "RollingUpdate" and set.settings.partition < #set.ordinals then
       rollouts[#rollouts + 1] = { set = set }
     else
-      native.note(format("a rollout replaces no pod of %s, because of its updateStrategy", set.settings.name))
+      native.note_skipped(format("a rollout replaces no pod of %s, because of its updateStrategy",
+        set.settings.name))
       native.count_miss("rollout")
     end
   end

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/tasks.h"
 
+#include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/finding/prose.h"
 #include "sim/check/signature.h"
@@ -293,9 +294,9 @@ static struct check_finding *finding_of_text(const struct script_run *run, const
 static void note_excused(const struct script_run *run, const char *failure)
 {
     char text[CHECK_LIMIT_TEXT_MAX];
-    (void)snprintf(text, sizeof text, "a known finding excused this failure: %.200s", failure);
-    check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
-    script_warn_at(&run->start, text);
+    const struct check_evidence excuse = {.kind = CHECK_EVIDENCE_SKIPPED_EXPECTATION, .subject = failure};
+    check_skipped(sim_world_check(run->world), excuse.kind, failure, "");
+    script_warn_at(&run->start, check_evidence_sentence(&excuse, text, sizeof text));
 }
 
 static void violate(struct script_run *run, struct check_finding *take_finding)

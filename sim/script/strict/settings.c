@@ -78,9 +78,9 @@ static void count_size(const struct script_run *run)
     script_input_count(run, CHECK_EVIDENCE_USED_SIZE, text, is_same);
     script_input_count(run, CHECK_EVIDENCE_USED_PARAM, "members", true);
     if (!is_same) {
-        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "--server-config: the scenario ran %u members instead of %s", (unsigned)cluster->members,
-                    text);
+        char ran[16];
+        (void)snprintf(ran, sizeof ran, "%u", (unsigned)cluster->members);
+        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_SIZE, text, ran);
     }
 }
 
@@ -95,8 +95,7 @@ static void count_option(const struct script_run *run, const char *name, bool is
     bool is_shared = run->scenario->claims[0] || strcmp(name, "compaction_batch") == 0;
     if (sim_intends(run->world, SIM_INTENT_IGNORED_OPTION) ||
         (is_shared && sim_intent_is_inferred(run->world))) {
-        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "the target ignores the option %s", name);
+        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_OPTION, name, "");
     } else {
         script_input_count(run, CHECK_EVIDENCE_USED_OPTION, name, false);
     }
@@ -243,8 +242,7 @@ static void check_loads(const struct script_run *run)
     }
 
     if (!has_success) {
-        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "no request of a load succeeded before the scenario ended");
+        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_LOAD, "", "");
     }
     if (!sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_FAILED_REQUESTS) &&
         !sim_intends(run->world, SIM_INTENT_NO_QUORUM)) {
@@ -272,8 +270,7 @@ static void check_cuts(const struct script_run *run)
     }
 
     if (has_any && !has_effect) {
-        check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "a cut or pause changed nothing: it began as the scenario ended, or its member was down");
+        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_CUT, "", "");
     }
     if (has_any && !sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
         script_input_count(run, CHECK_EVIDENCE_USED_OWN_FAULT, "\"cut or pause\"", has_effect);

@@ -42,11 +42,8 @@ void service_declare_commands(struct sim_world *world, const struct server_servi
     }
     const json_t *strays = json_object_get(service->exported, "stray_commands");
     for (size_t i = 0; i < json_array_size(strays); i++) {
-        check_limit(
-            world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-            "unused input: %.200s in %s is executable, but its name starts with no kind of test command, "
-            "nor with helper_",
-            json_string_value(json_array_get(strays, i)), service->name);
+        check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_COMMAND,
+                      json_string_value(json_array_get(strays, i)), service->name);
     }
     if (service->health.count > 0) {
         service_tally(world, false, CHECK_EVIDENCE_REACHED_HEALTH, "%s", service->name);

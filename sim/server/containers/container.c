@@ -240,9 +240,8 @@ void server_service_note_damage(const struct server_node *node)
     const struct server_service *service = server_service_of(node->machine);
     for (uint32_t i = 0; service && i < service->mount_count; i++) {
         if (service->mounts[i].settings.kind == LINUX_MOUNT_SHARED) {
-            check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                        "damage to the files of %s spared the shared volume at %.150s", service->name,
-                        service->mounts[i].settings.path);
+            check_skipped(node->world->check, CHECK_EVIDENCE_SKIPPED_DAMAGE, service->mounts[i].settings.path,
+                          service->name);
         }
     }
 }
@@ -533,7 +532,7 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     sim_app_note(world, machine->number, base_bytes_of(note));
     service_declare_commands(world, service);
     for (uint32_t i = 0; i < project->notes.count; i++) {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", project->notes.items[i]);
+        check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_PART, project->notes.items[i], "");
     }
     *out = machine->number;
     return NULL;

@@ -14,6 +14,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/server/containers/inside.h"
@@ -132,10 +133,7 @@ static void check_presumed_job(const struct server_node *node)
             ", and otherwise final: running or a health check",
             machine->name);
     } else {
-        check_limit(
-            node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-            "%s exited with status 0 and was taken for a one-time job, since it declares no final state",
-            machine->name);
+        check_skipped(node->world->check, CHECK_EVIDENCE_SKIPPED_FINAL_STATE, machine->name, "");
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/check/evidence.h"
 #include "sim/server/host/sites.h"
 #include "sim/server/state.h"
 #include "sim/world/programs/application.h"
@@ -424,8 +425,8 @@ static void check_named_hold(const struct server_node *node, const struct hold *
     }
 
     if (!hold->is_reached) {
-        check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "no %s reached the hold at %s",
-                    strstr(hold->name, ".go:") ? "goroutine" : "thread", hold->name);
+        check_skipped(node->world->check, CHECK_EVIDENCE_SKIPPED_HOLD, hold->name,
+                      strstr(hold->name, ".go:") ? "goroutine" : "thread");
     }
 }
 

@@ -6,6 +6,7 @@
 #include "sim/server/kubernetes/network.h"
 
 #include "sim/base/text.h"
+#include "sim/check/evidence.h"
 #include "sim/server/containers/inside.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/members/members.h"
@@ -166,9 +167,8 @@ void pod_see_call(const struct sim_machine *caller, const struct deployment_serv
     struct service_pod *pod = server_pod_of(caller);
     if (pod && service->is_api) {
         pod->trouble.has_called_api = true;
-        check_limit(caller->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "%s called the API server, which the simulation does not have",
-                    server_service_of(caller)->spec->set);
+        check_skipped(caller->world->check, CHECK_EVIDENCE_SKIPPED_API_SERVER,
+                      server_service_of(caller)->spec->set, "");
     } else if (pod && is_dead_end(caller->world, service, port)) {
         pod->trouble.dead_service = service;
         pod->trouble.dead_port = port;

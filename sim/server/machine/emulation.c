@@ -71,10 +71,7 @@ void server_note_spared_file(const struct server_node *node)
 {
     const char *folder = linux_kernel_spared_folder(node->kernel);
     if (folder) {
-        check_limit(
-            node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-            "a power loss spared what %s wrote in %s, a volume on which another service had a file open",
-            node->machine->name, folder);
+        check_skipped(node->world->check, CHECK_EVIDENCE_SKIPPED_POWER_LOSS, folder, node->machine->name);
     }
 }
 
@@ -288,8 +285,7 @@ void server_check_unsupported(struct sim_world *world)
         }
         const struct linux_differences *differences = linux_kernel_differences(node->kernel);
         if (differences && differences->has_disabled_leak_check) {
-            check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                        "LeakSanitizer needs ptrace, so it was turned off; check for leaks in a native run");
+            check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_LEAKS, "", "");
         }
         if (gather(node, &requests)) {
             suspect = !suspect && has_failed ? machine : suspect;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/native.h"
 
+#include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/linux/native/native.h"
 #include "sim/server/state.h"
@@ -78,14 +79,13 @@ void server_native_begin_run(struct sim_world *world)
 
 static void note_omissions(struct sim_world *world)
 {
-    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                "a native run does not check that data is synced (persisted)");
+    check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_SYNCS, "", "");
     if (sim_has_fault_kind(world, SIM_KIND_POWER_OFF)) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(DURABILITY),
                     "a native power loss keeps unsynced data");
     }
     if (world->options.cluster.thread_delay_ns > 0) {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "thread_delay has no effect on a native run");
+        check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_THREAD_DELAY, "", "");
     }
 }
 

@@ -7,6 +7,7 @@
 
 #include "sim/base/environment.h"
 #include "sim/base/text.h"
+#include "sim/check/evidence.h"
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
 #include "sim/linux/inspect.h"
@@ -403,8 +404,7 @@ void server_members_note(struct sim_world *world)
     const struct server *server = world->target->context;
     char text[CHECK_LIMIT_TEXT_MAX] = "";
     if (server->project && !server->members && world->member_count > 0) {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "no service runs %s, so Faultline started its own members", server->driver->name);
+        check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_SERVICES, server->driver->name, "");
     }
     if (!are_bound(world)) {
         return;

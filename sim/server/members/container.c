@@ -198,8 +198,7 @@ static void see_in_other(struct server_node *node, const struct server_service *
         return;
     }
     if (driver == &server_no_driver) {
-        check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "a service runs %s, whose data was not checked; add --server %s", name, name);
+        check_skipped(node->world->check, CHECK_EVIDENCE_SKIPPED_SERVER, name, "");
     } else if (driver->recognise && strcmp(name, driver->name) == 0) {
         sim_world_halt(
             node->world, SIM_HALT_UNJUDGED,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/programs/processes.h"
 
+#include "sim/check/evidence.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
@@ -193,7 +194,7 @@ const char *sim_connections_reset(struct sim_world *world, sim_machine_number nu
         sim_count_fault(world, "connection reset");
     } else {
         sim_count_miss(world, SIM_KIND_RESET);
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "c:reset found no connection");
+        check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_RESET, "", "");
     }
     return NULL;
 }

@@ -14,6 +14,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/check/evidence.h"
 #include "sim/server/etcd/config/document.h"
 #include "sim/server/etcd/config/file.h"
 #include "sim/server/etcd/config/trial.h"
@@ -342,6 +343,15 @@ static void note(const struct server_node *node, const char *verb, const char *n
     check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "--server-config: %s %s", verb, names);
 }
 
+static void note_names(const struct server_node *node, const char *verb, enum fate fate, const char *names)
+{
+    if (fate == REPLACED || fate == FOREIGN) {
+        check_skipped(node->world->check, CHECK_EVIDENCE_SKIPPED_SETTINGS, names, verb);
+    } else {
+        note(node, verb, names);
+    }
+}
+
 /* Leaves out the values, which may be secret. */
 static void note_settings(const struct server_node *node, const char *verb, enum fate first, enum fate last)
 {
@@ -355,7 +365,7 @@ static void note_settings(const struct server_node *node, const char *verb, enum
         }
         const char *name = setting->section ? setting->name : setting->key;
         if (text.length + strlen(name) + sizeof ",  (line 4194304)" > sizeof names) {
-            note(node, verb, names);
+            note_names(node, verb, first, names);
             text = sim_text_in(names, sizeof names);
         }
         sim_text_add(&text, "%s%s", text.length > 0 ? ", " : "", name);
@@ -366,7 +376,7 @@ static void note_settings(const struct server_node *node, const char *verb, enum
         }
     }
     if (text.length > 0) {
-        note(node, verb, names);
+        note_names(node, verb, first, names);
     }
 }
 
@@ -394,7 +404,7 @@ void etcd_config_apply(const struct server_node *node, struct server_command *co
     note_settings(node, "did not simulate", FOREIGN, FOREIGN);
     size_t slot = 0;
     for (const char *flag; (flag = etcd_next_changed_flag(own, config->options, &slot));) {
-        note(node, "the scenario overrode", flag);
+        note_names(node, "the scenario overrode", REPLACED, flag);
     }
     for (uint32_t i = 0; i < config->file.count; i++) {
         const struct etcd_setting *setting = &config->file.settings[i];
@@ -402,7 +412,7 @@ void etcd_config_apply(const struct server_node *node, struct server_command *co
             continue;
         }
         if (is_overridden_flag(own, setting)) {
-            note(node, "the scenario overrode", setting->name);
+            note_names(node, "the scenario overrode", REPLACED, setting->name);
         } else if (setting->is_for_any_version) {
             (void)etcd_add_spelled_flag(command, setting->name, setting->value);
         } else {

@@ -4,6 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/grace.h"
 
+#include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
 #include "sim/world/inside.h"
 #include "sim/world/programs/application.h"
@@ -94,9 +95,7 @@ void sim_grace_conclude(struct sim_world *world)
 {
     const struct sim_machine *stopping = find_stopping(world);
     if (stopping) {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "%s was asked to stop but still ran at the end, so its exit is unchecked",
-                    stopping->name);
+        check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_EXIT, stopping->name, "");
     }
     report_interrupted_jobs(world);
 }

@@ -9,6 +9,7 @@
 #include "sim/world/ending/evidence/served.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
 #include "sim/check/workloads/writes.h"
 #include "sim/world/ending/evidence/state.h"
@@ -256,8 +257,7 @@ static void conclude_workload(struct sim_world *world)
         conclude_unserved(world, "no request succeeded");
     } else if (world->has_probed_write) {
         check_fact_shown(check, CHECK_FACT_SERVED);
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "no workload was checked, only Faultline's own final write");
+        check_skipped(check, CHECK_EVIDENCE_SKIPPED_WORKLOAD, "", "");
     } else if (!served->has_sent && !served->has_started) {
         check_fact_waived(check, CHECK_FACT_SERVED, "the scenario started no member");
     } else if (!served->has_sent && world->led_count > 0 && sim_has_fault(world)) {

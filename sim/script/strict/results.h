@@ -1,0 +1,16 @@
+/* What a script does with the result of a method that it is calling, as far as its text shows that. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_STRICT_RESULTS_H
+#define SIM_SCRIPT_STRICT_RESULTS_H
+
+#include "sim/script/state.h"
+
+enum script_result_use {
+    SCRIPT_RESULT_IGNORED,
+    SCRIPT_RESULT_ASSERTED, /* Its only use is as the condition of `expect` or `assert`. */
+    SCRIPT_RESULT_READ,
+};
+
+enum script_result_use script_result_use_of(lua_State *lua, const char *method);
+
+#endif
