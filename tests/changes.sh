@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # What has changed since the last release, for the linters and CI's sample of tests.
-last_release=0d886e07
+last_release=ce755a9b
 
 # changed_files [COMMIT]: also those that are not committed. Prints nothing without the history.
 changed_files() {

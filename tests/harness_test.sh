@@ -32,6 +32,12 @@ done
 test_case "a failure in the test's own function names the call too"
 inner 1 '^FAIL: inner.sh:4, via line 3: ' 'own() { is number 1 2; }' own finish
 
+test_case "lacks passes only if it has searched its file"
+inner 0 passed 'echo a >out' 'lacks b' 'echo passed' finish
+inner 1 'did not expect' 'echo a >out' 'lacks a' finish
+inner 1 'cannot search missing.txt' 'lacks a missing.txt' finish
+inner 1 'cannot search' 'echo a >out' 'lacks "a [x"' finish
+
 test_case "an early end is a failure"
 inner 1 '^FAIL: inner.sh:3: ls missing: ' 'ls missing' finish
 inner 1 'ended before finish' true

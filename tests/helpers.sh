@@ -121,7 +121,15 @@ is() { [ "$2" = "$3" ] || fail "$1: found $3, expected $2"; }
 has() { grep -q -- "$1" "${2:-out}" || fail "expected \"$1\" in ${2:-the output}"; }
 
 # lacks PATTERN [FILE]
-lacks() { ! grep -q -- "$1" "${2:-out}" || fail "did not expect \"$1\" in ${2:-the output}"; }
+lacks() {
+    grep_status=0
+    grep -q -- "$1" "${2:-out}" || grep_status=$?
+    case $grep_status in
+    0) fail "did not expect \"$1\" in ${2:-the output}" ;;
+    1) ;;
+    *) fail "cannot search ${2:-the output} for \"$1\"" ;;
+    esac
+}
 
 # capture FILE COMMAND…: run the command with its output in FILE, an absolute path, and set $status.
 capture() {

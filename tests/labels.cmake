@@ -68,7 +68,7 @@ faultline_label(scenarios/servers/claims/stalls.lua description_stalls)
 faultline_label(scenarios/servers/etcd server_bugs "catalogue_(excuses|fuzzer|unrelated)")
 faultline_label(scenarios/suites "suites_.*")
 faultline_label(scenarios/swarm faults_fuzzers "search_.*")
-faultline_label(sim/script/audit search_audit)
+faultline_label(sim/script/audit search_audit gates_audits)
 faultline_label(sim/campaign/exhaust "exhaust_.*")
 faultline_label(sim/campaign/modes "description_.*" verdicts_brief)
 faultline_label(sim/campaign/next_steps.c commands_suggestions)
@@ -108,6 +108,8 @@ faultline_label(always_in_ci readme links editor guarantees released installed o
     mutant_catalogue browser rendering faults_digests verdicts_recorded site from_git suites_tutorial search_lists)
 # In CI too: what --cluster tells an operator about her data.
 faultline_label(always_in_ci description_damage description_evidence description_remedies)
+# And all tests of verdicts and gates.
+faultline_label(always_in_ci "verdicts_.*" "gates_.*" script_golden search_audit search_trials suites_results)
 
 # These are about figures, documents or other people's code, and the sanitizers would only slow them.
 faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")

@@ -68,7 +68,7 @@ if [ "${REWRITE:-}" = 1 ] || grep -qF "$build" "$records"; then
         --param workloads=registers --param ending=none --param duration=20 \
         --faults sick_host,move_leader,compact,defrag,snapshot,disk_full,disk_error,dns,update_member,membership
 else
-    echo "digests.txt has no record of this etcd and its libraries ($build)"
+    unrecorded=$build
 fi
 
 test_case "records"
@@ -78,4 +78,5 @@ if [ "${REWRITE:-}" = 1 ]; then
 elif grep -vxFf "$records" found >out; then
     fail "these are not in digests.txt: a seed now runs something else (if that is intended, use REWRITE=1)"
 fi
+[ -z "${unrecorded:-}" ] || skip "digests.txt has no record of this etcd and its libraries ($unrecorded)"
 finish

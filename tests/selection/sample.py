@@ -2,7 +2,7 @@
 """sample.py BUILD KEY [sanitized] <CHANGED-FILES: print the tests that CI adds to the README's command, as a pattern for ctest -R.
 
 They are the tests with the place `ci`, and sampled ones for a twelfth of the time that all of those take. A long test is only
-sampled, unless it has the label `always_in_ci`. The tests that concern the changed files come first, and KEY decides the order of the rest.
+sampled, and one with the label `always_in_ci` never is. The tests that concern the changed files come first, and KEY decides the order of the rest.
 
 With `sanitized`, print those to repeat under the sanitizers: all short ones, and the others for a quarter of their time.
 """
@@ -47,7 +47,9 @@ def choose_extended(rows, tests, distance_of, key):
     required = {test.name for test in tests if "always_in_ci" in test.labels}
     for row in rows:
         is_long = float(row["cpu_s"] or 0) >= LONG_S
-        if row["place"] == "ci" and is_long and row["test"] not in required:
+        if row["place"] == "sampled" and row["test"] in required:
+            row["place"] = "ci"
+        elif row["place"] == "ci" and is_long and row["test"] not in required:
             row["place"] = "sampled"
     sampled = [row for row in rows if row["place"] == "sampled"]
 

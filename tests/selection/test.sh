@@ -84,4 +84,10 @@ meets() {
 meets scenarios/servers/claims/stalls.lua description_stalls
 meets sim/script/syntax/parser.c script_syntax_fuzz
 meets tests/verdicts/recovery/drivers.sh verdicts_recovery
+
+test_case "CI always runs the tests of verdicts and gates"
+python3 "$here/sample.py" "$build" 1 </dev/null >out
+sed -n 's/^\(verdicts_[a-z_]*\|gates_[a-z]*\),\(ci\|sampled\),.*/\1/p' "$here/places.csv" >required
+has verdicts_plants required
+while read -r name; do has "[(|]${name}[|)]"; done <required
 finish

@@ -54,7 +54,7 @@ for binary in "$@" "$etcd"; do
     if [ "${REWRITE:-}" = 1 ] || grep -qF "$build " "$records"; then
         cat settled >>found
     else
-        echo "digests.txt has no record of this etcd and its libraries ($build)"
+        unrecorded=$build
     fi
 done
 
@@ -65,6 +65,7 @@ digests "$build" faults.lua --server etcd --server-binary "$etcd" >moved
 [ "$(nproc)" = 1 ] || [ "$(sort -u moves | wc -l)" -ge 2 ] || fail "expected the worker to move"
 diff settled moved >out || fail "a second campaign, on other CPUs, has other digests"
 
+[ -z "${unrecorded:-}" ] || skip "digests.txt has no record of this etcd and its libraries ($unrecorded)"
 finish
 if [ "${REWRITE:-}" = 1 ]; then
     sort -u found >"$records"
