@@ -7,7 +7,7 @@ std = {
     "scenario", "experiment", "E", "us", "ms", "s", "min", "hour", "KiB", "MiB", "GiB", "ppm", "now", "sleep", "spawn", "expect",
     "eventually", "always", "sometimes", "record", "note", "offers", "checker_runs", "json", "claim",
     "choose_evenly", "reached", "recovery_step", "fault_kinds", "param_used", "requested_faults",
-    "cluster_description", "observe", "begin_step", "compared_systems", "default_members",
+    "cluster_description", "observe", "begin_step", "compared_systems", "default_members", "lock_check",
     "E", "random", "choose", "shuffle", "param", "declare_param", "system_name", "deployment", "at", "when", "uniform",
     "normal", "lognormal", "exponential", "pareto", "constant", "empirical", "quantile",
   },

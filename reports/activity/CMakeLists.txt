@@ -3,6 +3,7 @@ faultline_sources(reports
     SOURCES
         activity.c
         layout.c
+        layout_holders.c
         layout_leases.c
         layout_requests.c
         page_data.c

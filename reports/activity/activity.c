@@ -8,6 +8,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { LATENCY_BINS = 128 };
 
@@ -111,6 +112,29 @@ static bool read_leases(struct report_activity *activity, json_t *rows)
     return true;
 }
 
+static bool read_holders(struct report_activity *activity, json_t *rows)
+{
+    activity->holders = campaign_alloc(json_array_size(rows) * sizeof *activity->holders);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_int_t app = 0;
+        json_int_t from = 0;
+        json_int_t to = 0;
+        const char *name = NULL;
+        if (json_unpack(json_array_get(rows, i), "[IsII]", &app, &name, &from, &to) != 0 || app < 1 ||
+            app > SIM_APPS_MAX || from < 0 || to < from) {
+            return false;
+        }
+
+        for (enum sim_holder_state state = 0; state < SIM_HOLDER_STATE_COUNT; state++) {
+            if (strcmp(name, sim_holder_state_names[state]) == 0) {
+                activity->holders[activity->holder_count++] =
+                    (struct report_holder){seconds_of(from), seconds_of(to), (uint32_t)app, state};
+            }
+        }
+    }
+    return true;
+}
+
 static bool read_all(struct report_activity *activity)
 {
     json_t *document = activity->document;
@@ -134,7 +158,8 @@ static bool read_all(struct report_activity *activity)
     return read_requests(activity, json_object_get(document, "requests")) &&
            read_states(activity, json_object_get(document, "states")) &&
            read_faults(activity, json_object_get(document, "faults")) &&
-           read_leases(activity, json_object_get(document, "leases"));
+           read_leases(activity, json_object_get(document, "leases")) &&
+           read_holders(activity, json_object_get(document, "holders"));
 }
 
 struct report_activity *report_activity_read(const char *text)
@@ -156,6 +181,7 @@ void report_activity_free(struct report_activity *activity)
         free(activity->states);
         free(activity->faults);
         free(activity->leases);
+        free(activity->holders);
         free(activity);
     }
 }

@@ -4,6 +4,7 @@
 #define REPORTS_ACTIVITY_ACTIVITY_H
 
 #include "sim/world/activity/activity.h"
+#include "sim/world/activity/holders.h"
 
 #include <jansson.h>
 
@@ -38,6 +39,13 @@ struct report_lease {
     const json_t *extended_ns;
 };
 
+struct report_holder {
+    double from_s;
+    double to_s;
+    uint32_t app;
+    enum sim_holder_state state;
+};
+
 struct report_activity {
     json_t *document;
     bool is_native;
@@ -54,6 +62,8 @@ struct report_activity {
     size_t fault_count;
     struct report_lease *leases;
     size_t lease_count;
+    struct report_holder *holders;
+    size_t holder_count;
 };
 
 /* Returns NULL if the text is NULL or damaged. */

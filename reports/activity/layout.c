@@ -24,6 +24,9 @@ const struct report_legend_entry report_legend[] = {
     {"a-extended", "extended by a new leader", "m0-5l5 5l-5 5l-5-5z"},
     {"a-due", "due", "m-4-9h8l-4 6z"},
     {"a-gone", "gone", "m-3.5-3.5h7v7h-7z"},
+    {"a-holds", "holds the lock", NULL},
+    {"a-works", "step", NULL},
+    {"a-stale", "stale step", NULL},
     {NULL, NULL, NULL},
 };
 
@@ -247,6 +250,7 @@ void report_layout_init(struct report_layout *layout, const struct report_activi
     add_shades(layout, activity);
     size_t shade_count = layout->count;
     add_faults(layout, activity, is_compact ? COMPACT_FAULT_ROWS : FAULT_ROWS);
+    report_layout_holders(layout, activity);
     report_layout_requests(layout, activity, axes, is_compact);
     if (!is_compact) {
         add_members(layout, activity);

@@ -81,5 +81,6 @@ void report_layout_requests(struct report_layout *layout, const struct report_ac
                             const struct report_axes *axes, bool is_compact);
 void report_layout_leases(struct report_layout *layout, const struct report_activity *activity,
                           bool is_compact);
+void report_layout_holders(struct report_layout *layout, const struct report_activity *activity);
 
 #endif

@@ -10,6 +10,7 @@ faultline_sources(reports
         html_experiments.c
         html_failure.c
         html_limits.c
+        html_locks.c
         html_model.c
         html_modes.c
         html_origin.c

@@ -6,6 +6,7 @@
 
 #include "reports/functions.h"
 #include "reports/html/html_experiments.h"
+#include "reports/html/html_locks.h"
 #include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/page_text.h"
@@ -188,6 +189,7 @@ static void write_verdict(const struct campaign *campaign, const struct campaign
         free(line);
     }
     (has_modes ? report_html_table : write_wall)(campaign, out);
+    report_html_locks(campaign, out);
     if (broken > 0) {
         report_html_broken_claims(campaign, out);
     }

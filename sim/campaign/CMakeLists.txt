@@ -30,6 +30,7 @@ faultline_sources(sim
         inputs.c
         known.c
         limits.c
+        lock_table.c
         look.c
         memory.c
         modes/advice.c

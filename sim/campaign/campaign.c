@@ -5,6 +5,7 @@
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/exhaust/task.h"
 #include "sim/campaign/inputs.h"
+#include "sim/campaign/lock_table.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
@@ -255,7 +256,7 @@ static bool tally_run(struct campaign *campaign, bool is_good)
 {
     campaign->tallied++;
     campaign->failures += !is_good;
-    return is_good || !campaign->options->fail_fast;
+    return campaign->failures == 0 || !campaign->options->fail_fast || campaign_lock_table_is_open(campaign);
 }
 
 static void tell(const struct campaign *campaign, const struct campaign_tally *tally, uint64_t seed,

@@ -15,6 +15,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/lock_table.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/next_steps.h"
@@ -432,7 +433,8 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     print_worst(out, &campaign->options->plan, tally);
     suggest_figure_metrics(out, tally);
     bool has_failed_run = tally->violated + tally->wrong + tally->unjudged > 0;
-    if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !(printer->is_short && has_failed_run)) {
+    bool is_in_table = campaign_is_lock_row(tally) && printer->volume != CAMPAIGN_LOUD;
+    if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !is_in_table && !(printer->is_short && has_failed_run)) {
         print_metrics(printer, tally);
     }
     if (printer->volume != CAMPAIGN_QUIET) {
@@ -579,6 +581,9 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     }
     if (printer->volume == CAMPAIGN_LOUD && campaign->tallied > 0) {
         print_unarmed(out, campaign, campaign_checkers_absent(checkers));
+    }
+    if (printer->volume != CAMPAIGN_QUIET) {
+        campaign_lock_table_print(out, campaign);
     }
     bool is_plain = printer->volume != CAMPAIGN_QUIET && !printer->is_brief;
     bool has_remarks = is_plain && printer->is_short;

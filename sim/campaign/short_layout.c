@@ -7,10 +7,12 @@
 #include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/lock_table.h"
 #include "sim/campaign/modes/changes.h"
 #include "sim/campaign/reached.h"
 #include "sim/campaign/recordings.h"
 #include "sim/script/comparison/comparison.h"
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/inputs.h"
 #include "sim/target/target.h"
 
@@ -68,6 +70,14 @@ static const char *method_of(const struct campaign_plan_options *options, const 
     }
     if (options->plant) {
         return ", with planted failures";
+    }
+
+    bool checks_only_locks = true;
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        checks_only_locks &= script_scenario_is_lock_row(plan->units[i].scenario);
+    }
+    if (checks_only_locks) {
+        return ", with the faults of a lock check";
     }
 
     enum added_faults added = added_faults(options, plan);
@@ -139,6 +149,30 @@ static bool is_unlisted(const struct campaign *campaign, const struct campaign_t
            (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_NOT_FIT);
 }
 
+static bool repeats_previous_error(const struct campaign *campaign, const struct campaign_tally *tally,
+                                   const struct campaign_failure *failure)
+{
+    return tally > campaign->tallies && tally[-1].failure_count > 0 &&
+           strcmp(tally[-1].failures[0].sentence, failure->sentence) == 0;
+}
+
+/* The table of a lock check has each row's verdict, so only a new failure is shown before it. */
+static bool is_left_to_lock_table(const struct campaign *campaign, const struct campaign_tally *tally)
+{
+    if (!campaign_is_lock_row(tally)) {
+        return false;
+    }
+
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        const struct campaign_failure *failure = &tally->failures[i];
+        if (!campaign_short_is_repeated(campaign, tally, failure) &&
+            !repeats_previous_error(campaign, tally, failure)) {
+            return false;
+        }
+    }
+    return tally->failure_count > 0 || campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD;
+}
+
 bool campaign_short_omits(const struct campaign_printer *printer, const struct campaign *campaign,
                           const struct campaign_tally *tally)
 {
@@ -147,7 +181,7 @@ bool campaign_short_omits(const struct campaign_printer *printer, const struct c
         campaign->plan.takes_turns && campaign->is_enough && tally->is_incomplete &&
         campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD; /* By another one's failure. */
     return is_answered || was_interrupted || is_unlisted(campaign, tally) ||
-           campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_RUN;
+           is_left_to_lock_table(campaign, tally) || campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_RUN;
 }
 
 bool campaign_short_is_repeated(const struct campaign *campaign, const struct campaign_tally *tally,

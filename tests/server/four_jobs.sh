@@ -56,16 +56,17 @@ else
 fi
 
 begin app app.lua lead.sh
-follow 1 fuzz --jobs 1 --seeds 20
+follow 1 fuzz --jobs 1 --filter "'holder is cut off'"
 is "the first line" "app.lua on etcd" "$(head -n 1 out | cut -d ' ' -f 1-3)"
-has 'a1 .*became leader'
-has 'a2 .*became leader'
+is "grants in the timeline" 2 "$(grep -c 'a[123] .*became leader' out)"
+has '^the holder is cut off .* loss not noticed (a[123])$'
 has '^reduce it: *faultline shrink last$'
 fits 30
 follow 1 replay
-has 'only the newest leader works'
+has 'loss not noticed'
 
-test_case "without faults, the unsafe application holds, and the output says why"
+test_case "without faults, the example of 0.10.0 holds, and the output says why"
+cp "$root/tests/lock_check/released_example.lua" app.lua
 gives 0 '^held, but no fault was injected; to add random ones:' run app.lua --server etcd --program ./lead.sh --program sleep --seeds 1
 has '^  faultline fuzz app.lua --server etcd --program ./lead.sh --program sleep$'
 fits 10

@@ -9,6 +9,7 @@
 #include "sim/script/dist.h"
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/faults/kinds.h"
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
@@ -345,6 +346,11 @@ static int call_shuffle(lua_State *lua)
     return script_call_shuffle(lua);
 }
 
+static int call_lock_check(lua_State *lua)
+{
+    return script_call_lock_check(lua);
+}
+
 static int call_at(lua_State *lua)
 {
     return script_call_at(lua);
@@ -358,6 +364,7 @@ static int call_when(lua_State *lua)
 void script_globals_open(lua_State *lua)
 {
     static const luaL_Reg functions[] = {
+        {"lock_check", call_lock_check},
 #define GLOBAL(name, written, text) {#name, call_##name},
 #include "sim/script/api.def"
         {NULL, NULL}};

@@ -7,6 +7,7 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/prelude.h"
 #include "sim/script/faults/kinds.h"
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/faults/counts.h"
@@ -145,6 +146,9 @@ void script_fuzz_add(lua_State *lua, sim_machine_number app)
 {
     const struct script_run *run = script_state_of(lua)->run;
     const struct sim_target *target = script_target(lua);
+    if (script_scenario_is_lock_row(run->scenario)) {
+        return; /* Added faults would disturb the aimed ones. */
+    }
     if (!target->faults) {
         script_input_wanted(lua, CHECK_EVIDENCE_WANTS_FAULTS, "");
         check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_FUZZABLE, "", 1);

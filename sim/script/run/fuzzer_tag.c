@@ -2,16 +2,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/inputs.h"
 
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/script/script.h"
 
 #include <string.h>
 
-bool script_scenario_is_fuzzer(const struct script_scenario *scenario)
+static bool has_tag(const struct script_scenario *scenario, const char *name)
 {
     for (const char *const *tag = scenario->tags; tag && *tag; tag++) {
-        if (strcmp(*tag, "swarm") == 0) {
+        if (strcmp(*tag, name) == 0) {
             return true;
         }
     }
     return false;
+}
+
+bool script_scenario_is_fuzzer(const struct script_scenario *scenario)
+{
+    return has_tag(scenario, "swarm");
+}
+
+bool script_scenario_is_lock_row(const struct script_scenario *scenario)
+{
+    return has_tag(scenario, SCRIPT_LOCK_TAG);
 }

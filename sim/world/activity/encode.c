@@ -176,6 +176,21 @@ static void write_leases(const struct sim_world *world, FILE *out)
     fputs("]", out);
 }
 
+static void write_holders(const struct sim_activity *activity, FILE *out)
+{
+    if (activity->holder_count == 0) {
+        return;
+    }
+
+    fputs(",\"holders\":[", out);
+    for (uint32_t i = 0; i < activity->holder_count; i++) {
+        const struct sim_holder_span *span = &activity->holders[i];
+        fprintf(out, "%s[%" PRIu32 ",\"%s\",%" PRIu64 ",%" PRIu64 "]", i == 0 ? "" : ",", span->app,
+                sim_holder_state_names[span->state], span->from_ns, span->to_ns);
+    }
+    fputs("]", out);
+}
+
 char *sim_activity_encode(const struct sim_world *world)
 {
     char *text = NULL;
@@ -192,6 +207,7 @@ char *sim_activity_encode(const struct sim_world *world)
     write_members(world, out);
     write_faults(world, out);
     write_leases(world, out);
+    write_holders(world->activity, out);
     fputs("}", out);
     if (fclose(out) != 0) {
         sim_out_of_memory();

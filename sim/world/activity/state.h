@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_ACTIVITY_STATE_H
 #define SIM_WORLD_ACTIVITY_STATE_H
 
+#include "sim/world/activity/holders.h"
 #include "sim/world/activity/requests.h"
 #include "sim/world/inside.h"
 
@@ -86,6 +87,8 @@ struct sim_activity {
     struct sim_request_table requests;
     struct sim_member_spans members;
     struct sim_lease_lives leases;
+    struct sim_holder_span *holders; /* NULL without a lock check. */
+    uint32_t holder_count;
     bool is_recording;
     uint64_t recording_ns; /* See sim_activity_begin_recording. */
 };

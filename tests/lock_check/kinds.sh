@@ -1,0 +1,49 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# kinds.sh PROGRAM COMPILER: each flaw gets its kind and no other at the first seed, and a correct program gets none.
+set -eu
+# shellcheck source=tests/lock_check/common.sh
+. "$(dirname "$0")/common.sh"
+leases=2 seeds=2
+[ "${FAULTLINE_DEEP:-}" != 1 ] || leases='2 15 60' seeds=50
+accept="accept = 'needs fencing'"
+
+# finds WORDS OPTIONS ROW KIND
+finds() {
+    test_case "worker $1: $4"
+    write_check "$1" "$2"
+    rows=--scenario=$3
+    [ "${FAULTLINE_DEEP:-}" != 1 ] || rows=--fail-fast
+    checks 1 "^$3 .*  $4 (a[123])" "$rows"
+    has "^expect: $4: .*a[123]"
+    is "the kinds" "$4" "$(kinds)"
+}
+
+for lease in $leases; do
+    finds "$lease deaf" "$accept" 'the holder is cut off' 'loss not noticed'
+    finds "$lease lazy" "$accept" 'the holder is cut off' 'loss not noticed'
+    finds "$lease eager" "$accept" 'the waiters are cut off' 'false grant'
+    finds "$lease once" "$accept" 'the holder is cut off' 'no failover'
+    finds "$lease constant" '' 'the holder dies' 'bad token'
+    finds "$lease" '' 'the holder is paused' 'needs fencing'
+
+    test_case "a fenced program holds with a lease of $lease s"
+    write_check "$lease fenced"
+    checks 0 '^the holder is paused .* 1 step .* held; [0-9]* stale steps fenced$' --seeds "$seeds"
+done
+
+test_case "--fail-fast completes the table, in which a flaw has only its own kind"
+write_check '2 eager' "$accept"
+checks 1 '(7 runs)$' --fail-fast
+is "the kinds" 'false grant' "$(kinds)"
+is "failures shown" 1 "$(grep -c '^expect:' out)"
+
+finds '2 falling' '' 'the holder dies' 'bad token'
+finds '2 shares' '' 'the holder is paused' 'needs fencing'
+finds '2 reckless' '' 'the holder dies' 'false grant'
+has 'before this fault$'
+
+test_case "a store that forgets its lock repeats a token"
+write_check '2 fenced'
+checks 1 'bad token' --scenario 'the store loses its majority' --server-args forgets
+finish

@@ -1,0 +1,108 @@
+-- The laws of flaws.lua, on generated histories. laws.sh puts that module and history.lua beside this file.
+local history = require("history")()
+local flaws = require("flaws")(nil, history)
+
+-- `x` holds the lock from 1 s on, and `y` is told at `moved` that it has it.
+local function generate()
+  local names, lease = shuffle { "a1", "a2", "a3" }, random(3.0, 90.0)
+  local case = { x = names[1], y = names[2], lease = lease, moved = 5 + lease, token = random(8, 11), faults = {} }
+  local lines = {}
+  function case.grant(copy, time) table.insert(lines, { time, copy, "grant" }) end
+  function case.steps(copy, time, count, token)
+    for i = 1, count do table.insert(lines, { time + i * 0.4, copy, token and tostring(token) }) end
+  end
+  function case.fault(kind, copy, from, to)
+    table.insert(case.faults, { kind = kind, copies = { [copy] = true }, hits_store = copy == "m1",
+      from = from, to = to })
+  end
+  function case.begin(first, second)
+    case.grant(case.x, 1)
+    case.steps(case.x, 1, 5, first)
+    case.grant(case.y, case.moved)
+    case.steps(case.y, case.moved, 30, second)
+  end
+  function case.verdict()
+    local h, found = history.new(), {}
+    for _, name in ipairs(names) do history.start(h, name, 0) end
+    table.sort(lines, function(a, b) return a[1] < b[1] end)
+    for _, line in ipairs(lines) do
+      if line[3] == "grant" then history.grant(h, line[2], line[1]) else history.step(h, line[2], line[1], line[3]) end
+    end
+    for _, flaw in ipairs(flaws.find(h, { faults = case.faults, failover = lease })) do
+      table.insert(found, flaw.kind .. (flaw.copy == case.x and " x" or " y"))
+    end
+    return table.concat(found, ", ")
+  end
+  return case
+end
+
+local function law(name, wanted, build)
+  scenario(name) { seeds = 1, run = function()
+    for _ = 1, 100 do
+      local case = generate()
+      build(case)
+      local found = case.verdict()
+      expect(found == wanted)
+    end
+  end }
+end
+
+local function stale(kind, victim, count, is_fenced)
+  return function(t)
+    t.begin(is_fenced and t.token, is_fenced and t.token + 1)
+    t.fault(kind, t[victim] or victim, 5, t.moved + 1)
+    t.steps(t.x, t.moved + 1, count, is_fenced and t.token)
+  end
+end
+law("a holder that stops in time has no flaw", "", stale("isolate", "x", 0))
+law("one step after a pause needs fencing", "needs_fencing x", stale("pause", "x", 1))
+law("a second step after a pause is a bug", "loss x", stale("pause", "x", 2))
+law("so is one step without a pause", "loss x", stale("isolate", "x", 1))
+law("a pause of the store excuses no step", "loss x", stale("pause", "m1", 1))
+law("rising tokens fence a lost lease", "fenced x", stale("isolate", "x", 5, true))
+law("an undisturbed holder is not to blame", "false_grant y", stale("isolate", "y", 5))
+law("tokens do not excuse a false grant", "false_grant y", stale("isolate", "y", 5, true))
+
+law("a pause before an earlier step excuses nothing", "loss x", function(t)
+  stale("isolate", "x", 1)(t)
+  t.fault("pause", t.x, 1.5, 1.7)
+end)
+
+law("a store that hands the lock on at once has forgotten it", "false_grant y", function(t)
+  t.begin()
+  t.fault("crash", "m1", t.moved - t.lease / 3, t.moved - 0.2)
+  t.steps(t.x, t.moved, 3)
+end)
+
+law("a waiter whose lease ended before its grant is to blame, not its successor", "false_grant x", function(t)
+  t.begin()
+  t.fault("isolate", t.x, 0.1, 0.9)
+  t.steps(t.x, t.moved, 3)
+end)
+
+-- The store grants `y` first, but a pause from `paused` on keeps it from saying so until `x` has the lock.
+local function late(paused, count, is_fenced)
+  return function(t)
+    t.fault("pause", t.y, paused, t.moved)
+    t.grant(t.x, 1)
+    t.steps(t.x, 1, 300, is_fenced and t.token)
+    t.grant(t.y, t.moved)
+    t.steps(t.y, t.moved, count, is_fenced and t.token - 1)
+  end
+end
+law("a late line without a step is no flaw", "", late(0.5, 0))
+law("a late line with one step needs fencing", "needs_fencing y", late(0.5, 1))
+law("a late line may have an older token", "fenced y", late(0.5, 1, true))
+law("a pause after the holder's grant delays no line", "false_grant y, bad_token y", late(1.5, 1, true))
+
+law("a false grant needs no step", "false_grant y", late(1.5, 0))
+law("unless the program is fenced", "", late(1.5, 0, true))
+
+law("tokens compare as numbers", "", function(t) t.begin(t.token, t.token + 1) end)
+law("a token must not repeat", "bad_token y", function(t) t.begin(t.token, t.token) end)
+law("a token must not fall", "bad_token y", function(t) t.begin(t.token, t.token - 1) end)
+law("a copy must not return to its old token", "bad_token x", function(t)
+  t.begin(t.token, t.token + 1)
+  t.grant(t.x, t.moved + 20)
+  t.steps(t.x, t.moved + 20, 1, t.token)
+end)
