@@ -16,6 +16,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 static void add_fault(struct campaign_fault_count *all, size_t *count, struct campaign_fault_count one)
@@ -225,6 +226,43 @@ void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, 
     }
 }
 
+/* The evidence of that kind whose subject is the largest number, or NULL. */
+static const struct check_evidence *find_largest(const struct campaign_tally *tallies, size_t tally_count,
+                                                 enum check_evidence_kind kind)
+{
+    const struct check_evidence *largest = NULL;
+    for (size_t slot = 0; slot < tally_count; slot++) {
+        const struct check_evidence *one = NULL;
+        while (campaign_evidence_next(&tallies[slot], kind, &one)) {
+            if (!largest || strtod(one->subject, NULL) > strtod(largest->subject, NULL)) {
+                largest = one;
+            }
+        }
+    }
+    return largest;
+}
+
+static void add_durations(const struct campaign_tally *tallies, size_t tally_count,
+                          struct campaign_count_lines *out)
+{
+    const struct check_evidence *fault = find_largest(tallies, tally_count, CHECK_EVIDENCE_LONG_FAULT);
+    if (fault) {
+        sim_text_append(
+            new_line(out), SCRIPT_TEXT_MAX,
+            "longest fault: %s s; to test a longer lease or timeout, sleep longer or use lock_check",
+            fault->subject);
+    }
+
+    const struct check_evidence *expiry = find_largest(tallies, tally_count, CHECK_EVIDENCE_LATE_EXPIRY);
+    if (expiry && strtod(expiry->subject, NULL) > 0) {
+        sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "latest expiry: at least %s s after a TTL of %s s",
+                        expiry->subject, expiry->detail);
+    } else if (expiry && script_scenario_is_fuzzer(tallies[0].scenario)) {
+        sim_text_append(new_line(out), SCRIPT_TEXT_MAX,
+                        "latest expiry: no final read saw a lease 1 s after its TTL");
+    }
+}
+
 static void add_totals(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
                        struct campaign_count_lines *out)
 {
@@ -232,6 +270,7 @@ static void add_totals(const struct campaign_tally *tallies, size_t tally_count,
     uint64_t assertions =
         campaign_count_of(tallies, tally_count, CHECK_EVIDENCE_ASSERTIONS_READ, "", &has_assertions);
     add_faults(tallies, tally_count, is_short, out);
+    add_durations(tallies, tally_count, out);
     if (is_short ? assertions > 0 : has_assertions) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }

@@ -116,7 +116,8 @@ struct campaign_lock_row campaign_lock_row_of(const struct campaign_tally *tally
     struct figure overlap = figure_of(tally, "two_worked");
     double steps = figure_of(tally, "stale_steps").max;
     if (overlap.max < 0.05 && steps > 0) { /* The duration would read as 0. */
-        (void)snprintf(row.figures[TWO_WORKED], CAMPAIGN_LOCK_FIGURE_BYTES, "%.0f step%s", steps, steps > 1 ? "s" : "");
+        (void)snprintf(row.figures[TWO_WORKED], CAMPAIGN_LOCK_FIGURE_BYTES, "%.0f step%s", steps,
+                       steps > 1 ? "s" : "");
     } else {
         put_duration(overlap, row.figures[TWO_WORKED]);
     }

@@ -4,9 +4,11 @@
 #include "sim/check/client/leases.h"
 
 #include "sim/check/client/operands.h"
+#include "sim/check/evidence.h"
 #include "sim/check/lease_ends.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #define MILLION UINT64_C(1000000)
 /* The final reads wait for a lease whose TTL ends this soon, unless an election could extend it for longer
@@ -556,6 +558,24 @@ void check_leases_key_read(struct check_clients *clients, const struct seen_clus
     check_leases_alive(clients, cluster, request, record->lease);
 }
 
+/* The grace period lets a late expiry pass, so the report says how late it was. Whole seconds keep the counts few. */
+static void count_lateness(struct check *check, uint64_t from_ns, uint64_t ttl_ns, uint64_t alive_ns)
+{
+    uint64_t late_ns = 0;
+    if (alive_ns > from_ns + ttl_ns) {
+        late_ns = alive_ns - from_ns - ttl_ns;
+    }
+
+    char late[24];
+    char ttl[24];
+    (void)snprintf(late, sizeof late, "%" PRIu64, late_ns / CHECK_SECOND_NS);
+    (void)snprintf(ttl, sizeof ttl, "%" PRIu64, ttl_ns / CHECK_SECOND_NS);
+    check_evidence_add(check, (struct check_evidence){.kind = CHECK_EVIDENCE_LATE_EXPIRY,
+                                                      .subject = late,
+                                                      .detail = ttl,
+                                                      .count = 1});
+}
+
 void check_leases_alive(struct check_clients *clients, const struct seen_cluster *cluster,
                         const struct seen_request *request, int64_t id)
 {
@@ -577,6 +597,7 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
                       check->frozen_ns + clients->grant_count * CHECK_REVOCATION_NS + CHECK_GRACE_NS;
     clients->needs_final_round = true;
     check_clients_arm(clients, CHECK_LEASE);
+    count_lateness(check, from_ns, lease->promise.ttl_ns, request->sent_ns);
     if (request->sent_ns > due_ns) {
         struct check_finding *finding =
             check_clients_finding(clients, CHECK_LEASE, request->member, "lease did not expire");

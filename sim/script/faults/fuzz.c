@@ -96,9 +96,18 @@ static int is_running(lua_State *lua)
     return 1;
 }
 
+static int count_long_fault(lua_State *lua)
+{
+    check_evidence_count(sim_world_check(script_state_of(lua)->run->world), CHECK_EVIDENCE_LONG_FAULT,
+                         lua_tostring(lua, 1), 1);
+    return 0;
+}
+
 void script_fuzz_open(lua_State *lua)
 {
-    static const luaL_Reg native[] = {{"is_running", is_running}, {NULL, NULL}};
+    static const luaL_Reg native[] = {{"count_long_fault", count_long_fault},
+                                      {"is_running", is_running},
+                                      {NULL, NULL}};
     const char *list = script_target(lua)->faults;
     if (!list || strcmp(list, "none") == 0) {
         lua_pop(lua, 1);

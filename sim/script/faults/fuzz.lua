@@ -42,6 +42,15 @@ function own_faults.reset(_, _, pool)
   if all[1] then c:reset(choose(all)) end
 end
 
+local longest_so_far = 0
+
+---@param length number
+local function count_length(length)
+  if length <= longest_so_far then return end
+  longest_so_far = length
+  native.count_long_fault(("%.1f"):format(length))
+end
+
 ---One fault at a time, so that the members keep a quorum outside partitions.
 ---@param pool fun(): table[]
 ---@param duration number
@@ -55,7 +64,10 @@ local function inject(pool, duration)
     -- A network fault also lies between a single member and its applications.
     if pool ~= members or KINDS[kind].exclusion == "network" or c:tolerates(kind) then
       local fault = (own_faults[kind] or faults[kind])(c, length, BETWEEN_MACHINES[kind] and machines or pool)
-      if fault or kind == "disk_stall" then sleep(length) end
+      if fault or kind == "disk_stall" then
+        sleep(length)
+        count_length(length)
+      end
       if fault then fault:undo() end
     end
   end
