@@ -42,6 +42,7 @@ faultline_library(core
         member/change_check.c
         member/changes.c
         member/conf_change.c
+        member/commit_index.c
         member/compactor.c
         member/comparison.c
         member/contacts.c

@@ -4,6 +4,7 @@
 #include "core/member/apply.h"
 
 #include "core/member/alarm.h"
+#include "core/member/commit_index.h"
 #include "core/member/comparison.h"
 #include "core/member/conf_change.h"
 #include "core/member/database.h"
@@ -29,6 +30,7 @@ void member_apply_handed(struct member *member, const struct raft_message *apply
         raft_index last = apply->entries[apply->entry_count - 1].index;
         assert(last > member->apply.handed_to);
         member->apply.handed_to = last;
+        member_commit_maybe_sync(member, apply->entries, apply->entry_count);
         member_apply_wake(member);
     }
 }
@@ -257,6 +259,10 @@ void member_apply_run(struct member *member)
     while (done < count && goes_on && !member->is_stopped) {
         enum raft_status status = raft_entry_at(member->raft, apply->applied + 1, &entries[done]);
         assert(status == RAFT_OK); /* Handed out, and nothing is compacted before it is applied. */
+        apply->awaits_sync = entries[done].type != RAFT_ENTRY_NORMAL && !member_commit_is_durable(member);
+        if (apply->awaits_sync) {
+            break;
+        }
         apply->applied++;
         member->snapshots.behind_bytes += entries[done].size;
         goes_on = apply_entry(member, &entries[done]);
@@ -289,7 +295,7 @@ void member_apply_run(struct member *member)
     if (is_compacting) {
         is_compacting = kv_compact_step(member->kv, MEMBER_COMPACT_KEYS);
     }
-    if (apply->applied < apply->handed_to || is_compacting) {
+    if ((apply->applied < apply->handed_to && !apply->awaits_sync) || is_compacting) {
         member_apply_wake(member);
     }
 }

@@ -5,6 +5,7 @@
 #include "core/member/bootstrap.h"
 #include "core/member/changes.h"
 #include "core/member/cluster.h"
+#include "core/member/commit_index.h"
 #include "core/member/comparison.h"
 #include "core/member/contacts.h"
 #include "core/member/greeting.h"
@@ -53,6 +54,17 @@ static void hello(struct member *member, uint64_t connection)
     }
 }
 
+static enum raft_status step(struct member *member, const struct raft_message *message)
+{
+    if (!member_commit_may_split_founders(member, message)) {
+        return raft_step(member->raft, message);
+    }
+
+    struct raft_message without_commit = *message;
+    without_commit.commit = 0;
+    return raft_step(member->raft, &without_commit);
+}
+
 static void receive_raft(struct member *member, const struct wire_message *message)
 {
     member->work.messages++;
@@ -67,7 +79,7 @@ static void receive_raft(struct member *member, const struct wire_message *messa
         message->raft.term == member->term) {
         member_snapshot_refused(member, message->from, message->raft.index);
     }
-    switch (raft_step(member->raft, &message->raft)) {
+    switch (step(member, &message->raft)) {
     case RAFT_BEYOND_LOG:
         member_stop(member, MEMBER_END_LOG,
                     "the leader's commit is out of range: this disk has forgotten entries");

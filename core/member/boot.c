@@ -238,6 +238,8 @@ void member_boot_done(struct member *member)
     raft_get_status(member->raft, &report);
     member->term = report.hard_state.term;
     member->greeting.until = report.hard_state.commit;
+    member->storage.started_commit = report.hard_state.commit;
+    member->storage.ticket_commit = member->storage.ticket_needed;
     member->boot.is_over = true;
     if (member->observer.started) {
         member->observer.started(member->observer.context, &report);

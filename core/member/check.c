@@ -42,7 +42,7 @@ static void check_apply(const struct member_apply *apply, const struct raft_stat
 {
     assert(apply->applied <= apply->handed_to);
     assert(apply->handed_to <= raft->hard_state.commit);
-    assert(apply->applied == apply->handed_to || apply->is_woken || is_committing);
+    assert(apply->applied == apply->handed_to || apply->is_woken || apply->awaits_sync || is_committing);
 }
 
 static void check_proposals(const struct member_proposals *proposals)

@@ -5,6 +5,7 @@
 #include "core/member/contacts.h"
 #include "core/member/proposals.h"
 #include "core/member/self.h"
+#include "core/raft/conf_change.h"
 #include "core/raft/id_set.h"
 
 #include <assert.h>
@@ -104,6 +105,14 @@ static void take_in(struct member *member, const struct member_change_list *list
     }
 }
 
+static void keep_voter(struct member *member, raft_id id)
+{
+    struct raft_conf_state configuration;
+    struct raft_conf_change addition = {.is_v1 = true, .change_count = 1};
+    addition.changes[0] = (struct raft_conf_change_single){.type = RAFT_ADD_NODE, .id = id};
+    (void)raft_apply_conf_change(member->raft, &addition, &configuration);
+}
+
 /* The change takes effect in Raft and here, or in neither. */
 static enum base_status take_effect(struct member *member, const struct raft_conf_change *change,
                                     const struct wire_proposal *proposal)
@@ -123,6 +132,9 @@ static enum base_status take_effect(struct member *member, const struct raft_con
     if (status != BASE_OK) {
         (void)raft_apply_conf_change(member->raft, &nothing, &configuration);
         return status;
+    }
+    if (proposal && raft_conf_change_is_leave(change)) { /* Only forcing a new cluster writes this entry. */
+        keep_voter(member, proposal->request.member.id);
     }
     take_in(member, &list, proposal && proposal->proposer == RAFT_NONE);
     follow_configuration(member);

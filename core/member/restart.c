@@ -5,6 +5,7 @@
 #include "core/member/restart.h"
 
 #include "core/member/boot.h"
+#include "core/member/commit_index.h"
 #include "core/member/self.h"
 #include "core/member/snapshots.h"
 #include "core/raft/conf_change.h"
@@ -18,7 +19,7 @@ struct recovery {
     struct raft_hard_state hard_state;
     bool has_hard_state;
     enum raft_status status;
-    uint64_t forced_ticket; /* What was forced is durable with it. */
+    uint64_t ticket; /* With it, what this restart has written is durable; 0 if it wrote nothing. */
 };
 
 static void recover_metadata(void *context, const struct wal_metadata *metadata)
@@ -72,6 +73,7 @@ static void recover_piece(void *context, struct base_bytes piece)
 struct crowd {
     struct raft_id_set all;
     struct raft_id_set voters;
+    struct raft_id_set outgoing; /* The voters before the joint configuration, if there is one. */
     bool is_joint;
 };
 
@@ -87,6 +89,9 @@ static void crowd_add(struct crowd *crowd, const struct raft_id_set *ids, bool i
 
 static void crowd_change(struct crowd *crowd, const struct raft_conf_change *change)
 {
+    if (!crowd->is_joint) {
+        crowd->outgoing = crowd->voters;
+    }
     for (uint32_t i = 0; i < change->change_count; i++) {
         raft_id id = change->changes[i].id;
         switch (change->changes[i].type) {
@@ -116,6 +121,7 @@ static void crowd_of(const struct member *member, raft_index committed, struct c
 {
     const struct raft_snapshot *snapshot = &member->snapshots.incoming;
     *out = (struct crowd){.is_joint = snapshot->configuration.voters_outgoing.count > 0};
+    out->outgoing = snapshot->configuration.voters_outgoing;
     crowd_add(out, &snapshot->configuration.voters, true);
     crowd_add(out, &snapshot->configuration.learners, false);
     crowd_add(out, &snapshot->configuration.voters_outgoing, false);
@@ -157,20 +163,48 @@ static void evict(struct eviction *eviction, const struct raft_conf_change *chan
     };
 }
 
-static void evict_one(struct eviction *eviction, enum wire_request_kind kind, raft_id id)
+static struct base_bytes context_of(struct member *member, enum wire_request_kind kind, raft_id id)
 {
-    struct member *member = eviction->member;
     const struct wire_proposal proposal = {
         .proposer = RAFT_NONE,
         .request = {.kind = kind, .member = {.id = id, .peer_url = base_bytes_of(member->config.url)}},
     };
+    base_buffer_reset(&member->scratch);
+    wire_proposal_encode(&proposal, &member->scratch);
+    return base_arena_copy(&member->arena, base_buffer_view(&member->scratch));
+}
+
+static void evict_one(struct eviction *eviction, enum wire_request_kind kind, raft_id id)
+{
     enum raft_conf_change_type type = kind == WIRE_MEMBER_REMOVE ? RAFT_REMOVE_NODE : RAFT_ADD_NODE;
     struct raft_conf_change change = {.is_v1 = true, .change_count = 1};
     change.changes[0] = (struct raft_conf_change_single){.type = type, .id = id};
-    base_buffer_reset(&member->scratch);
-    wire_proposal_encode(&proposal, &member->scratch);
-    change.context = base_arena_copy(&member->arena, base_buffer_view(&member->scratch));
+    change.context = context_of(eviction->member, kind, id);
     evict(eviction, &change);
+}
+
+/* A removed id never returns. If the joint change removes the survivor, the entry that ends it therefore names the
+ * survivor, which then stays a voter (see take_effect in membership.c). */
+static void leave_joint(struct eviction *eviction, struct crowd *crowd)
+{
+    struct member *member = eviction->member;
+    struct raft_conf_change leave = {.is_v1 = false};
+    bool is_outgoing = raft_id_set_has(&crowd->outgoing, member->id) && !raft_id_set_has(&crowd->voters, member->id);
+    if (is_outgoing) {
+        leave.context = context_of(member, WIRE_MEMBER_UPDATE, member->id);
+        (void)raft_id_set_add(&crowd->voters, member->id);
+    }
+    evict(eviction, &leave);
+}
+
+/* The log discards entries only by overwriting them, so a member without peers to evict writes an empty entry. */
+static void discard_tail(struct eviction *eviction)
+{
+    struct raft_entry first;
+    bool has_tail = raft_entry_at(eviction->member->raft, eviction->next, &first) == RAFT_OK;
+    if (eviction->count == 0 && has_tail) {
+        eviction->entries[eviction->count++] = (struct raft_entry){.term = eviction->term, .index = eviction->next++};
+    }
 }
 
 /* What is above the commit is discarded; what is known to be committed stays. */
@@ -183,8 +217,7 @@ static bool force_new_cluster(struct member *member, struct recovery *recovery)
     crowd_of(member, committed, &crowd);
     struct eviction eviction = {.member = member, .term = state->term, .next = committed + 1};
     if (crowd.is_joint) {
-        const struct raft_conf_change leave = {.is_v1 = false};
-        evict(&eviction, &leave);
+        leave_joint(&eviction, &crowd);
     }
     if (!raft_id_set_has(&crowd.voters, member->id)) {
         bool is_learner = raft_id_set_has(&crowd.all, member->id);
@@ -195,6 +228,7 @@ static bool force_new_cluster(struct member *member, struct recovery *recovery)
             evict_one(&eviction, WIRE_MEMBER_REMOVE, crowd.all.ids[i]);
         }
     }
+    discard_tail(&eviction);
     for (uint32_t i = 0; i < eviction.count; i++) {
         if (raft_restore_entry(member->raft, &eviction.entries[i]) != RAFT_OK) {
             return false;
@@ -204,8 +238,20 @@ static bool force_new_cluster(struct member *member, struct recovery *recovery)
     state->vote = RAFT_NONE;
     state->term++; /* Whatever it voted for is of no account in a cluster of one. */
     recovery->has_hard_state = true;
-    recovery->forced_ticket = wal_save(member->storage.wal, eviction.entries, eviction.count, state, true);
+    recovery->ticket = wal_save(member->storage.wal, eviction.entries, eviction.count, state, true);
     return true;
+}
+
+/* A torn write can keep entries without the commit index that followed them. The raised index is stored, because a
+ * leader may later replace the entry that proves it. */
+static void recover_commit(struct member *member, struct recovery *recovery)
+{
+    struct raft_hard_state *state = &recovery->hard_state;
+    raft_index proven = member_commit_proven(member, state->commit);
+    if (proven > state->commit) {
+        state->commit = proven;
+        recovery->ticket = wal_save(member->storage.wal, NULL, 0, state, true);
+    }
 }
 
 static bool restart(struct member *member, struct recovery *recovery)
@@ -215,6 +261,7 @@ static bool restart(struct member *member, struct recovery *recovery)
         return false;
     }
     member_identify(member);
+    recover_commit(member, recovery);
     if (member->config.force_new_cluster) {
         if (!force_new_cluster(member, recovery)) {
             member_stop(member, MEMBER_END_DISK, "the log cannot be gone on from");
@@ -231,7 +278,7 @@ static bool restart(struct member *member, struct recovery *recovery)
         return false;
     }
     /* Until it is durable, nothing that was found may be acted upon towards others. */
-    uint64_t ticket = recovery->forced_ticket > 0 ? recovery->forced_ticket : 1;
+    uint64_t ticket = recovery->ticket > 0 ? recovery->ticket : 1;
     member->storage.ticket_written = ticket;
     member->storage.ticket_needed = ticket;
     member_boot_step(member, "recovered");

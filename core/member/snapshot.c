@@ -12,6 +12,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/snapshots.h"
 
+#include "core/member/commit_index.h"
 #include "core/member/contacts.h"
 #include "core/member/image.h"
 #include "core/member/laggards.h"
@@ -86,7 +87,7 @@ void member_snapshot_maybe_begin(struct member *member)
     receiving_check(member);
     bool is_busy =
         snapshots->stream || snapshots->ended != 0 || snapshots->is_installing || snapshots->is_receiving;
-    if (is_busy || !is_due(member)) {
+    if (is_busy || !is_due(member) || member_is_applying_founders(member)) {
         return;
     }
     snapshots->is_wanted = false;

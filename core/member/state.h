@@ -71,6 +71,8 @@ struct member_storage {
     uint64_t ticket_created; /* The new log is there after a crash; 0: it was there before. */
     raft_index founded_to;   /* The log was created with the entries up to here. */
     bool is_tick_kept;       /* One came while the loop waited for the disk. */
+    raft_index started_commit; /* The commit index with which this process started. */
+    uint64_t ticket_commit;    /* With it, the commit index of every change that was handed out is durable. */
 };
 
 /* --- the apply stage --- */
@@ -79,6 +81,7 @@ struct member_apply {
     raft_index applied;   /* Taken effect in the store. */
     raft_index handed_to; /* Raft has handed out entries up to here. */
     bool is_woken;
+    bool awaits_sync; /* The next entry is a change whose commit index is not durable yet. */
 };
 
 /* --- proposals that somebody waits for --- */

@@ -11,6 +11,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/storage.h"
 
+#include "core/member/commit_index.h"
 #include "core/member/contacts.h"
 #include "core/member/self.h"
 #include "core/member/snapshots.h"
@@ -115,6 +116,10 @@ void member_storage_done(struct member *member, uint64_t token, enum disk_status
     if (wal_done(member->storage.wal, token, status) != WAL_OK) {
         member_stop(member, MEMBER_END_DISK, wal_error(member->storage.wal));
         return;
+    }
+    if (member->apply.awaits_sync && member_commit_is_durable(member)) {
+        member->apply.awaits_sync = false;
+        member_apply_wake(member);
     }
     member_snapshot_durable(member);
 }

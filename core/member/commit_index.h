@@ -1,0 +1,22 @@
+/* Keeps a member's commit index, and with it its configuration, at a place where elections are safe and possible
+ * (core/member/README.md §2.9). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_MEMBER_COMMIT_INDEX_H
+#define CORE_MEMBER_COMMIT_INDEX_H
+
+#include "core/member/state.h"
+
+/* Returns the highest commit index that the recovered log proves, which is at least `stored`. */
+raft_index member_commit_proven(struct member *member, raft_index stored);
+
+/* Starts a sync of the commit index if these committed entries hold a new change of membership. */
+void member_commit_maybe_sync(struct member *member, const struct raft_entry *entries, uint32_t count);
+/* Whether a restart would commit every change that Raft has handed out. */
+bool member_commit_is_durable(const struct member *member);
+
+/* Whether the message could commit only a part of the founding entries. */
+bool member_commit_may_split_founders(const struct member *member, const struct raft_message *message);
+/* Whether the member has yet to apply a founding entry of its log. */
+bool member_is_applying_founders(const struct member *member);
+
+#endif

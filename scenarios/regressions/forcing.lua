@@ -1,0 +1,49 @@
+-- A single member loses its quorum by adding a member that never starts. Forcing a new cluster is the usual repair.
+scenario "a cluster is forced after a mistaken addition" {
+  seeds = 20, tolerance = "lossy", cluster = { members = 1 },
+  run = function(c)
+    c:await_healthy()
+    assert(c:add_member { start = false })
+    sleep(5*s)
+    c[1]:power_off()
+    expect(c:force_new_cluster(c[1]))
+    sleep(5*s)
+    expect(c:client { endpoints = c[1] }:put("k", "v"))
+  end,
+}
+
+scenario "a cluster is forced with an uncommitted addition" {
+  seeds = 20, tolerance = "lossy", cluster = { members = 1 },
+  run = function(c)
+    c:await_converged()
+    local is_armed = true
+    at("after:sync", { nth = 1 }, function(m) if is_armed then m:power_off() end end)
+    expect(not c:add_member { start = false })
+    is_armed = false
+
+    expect(c:force_new_cluster(c[1]))
+    sleep(5*s)
+    local members = c:client { endpoints = c[1] }:members()
+    expect(members and #members == 1)
+  end,
+}
+
+-- A member that joins later replays the entry that kept the survivor, and so does the survivor at each restart.
+scenario "the only survivor is a member that a joint change is removing" {
+  seeds = 20, tolerance = "lossy", cluster = { members = 5, strict_reconfig = false },
+  run = function(c)
+    c:await_converged()
+    local survivor, other = table.unpack(c:followers())
+    at("after:apply ConfChange", { member = survivor, nth = 1 }, function()
+      for _, m in ipairs(c:members()) do m:crash() end
+    end)
+    spawn(function() c:change_members { remove = { survivor, other } } end)
+    sleep(60*s)
+    expect(c:force_new_cluster(survivor))
+    expect(c:add_member())
+    survivor:crash()
+    survivor:restart()
+    c:await_healthy()
+    expect(#c:client { endpoints = survivor }:members() == 2)
+  end,
+}
