@@ -68,3 +68,13 @@ scenario "random faults of messages raise no alarm" { run = function(c)
     if random() < 0.7 then fault:undo() end
   end
 end }
+
+scenario "a copy arrives late" { strict = true, run = function(c)
+  c:await_converged()
+  local follower, copied_at, held_at = c:followers()[1], nil, nil
+  c:inject("duplicate", { to = follower, times = 1, where = function() copied_at = now() return true end })
+  local late = c:inject("hold", { to = follower, times = 1, where = function() held_at = now() return true end })
+  expect(c:client { endpoints = c:leader() }:put("k", "v"))
+  expect(late:count() == 1 and held_at == copied_at, "the hold takes the copy, not the next message")
+  late:undo()
+end }

@@ -237,7 +237,9 @@ static bool matches(struct sim_world *world, const struct sim_message_fault *fau
            (!rule->accepts || is_accepted(world, fault, message));
 }
 
-static void strike(struct sim_world *world, struct sim_message_fault *fault, struct held_frame sent)
+/* Returns the copy that a DUPLICATE has made, which is yet to be sent, or NULL. */
+static struct sim_frame *strike(struct sim_world *world, struct sim_message_fault *fault,
+                                struct held_frame sent)
 {
     struct sim_frame *frame = sent.frame;
     enum sim_fault_kind kind = fault->rule.kind;
@@ -248,20 +250,20 @@ static void strike(struct sim_world *world, struct sim_message_fault *fault, str
     if (kind == SIM_KIND_MESSAGE_HOLD) {
         fault->held = sim_grow(fault->held, &fault->held_capacity, fault->held_count + 1, sizeof sent);
         fault->held[fault->held_count++] = sent;
-        return;
+        return NULL;
     }
 
+    struct sim_frame *copy = NULL;
     if (kind == SIM_KIND_DUPLICATE) {
-        struct sim_frame *copy =
-            sim_frame_new(world, frame->from, frame->to, frame->connection, frame->message);
+        copy = sim_frame_new(world, frame->from, frame->to, frame->connection, frame->message);
         sim_network_route(world, frame, sent.latency_ns, sent.draw);
-        sim_network_route(world, copy, 2 * sent.latency_ns, sent.draw);
     } else {
         sim_network_lose(world, frame);
     }
     if (fault->rule.times > 0 && fault->count == fault->rule.times) {
         sim_message_fault_end(world, fault);
     }
+    return copy;
 }
 
 bool sim_message_faults_take(struct sim_world *world, struct sim_frame *frame, uint64_t latency_ns,
@@ -285,11 +287,25 @@ bool sim_message_faults_take(struct sim_world *world, struct sim_frame *frame, u
         follow_campaign(world, fault, &message);
     }
 
+    bool is_copy = false;
     for (struct sim_message_fault *fault = world->message_faults; fault; fault = fault->next) {
-        if (matches(world, fault, &message, frame->is_datagram)) {
-            strike(world, fault, (struct held_frame){frame, latency_ns, draw});
+        if (!matches(world, fault, &message, frame->is_datagram)) {
+            continue;
+        }
+        frame = strike(world, fault, (struct held_frame){frame, latency_ns, draw});
+        if (!frame) {
             return true;
         }
+
+        is_copy = true;
+        latency_ns *= 2;
+        if (message.fields) { /* The network may have freed the original. */
+            message.fields = &frame->message->raft;
+        }
     }
-    return false;
+
+    if (is_copy) {
+        sim_network_route(world, frame, latency_ns, draw);
+    }
+    return is_copy;
 }

@@ -42,7 +42,8 @@ uint64_t sim_message_fault_count(const struct sim_message_fault *fault);
 
 /* --- between this module and the network --- */
 
-/* Returns true if a fault has taken the frame over. The oldest fault that matches does. */
+/* Returns true if a fault has taken the frame over. The oldest fault that matches does, and the newer
+ * ones then see the copy that a DUPLICATE makes. */
 bool sim_message_faults_take(struct sim_world *world, struct sim_frame *frame, uint64_t latency_ns,
                              uint64_t draw);
 void sim_message_faults_heal(struct sim_world *world);
