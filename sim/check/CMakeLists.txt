@@ -92,10 +92,12 @@ faultline_sources(sim
         plan.c
         raft/bootstrap.c
         raft/configuration.c
+        raft/configuration_preconditions.c
         raft/disk_loss.c
         raft/election.c
         raft/lineage.c
         raft/log.c
+        raft/log_preconditions.c
         raft/membership.c
         raft/observed/configurations.c
         raft/observed/elections.c

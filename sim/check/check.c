@@ -298,6 +298,7 @@ void check_report(struct check *check, struct check_finding *take_finding)
         return;
     }
     check_finding_free(check->finding);
+    check_deferred_annotate(check, take_finding);
     check_finding_hide_environment(take_finding);
     check->finding = take_finding;
     check->is_violated = true;

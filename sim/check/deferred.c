@@ -49,6 +49,15 @@ static void keep_earliest(struct check *check, struct check_finding *take_findin
     *link = entry;
 }
 
+void check_deferred_annotate(const struct check *check, struct check_finding *finding)
+{
+    const struct check_finding *earliest = check_deferred_unreported(check, 0);
+    if (earliest && earliest->time_ns < finding->time_ns) {
+        check_finding_bytes(finding, "broken_rule", CHECK_OPERAND_TEXT, base_bytes_of(earliest->rule));
+        check_finding_number(finding, "broken_by", CHECK_OPERAND_MACHINE, earliest->machine);
+    }
+}
+
 void check_defer(struct check *check, struct check_finding *take_finding)
 {
     assert(take_finding->rule);
@@ -58,6 +67,7 @@ void check_defer(struct check *check, struct check_finding *take_finding)
                     take_finding->rule);
         check_finding_free(take_finding);
     } else if (is_running) {
+        check_deferred_annotate(check, take_finding);
         keep_earliest(check, take_finding);
     } else {
         check_finding_free(take_finding);

@@ -11,6 +11,8 @@
 #include "sim/check/finding/finding.h"
 
 void check_defer(struct check *check, struct check_finding *take_finding);
+/* Gives a finding the operands `broken_rule` and `broken_by`, if the run broke a rule before it. */
+void check_deferred_annotate(const struct check *check, struct check_finding *finding);
 void check_deferred_conclude(struct check *check);
 /* Afterwards, the findings that another one has reduced to notes, from slot 0 until NULL. They are borrowed. */
 const struct check_finding *check_deferred_unreported(const struct check *check, uint32_t slot);

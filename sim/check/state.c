@@ -27,6 +27,7 @@ void check_cluster_free(struct check_cluster *cluster)
     check_store_release(&cluster->store);
     check_lease_release(&cluster->lease);
     check_epochs_release(&cluster->epochs);
+    check_epochs_release(&cluster->led_epochs);
     check_addresses_release(&cluster->addresses);
     check_alarms_release(&cluster->alarms);
     free(cluster);
@@ -99,6 +100,7 @@ static void reset_cluster(struct check_cluster *cluster)
     cluster->forced_term = UINT64_MAX;
     cluster->begun_revision = 0;
     check_epochs_reset(&cluster->epochs);
+    check_epochs_reset(&cluster->led_epochs);
     cluster->addresses.count = 0;
     cluster->alarms.count = 0;
 }

@@ -56,6 +56,7 @@ struct check_identity {
     int64_t serialized_revision;     /* Newest that it answered a serializable read with, */
     uint64_t serialized_ns;          /* then, */
     uint32_t serialized_incarnation; /* in this life. */
+    raft_index applied_change;       /* The newest change of membership that it has applied, in any incarnation. */
 };
 
 /* One half of a configuration, resolved. */
@@ -108,6 +109,7 @@ struct check_cluster {
     struct check_epochs epochs;
     struct check_addresses addresses;
     struct check_alarms alarms;
+    struct check_epochs led_epochs; /* As leaders first used them, each with its leader's last entry at that time. */
 };
 
 /* A machine that runs a member. */
@@ -169,6 +171,14 @@ struct check_member {
     uint64_t foreign_ns;
     bool has_options;
     struct check_options options;
+    struct {
+        uint64_t context;  /* A hash of that of its newest request for a read index, */
+        uint64_t asked_ns; /* when it first sent that request, */
+        raft_index commit; /* and the cluster's commit index then. */
+        bool uses_lease;
+        uint64_t configured_ns;                     /* When its configuration last changed. */
+        uint64_t answered_ns[RAFT_MEMBERS_MAX + 1]; /* When each machine last answered its heartbeat. */
+    } reads;
 };
 
 /* Over all options that any member has had in this run. */

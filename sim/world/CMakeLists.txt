@@ -24,6 +24,7 @@ faultline_sources(sim
         deployment.c
         disaster.c
         ending/convergence.c
+        ending/evidence/configurations.c
         ending/stall.c
         ending/ending.c
         ending/evidence/clusters.c

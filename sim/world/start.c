@@ -1,6 +1,7 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/other_clients.h"
+#include "sim/check/raft/preconditions.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/data/durations.h"
 #include "sim/world/ending/evidence/served.h"
@@ -178,6 +179,9 @@ static void begin(struct sim_machine *machine)
     check_member_options(world->check, machine->number, &options);
     if (machine->options.pre_vote && sim_world_can(world, SIM_CAN_RAFT_OPTIONS)) {
         check_asks_first(world->check, machine->number);
+    }
+    if (machine->options.read_lease) {
+        check_uses_lease_reads(world->check, machine->number);
     }
     if (world->plant && (machine->as_member.restore || machine->as_member.is_forced)) {
         plant_forget(world->plant);

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/environment.h"
 #include "sim/check/ledger.h"
+#include "sim/check/raft/preconditions.h"
 #include "sim/check/verdict.h"
 #include "sim/disk/bandwidth.h"
 #include "sim/disk/chosen_files.h"
@@ -752,6 +753,9 @@ void sim_world_conclude(struct sim_world *world)
     sim_fault_counts_conclude(world);
     if (world->target->conclude) {
         world->target->conclude(world);
+    }
+    if (!sim_world_can(world, SIM_CAN_PROCESSES)) { /* A server does this before it explains its findings. */
+        check_deferred_conclude(world->check);
     }
     if (world->is_settled) {
         sim_served_conclude(world);

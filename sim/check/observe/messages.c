@@ -2,12 +2,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/observe/filter.h"
 #include "sim/check/raft/persisted.h"
+#include "sim/check/raft/preconditions.h"
 
 void check_send(struct check *check, uint64_t now, uint32_t number, uint32_t to,
                 const struct wire_message *message)
 {
     if (!sees(check, CHECK_SEES_REQUESTS)) {
         return;
+    }
+    if (message->kind == WIRE_RAFT && is_told(check, CHECK_LOG_MATCHING)) {
+        check_preconditions_send(check, now, check_member_known(check, number), &message->raft);
     }
     if (message->kind == WIRE_RESPONSE) {
         if (is_told(check, CHECK_WATCH)) {
@@ -68,6 +72,9 @@ void check_receive(struct check *check, uint64_t now, uint32_t number, uint32_t 
             message->raft.type == RAFT_MSG_APP_RESP || message->raft.type == RAFT_MSG_HEARTBEAT_RESP;
         if (message->raft.type == RAFT_MSG_APP_RESP) {
             check_restraint_answered(member, message->raft.from);
+        }
+        if (message->raft.type == RAFT_MSG_HEARTBEAT_RESP && from <= RAFT_MEMBERS_MAX) {
+            member->reads.answered_ns[from] = now;
         }
         if (is_answer && is_told(check, CHECK_STEADY)) {
             check_leading_heard(now, member, &message->raft);

@@ -29,6 +29,7 @@ void check_start(struct check *check, uint64_t now, uint32_t number, uint32_t in
     member->halves[1].count = 0;
     member->resigned_ns = 0;
     member->standing = (struct check_standing){0};
+    memset(&member->reads, 0, sizeof member->reads);
     member->heard = (struct check_heard){0};
     member->weak = (struct check_weak){0};
     member->backing = (struct check_backing){0};

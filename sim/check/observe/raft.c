@@ -4,6 +4,7 @@
 #include "sim/check/observe/filter.h"
 #include "sim/check/raft/log.h"
 #include "sim/check/raft/persisted.h"
+#include "sim/check/raft/preconditions.h"
 
 #include <inttypes.h>
 
@@ -28,6 +29,7 @@ void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_ro
     if (role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE) {
         member->heard.leader_ns = 0;
         check_configuration_stands(check, now, member);
+        check_preconditions_campaign(check, now, member);
     }
     if (role == RAFT_CANDIDATE) {
         check_backing_needed(check, now, member);
@@ -85,6 +87,7 @@ void check_append(struct check *check, uint64_t now, uint32_t number, const stru
         check_membership_proposed(check, now, member, entry);
     }
     if (is_told(check, CHECK_LOG_MATCHING)) {
+        check_preconditions_append(check, now, member, entry);
         check_log_append(check, now, member, entry);
     }
 }
@@ -110,6 +113,7 @@ void check_commit(struct check *check, uint64_t now, uint32_t number, raft_index
     }
     if (is_told(check, CHECK_LOG_MATCHING)) {
         check_log_commit(check, now, member, index);
+        check_preconditions_configuration(member);
     }
 }
 
@@ -167,6 +171,7 @@ void check_configuration(struct check *check, uint64_t now, uint32_t number,
     }
     member->standing.is_mid_step = sees(check, CHECK_SEES_CONTRACT) && member->standing.has_state;
     check_configuration_state(member, configuration);
+    member->reads.configured_ns = now;
     resolve(cluster, &member->halves[0], &configuration->voters);
     resolve(cluster, &member->halves[1], &configuration->voters_outgoing);
     bool is_out = member->role == RAFT_LEADER && !is_in(configuration, member->identity->id);
@@ -238,6 +243,7 @@ void check_restarted(struct check *check, uint64_t now, uint32_t number,
     account_for_disk_failure(member);
     check_vote_restarted(check, now, member, &status->hard_state);
     check_log_restarted(check, now, member, status);
+    check_preconditions_restart(check, now, member);
     member->is_power_lost = false;
 }
 

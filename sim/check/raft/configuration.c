@@ -123,7 +123,7 @@ static void judge_return(struct check *check, uint64_t now, struct check_member 
     for (uint32_t set = 0; set < 2 && slot > 0; set++) {
         for (uint32_t i = 0; i < sets[set]->count; i++) {
             raft_id id = sets[set]->ids[i];
-            if (has(before, id)) {
+            if (has(before, id) || has(&epochs->list[slot - 1].state, id)) {
                 continue;
             }
             for (uint32_t earlier = 0; earlier < slot; earlier++) {
@@ -147,6 +147,9 @@ void check_configuration_applied(struct check *check, uint64_t now, struct check
     /* A change that is refused leaves all as it was, whatever the one before it did. */
     const struct raft_conf_state before = standing->is_told ? standing->before : standing->state;
     standing->is_told = false;
+    if (entry->index > member->identity->applied_change) {
+        member->identity->applied_change = entry->index;
+    }
     if (standing->has_state && slot_after(epochs, entry->index) == epochs->count &&
         entry->index > member->cluster->inherited) {
         bool is_known = epochs->count > 0 && epochs->list[epochs->count - 1].index == entry->index;
@@ -176,7 +179,8 @@ void check_configuration_applied(struct check *check, uint64_t now, struct check
     const struct check_epoch epoch = {.index = entry->index,
                                       .machine = member->number,
                                       .time_ns = now,
-                                      .state = standing->state};
+                                      .state = standing->state,
+                                      .term = entry->term};
     insert(epochs, slot, &epoch);
     if (before.voters.count > 0 && !check_configurations_overlap(&before, &standing->state)) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,

@@ -18,6 +18,7 @@ struct check_epoch {
     uint32_t machine; /* Who was first to have it, */
     uint64_t time_ns; /* and when. */
     struct raft_conf_state state;
+    raft_term term; /* Of that entry. */
 };
 
 /* Of one cluster. */

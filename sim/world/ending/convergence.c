@@ -6,6 +6,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/target/hooks.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/ending/give_up.h"
 #include "sim/world/ending/stall.h"
@@ -22,7 +23,7 @@ enum { WRITE_DUE = 0, WRITE_IN_FLIGHT = 1, WRITE_ANSWERED = 2 };
 
 static const struct raft_conf_state *configuration_of(const struct sim_world *world, uint32_t number)
 {
-    return world->target->configuration(world->machines[number]);
+    return sim_configuration_newest(world->machines[number]).state;
 }
 
 /* Of those in `ids`, how many live? */
@@ -55,7 +56,7 @@ static bool has_quorum(const struct sim_world *world, const struct sim_cluster_v
     return newest && is_quorum_live(world, view, newest);
 }
 
-/* Must they find a leader, whoever of them stands? A voter that has not applied the
+/* Must they find a leader, whoever of them stands? A voter that has never applied the
  * newest configuration stands by an older one, and may need somebody who is gone for
  * good: a known limit (core/raft/README.md §1.11, etcd#12359). */
 bool sim_cluster_must_elect(const struct sim_world *world, const struct sim_cluster_view *view)
@@ -74,13 +75,8 @@ bool sim_cluster_must_elect(const struct sim_world *world, const struct sim_clus
 
 static void view_add(struct sim_world *world, struct sim_cluster_view *view, uint32_t number)
 {
-    struct member_status status;
-    struct member_status newest = {0};
-    world->target->status(world->machines[number], &status);
-    if (view->live > 0) {
-        world->target->status(world->machines[view->newest], &newest);
-    }
-    if (view->live == 0 || status.applied > newest.applied) {
+    raft_index applied = sim_configuration_newest(world->machines[number]).applied;
+    if (view->live == 0 || applied > sim_configuration_newest(world->machines[view->newest]).applied) {
         view->newest = number;
     }
     view->members[view->live++] = number;
@@ -303,6 +299,23 @@ uint64_t sim_clusters_converged_members(struct sim_world *world, const struct si
     return members;
 }
 
+/* The newest configuration may be known only to a member that is down, such as a leader that has removed itself. */
+static void note_unheard_change(struct sim_world *world, const struct sim_cluster_view *view)
+{
+    struct sim_applied_configuration newest = sim_configuration_newest(world->machines[view->newest]);
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        struct sim_applied_configuration own = sim_configuration_newest(world->machines[number]);
+        if (world->machines[number]->as_member.cluster_id == view->cluster_id && own.applied > newest.applied) {
+            newest = own;
+        }
+    }
+
+    if (newest.state && is_quorum_live(world, view, newest.state)) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a voter never applied the last change of membership, and its former quorum is gone (etcd#12359)");
+    }
+}
+
 void sim_clusters_compare(struct sim_world *world, const struct sim_clusters *clusters)
 {
     const struct sim_cluster_view *views = clusters->views;
@@ -310,6 +323,7 @@ void sim_clusters_compare(struct sim_world *world, const struct sim_clusters *cl
     for (uint32_t slot = 0; slot < clusters->count; slot++) {
         is_any_able |= has_quorum(world, &views[slot]);
         if (!has_quorum(world, &views[slot]) || !is_converged(world, &views[slot])) {
+            note_unheard_change(world, &views[slot]);
             continue;
         }
         check_demanded(world->check);

@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/target/hooks.h"
+#include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/message_type.h"
 
@@ -105,6 +106,11 @@ void sim_stall_describe(struct sim_world *world, const struct sim_cluster_view *
         char state[STATE_BYTES];
         print_state(world, view->members[slot], state);
         check_finding_note(finding, "m%" PRIu32 " is %s", view->members[slot], state);
+        if (sim_configuration_newest(world->machines[view->members[slot]]).is_forgotten) {
+            check_finding_number(finding, "forgot_change", CHECK_OPERAND_MACHINE, view->members[slot]);
+            check_finding_note(finding, "a restart of m%" PRIu32 " undid a change of membership",
+                               view->members[slot]);
+        }
     }
 
     char row[ROW_BYTES];

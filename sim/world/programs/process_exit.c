@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/processes.h"
@@ -43,6 +44,7 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     struct sim_world *world = machine->world;
     assert(machine->is_alive);
     if (sim_is_member(machine)) {
+        sim_configuration_remember(machine);
         world->target->status(machine, &machine->as_member.last);
         machine->as_member.last_hash =
             machine->as_member.last.revision > 0 ? world->target->hash(machine, false) : 0;

@@ -207,6 +207,33 @@ static raft_id find_difference(const struct rules_cluster *cluster,
     return RAFT_NONE;
 }
 
+bool rules_uses(const struct rules_member *member, const struct rules_configuration *configuration)
+{
+    return member->has_switched &&
+           find_difference(member->cluster, configuration, &member->switched) == RAFT_NONE;
+}
+
+static bool list_voters(const struct rules_configuration *configuration, struct raft_id_set *out)
+{
+    for (uint32_t slot = 0; slot < configuration->seat_count; slot++) {
+        const struct rules_seat *seat = &configuration->seats[slot];
+        if (seat->roles == RULES_VOTER && out->count < RAFT_MEMBERS_MAX) {
+            out->ids[out->count++] = seat->id;
+        } else if ((seat->roles & RULES_VOTER) != 0) {
+            return false;
+        }
+    }
+    return out->count > 0;
+}
+
+bool rules_may_be_disjoint(const struct rules_configuration *a, const struct rules_configuration *b)
+{
+    struct raft_conf_state first = {0};
+    struct raft_conf_state second = {0};
+    return list_voters(a, &first.voters) && list_voters(b, &second.voters) &&
+           !check_configurations_overlap(&first, &second);
+}
+
 static void compare(struct check_rules *rules, const struct rules_member *member, struct rules_place place,
                     const struct raft_conf_state *stated, const char *rule)
 {

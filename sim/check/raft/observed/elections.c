@@ -39,6 +39,31 @@ static bool may_have_been_voter(const struct rules_member *member)
     return false;
 }
 
+/* A candidate syncs its commit index with its vote. A pre-candidate may have a higher one than its WAL shows, so there
+ * its log must confirm the configuration. */
+static void check_campaign_configuration(struct check_rules *rules, const struct rules_member *member,
+                                         const struct raft_message *request)
+{
+    const struct rules_cluster *cluster = member->cluster;
+    struct rules_place log = {request->index, request->log_term};
+    raft_index commit = rules_max(member->written.state.commit, member->applied);
+    struct rules_place committed = rules_entry_at(cluster, log, commit);
+    const struct rules_configuration *used = rules_configuration_of(cluster, committed);
+    const struct rules_configuration *newest = rules_configuration_of(cluster, log);
+    if (committed.term == RULES_UNKNOWN_TERM || !used || !newest || used == newest) {
+        return;
+    }
+
+    bool is_in_use = request->type == RAFT_MSG_VOTE || rules_uses(member, used);
+    if (is_in_use && rules_may_be_disjoint(used, newest)) {
+        rules_report(rules, member, CHECK_CONFIGURATION, "campaign two changes behind",
+                     (struct rules_place){newest->place.index, request->term},
+                     "asked for votes with the configuration of entry %" PRIu64
+                     ", but its log has that of entry %" PRIu64 ", and their majorities can be disjoint",
+                     used->place.index, newest->place.index);
+    }
+}
+
 void rules_see_campaign(struct check_rules *rules, struct rules_member *member,
                         const struct raft_message *request)
 {
@@ -47,6 +72,7 @@ void rules_see_campaign(struct check_rules *rules, struct rules_member *member,
         rules_report(rules, member, CHECK_ELECTION, "campaign of a learner", place,
                      "asked for votes in term %" PRIu64 ", but has never been a voter", request->term);
     }
+    check_campaign_configuration(rules, member, request);
     if (request->type == RAFT_MSG_PRE_VOTE) {
         return;
     }

@@ -232,6 +232,10 @@ void rules_learn_change(struct check_rules *rules, struct rules_member *member,
 void rules_confirm_addition(const struct rules_member *member, raft_term term);
 void rules_check_snapshot(struct check_rules *rules, const struct rules_member *member,
                           const struct raft_snapshot *snapshot);
+/* Whether a majority of one can miss a majority of the other. Returns false if a voter is in doubt. */
+bool rules_may_be_disjoint(const struct rules_configuration *a, const struct rules_configuration *b);
+/* Whether the member's own account of its voters and learners fits the configuration. */
+bool rules_uses(const struct rules_member *member, const struct rules_configuration *configuration);
 /* The roles that the id may have; `configuration` may be NULL. */
 uint32_t rules_roles(const struct rules_configuration *configuration, raft_id id);
 

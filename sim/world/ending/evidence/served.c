@@ -32,6 +32,9 @@ struct sim_served *sim_served_new(void)
 void sim_served_free(struct sim_served *served)
 {
     sim_recovery_free(served->recovery);
+    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
+        free(served->configurations[number]);
+    }
     free(served->clients);
     free(served);
 }
@@ -65,6 +68,7 @@ void sim_served_starting(const struct sim_machine *member)
     own->started_empty = !member->has_started || member->is_wiped;
     if (own->started_empty) {
         own->epoch = served->epoch;
+        own->applied = 0;
         own->recovered_ns = member->as_member.restore ? member->world->now_ns : 0;
         served->is_start_asserted = false;
     }

@@ -20,6 +20,8 @@ struct served_member {
     bool started_empty;    /* Its machine then has the former cluster's id while it boots. */
     uint64_t recovered_ns; /* When a restore or forced restart made its data; 0 if none did. */
     uint64_t started_ns;
+    raft_index
+        applied; /* By an earlier process on the same data, with its entry of `configurations`; or 0. */
 };
 
 struct served_client {
@@ -69,7 +71,8 @@ struct served_workload {
 
 struct sim_served {
     struct served_member members[SIM_MEMBERS_MAX + 1];
-    struct served_client *clients; /* By machine. */
+    struct raft_conf_state *configurations[SIM_MEMBERS_MAX + 1]; /* See configurations.h. */
+    struct served_client *clients;                               /* By machine. */
     uint32_t client_count, client_capacity;
     struct sim_recovery *recovery;
     uint32_t epoch;

@@ -1,0 +1,46 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# preconditions.sh BUILD: a mutant trips each precondition of Raft's proofs in the default walks, and `progress` does not
+# take a member's word for its configuration. Most mutants need FAULTLINE_DEEP=1.
+set -eu
+# shellcheck source=tests/use_bash.sh
+. "$(dirname "$0")/../use_bash.sh"
+root=$(cd "$(dirname "$0")/../.." && pwd)
+build=$(realpath -e "$1")
+set -- "$build/faultline"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+
+test_case "a voter that never heard of a promotion is exempt, and the report says so"
+gives 0 'progress exempted: a voter never applied the last change' run "$root/tests/check/unheard-promotion.lua"
+
+removal='c:await_healthy(); sleep(6*s); local m = c:leader(); expect(c:client():put("k", "v"))'
+restart='expect(c:remove_member(c:followers()[1])); sleep(3*s); m:power_off(); m:restart()'
+test_case "only a disk that may lose synced data excuses an undone change"
+echo "scenario 'lie' { cluster = { members = 5 }, tolerance = 'lossy', run = function(c)
+    $removal; m = c:followers()[2]; m:disk { lie = true }; $restart end }" >lie.lua
+gives 0 'a restart undid a change of membership on a disk' run lie.lua --seeds 5
+
+# trips MUTANT FINDING [SEEDS]
+trips() {
+    test_case "$1"
+    sh "$root/tests/mutants/build.sh" "$build" "$root"/tests/mutants/*/"$1.mutant" mutant 2>build.log
+    faultline=$work/mutant/faultline
+    gives 1 "$2" fuzz "$root/scenarios/swarm/walk.lua" --param audit=none --seeds "${3:-200}" --jobs 1
+}
+
+trips forgotten-removal 'configuration: change undone by a restart' 27
+test_case "a member that has forgotten a removal does not excuse its cluster"
+echo "scenario 'removal' { cluster = { members = 2 }, run = function(c) $removal; $restart end }" >removal.lua
+gives 1 '^progress: 1 of 1 voters .* no leader.*undid a change' run removal.lua --seeds 5
+
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    trips torn-commit 'configuration: restart two changes behind'
+    trips late-founder 'configuration: campaign without the initial members' 600
+    trips change-without-commit 'configuration: two pending changes'
+    trips append-previous-term "log-matching: append outside the leader's log" 10
+    trips entry-of-next-term 'log-matching: entry of a later term' 10
+    trips read-confirmation 'commit: read index without a quorum' 20
+    trips R03 'commit: stale read index' 600
+fi
+finish
