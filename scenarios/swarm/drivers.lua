@@ -191,7 +191,8 @@ end
 local requested, are_pinned = shared.request()
 -- A user who tunes the sequences or the random faults wants them in every seed.
 local is_tuned = sequences.declare() or are_pinned
-if declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } }) then is_tuned = true end
+local ENDINGS = { "none", "restart", "idle_restart", "restore", "force_new_cluster" }
+if declare_param("ending", { values = ENDINGS }) then is_tuned = true end
 for _, name in ipairs { "duration", "triggered", "chains" } do
   if declare_param(name, {}) then is_tuned = true end
 end

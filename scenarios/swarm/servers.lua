@@ -74,7 +74,7 @@ local world = {
   },
   network = { latency = { 0.1*ms, evenly("latency", { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
   disk = { sync = { 0.5*ms, evenly("sync_time", { 3*ms, 3*ms, 50*ms }) } },
-  points = POINTS, send_read = api.send_read, may_slow_clocks = true,
+  points = POINTS, send_read = api.send_read, may_slow_clocks = true, vote_rounds = 1,
   answers = { each = 2*s, within = 60*s },
 }
 world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)
@@ -88,8 +88,11 @@ local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
   "monitoring", "rewrites", "lookups", "proxy",
 }
-local ENDINGS = { "restore", "force_new_cluster", "restart", "restart", "restart", "restart", "restart", "restart" }
-for i = #ENDINGS + 1, 24 do ENDINGS[i] = i <= 22 and "none" or "sole_voter" end
+local ENDINGS = { "restore", "force_new_cluster" }
+local ENDING_WEIGHTS = { restart = 6, sole_voter = 2, idle_restart = 2, comeback = 2, none = 10 }
+for name, weight in pairs(ENDING_WEIGHTS) do
+  for _ = 1, weight do table.insert(ENDINGS, name) end
+end
 local requested, are_pinned = shared.request()
 local are_sequences_named = sequences.declare()
 -- A user who tunes the random faults or their workloads wants them in every seed.
@@ -98,7 +101,7 @@ for _, name in ipairs { "workloads", "duration", "triggered", "chains", "holds",
   if declare_param(name, {}) then is_tuned = true end
 end
 declare_param("workloads", { values = names.keys(workloads), list = true })
-declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster", "sole_voter" } })
+declare_param("ending", { values = names.keys(endings) })
 declare_param("administration", { values = { "none", "before", "after" } })
 declare_param("handovers", {})
 declare_param("rounds", {})
@@ -214,6 +217,8 @@ scenario "swarm: server processes" {
     for _, prepare in ipairs(needs.preparations) do prepare(c) end
     c:end_boot()
     local swarm = faults.begin(c, world, {})
+    world.has_stable_leader = world.cluster.pre_vote and not api.has_flag(c, "pre-vote=false")
+      and not api.is_overridden(c, "election-timeout")
     local ending = param("ending", requested and "none" or choose_evenly("ending", ENDINGS))
     -- A prepared feature is about to reach its moment, and makes restarts expensive.
     local scripted = schedule.draw(swarm, needs.sequences, not is_tuned and #needs.preparations == 0)

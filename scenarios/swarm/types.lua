@@ -13,6 +13,8 @@
 ---@field has_pinned_faults? boolean the user has chosen `kinds`, so the etcd fuzzer adds none
 ---@field send_read? fun(client: faultline.client, key: string) starts a linearizable read; default: a get
 ---@field may_slow_clocks? boolean a slow clock breaks none of the server's guarantees
+---@field has_stable_leader? boolean false if the run turns PreVote or CheckQuorum off
+---@field vote_rounds? integer of the sequence `interrupted_vote`
 ---@field has_chains? boolean
 ---@field has_holds? boolean
 ---@field pace number mean seconds between faults

@@ -1,20 +1,51 @@
 -- Short walks for cores. Requests, an operator's commands and faults are steps of one list, milliseconds or elections
 -- apart, and some wait for a change of role or of the configuration. Nothing runs in the background, because load
--- repairs a member that is stuck. The audit then asks each member of the idle cluster.
+-- repairs a member that is stuck. The audit then asks each member of the idle cluster. Some seeds have an episode of
+-- faults/episodes.lua in place of the steps.
 
 if offers("processes") then return end
 if requested_faults() and requested_faults() ~= "all" then return end -- The user's faults replace all scripted ones.
 
 local audits = require "audits"
+local episodes = require "faults.episodes"
+local keys_of = require("names").keys
 local setup = require "sequences.setup"
+local stage = require "programs.stage"
 
 local HEARTBEAT, ELECTION = 400*ms, 2*s -- Heartbeats dominate the cost of an external core, so there are few.
 local FAULTS_MAX, ADDITIONS_MAX = 3, 2
 
 audits.declare()
+
+-- Each occurs as often as its weight. Two thirds of the seeds have none.
+local EPISODES = {
+  "comeback", "comeback", "partial_partition", "partial_partition", "idle_restart", "interrupted_vote", "leader_churn",
+  "late_founder", "forced_restart",
+}
+for i = #EPISODES + 1, 3 * #EPISODES do EPISODES[i] = "none" end
+
+---@return swarm.walk_episode?
+local function draw_episode()
+  local given = declare_param("episode", { values = keys_of(episodes, "none") })
+  local given_size = tonumber(declare_param("members", {}) or math.huge) or 0
+  local function suits(name)
+    local episode = episodes[name]
+    return not episode or given_size >= episode.sizes[1] and (not episode.needs or offers(episode.needs))
+  end
+
+  local drawn = choose_evenly("episode", EPISODES)
+  if not suits(drawn) or declare_param("may_shrink", {}) == "true" then drawn = "none" end
+  if given and not suits(given) then
+    error(("--param episode: %s does not suit this core, or a cluster of this size"):format(given), 0)
+  end
+  return episodes[param("episode", drawn)]
+end
+
+local episode = draw_episode()
 -- A removal that leaves fewer than three voters can stall a correct core, so such a run checks only safety.
-local may_shrink = param("may_shrink", random(6) == 1 and offers("change"))
-local size = param("members", choose(may_shrink and { 2, 2, 3 } or { 1, 2, 3, 3, 3, 3, 3, 4, 5, 5 }))
+local may_shrink = param("may_shrink", random(6) == 1 and offers("change") and not episode)
+local sizes = may_shrink and { 2, 2, 3 } or { 1, 2, 3, 3, 3, 3, 3, 4, 5, 5 }
+local size = param("members", choose(episode and episode.sizes or sizes))
 
 ---@class swarm.walk
 ---@field c faultline.cluster
@@ -212,22 +243,49 @@ local function take_steps(walk)
   end
 end
 
+local preferred = episode and random(5) > 1 and episode.cluster or {}
+
+---@type fun(name: string, drawn: any): any
+local function option(name, drawn) return param(name, preferred[name] or drawn) end
+
+local cluster = {
+  members = size, heartbeat = HEARTBEAT, election = ELECTION, strict_reconfig = false, max_learners = ADDITIONS_MAX,
+  start = episode and episode.start and "none" or nil,
+  pre_vote = option("pre_vote", random(2) == 1),
+  check_quorum = option("check_quorum", random(4) > 1),
+  async_storage = option("async_storage", random(3) == 1),
+  snapshot_entries = option("snapshot_entries", choose { 4, 10, 1000 }),
+  catchup_entries = option("catchup_entries", choose { 1, 3 }),
+  max_inflight = option("max_inflight", choose { 1, 2, 8, 512 }),
+  max_message = option("max_message", choose { 1, 300, 300, 1*MiB }),
+}
+
+---@param c faultline.cluster
+local function run_episode(c)
+  if episode.start then episode.start(c) end
+  c:client { timeout = 5 * E }:put("k", "first")
+  sleep(E / 2)
+
+  local are_changes_known = true
+  if episode.run and c:leader() then
+    local world = { has_stable_leader = cluster.pre_vote and cluster.check_quorum }
+    are_changes_known = episode.run(stage.new({ c = c, world = world, clients_of = {} }, c:leader()))
+    c:heal()
+  elseif episode.run then
+    record("skipped_sequences", 1) -- This core names no leader.
+  end
+  audits.run(c, audits.draw(not are_changes_known))
+end
+
 scenario "swarm: a short walk, then the audit" {
-  tags = { "swarm", "short" }, seeds = 2000, limit = 60*min, tolerance = may_shrink and "exceeded" or nil,
+  tags = { "swarm", "short" }, seeds = 2000, limit = 60*min,
+  tolerance = may_shrink and "exceeded" or episode and episode.tolerance,
   checks = not offers("etcd") and { ["catch-up"] = false } or nil, -- catch-up assumes pipelined batches.
-  intends = { "idle_trigger" },
-  cluster = {
-    members = size, heartbeat = HEARTBEAT, election = ELECTION, strict_reconfig = false, max_learners = ADDITIONS_MAX,
-    pre_vote = param("pre_vote", random(2) == 1),
-    check_quorum = param("check_quorum", random(4) > 1),
-    async_storage = param("async_storage", random(3) == 1),
-    snapshot_entries = param("snapshot_entries", choose { 4, 10, 1000 }),
-    catchup_entries = param("catchup_entries", choose { 1, 3 }),
-    max_inflight = param("max_inflight", choose { 1, 2, 8, 512 }),
-    max_message = param("max_message", choose { 1, 300, 300, 1*MiB }),
-  },
+  intends = { "idle_trigger" }, cluster = cluster,
   run = function(c)
     audits.announce(c)
+    if episode then return run_episode(c) end
+
     local walk = {
       c = c, clients = {}, faults = {}, is_voter = {}, is_leaving = {}, voter_count = size, command_count = 0,
       addition_count = 0, write_count = 0, stalled_until = 0,

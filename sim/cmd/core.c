@@ -52,6 +52,9 @@ static void print_core(const struct fl_core *core)
                 "storage is opaque, and only protocol-independent checkers run");
     print_offer("unordered", (core->flags & FL_UNORDERED) != 0, "messages may be duplicated and reordered",
                 "messages arrive in order or not at all");
+    print_offer("stable_leader", (core->flags & FL_STABLE_LEADER) != 0,
+                "a connected majority must keep a leader in a partial partition",
+                "a partial partition may stop all progress");
     if (core->change && is_raft) {
         print_offer("configuration", core->configuration, "quorums are counted across membership changes",
                     "quorums are not counted once the voters change");

@@ -54,9 +54,10 @@ static bool check_table(const char *path, const struct fl_core *table, char *why
                        path, (unsigned)table->version, FL_CORE_VERSION);
         return false;
     }
-    if ((table->flags & ~(uint64_t)(FL_UNORDERED | FL_NOT_RAFT)) != 0) {
+    if ((table->flags & ~(uint64_t)(FL_UNORDERED | FL_NOT_RAFT | FL_STABLE_LEADER)) != 0) {
         (void)snprintf(why, why_size,
-                       "%s: found unknown bits in faultline_core.flags, expected FL_UNORDERED or FL_NOT_RAFT",
+                       "%s: found unknown bits in faultline_core.flags, expected FL_UNORDERED, FL_NOT_RAFT "
+                       "or FL_STABLE_LEADER",
                        path);
         return false;
     }

@@ -178,7 +178,8 @@ static uint64_t capabilities_of(const struct fl_core *core)
 {
     return SIM_ETCD_SERVICE | SIM_CAN(INTERNALS) | SIM_CAN(EXACT_REPLAY) | SIM_CAN(INTERRUPTED_BOOTSTRAP) |
            (core->change ? SIM_CAN(CHANGE) : 0) | (core->transfer ? SIM_CAN(TRANSFER) : 0) |
-           (core->flags & FL_UNORDERED ? SIM_CAN(DATAGRAMS) : 0);
+           (core->flags & FL_UNORDERED ? SIM_CAN(DATAGRAMS) : 0) |
+           (core->flags & FL_STABLE_LEADER ? SIM_CAN(STABLE_LEADER) : 0);
 }
 
 struct sim_target *sim_target_guest(struct guest_core *core)

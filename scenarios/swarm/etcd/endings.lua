@@ -1,6 +1,8 @@
 -- What an operator does once the faults have ended. Each shows the checkers state that a running member hides.
 
+local administration = require "etcd.administration"
 local api = require "etcd.api"
+local changes = require "faults.changes"
 local faults = require "faults"
 local stage = require "programs.stage"
 local state_audit = require "etcd.state_audit"
@@ -128,6 +130,39 @@ function endings.sole_voter(swarm)
   if not offers("native") then leader:clock { drift = 0 } end
   if cut then cut:undo() end
   stage.await(10*s, function() return not leader.alive end)
+end
+
+-- etcd refuses a change of membership until all peers have been connected for 5 s.
+---@param swarm swarm.state
+---@return swarm.stage? # nil unless all members are running voters
+local function settle(swarm)
+  sleep(6*s)
+  local on = stage.new(swarm, swarm.c:await_leader())
+  if #(on:patient_client(on.leader):members() or {}) == #on:voters() then return on end
+end
+
+function endings.idle_restart(swarm)
+  local on = settle(swarm)
+  if not (on and changes.idle_restart(on)) then record("skipped_endings", 1) end
+end
+
+-- A member is replaced while the victim's disk stalls, so that the victim logs both changes in one write.
+function endings.comeback(swarm)
+  local c, on = swarm.c, settle(swarm)
+  if not on or #on.followers < 2 or offers("native") then return record("skipped_endings", 1) end
+  local victim, leaver = table.unpack(on.followers)
+  local learner = administration.add(c, { learner = true })
+  sleep(6*s)
+
+  victim:disk { stall = 10*s } -- A request may have to time out at the victim first.
+  spawn(function()
+    if on:write(on.leader) and c:promote(learner) then c:remove_member(leaver) end
+  end)
+  sleep(9.5*s)
+  on.clients[on.leader.name]:async("put", "large", ("x"):rep(8*KiB)) -- Only a write of several pages tears.
+
+  changes.come_back(on, victim, { victim }, function() sleep(1*s) end, "before:syscall fdatasync /wal/")
+  c:await_healthy { within = 60*s }
 end
 
 return endings

@@ -2,6 +2,7 @@
 -- from a disaster after them.
 
 local audits = require "audits"
+local changes = require "faults.changes"
 local faults = require "faults"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -149,6 +150,11 @@ function operator.recover(swarm, ending)
   if ending == "restart" then return restart_all(c) end
 
   local survivor = c:leader() or in_service(c)[1]
+  if ending == "idle_restart" then
+    if not changes.idle_restart(stage.new(swarm, survivor)) then record("skipped_endings", 1) end
+    return
+  end
+
   local verify = operator.write_last(c, survivor)
   endings[ending](c, survivor)
   verify()
@@ -162,8 +168,9 @@ function operator.draw_ending(c, are_faults_pinned)
   local is_offered = {
     restore = offers("backup"), force_new_cluster = offers("force"), none = true,
     restart = c:tolerates(#c > 1 and "crash_all" or "crash"),
+    idle_restart = #c > 2 and offers("change") and offers("leader") and offers("failover") and c:tolerates("crash_all"),
   }
-  local turns = { "restore", "force_new_cluster", "restart", "restart", "restart" }
+  local turns = { "restore", "force_new_cluster", "restart", "restart", "restart", "idle_restart" }
   for i = #turns + 1, 11 do turns[i] = "none" end
   local drawn = choose_evenly("ending", turns)
   local ending = param("ending", is_offered[drawn] and not are_faults_pinned and drawn or "none")

@@ -67,6 +67,7 @@ local function follows(m) return m.alive and m.leader end
 ---@type table<string, { needs: string[], ends: boolean?, act: fun(on: swarm.round, m: faultline.member) }>
 local strikes = {
   kill = { needs = { "crash" }, ends = true, act = round.kill },
+  tear = { needs = { "power_off" }, ends = true, act = function(_, m) stage.tear(m) end },
   stop = {
     needs = { "stop" }, ends = true,
     act = function(_, m) spawn(function() if m.alive then m:stop() end end) end, -- No system call may be in progress.
@@ -253,7 +254,7 @@ all["catch-up"] = {
         joined = joined or victim.leader == on.leader and now()
         return joined and now() > joined + E / 2
       end,
-    }, { "kill", "kill", "both", "both", "source", "stop", "stall", "hold" }))
+    }, { "kill", "kill", "tear", "both", "both", "source", "stop", "stall", "hold" }))
   end,
 }
 
@@ -268,7 +269,7 @@ all["change of leader"] = {
     local victim = on:recover({
       subjects = on.followers, within = 8 * E,
       begin = depose, is_done = function() return stage.leader_among(on.followers) end,
-    }, { "kill", "kill", "stop", "stall", "hold" })
+    }, { "kill", "kill", "tear", "stop", "stall", "hold" })
     on.leader = choose { on.leader, choose(on.followers) } -- The old leader may be the one whose vote counts.
     on:depend_on(victim)
   end,
@@ -282,7 +283,7 @@ all["change of membership"] = {
     on.is_first_start = true -- Any step may be one of the new member.
     local victim = on:recover({
       within = 30 * E, begin = function() operator.change_members(swarm) end, is_done = is_done,
-    }, { "kill", "kill", "stop", "source", "stall", "hold" })
+    }, { "kill", "kill", "tear", "stop", "source", "stall", "hold" })
     sleep(random() * E)
     faults.heal(swarm)
     swarm.is_stuck = not stage.await(60 * E, is_done)

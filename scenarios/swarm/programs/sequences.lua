@@ -18,6 +18,7 @@ local stage = require "programs.stage"
 ---@type table<string, swarm.server_sequence>
 local all = {}
 local sequences = { all = all }
+for name, sequence in pairs(require "faults.lasting") do all[name] = sequence end
 
 all.largest_minority = {
   state = "clients stayed with a deposed leader while its successor committed", voters = 3,

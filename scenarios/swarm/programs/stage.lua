@@ -14,7 +14,7 @@ local KEY = "sequence"
 ---@field clients table<string, faultline.client> by member name; each stays on its member's side of a partition
 ---@field compact? fun() the second compaction of etcd's subject `history`
 ---@field is_over? boolean
-local stage = {}
+local stage = { KEY = KEY }
 stage.__index = stage
 
 local write_count = 0
@@ -35,6 +35,9 @@ function stage.new(swarm, leader)
   end
   return setmetatable(self, stage)
 end
+
+---@return faultline.member[] # at the start, with the leader first
+function stage:voters() return { self.leader, table.unpack(self.followers) } end
 
 ---@param m faultline.member
 ---@return faultline.client # one that waits out an election, and that partitions leave alone
@@ -193,6 +196,26 @@ function stage.kill(members)
   for _, m in ipairs(members) do
     if m.alive then m[method](m) end
   end
+end
+
+-- A power loss that mostly keeps the unsynced data, except for a part of the last write.
+---@param m faultline.member
+function stage.tear(m)
+  local tear = not offers("native") and choose { "head", "head", "head", "page", "tail", false }
+  m:power_off { tear = tear or nil }
+end
+
+---@param m faultline.member
+---@param nth integer
+---@param point? string default: any sync
+---@return fun() disarm
+function stage.kill_at_sync(m, nth, point)
+  local is_armed = true
+  at(point or "before:sync", { member = m, nth = nth }, function()
+    if not is_armed then return end
+    if can_cut_power() then stage.tear(m) else m:crash() end
+  end)
+  return function() is_armed = false end
 end
 
 ---@param members faultline.member[]

@@ -145,7 +145,8 @@ static bool get_offers(const struct error_buffer *to, const struct guest_json *v
                   {"leave", &out->offers_leave},
                   {"configuration", &out->offers_configuration},
                   {"unordered", &out->is_unordered},
-                  {"not_raft", &out->is_not_raft}};
+                  {"not_raft", &out->is_not_raft},
+                  {"stable_leader", &out->has_stable_leader}};
     enum { COUNT = sizeof offers / sizeof offers[0] };
     struct guest_json_walk walk = guest_json_begin(value);
     struct guest_json key;
@@ -156,8 +157,9 @@ static bool get_offers(const struct error_buffer *to, const struct guest_json *v
             i++;
         }
         if (i == COUNT) {
-            return reject(to, "offers", &part,
-                          "read, change, transfer, leave, configuration, unordered or not_raft");
+            return reject(
+                to, "offers", &part,
+                "read, change, transfer, leave, configuration, unordered, not_raft or stable_leader");
         }
         *offers[i].is_offered = true;
     }

@@ -30,7 +30,7 @@ struct guest_answer {
     struct fl_state state;
     bool offers_read, offers_change, offers_transfer, offers_leave;
     bool may_start_again;
-    bool offers_configuration, is_unordered, is_not_raft;
+    bool offers_configuration, is_unordered, is_not_raft, has_stable_leader;
     bool has_configuration;
     struct fl_configuration configuration;
 };

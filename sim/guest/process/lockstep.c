@@ -425,7 +425,8 @@ static bool probe_capabilities(char *why, uint32_t why_size)
         guest_json_print(&parts.name, name, sizeof name);
         reports_state = parts.has_state;
         may_start_again = parts.may_start_again;
-        table.flags = (parts.is_unordered ? FL_UNORDERED : 0U) | (parts.is_not_raft ? FL_NOT_RAFT : 0U);
+        table.flags = (parts.is_unordered ? FL_UNORDERED : 0U) | (parts.is_not_raft ? FL_NOT_RAFT : 0U) |
+                      (parts.has_stable_leader ? FL_STABLE_LEADER : 0U);
         table.configuration = parts.offers_configuration ? lockstep_configuration : NULL;
         table.read = parts.offers_read ? lockstep_read : NULL;
         table.change = parts.offers_change ? lockstep_change : NULL;

@@ -32,7 +32,7 @@ local NEEDS = {
 }
 local GUARANTEES = {
   "history", "durability", "store", "lease", "progress", "failover", "isolation", "log",
-  "synced_writes", "synced_renames",
+  "synced_writes", "synced_renames", "stable_leader",
 }
 local FAULTS = { "crash", "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.

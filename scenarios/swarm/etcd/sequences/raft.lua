@@ -119,10 +119,7 @@ all.learner_in_minority = {
 -- The others ignore requests for votes while they hear their leader, and a pre-vote changes no term.
 all.disruptive_follower = {
   state = "a follower with a current log campaigned against a healthy leader", voters = 3,
-  applies = function(swarm)
-    return swarm.world.cluster.pre_vote and not api.has_flag(swarm.c, "pre-vote=false")
-      and not api.is_overridden(swarm.c, "election-timeout")
-  end,
+  applies = function(swarm) return swarm.world.has_stable_leader end,
   run = function(on)
     local c, m = on.c, on.followers[1]
     local watch = on:patient_client(m):watch("absent", { require_leader = true })

@@ -7,6 +7,7 @@ use std::os::raw::{c_char, c_void};
 pub const VERSION: u32 = 2;
 pub const UNORDERED: u64 = 1 << 0;
 pub const NOT_RAFT: u64 = 1 << 1;
+pub const STABLE_LEADER: u64 = 1 << 2;
 pub const MEMBERS_MAX: usize = 64;
 
 #[repr(C)]

@@ -1,0 +1,78 @@
+-- Restarts around changes of membership, for cores and servers. Unlike the sequences of lasting.lua, these leave other
+-- members behind, so a run has at most one, and no faults after it.
+
+local compound = require "faults.compound"
+local faults = require "faults"
+local setup = require "sequences.setup"
+local stage = require "programs.stage"
+
+local changes = {}
+
+-- A core stores a batch of entries and its commit index in one write, which can tear, or in two.
+local CATCH_UP_POINTS = { { "before:sync", 1 }, { "before:append", 2 } }
+
+-- The operator stops a removed member, if it does not stop by itself.
+---@param c faultline.cluster
+---@param m faultline.member
+---@return boolean is_removed
+local function retire(c, m)
+  if not c:remove_member(m) then return false end
+  faults.retired[m.name] = true
+  stage.await(2 * E, function() return not m.alive end)
+  if m.alive then m:crash() end
+  return true
+end
+
+-- The cluster shrinks from an even number of voters, so that its quorum shrinks too, and no write follows. After a
+-- blackout, only that smaller quorum returns.
+---@param on swarm.stage
+---@return boolean is_complete false if a change has failed
+function changes.idle_restart(on)
+  local c, voters = on.c, on:voters()
+  local may_shrink = #voters > 3 or #voters > 1 and offers("revisions")
+  if not may_shrink then
+    local added = c:add_member {}
+    if not added then return false end
+    table.insert(voters, added)
+    sleep(6*s) -- etcd refuses a change until its peers have been connected for 5 s.
+  end
+  repeat
+    if not retire(c, table.remove(voters)) then return false end
+  until #voters % 2 == 1
+
+  sleep(random(1.0, 3.0) * E)
+  stage.kill(voters)
+  local quorum = { table.unpack(shuffle(voters), 1, #voters // 2 + 1) }
+  compound.revive(quorum)
+  local leader = stage.elect(quorum, 30 * E)
+  reached("a quorum restarted in a cluster that had been idle since a removal", true)
+  expect(leader or not checker_runs("progress"), "a quorum that restarts after a removal elects a leader")
+  compound.revive(voters)
+  return true
+end
+
+-- The victim has missed some changes, and is about to log them. It dies as it does, and then returns to a side of a
+-- partition that lacks the leader.
+---@param on swarm.stage
+---@param victim faultline.member
+---@param near faultline.member[] the victim's side, which already hears nothing from the leader
+---@param catch_up fun() returns once the victim has had time to log the changes
+---@param point? string the sync of the log, if a member has several files
+function changes.come_back(on, victim, near, catch_up, point)
+  local nth = 1
+  if not point then point, nth = table.unpack(choose(CATCH_UP_POINTS)) end
+  local disarm = stage.kill_at_sync(victim, nth, point)
+  catch_up()
+  disarm()
+  reached("a member died while it caught up with changes, and returned without the leader", not victim.alive)
+
+  if victim.alive then stage.kill { victim } end
+  on:separate { victim, table.unpack(setup.others(near, victim)) }
+  compound.revive { victim }
+  on:write(on.leader)
+  sleep(4 * E)
+  on:send_reads { victim }
+  on.c:heal()
+end
+
+return changes

@@ -1,0 +1,119 @@
+-- What a walk may run in place of its random steps: one fault that lasts until its damage shows.
+
+local changes = require "faults.changes"
+local lasting = require "faults.lasting"
+local setup = require "sequences.setup"
+local stage = require "programs.stage"
+
+---@class swarm.walk_episode
+---@field needs? string a capability
+---@field sizes integer[] the numbers of members to draw from, the fewest first
+---@field cluster? table the options that most of its seeds have
+---@field tolerance? string
+---@field start? fun(c: faultline.cluster) starts the members
+---@field run? fun(on: swarm.stage): any returns whether the outcome of each change is known
+
+---@type table<string, swarm.walk_episode>
+local episodes = {}
+
+for name, sequence in pairs(lasting) do
+  episodes[name] = {
+    sizes = { 3, 3, 4, 5 },
+    run = function(on)
+      sequence.run(on)
+      return true
+    end,
+  }
+end
+episodes.partial_partition.cluster = { pre_vote = true, check_quorum = true }
+
+episodes.idle_restart = { needs = "change", sizes = { 2, 3, 4, 4 }, run = changes.idle_restart }
+
+---@param c faultline.cluster
+---@return boolean is_promoted
+local function grow(c)
+  local added = c:add_member { learner = true, within = 10 * E }
+  for _ = 1, added and 5 or 0 do
+    if c:promote(added) then return true end
+    sleep(E / 4)
+  end
+  return false
+end
+
+-- A snapshot or small messages would keep the changes out of one write.
+episodes.comeback = {
+  needs = "change", sizes = { 3 }, cluster = { snapshot_entries = 1000, max_message = 1*MiB },
+  run = function(on)
+    local c, victim = on.c, on.followers[1]
+    local absence = c:inject(choose { "isolate", "isolate", "crash" }, { on = victim })
+    for _ = 1, choose { 1, 2, 2, 2 } do
+      if not grow(c) then
+        absence:undo()
+        return false
+      end
+    end
+
+    local near = { victim, choose { on.followers[2], on.followers[2], c[#c] } }
+    c:inject("isolate", { on = near[2] })
+    on.clients[on.leader.name]:put("k", ("x"):rep(choose { 1, 8*KiB, 8*KiB })) -- Only a write of several pages tears.
+    changes.come_back(on, victim, near, function()
+      absence:undo()
+      sleep(E)
+    end)
+    return true
+  end,
+}
+
+-- An initial member gets the first configuration from the leader, and is cut off while it does.
+episodes.late_founder = {
+  needs = "bootstrap", sizes = { 3, 3, 5 }, cluster = { max_message = 1 },
+  start = function(c)
+    local late, is_over = choose(c:members()), false
+    local others = setup.others(c:members(), late)
+    c:bootstrap { only = others, member = { [late.id] = { state = "existing" } } }
+    c:client { endpoints = others, timeout = 10 * E }:put("k", "founded")
+
+    at(choose { "commit", "after:sync" }, { member = late, nth = random(3) }, function()
+      if not is_over then c:isolate(late) end
+    end)
+    late:start()
+    sleep(4 * E)
+    is_over = true
+    c:heal()
+  end,
+}
+
+---@param c faultline.cluster
+---@param voters faultline.member[]
+local function request_change(c, voters)
+  if #voters > 2 and offers("joint") and random(3) > 1 then
+    c:change_members { remove = { table.unpack(shuffle(voters), 1, #voters // 2) } }
+  else
+    c:add_member { start = false }
+  end
+end
+
+-- All members die in a change, and any one that is still a member is forced to continue alone.
+episodes.forced_restart = {
+  needs = "force", sizes = { 1, 1, 2, 3, 5 }, tolerance = "lossy",
+  run = function(on)
+    local c, survivor, is_requesting = on.c, choose(on:voters()), true
+    at(choose { "after:sync", "after:apply ConfChange" }, { member = survivor, nth = 1 }, function()
+      if is_requesting then stage.kill(c:members()) end
+    end)
+    spawn(function()
+      request_change(c, on:voters())
+      is_requesting = false
+    end)
+    while is_requesting do sleep(E) end
+
+    stage.kill(c:members())
+    for _, m in ipairs(setup.others(c:members(), survivor)) do m:wipe() end
+    expect(c:force_new_cluster(survivor), "the survivor forms a new cluster")
+    sleep(2 * E)
+    expect(#(on:patient_client(survivor):members() or {}) == 1, "the survivor serves alone")
+    return true
+  end,
+}
+
+return episodes
