@@ -25,10 +25,13 @@ gives 0 '' core exec:./etcd-raft --seeds 1
 # A leader that steps down truncates its log; the commit index is persisted with a configuration.
 on 0 '1 held' run "$scenarios/cores/raft.lua" --filter "fails at once" --seeds 2 --verify
 on 0 '1 held' run "$scenarios/swarm/beyond.lua" --seed 6 --verify
-on 0 '1 held' run "$scenarios/swarm/walk.lua" --seeds 10 --core-options wait-wal-sync,voter-reads
+on 0 '1 held' run "$scenarios/swarm/walk.lua" --seeds 10 --core-options wait-wal-sync,voter-reads,proven-commit
 
 test_case "the adapter truncates no entry that the library hands out twice"
 on 0 '1 held' run "$root/tests/cores/replaced-write.lua" --core-options wait-wal-sync,voter-reads
+
+test_case "the adapter stores the commit index of a change"
+on 0 '1 held' run "$root/tests/cores/two-changes.lua" --seeds 2 --core-options wait-wal-sync,voter-reads
 
 test_case "the README's findings, and the options that avoid them"
 set -- run "$scenarios/cores/membership.lua" --filter "only voter" --seeds 2
@@ -37,6 +40,9 @@ on 0 '1 held' "$@" --core-options wait-wal-sync
 set -- run "$scenarios/servers/etcd/removed-leader.lua" --seeds 5
 on 1 '^history: stale' "$@"
 on 0 '1 held' "$@" --core-options voter-reads
+set -- fuzz "$scenarios/swarm/walk.lua" --param episode=comeback --param audit=none --seeds 12 --fail-fast
+on 1 'configuration: campaign two changes behind' "$@"
+on 0 '1 held' "$@" --core-options proven-commit
 set -- run "$scenarios/cores/etcd/change-after-snapshot.lua" --seeds 2
 on 1 'three of five voters commit' "$@" --core-options plain,early-snapshots
 on 0 '1 held' "$@" --core-options plain

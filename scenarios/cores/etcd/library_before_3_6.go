@@ -11,7 +11,7 @@ import (
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
-const countsUnsyncedCopy = true
+const countsUnsyncedCopy, hasAsyncStorage = true, false
 
 var transitions = []pb.ConfChangeTransition{pb.ConfChangeTransitionAuto, pb.ConfChangeTransitionJointExplicit}
 

@@ -10,7 +10,7 @@ import (
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
-const countsUnsyncedCopy = false
+const countsUnsyncedCopy, hasAsyncStorage = false, true
 
 var transitions = []pb.ConfChangeTransition{
 	pb.ConfChangeTransitionAuto, pb.ConfChangeTransitionJointExplicit, pb.ConfChangeTransitionJointImplicit}

@@ -123,6 +123,7 @@ type node struct {
 	store     *storage
 	members   confState
 	kept      hardState   // As last written.
+	latest    hardState   // As last handed out.
 	writing   *raft.Ready // Until this is durable, messages are stepped but no other Ready starts.
 	leads     bool        // The node was leader when the write started.
 	reported  state
@@ -206,10 +207,15 @@ func (n *node) begin(line []byte) {
 	check(json.Unmarshal(line, &n.config))
 	n.random = rand.New(rand.NewSource(n.config.Random))
 	seedLibrary(n.random)
+	stored := n.config.Commit
+	if n.hasOption("proven-commit") {
+		n.config.Commit = provenCommit(&n.config)
+	}
 	n.store = restored(&n.config)
-	n.kept, n.members, _ = n.store.InitialState()
+	n.latest, n.members, _ = n.store.InitialState()
+	n.kept = withCommit(n.latest, stored)
 	n.text(`{"name":"etcd's Raft `, version, `","again":true,`)
-	n.text(`"offers":["read","change","transfer","leave","configuration","unordered"],"effects":[`)
+	n.text(`"offers":["read","change","transfer","leave","configuration","unordered","stable_leader"],"effects":[`)
 	if n.config.Snapshot != nil {
 		n.snapshot, n.gone = n.config.Snapshot.Index, n.config.Snapshot.Own.Gone
 		had, _ := n.store.Snapshot()
@@ -424,13 +430,19 @@ func (n *node) answerReads() {
 func (n *node) startReady(rd *raft.Ready) {
 	isNew := !raft.IsEmptyHardState(rd.HardState) && value(rd.HardState.Term) != value(n.kept.Term)
 	n.writing, n.leads = rd, n.raw.BasicStatus().RaftState == raft.StateLeader && !isNew
-	n.sentEarly = n.leads && !n.mustSyncFirst(rd)
+	n.sentEarly = (n.leads || n.campaignsWhileWriting()) && !n.mustSyncFirst(rd)
 	if n.sentEarly {
 		n.send(rd.Messages)
 	}
 	if !n.write(rd) {
 		n.finishReady()
 	}
+}
+
+// With asynchronous storage, the library lets a candidate ask for votes before its term is durable; see README.md.
+func (n *node) campaignsWhileWriting() bool {
+	isCandidate := n.raw.BasicStatus().RaftState == raft.StateCandidate
+	return isCandidate && hasAsyncStorage && n.config.IsAsync && !n.hasOption("wait-wal-sync")
 }
 
 // The shouldWaitWALSync rule of etcd's server: a Ready that commits its own entries is written first.
@@ -489,36 +501,72 @@ func (n *node) writeSnapshot(effect string, s snapshot) {
 	n.number("term", value(s.Metadata.Term)).text(`,"own":`, string(text), `,"state":"`, string(s.Data), `"}`)
 }
 
-// write reports whether it started a write. A stale commit index is harmless after a restart, so a new
-// one is written only with a term, a vote or a configuration change.
+func hasChange(entries []entry) bool {
+	for i := range entries {
+		if kindOf(entries[i]) == change {
+			return true
+		}
+	}
+	return false
+}
+
+func withCommit(state hardState, commit uint64) hardState {
+	return wrap(pb.HardState{Term: state.Term, Vote: state.Vote, Commit: wrap(commit)})
+}
+
+// write reports whether it started a write. A stale commit index is harmless after a restart unless it undoes a
+// configuration change, so a new one is written only with a term, a vote or such a change. Writes complete in order:
+// a term precedes its entries, and a commit index follows the entries that it covers.
 func (n *node) write(rd *raft.Ready) bool {
 	if !raft.IsEmptySnap(rd.Snapshot) {
 		n.install(rd.Snapshot)
 	}
-	must := false
-	for i := range rd.CommittedEntries {
-		must = must || kindOf(rd.CommittedEntries[i]) == change
+	early := n.latest
+	if !raft.IsEmptyHardState(rd.HardState) {
+		n.latest, early = rd.HardState, withCommit(rd.HardState, value(early.Commit))
 	}
+	hasEntries := len(rd.Entries) > 0
+	if !hasEntries || value(n.latest.Commit) < value(rd.Entries[0].Index) {
+		early = n.latest
+	}
+
+	isChanging := hasChange(rd.Entries) || hasChange(rd.CommittedEntries)
+	hasNewVote := value(early.Term) != value(n.kept.Term) || value(early.Vote) != value(n.kept.Vote)
+	writesAfter := isChanging && value(n.latest.Commit) > value(early.Commit)
+	writesBefore := hasNewVote || isChanging && !writesAfter && value(early.Commit) > value(n.kept.Commit)
+	if writesBefore {
+		n.writeState(early, !hasEntries)
+	}
+	if hasEntries {
+		n.writeEntries(n.unwritten(rd.Entries), !writesAfter)
+	}
+	if writesAfter {
+		n.writeState(n.latest, true)
+	}
+	return writesBefore || hasEntries
+}
+
+func (n *node) endWrite(isLast bool) {
+	if isLast {
+		n.text(`,"done":"written"`).end()
+	} else {
+		n.text(`,"done":""`).end()
+	}
+}
+
+func (n *node) writeState(state hardState, isLast bool) {
+	n.kept = state
+	n.do("set_vote").number("term", value(state.Term)).number("vote", value(state.Vote)).number("commit", value(state.Commit))
+	n.endWrite(isLast)
+}
+
+func (n *node) writeEntries(entries []entry, isLast bool) {
 	last, _ := n.store.LastIndex()
-	if now := rd.HardState; !raft.IsEmptyHardState(now) && (must || value(now.Term) != value(n.kept.Term) || value(now.Vote) != value(n.kept.Vote)) {
-		if len(rd.Entries) > 0 && value(now.Commit) >= value(rd.Entries[0].Index) {
-			now = wrap(pb.HardState{Term: now.Term, Vote: now.Vote, Commit: wrap(n.reported.commit)}) // A sole voter counts entries that are not yet written.
-		}
-		n.kept = now
-		n.do("set_vote").number("term", value(now.Term)).number("vote", value(now.Vote)).number("commit", value(now.Commit))
-		if len(rd.Entries) == 0 {
-			n.text(`,"done":"written"`).end()
-			return true
-		}
-		n.text(`,"done":""`).end() // Writes complete in order.
-	}
-	if len(rd.Entries) == 0 {
-		return false
-	}
-	entries := n.unwritten(rd.Entries)
 	if from := value(entries[0].Index); from <= last {
-		n.do("truncate").number("from", from).text(`,"done":""`).end()
+		n.do("truncate").number("from", from)
+		n.endWrite(false)
 	}
+
 	n.do("append").text(`,"entries":[`)
 	for i := range entries {
 		if i > 0 {
@@ -526,8 +574,8 @@ func (n *node) write(rd *raft.Ready) bool {
 		}
 		n.entry(entries[i])
 	}
-	n.text(`],"done":"written"`).end()
-	return true
+	n.text("]")
+	n.endWrite(isLast)
 }
 
 // unwritten leaves out the first entries if the log already has them. If a new leader replaces the end of a write in
@@ -654,6 +702,9 @@ func (n *node) report() {
 	commit := value(s.Commit)
 	if commit > stored && (countsUnsyncedCopy || s.RaftState != raft.StateLeader) {
 		commit = n.committed(&s, stored)
+	}
+	if s.RaftState != raft.StateLeader && commit > value(n.latest.Commit) && n.reported.role != "leader" {
+		commit = n.reported.commit // The next Ready may yet replace the entries that the new index covers.
 	}
 	role := s.RaftState
 	if role == raft.StateLeader && n.writing != nil && !n.leads {

@@ -86,12 +86,18 @@ func (n *node) applyChange(data []byte) []byte {
 
 // The library takes a snapshot's configuration at once, and would apply such a change on top of it; see README.md.
 func (n *node) hasUnappliedChange() bool {
-	for i := 0; n.writing != nil && i < len(n.writing.CommittedEntries); i++ {
-		if kindOf(n.writing.CommittedEntries[i]) == change {
-			return true
+	return n.writing != nil && hasChange(n.writing.CommittedEntries)
+}
+
+// A leader appends a change only after the one before it has committed, so a log proves that much; see README.md.
+func provenCommit(s *start) uint64 {
+	commit, lastChange := s.Commit, s.Commit
+	for _, e := range s.Entries {
+		if e.Kind == change && e.Index > lastChange {
+			commit, lastChange = lastChange, e.Index
 		}
 	}
-	return false
+	return commit
 }
 
 // reportConfiguration asks the library, because the adapter's own copy would hide a difference.
