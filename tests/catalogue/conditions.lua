@@ -396,3 +396,29 @@ case("a replayed update was rejected after any client had sent it", function()
   expect(not is_explained(4, "ab"))
   expect(not is_explained(2, "cd"))
 end)
+
+case("a candidate is two changes behind only after a power loss has torn its log", function()
+  local function matches(finding, death, start)
+    return causes.torn_commit_index(run_of(finding, { event(8, "m3", death), log(8.1, "m3", "newRaft " .. start) }))
+  end
+  local own, torn = { rule = "campaign two changes behind", member = "m3" }, "commit: 9, applied: 0, lastindex: 12"
+  expect(matches(own, "power off", torn))
+  expect(matches({ rule = "conflicting commits", broken_rule = own.rule, broken_by = "m3" }, "power off", torn))
+  expect(not matches({ rule = "conflicting commits", member = "m3" }, "power off", torn))
+  expect(not matches(own, "crash", torn))
+  expect(not matches(own, "power off", "commit: 11, applied: 0, lastindex: 12"))
+end)
+
+case("a removal is forgotten if a restart brings a voter back, and no member leads afterwards", function()
+  local function matches(voters, commit, elected_at)
+    return causes.forgotten_removal(run_of({}, {
+      leads(elected_at, "m1", 2), log(3, "m1", "switched to configuration voters=(1)"), event(5, "m1", "restart"),
+      log(5.1, "m1", ("newRaft commit: %d, applied: 0, lastindex: 7"):format(commit)),
+      log(5.2, "m1", "switched to configuration voters=" .. voters),
+    }))
+  end
+  expect(matches("(1 2)", 6, 1))
+  expect(not matches("(1)", 6, 1))
+  expect(not matches("(1 2)", 7, 1))
+  expect(not matches("(1 2)", 6, 8))
+end)

@@ -24,5 +24,6 @@ finds() {
 finds 695-diverging-copy 'store: members disagree' '#695'
 finds 696-stuck-transfer 'progress: m. commits nothing as the leader' '#696'
 finds 697-snapshot-loop 'progress: .*m. is behind' '#697'
+finds 746-torn-vote 'durability: acknowledged write lost' '#746'
 finds own-snapshot 'progress: .*m. is behind' own-snapshot
 finish

@@ -3,6 +3,7 @@
 local causes = require "causes"
 
 local ISSUES = "https://github.com/etcd-io/etcd/issues/"
+local RAFT_ISSUES = "https://github.com/etcd-io/raft/issues/"
 local ADVISORIES = "https://github.com/etcd-io/etcd/security/advisories/"
 local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
 local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
@@ -10,6 +11,9 @@ local TOO_SHORT, TOO_LONG = "lease: remaining time too short", "lease: remaining
 local REVIVED = "lease: lease renewed after its revocation in an old term"
 local UNPERMITTED = "permission: access without permission"
 local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
+local SPLIT_BRAIN = {
+  "completeness: leader lacks a committed entry", "commit: conflicting commits", "durability: acknowledged write lost",
+}
 
 ---@param name string
 ---@return string
@@ -200,6 +204,12 @@ local bugs = {
     breaks = { "leader.uncommitted", "several.at-once" },
   },
   {
+    id = "raft#558", title = "After a torn write, a minority elects a second leader", link = RAFT_ISSUES .. "558",
+    symptoms = { "configuration: campaign two changes behind" }, consequences = SPLIT_BRAIN,
+    cause = causes.torn_commit_index, reproductions = { "558-torn-commit.lua" },
+    breaks = { "partition.minority-side", "several.at-once" },
+  },
+  {
     id = "GHSA-rfx7-8w68-q57q", title = "A nested transaction skips the permission check",
     fixed = { "3.4.42", "3.5.28", "3.6.9" }, symptoms = { UNPERMITTED }, cause = causes.nested_transaction,
     reproductions = { "nested-transaction-permission.lua" },
@@ -262,7 +272,7 @@ local bugs = {
     detection = "1.3 on 3.5.30",
   },
   {
-    id = "removed-leader", title = "A removed leader serves a stale read if one voter remains",
+    id = "removed-leader", title = "A removed leader serves a stale read if one voter remains (raft#534)",
     link = report "removed-leader", symptoms = { "history: stale read" }, cause = causes.read_on_removed_leader,
     reproductions = { "removed-leader.lua" },
   },
@@ -284,6 +294,14 @@ local bugs = {
     symptoms = { "monotone: revision decreased" }, cause = causes.forced_cluster,
     reproductions = { "forced-cluster-diverges.lua" },
     breaks = { "majority.disaster" },
+  },
+  {
+    id = "forgotten-removal", title = "A restart undoes an acknowledged removal, and no leader is elected again",
+    link = report "forgotten-removal",
+    symptoms = { "progress: *there is no leader*", "expect: *a quorum that restarts after a removal elects a leader*" },
+    consequences = { "expect: *c:await_leader*", "expect: *c:await_healthy*" },
+    cause = causes.forgotten_removal, reproductions = { "forgotten-removal.lua" },
+    breaks = { "majority.recovers" },
   },
   {
     id = "invalid-peer-url", title = "An update with an invalid peer URL makes the other members panic",

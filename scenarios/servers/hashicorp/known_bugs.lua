@@ -1,7 +1,8 @@
--- The bugs of hashicorp/raft whose causes README.md explains. Antithesis published all four.
+-- The bugs of hashicorp/raft whose causes README.md explains. Antithesis published all five.
 local ISSUES = "https://github.com/hashicorp/raft/issues/"
 local BEHIND = { "progress: mN does not catch up*", "progress: * the members have not converged" }
 local REPEATS_MIN, RECENT = 3, 45 -- A leader's backoff reaches 10 s.
+local DORMANT_MAX = 240 -- A lost write may show only in the final reads.
 
 ---@type fun(run: table, pattern: string, machine: string?): boolean
 local function keeps_logging(run, pattern, machine)
@@ -52,6 +53,26 @@ local function raced_with_heartbeat(run)
   return slept_through_election(run)
 end
 
+---A member died as a candidate. After its restart, it took another member's request of that term for one that it had
+---already granted.
+---@type fun(run: table): boolean
+local function repeated_unfinished_vote(run)
+  for _, line in ipairs(run:select("log", "duplicate requestVote for same term")) do
+    local term, restart = tonumber(line.text:match "term=(%d+)"), nil
+    for _, event in ipairs(run:select("restart", nil, line.machine)) do
+      if event.time < line.time then restart = event end
+    end
+
+    local own = run:select("log", "entering candidate state.*term=" .. term .. "%f[%D]", line.machine)[1]
+    local has_died_as_candidate = own and restart and own.time < restart.time
+    for _, grant in ipairs(run:select("log", "duplicate requestVote from", line.machine)) do
+      local is_same_request = math.abs(grant.time - line.time) < 0.1
+      if has_died_as_candidate and is_same_request and run.time - grant.time < DORMANT_MAX then return true end
+    end
+  end
+  return false
+end
+
 return {
   {
     id = "#695", title = "A heartbeat changes the term beside the main loop, and replicas diverge",
@@ -67,6 +88,12 @@ return {
   {
     id = "#697", title = "A member with a stale tail installs the same snapshot for ever", link = ISSUES .. "697",
     symptoms = BEHIND, cause = installs_snapshots, reproductions = { "697-snapshot-loop.lua" },
+  },
+  {
+    id = "#746", title = "A crash in the middle of a vote lets a stale member win, and a write is lost",
+    link = ISSUES .. "746", symptoms = { "durability: acknowledged write lost" },
+    consequences = { "history: *", "store: members disagree*", "expect: *is elected without the last write*" },
+    cause = repeated_unfinished_vote, reproductions = { "746-torn-vote.lua" },
   },
   {
     id = "own-snapshot", title = "A member that has compacted the last shared entry rejects every append",

@@ -16,8 +16,10 @@ import (
 	"log"
 	"net"
 	"os"
+	"os/signal"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -207,6 +209,15 @@ func serve(node *raft.Raft, s *store, conn net.Conn) {
 	}
 }
 
+// Clients are served until the library has stopped, so that their requests meet its shutdown.
+func stopOnSignal(node *raft.Raft) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM)
+	<-signals
+	check(node.Shutdown().Error())
+	os.Exit(0)
+}
+
 func main() {
 	name := flag.String("name", "", "this member's host name")
 	peers := flag.String("peers", "", "the members for -bootstrap or -force, separated by commas")
@@ -245,6 +256,7 @@ func main() {
 	}
 	s := newStore()
 	node := must(raft.NewRaft(config, s, db, db, snapshots, transport))
+	go stopOnSignal(node)
 	listener := must(net.Listen("tcp", clientPort))
 	for {
 		go serve(node, s, must(listener.Accept()))
