@@ -267,8 +267,23 @@
 ---@field during? faultline.duration `during =`: total duration; required
 ---@field heal_after? faultline.delay `heal_after = uniform(0.1, 5)`: duration of each fault
 
+---@class faultline.lock_check_options
+---@field acquired? string `acquired = "^became leader"`: Lua pattern of the line that a copy prints when it gets the lock
+---@field working? string `working = "^working%s*(%d*)"`: Lua pattern of the line for each step; its first capture, if any, is the fencing token
+---@field accept? "needs fencing" `accept = nil`: "needs fencing": a single stale step after a pause is no finding
+---@field within? faultline.duration `within = 5*min`: how long to wait for a failover; it must exceed the lease
+---@field setup? fun(c: faultline.cluster) `setup = nil`: runs before the copies start, for example to create a table or start a proxy
+---@field name? string `name = nil`: a prefix for its scenarios' names, if a file has several checks
+---@field cluster? faultline.cluster_options `cluster = {}`: as in a scenario
+---@field network? faultline.network_options `network = {}`: as in a scenario
+---@field env? table<string, string|number|false> `env = {}`: as in c:app; HOSTS is preset to c:endpoints()
+---@field files? table<string, string> `files = {}`: as in c:app
+---@field cwd? string `cwd = "/"`: as in c:app
+---@field keys? string|string[] `keys = nil`: as in c:app
+---@field optional_calls? string|string[] `optional_calls = {}`: as in c:app
+
 ---@class faultline.at_options
----@field member? faultline.any_member|faultline.any_member[] `member = nil`: members to match; nil: any
+---@field member? faultline.any_member|faultline.application|(faultline.any_member|faultline.application)[] `member = nil`: members to match, or applications for the points syscall and print; nil: any member
 ---@field peer? faultline.any_machine `peer = nil`: the other end of a send or receive; nil: any
 ---@field nth? integer `nth = nil`: fire only on each member's nth match
 ---@field every? integer `every = 1`: fire on every nth match of each member
@@ -1323,6 +1338,10 @@ function scenario(name) end
 ---@return fun(options: faultline.scenario_options)
 function experiment(name) end
 
+---`lock_check{program, …, acquired=, working=, accept=, within=}`: declare the scenarios that test a program's lock or election
+---@param options? faultline.lock_check_options
+function lock_check(options) end
+
 ---a microsecond; durations are numbers of seconds
 ---@type number
 us = 0
@@ -1411,7 +1430,7 @@ function begin_step(number) end
 ---@return string[]?
 function compared_systems() end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "crash", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", "stable_leader" (PreVote and CheckQuorum), a driver's "delete", "cas", "leases", "replication", "failover", "crash", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"

@@ -69,6 +69,7 @@ faultline_label(scenarios/servers/etcd server_bugs "catalogue_(excuses|fuzzer|un
 faultline_label(scenarios/suites "suites_.*")
 faultline_label(scenarios/swarm faults_fuzzers "search_.*")
 faultline_label(sim/script/audit search_audit gates_audits)
+faultline_label(sim/script/lock_check "lock_check_.*")
 faultline_label(sim/campaign/exhaust "exhaust_.*")
 faultline_label(sim/campaign/modes "description_.*" verdicts_brief)
 faultline_label(sim/campaign/next_steps.c commands_suggestions)

@@ -364,7 +364,6 @@ static int call_when(lua_State *lua)
 void script_globals_open(lua_State *lua)
 {
     static const luaL_Reg functions[] = {
-        {"lock_check", call_lock_check},
 #define GLOBAL(name, written, text) {#name, call_##name},
 #include "sim/script/api.def"
         {NULL, NULL}};

@@ -94,10 +94,12 @@ ends 0 sweep "$here/cases/ratio.lua" --strict --param max=100
 
 test_case "every call with within has a deadline"
 cp "$here/deadlines.lua" .
-sed -nE 's/^[A-Z_]+\([a-z_]+, "([a-z_:]+)[({][^"]*within=.*/\1/p' "$here/../../../sim/script/api.def" >calls
+# lock_check needs programs, so tests/lock_check/reports.sh tests its deadline.
+grep -v '(lock_check,' "$here/../../../sim/script/api.def" >api.def
+sed -nE 's/^[A-Z_]+\([a-z_]+, "([a-z_:]+)[({][^"]*within=.*/\1/p' api.def >calls
 has c:add_member calls
 while read -r call; do has "^case(\"$call\"" deadlines.lua; done <calls
-sed -n 's/^API_OPTION(\([a-z_]*\), within, "duration".*/\1/p' "$here/../../../sim/script/api.def" |
+sed -n 's/^API_OPTION(\([a-z_]*\), within, "duration".*/\1/p' api.def |
     sed 's/^member_/m:/; s/^application_/a:/' | while read -r call; do has "^case(\".*$call\"" deadlines.lua; done
 ends_saying 1 ' 0 held, 12 did not' run deadlines.lua --seeds 1
 is "violations" 12 "$(grep -c '^  violated' said)"
