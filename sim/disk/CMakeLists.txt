@@ -16,6 +16,7 @@ faultline_sources(sim
         space.c
         strict.c
         torn_write.c
+        volumes.c
         watcher.c
         unwritten.c
     HEADERS

@@ -4,6 +4,7 @@
 
 #include "sim/disk/posix.h"
 #include "sim/disk/state.h"
+#include "sim/disk/volumes.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -14,8 +15,8 @@ bool sim_disk_file_matches(const struct sim_disk *disk, uint32_t slot, const cha
 {
     char path[sizeof "/data/" + DISK_NAME_MAX];
     uint32_t mode = disk->inodes[disk->names[slot].inode].attributes.mode; /* 0 on the model's disks. */
-    (void)snprintf(path, sizeof path, "/data/%s", disk->names[slot].text);
-    return (mode == 0 || S_ISREG(mode)) && strstr(path, part) != NULL;
+    (void)snprintf(path, sizeof path, "%s/%s", disk->is_root ? "" : "/data", disk->names[slot].text);
+    return (mode == 0 || S_ISREG(mode)) && sim_disk_is_data(disk, slot) && strstr(path, part) != NULL;
 }
 
 const char *sim_disk_name_at(const struct sim_disk *disk, uint32_t slot)
@@ -34,13 +35,17 @@ void sim_disk_flush_files(struct sim_disk *disk)
 {
     (void)sim_disk_write_back(disk); /* The first round only ages the recent changes. */
     (void)sim_disk_write_back(disk);
+    if (disk->volume) {
+        sim_disk_flush_files(disk->volume);
+    }
 }
 
 void sim_disk_rot_files(struct sim_disk *disk, struct sim_random *random, uint32_t bit_count,
                         const char *part)
 {
+    disk = sim_disk_store(disk);
     uint64_t total = 0;
-    disk->damage.places[0] = '\0';
+    sim_disk_device(disk)->damage.places[0] = '\0';
     for (uint32_t slot = 0; slot < disk->name_count; slot++) {
         total += durable_bytes_if(disk, slot, part);
     }
@@ -58,6 +63,7 @@ void sim_disk_rot_files(struct sim_disk *disk, struct sim_random *random, uint32
 
 void sim_disk_truncate_files(struct sim_disk *disk, const char *part, int64_t size)
 {
+    disk = sim_disk_store(disk);
     for (uint32_t slot = 0; slot < disk->name_count; slot++) {
         struct disk_inode *inode = &disk->inodes[disk->names[slot].inode];
         if (sim_disk_file_matches(disk, slot, part)) {
@@ -65,7 +71,7 @@ void sim_disk_truncate_files(struct sim_disk *disk, const char *part, int64_t si
             sim_disk_file_synced(disk, inode, inode->change_first + inode->change_count);
             uint64_t written = sim_disk_file_durable_bytes(inode);
             uint64_t kept = size >= 0 ? (uint64_t)size : written - disk_least(written, (uint64_t)-size);
-            disk->damage.has_bad_data |= kept < inode->size;
+            sim_disk_device(disk)->damage.has_bad_data |= kept < inode->size;
             sim_disk_file_cut(disk, inode, disk_least(kept, inode->size));
         }
     }
@@ -73,11 +79,12 @@ void sim_disk_truncate_files(struct sim_disk *disk, const char *part, int64_t si
 
 void sim_disk_remove_files(struct sim_disk *disk, const char *part)
 {
+    disk = sim_disk_store(disk);
     for (uint32_t slot = disk->name_count; slot-- > 0;) {
         struct disk_name name = disk->names[slot];
         if (sim_disk_file_matches(disk, slot, part)) {
             sim_disk_name_remove(disk, name.text);
-            disk->damage.has_bad_data = true;
+            sim_disk_device(disk)->damage.has_bad_data = true;
         }
     }
     sim_disk_names_commit(disk, disk->name_change_next);

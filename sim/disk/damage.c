@@ -1,6 +1,7 @@
 /* Records the damage that faults really deliver, because only that can excuse a process's exit. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/disk/state.h"
+#include "sim/disk/volumes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,8 +15,9 @@ const struct sim_disk_damage *sim_disk_damage(const struct sim_disk *disk)
 void sim_disk_note_status(struct sim_disk *disk, enum disk_status status)
 {
     if (status == DISK_IO_ERROR || status == DISK_FULL) {
-        disk->damage.error_count++;
-        disk->damage.error_ns = disk->host->now(disk->host->context);
+        struct sim_disk *device = sim_disk_device(disk);
+        device->damage.error_count++;
+        device->damage.error_ns = device->host->now(device->host->context);
     }
 }
 
@@ -32,7 +34,7 @@ static const char *name_of(const struct sim_disk *disk, const struct disk_inode 
 void sim_disk_note_corruption(struct sim_disk *disk, struct disk_inode *inode, uint64_t offset, uint64_t size)
 {
     static const char more[] = " and more";
-    char *places = disk->damage.places;
+    char *places = sim_disk_device(disk)->damage.places;
     size_t used = strlen(places);
     char place[DISK_NAME_MAX + 48];
     bool is_first = inode->corrupt_end == 0;
@@ -49,7 +51,8 @@ void sim_disk_note_corruption(struct sim_disk *disk, struct disk_inode *inode, u
 
 void sim_disk_note_read(struct sim_disk *disk, const struct disk_inode *inode, uint64_t offset, uint64_t size)
 {
-    disk->damage.has_bad_data |= offset < inode->corrupt_end && offset + size > inode->corrupt_first;
+    sim_disk_device(disk)->damage.has_bad_data |=
+        offset < inode->corrupt_end && offset + size > inode->corrupt_first;
 }
 
 void sim_disk_note_power_loss(struct sim_disk *disk)
@@ -58,6 +61,6 @@ void sim_disk_note_power_loss(struct sim_disk *disk)
     for (uint32_t slot = 0; slot < disk->inode_count; slot++) {
         is_dirty |= disk->inodes[slot].reference_count > 0 && disk->inodes[slot].change_count > 0;
     }
-    disk->damage.has_bad_data |= disk->has_lied && is_dirty;
+    sim_disk_device(disk)->damage.has_bad_data |= disk->has_lied && is_dirty;
     disk->has_lied = false;
 }

@@ -27,6 +27,7 @@
 #include "sim/disk/stall.h"
 #include "sim/disk/state.h"
 #include "sim/disk/strict_state.h"
+#include "sim/disk/volumes.h"
 #include "sim/disk/watcher.h"
 
 #include <assert.h>
@@ -168,6 +169,9 @@ static void finish_journalled(struct sim_disk *disk, const struct disk_operation
         sim_disk_names_commit(disk, operation->journal_end);
     } else {
         const char *directory = is_file ? NULL : sim_disk_name(disk, operation->inode + 1);
+        if (!is_file && operation->inode == DISK_NO_SLOT && operation->directory != DISK_NO_SLOT) {
+            directory = disk->directories[operation->directory].text; /* Of an image or a mount. */
+        }
         sim_disk_names_commit_own(disk, operation->inode, directory, operation->journal_end);
     }
     if (is_file && operation->status == DISK_OK) {
@@ -187,7 +191,7 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
     }
     disk->syncs++;
     disk->has_lied |= operation->is_lie;
-    disk->damage.has_bad_data |= operation->status == DISK_IO_ERROR;
+    sim_disk_device(disk)->damage.has_bad_data |= operation->status == DISK_IO_ERROR;
     if (disk->has_journal) {
         finish_journalled(disk, operation);
         return;
@@ -229,7 +233,13 @@ bool sim_disk_take(struct sim_disk *disk, struct sim_disk_done *out)
         disk->armed_ns = UINT64_MAX;
     }
     struct disk_device *device = first_done(disk, now);
-    if (!device || !sim_disk_watch_before(disk, operation_at(device, 0)->ticket)) {
+    if (!device) {
+        return false;
+    }
+    if (operation_at(device, 0)->volume) {
+        disk = operation_at(device, 0)->volume;
+    }
+    if (!sim_disk_watch_before(disk, operation_at(device, 0)->ticket)) {
         return false;
     }
     struct disk_operation operation = pop_operation(device);
@@ -361,8 +371,8 @@ enum disk_status sim_disk_read(struct sim_disk *disk, disk_file file, uint64_t o
                                size_t size, size_t *got)
 {
     const struct disk_inode *inode = sim_disk_inode_of(disk, file);
-    bool fails = sim_random_ppm(disk->random, disk->behaviour.read_error_ppm);
-    if (fails) {
+    bool fails = sim_random_ppm(disk->random, sim_disk_device(disk)->behaviour.read_error_ppm);
+    if (fails && !inode->is_installed && !inode->is_spared) {
         sim_disk_note_status(disk, DISK_IO_ERROR);
         return DISK_IO_ERROR;
     }
@@ -415,7 +425,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
         return;
     }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
-    const struct sim_disk_behaviour *behaviour = &disk->behaviour;
+    const struct sim_disk_behaviour *behaviour = sim_disk_faults(disk);
     uint64_t draw = sim_random_u64(disk->random);
     bool fails = upper_chance(draw, behaviour->write_error_ppm) || inode->has_failed;
     bool goes_astray = lower_chance(draw, behaviour->misdirect_ppm);
@@ -459,7 +469,7 @@ void sim_disk_truncate(struct sim_disk *disk, uint64_t token, disk_file file, ui
     }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     uint64_t draw = sim_random_u64(disk->random);
-    bool fails = upper_chance(draw, disk->behaviour.write_error_ppm) || inode->has_failed;
+    bool fails = upper_chance(draw, sim_disk_faults(disk)->write_error_ppm) || inode->has_failed;
     if (fails) {
         inode->has_failed = !disk->has_journal;
     } else {
@@ -476,9 +486,9 @@ static void allocate(struct sim_disk *disk, uint64_t token, disk_file file, uint
     }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     uint64_t draw = sim_random_u64(disk->random);
-    bool fails = upper_chance(draw, disk->behaviour.write_error_ppm) || inode->has_failed;
+    bool fails = upper_chance(draw, sim_disk_faults(disk)->write_error_ppm) || inode->has_failed;
     uint64_t more = space_needed(disk, inode, from, size_bytes);
-    uint64_t full = disk->behaviour.full_bytes;
+    uint64_t full = sim_disk_faults(disk)->full_bytes;
     bool is_full = full > 0 && more > 0 && disk->used_bytes + more > full;
     if (!fails && !is_full) {
         sim_disk_space_set(disk, inode, from, size_bytes, true);
@@ -504,12 +514,14 @@ static struct disk_operation *ask_sync(struct sim_disk *disk, bool is_log, uint6
 {
     uint32_t ticket = sim_disk_watch_request(
         disk, (struct sim_disk_change){.verb = "sync", .file = file, .name = directory, .is_sync = true});
-    uint64_t chance = sim_random_u64(disk->random);
-    uint64_t latency = sim_dist_draw(&disk->behaviour.sync, disk->random);
-    bool fails = upper_chance(chance, disk->behaviour.sync_error_ppm);
-    struct disk_operation *operation = ask(disk, is_log, token, latency, fails ? DISK_IO_ERROR : DISK_OK);
+    struct sim_disk *device = sim_disk_device(disk);
+    uint64_t chance = sim_random_u64(device->random);
+    uint64_t latency = sim_dist_draw(&device->behaviour.sync, device->random);
+    bool fails = upper_chance(chance, device->behaviour.sync_error_ppm);
+    struct disk_operation *operation = ask(device, is_log, token, latency, fails ? DISK_IO_ERROR : DISK_OK);
+    operation->volume = disk->carrier ? disk : NULL;
     operation->chance = chance;
-    operation->is_lie = disk->behaviour.is_lying;
+    operation->is_lie = device->behaviour.is_lying;
     operation->verb = "fsync";
     operation->ticket = ticket;
     operation->journal_next = disk->name_change_next;
@@ -566,7 +578,7 @@ enum disk_status sim_disk_list(struct sim_disk *disk, const char *directory,
 static bool name_fails(struct sim_disk *disk)
 {
     uint64_t draw = sim_random_u64(disk->random);
-    return upper_chance(draw, disk->behaviour.write_error_ppm);
+    return upper_chance(draw, sim_disk_faults(disk)->write_error_ppm);
 }
 
 void sim_disk_create(struct sim_disk *disk, uint64_t token, disk_file file, const char *name)
@@ -583,6 +595,7 @@ void sim_disk_create(struct sim_disk *disk, uint64_t token, disk_file file, cons
     } else if (sim_disk_name_find(disk, name) != DISK_NO_SLOT) {
         status = DISK_EXISTS;
     } else {
+        inode->is_spared |= disk->is_sparing;
         sim_disk_name_create(disk, name, file - 1);
     }
     inode->has_failed = inode->has_failed || (status != DISK_OK && !disk->has_journal);

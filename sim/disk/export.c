@@ -5,6 +5,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/file_copy.h"
+#include "sim/disk/volumes.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -48,9 +49,16 @@ static bool write_file(const struct disk_inode *inode, const char *path)
 
 bool sim_disk_export(const struct sim_disk *disk, const char *folder, char *failed, size_t failed_size)
 {
+    if (sim_disk_stores_on_root(disk)) {
+        disk = disk->volume;
+    }
+
     char path[PATH_MAX];
     bool is_good = snprintf(path, sizeof path, "%s/", folder) < PATH_MAX && make_parents(path, 1);
     for (uint32_t i = 0; i < disk->name_count && is_good; i++) {
+        if (!sim_disk_is_data(disk, i)) {
+            continue;
+        }
         const struct disk_inode *inode = &disk->inodes[disk->names[i].inode];
         uint32_t mode = inode->attributes.mode;
         int length =

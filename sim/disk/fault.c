@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/disk/bandwidth.h"
 #include "sim/disk/strict_state.h"
+#include "sim/disk/volumes.h"
 #include "sim/disk/watcher.h"
 
 #include <assert.h>
@@ -20,6 +21,7 @@ struct image_file {
 struct sim_disk_image {
     uint32_t file_count;
     struct image_file *files;
+    bool is_of_root;
 };
 
 struct sim_disk *sim_disk_new(const struct sim_disk_host *host, struct sim_random *random)
@@ -38,6 +40,7 @@ void sim_disk_free(struct sim_disk *disk)
     if (!disk) {
         return;
     }
+    sim_disk_detach(sim_disk_device(disk));
     for (uint32_t i = 0; i < disk->inode_count; i++) {
         sim_disk_unwritten_evict(&disk->inodes[i]);
     }
@@ -61,6 +64,7 @@ void sim_disk_free(struct sim_disk *disk)
 
 void sim_disk_reset(struct sim_disk *disk)
 {
+    sim_disk_detach(disk);
     sim_disk_crash(disk);
     sim_disk_wipe(disk);
     sim_disk_paths_release(disk);
@@ -92,7 +96,7 @@ static void drop_operations(struct sim_disk *disk, struct disk_device *device)
     for (; device->count > 0; device->count--) {
         const struct disk_operation *operation = &device->operations[device->head];
         if (operation->inode != DISK_NO_SLOT) {
-            sim_disk_inode_drop(disk, operation->inode);
+            sim_disk_inode_drop(operation->volume ? operation->volume : disk, operation->inode);
         }
         device->head = (device->head + 1) & (device->capacity - 1);
     }
@@ -139,6 +143,9 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
         struct disk_inode *inode = &disk->inodes[slot];
         if (inode->reference_count > 0) {
             sim_disk_file_allocate(disk, inode, 0);
+            if (inode->is_spared) {
+                sim_disk_file_synced(disk, inode, inode->change_first + inode->change_count);
+            }
             sim_disk_file_lose(disk, slot, inode->change_first + inode->change_count, random);
             if (inode->is_sparse) {
                 sim_disk_unwritten_evict(inode);
@@ -153,6 +160,9 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
 void sim_disk_wipe(struct sim_disk *disk)
 {
     check_down(disk);
+    if (sim_disk_stores_on_root(disk)) {
+        sim_disk_wipe_root(disk->volume);
+    }
     sim_disk_names_clear(disk);
     disk->damage = (struct sim_disk_damage){0};
     disk->has_lied = false;
@@ -182,13 +192,21 @@ static uint32_t last_name(const struct sim_disk *disk, const struct sim_disk_fil
     return last;
 }
 
+static uint64_t bytes_that_can_rot(const struct sim_disk *disk, uint32_t slot)
+{
+    if (!sim_disk_is_data(disk, slot)) {
+        return 0;
+    }
+    return sim_disk_file_durable_bytes(&disk->inodes[disk->names[slot].inode]);
+}
+
 /* In the files from `first` up to `end`, taken as one. */
 static uint32_t rot(struct sim_disk *disk, struct sim_random *random, uint32_t bit_count, uint32_t first,
                     uint32_t end)
 {
     uint64_t bytes = 0;
     for (uint32_t i = first; i < end; i++) {
-        bytes += sim_disk_file_durable_bytes(&disk->inodes[disk->names[i].inode]);
+        bytes += bytes_that_can_rot(disk, i);
     }
     uint32_t flipped = 0;
     for (; bytes > 0 && flipped < bit_count; flipped++) {
@@ -196,8 +214,8 @@ static uint32_t rot(struct sim_disk *disk, struct sim_random *random, uint32_t b
         uint64_t bit = sim_random_below(random, 8);
         uint32_t name = first;
         struct disk_inode *inode = &disk->inodes[disk->names[first].inode];
-        while (at >= sim_disk_file_durable_bytes(inode)) {
-            at -= sim_disk_file_durable_bytes(inode);
+        while (at >= bytes_that_can_rot(disk, name)) {
+            at -= bytes_that_can_rot(disk, name);
             name++;
             inode = &disk->inodes[disk->names[name].inode];
         }
@@ -212,6 +230,7 @@ uint32_t sim_disk_rot(struct sim_disk *disk, struct sim_random *random, uint32_t
                       const struct sim_disk_files *only)
 {
     disk->damage.places[0] = '\0';
+    disk = sim_disk_store(disk);
     if (!only) {
         return rot(disk, random, bit_count, 0, disk->name_count);
     }
@@ -229,11 +248,17 @@ uint32_t sim_disk_rot(struct sim_disk *disk, struct sim_random *random, uint32_t
 struct sim_disk_image *sim_disk_image(const struct sim_disk *disk)
 {
     struct sim_disk_image *image = sim_allocate(sizeof *image);
-    image->file_count = disk->name_count;
+    if (sim_disk_stores_on_root(disk)) {
+        disk = disk->volume;
+    }
+    image->is_of_root = disk->is_root;
     image->files = sim_allocate(disk->name_count * sizeof image->files[0]);
     for (uint32_t i = 0; i < disk->name_count; i++) {
         const struct disk_inode *inode = &disk->inodes[disk->names[i].inode];
-        struct image_file *file = &image->files[i];
+        if (!sim_disk_is_data(disk, i)) {
+            continue;
+        }
+        struct image_file *file = &image->files[image->file_count++];
         size_t name_size = strlen(disk->names[i].text) + 1;
         file->name = memcpy(sim_allocate(name_size), disk->names[i].text, name_size);
         file->size = inode->size;
@@ -261,6 +286,9 @@ void sim_disk_image_free(struct sim_disk_image *image)
 void sim_disk_restore(struct sim_disk *disk, const struct sim_disk_image *image)
 {
     sim_disk_wipe(disk);
+    if (image->is_of_root && disk->volume) {
+        disk = disk->volume;
+    }
     for (uint32_t i = 0; i < image->file_count; i++) {
         const struct image_file *file = &image->files[i];
         uint32_t slot = sim_disk_inode_new(disk);

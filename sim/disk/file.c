@@ -61,6 +61,8 @@ uint32_t sim_disk_inode_new(struct sim_disk *disk)
     inode->reference_count = 1;
     inode->open_count = 0;
     inode->has_failed = false;
+    inode->is_installed = false;
+    inode->is_spared = false;
     inode->is_sparse = disk->has_journal;
     inode->attributes = (struct sim_disk_attributes){.number = ++disk->inode_number_last};
     inode->data_end = 0;

@@ -2,6 +2,7 @@
 #include "sim/disk/posix.h"
 
 #include "sim/disk/state.h"
+#include "sim/disk/volumes.h"
 
 #include <assert.h>
 
@@ -100,9 +101,10 @@ uint64_t sim_disk_last_written_bytes(const struct sim_disk *disk)
 
 bool sim_disk_write_back(struct sim_disk *disk)
 {
-    uint64_t now = disk->host->now(disk->host->context);
-    if (disk->behaviour.is_lying || disk->behaviour.sync_error_ppm > 0 ||
-        disk->devices[SIM_DISK_DATA].stalled_ns > now || disk->devices[SIM_DISK_LOG].stalled_ns > now) {
+    const struct sim_disk *device = sim_disk_device(disk);
+    uint64_t now = device->host->now(device->host->context);
+    if (device->behaviour.is_lying || device->behaviour.sync_error_ppm > 0 ||
+        device->devices[SIM_DISK_DATA].stalled_ns > now || device->devices[SIM_DISK_LOG].stalled_ns > now) {
         return true;
     }
     sim_disk_names_commit(disk, disk->journal_aged);
@@ -166,6 +168,7 @@ void sim_disk_extend(struct sim_disk *disk, disk_file file, uint64_t size)
 void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name)
 {
     sim_disk_names_commit(disk, disk->name_change_next);
+    inode_at(disk, file)->is_spared |= sim_disk_spares_name(disk, name);
     sim_disk_name_put(disk, name, file - 1);
 }
 

@@ -2,6 +2,7 @@
  * Holes take none. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/disk/state.h"
+#include "sim/disk/volumes.h"
 
 #include <assert.h>
 
@@ -99,7 +100,7 @@ uint64_t sim_disk_space_prepare(struct sim_disk *disk, const struct disk_inode *
                                 uint64_t end)
 {
     uint64_t missing = sim_disk_space_missing(inode, from, end);
-    uint64_t limit = disk->behaviour.full_bytes;
+    uint64_t limit = sim_disk_faults(disk)->full_bytes;
     if (limit > 0 && missing > 0 && disk->used_bytes + missing > limit && sim_disk_space_removed(disk) > 0) {
         sim_disk_names_commit(disk, disk->name_change_next);
     }

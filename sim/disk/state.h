@@ -73,6 +73,7 @@ struct disk_inode {
     bool *is_cached;   /* For each read-ahead window of those; NULL if none has been read. */
     uint8_t *storage;  /* Borrowed memory in which the pieces lie, or NULL; see sim_disk_set_storage. */
     struct sim_disk_kept_storage *kept_storage; /* Or NULL; see sim_disk_keep_storage. */
+    bool is_installed, is_spared;               /* See volumes.h. */
 };
 
 /* Here and below, the texts of paths come from sim_disk_path_intern. */
@@ -126,6 +127,7 @@ struct disk_operation {
     uint32_t ticket; /* Of a sync: see watcher.h. */
     uint64_t journal_next; /* Of a sync: the disk's name_change_next when it was asked. */
     bool is_data_only;     /* fdatasync */
+    struct sim_disk *volume; /* Whose sync this is, and whose `inode`; NULL for the disk's own. */
 };
 
 /* What serves operations, one after another. */
@@ -188,6 +190,10 @@ struct sim_disk {
     uint32_t ticket;                        /* Of the change that is being made. */
 
     void *paths; /* A tree of tsearch(3); see paths.c. */
+
+    struct sim_disk *carrier, *volume; /* At most one is set; see volumes.h. */
+    bool is_root;
+    bool is_sparing; /* The change that is being made meets no fault. */
 };
 
 #define DISK_NO_SLOT UINT32_MAX

@@ -3,10 +3,14 @@
 
 #include "core/base/hash.h"
 #include "sim/disk/strict_state.h"
+#include "sim/disk/volumes.h"
 
 void sim_disk_watch(struct sim_disk *disk, const struct sim_disk_watcher *watcher)
 {
     disk->watcher = watcher;
+    if (disk->volume) {
+        disk->volume->watcher = watcher;
+    }
 }
 
 const struct sim_disk_watcher *sim_disk_watcher_of(const struct sim_disk *disk)
@@ -60,7 +64,9 @@ void sim_disk_watch_after(struct sim_disk *disk, uint32_t ticket)
 
 bool sim_disk_watch_begin(struct sim_disk *disk, struct sim_disk_change change)
 {
-    disk->ticket = sim_disk_watch_request(disk, change);
+    disk->is_sparing =
+        change.name ? sim_disk_spares_name(disk, change.name) : sim_disk_spares_file(disk, change.file);
+    disk->ticket = disk->is_sparing ? 0 : sim_disk_watch_request(disk, change);
     if (sim_disk_watch_before(disk, disk->ticket)) {
         return true;
     }
@@ -73,6 +79,9 @@ bool sim_disk_watch_begin(struct sim_disk *disk, struct sim_disk_change change)
 void sim_disk_choose_tear(struct sim_disk *disk, enum sim_disk_tear tear)
 {
     disk->next_tear = tear;
+    if (disk->volume) {
+        disk->volume->next_tear = tear;
+    }
 }
 
 static uint32_t keep_of(const struct sim_disk *disk)

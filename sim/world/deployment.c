@@ -123,13 +123,14 @@ static const char *refuse_unless_found(struct sim_machine *machine, const char *
 {
     (void)sim_use_simulation(machine->world, "damage to files", "");
 
+    const struct sim_disk *disk = sim_disk_store(machine->disk);
     char names[160] = "";
     const char *name = NULL;
-    for (uint32_t slot = 0; (name = sim_disk_name_at(machine->disk, slot)) != NULL; slot++) {
-        if (sim_disk_file_matches(machine->disk, slot, part)) {
+    for (uint32_t slot = 0; (name = sim_disk_name_at(disk, slot)) != NULL; slot++) {
+        if (sim_disk_file_matches(disk, slot, part)) {
             return NULL;
         }
-        if (sim_disk_file_matches(machine->disk, slot, "")) {
+        if (sim_disk_file_matches(disk, slot, "")) {
             sim_text_append_item(names, sizeof names, ", ", "/%s", name);
         }
     }

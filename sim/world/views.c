@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/disk/chosen_files.h"
+
 #include <string.h>
 
 static const char *role_text(const struct sim_machine *machine, const struct member_status *status)
@@ -53,7 +55,7 @@ void sim_member_view(struct sim_world *world, sim_machine_number member, bool wi
         .leader = sim_number_of(world, status.raft.leader),
         .revision = status.revision,
         .database_bytes = status.database_bytes,
-        .disk_used_bytes = sim_disk_used_bytes(machine->disk),
+        .disk_used_bytes = sim_disk_used_bytes(sim_disk_store(machine->disk)),
         .memory_bytes = sim_heap_used_bytes(machine->heap),
         .requests_served = machine->as_member.served,
         .connections = machine->as_member.connection_count,

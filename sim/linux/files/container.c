@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 
+#include "sim/disk/chosen_files.h"
 #include "sim/linux/kernel.h"
 
 #include <dirent.h>
@@ -377,6 +378,7 @@ bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_
     linux_overlay_init(files->container);
     files->container->layer = (struct linux_volume){.kernel = kernel, .prefix = ""};
     linux_share_attach(linux_share_new_layer(kernel), &files->container->layer);
+    sim_disk_attach(files->data.disk, files->container->layer.disk, SIM_VOLUME_LAYER);
     files->data.prefix = "";
     files->image = (struct linux_image){.root = container->root, .directory = container->directory};
     (void)snprintf(kernel->host_name, sizeof kernel->host_name, "%s", container->host_name);

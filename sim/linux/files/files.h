@@ -155,9 +155,9 @@ void linux_files_run(struct linux_kernel *kernel);
 uint64_t linux_files_next(const struct linux_kernel *kernel);
 /* Completes the operations of a disk that answers at once. */
 void linux_volume_complete(struct sim_disk *disk);
-/* Syncs a file or folder on such a disk. */
-void linux_volume_sync_at_once(struct linux_handle *handle, bool is_data_only);
-/* A power loss of such a disk, whose host is `host`. */
+/* Asks the disk of a file or folder to sync it. */
+void linux_volume_ask_sync(struct linux_handle *handle, uint64_t token, bool is_data_only);
+/* A power loss of a volume other than the data volume, whose host is `host`. */
 void linux_volume_tear(struct linux_volume *volume, struct sim_disk_host *host, struct sim_random *random);
 /* One period's write-back. Returns whether anything may still be unsynced. */
 bool linux_volume_write_back(struct linux_volume *volume);

@@ -9,6 +9,7 @@
  * and a change refreshes the mirror. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/disk/bandwidth.h"
+#include "sim/disk/chosen_files.h"
 #include "sim/disk/strict.h"
 #include "sim/linux/control.h"
 #include "sim/linux/files/container.h"
@@ -77,14 +78,24 @@ uint64_t linux_handle_offset(const struct linux_handle *handle, bool writes, con
     return appends ? linux_handle_size(handle) : io->has_offset ? io->offset : handle->position;
 }
 
-/* A shared volume has no device of its own, so it uses the machine's. */
+/* Whether a file or folder takes the time of the machine's disk. `inode` may be NULL. */
+static bool is_on_device(const struct linux_volume *volume, const struct linux_inode *inode)
+{
+    if (inode && sim_disk_spares_file(volume->disk, inode->file)) {
+        return false;
+    }
+    return volume->disk == volume->kernel->options.disk || volume->share ||
+           sim_disk_has_carrier(volume->disk);
+}
+
+/* A further volume has no device of its own, so it uses the machine's. */
 static uint64_t occupy_device(const struct linux_inode *inode, uint64_t size)
 {
     struct sim_disk *disk = inode->volume->kernel->options.disk;
     if (inode->volume->disk == disk) {
         return sim_disk_transfer(disk, inode->file, size);
     }
-    return disk && inode->volume->share ? sim_disk_transfer(disk, 0, size) : 0;
+    return disk && is_on_device(inode->volume, inode) ? sim_disk_transfer(disk, 0, size) : 0;
 }
 
 void linux_inode_fetch(const struct linux_inode *inode, uint64_t offset, uint64_t size)
@@ -195,7 +206,7 @@ static int64_t handle_write(struct linux_file *file, struct linux_io *io)
     sim_disk_write(disk, 0, handle->inode->file, offset, (struct base_bytes){io->bytes, io->size}, NULL, 0);
     int error = modified(handle);
     uint64_t count = error < 0 ? sim_disk_last_written_bytes(disk) : io->size;
-    if (handle->volume->share) {
+    if (disk != file->kernel->options.disk) {
         (void)occupy_device(handle->inode, count);
     }
     linux_mirror_refresh(handle->inode, offset, offset + count);
@@ -552,14 +563,15 @@ static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *han
 {
     struct linux_wait *wait = &thread->wait;
     struct sim_disk *disk = thread->kernel->options.disk;
-    if (handle->volume->disk != disk && !handle->volume->share) {
-        linux_volume_sync_at_once(handle, is_data_only(thread, handle));
+    bool is_shared = handle->volume->share && !sim_disk_has_carrier(handle->volume->disk);
+    bool is_of_host = !handle->inode && !S_ISDIR(handle->mode);
+    if (is_of_host || !is_on_device(handle->volume, handle->inode)) {
         return 0;
     }
     if (wait->is_done) {
         wait->is_done = false;
         wait->ticket = 0;
-        if (handle->volume->share && wait->error == 0) {
+        if (is_shared && wait->error == 0) {
             linux_share_sync(handle, is_data_only(thread, handle));
         }
         if (!handle->inode) {
@@ -573,15 +585,10 @@ static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *han
     }
     if (wait->ticket == 0) {
         wait->ticket = ++thread->kernel->scheduler.last_ticket;
-        if (handle->volume->share) {
+        if (is_shared) {
             sim_disk_sync_directory(disk, wait->ticket, "");
-        } else if (S_ISDIR(handle->mode)) {
-            sim_disk_sync_directory(disk, wait->ticket,
-                                    handle->inode ? sim_disk_name(disk, handle->inode->file) : "");
         } else {
-            linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
-            (is_data_only(thread, handle) ? sim_disk_sync_data : sim_disk_sync)(disk, wait->ticket,
-                                                                                handle->inode->file);
+            linux_volume_ask_sync(handle, wait->ticket, is_data_only(thread, handle));
         }
     }
     return linux_block(thread, LINUX_UNINTERRUPTIBLE, 0, 0);

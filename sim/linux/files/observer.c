@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/file_events.h"
 
+#include "sim/disk/chosen_files.h"
 #include "sim/linux/control.h"
 #include "sim/linux/kernel.h"
 
@@ -35,7 +36,8 @@ void linux_volume_publish(const struct linux_volume *volume, struct linux_file_e
     event.tid = thread->tid;
     event.disk = volume->disk;
     event.prefix = volume->prefix;
-    event.is_volatile = volume == &kernel->files->root;
+    event.is_volatile = (volume == &kernel->files->root && !sim_disk_has_carrier(volume->disk)) ||
+                        sim_disk_spares_file(volume->disk, event.file);
     event.is_for_all = thread->call == SYS_sync || thread->call == SYS_syncfs;
     kernel->file_observer.see(kernel->file_observer.context, &event);
 }

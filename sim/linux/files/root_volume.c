@@ -1,7 +1,7 @@
 /* The durability of the root volume, which has all simulated files outside LINUX_DISK_PATH.
  *
- * Fault model. Operations and syncs complete at once and never fail. A power loss tears what is unsynced, as on the
- * machine's disk. Write-back needs no timer: only a power loss can observe it, so it is caught up whenever the kernel
+ * Fault model. The volume is on the machine's disk, and has its latency, faults and steps: see
+ * sim/disk/volumes.h. Write-back needs no timer: only a power loss can observe it, so it is caught up whenever the kernel
  * runs. In a container, this volume is the memory behind tmpfs, and share.c has the disk. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
@@ -55,5 +55,4 @@ void linux_root_power_off(struct linux_files *files)
     sim_random_init(&random, base_hash_u64(kernel->options.seed, linux_now(kernel)), kernel->options.machine,
                     0, SIM_FOR_POWER);
     linux_volume_tear(&files->root, &files->root_host, &random);
-    sim_disk_watch(files->root.disk, NULL); /* Its operations are no steps of the disk. */
 }

@@ -5,7 +5,7 @@
  * another one writes, those become durable, as write-back allows. A power loss of that machine tears them, unless
  * another machine has a file of the volume open; the report notes that.
  *
- * A container's layer follows the same model, except that only syncs and power loss affect it. */
+ * A container's layer has only one user, and is a volume on that machine's disk: see sim/disk/volumes.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
 #include "sim/disk/chosen_files.h"
@@ -160,7 +160,8 @@ void linux_share_changed(struct linux_volume *view)
 void linux_share_sync(struct linux_handle *handle, bool is_data_only)
 {
     struct linux_share *share = handle->volume->share;
-    linux_volume_sync_at_once(handle, is_data_only);
+    linux_volume_ask_sync(handle, 0, is_data_only);
+    linux_volume_complete(share->disk);
     for (struct linux_volume *view = share->views; view && sim_disk_behaviour(share->disk)->misdirect_ppm > 0;
          view = view->next_view) {
         for (struct linux_inode *inode = view->inodes; inode; inode = inode->next) {

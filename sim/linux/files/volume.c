@@ -1,8 +1,8 @@
 /* The two volumes of every machine, their initial content, and the simulator's own access to them.
  *
  * Both are a sim_disk. The data volume is the machine's disk, with its latency and faults. A change to it starts
- * the write-back timer, which repeats while anything may be unsynced. The root volume has no latency, and
- * no fault but power loss: see root_volume.c. share.c has the further volumes of containers.
+ * the write-back timer, which repeats while anything may be unsynced. The root volume is a second file system
+ * on that disk: see root_volume.c. share.c has the further volumes of containers.
  *
  * A disk operation's token is the ticket of the thread that waits for it, or 0 if none does. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -89,10 +89,13 @@ struct linux_files *linux_files_of(struct linux_kernel *kernel)
         struct linux_files *files = sim_allocate(sizeof *files);
         kernel->files = files;
         files->write_back_ns = LINUX_NEVER;
-        sim_random_init(&files->root_random, 0, 0, 0, SIM_FOR_DISK);
+        sim_random_init(&files->root_random, ~kernel->options.seed, kernel->options.machine, 0, SIM_FOR_DISK);
         files->root_host = linux_timeless_disk_host;
         files->root = new_volume(kernel, sim_disk_new(&files->root_host, &files->root_random), "");
         sim_disk_use_journal(files->root.disk);
+        if (kernel->options.disk) {
+            sim_disk_attach(kernel->options.disk, files->root.disk, SIM_VOLUME_ROOT);
+        }
         populate(kernel);
         linux_root_behave(files);
         files->data = new_volume(kernel, kernel->options.disk, LINUX_DISK_PATH);
@@ -164,18 +167,22 @@ void linux_volume_complete(struct sim_disk *disk)
     }
 }
 
-void linux_volume_sync_at_once(struct linux_handle *handle, bool is_data_only)
+void linux_volume_ask_sync(struct linux_handle *handle, uint64_t token, bool is_data_only)
 {
     struct sim_disk *disk = handle->volume->disk;
     if (S_ISDIR(handle->mode)) {
-        struct linux_node folder; /* A folder of the host has no inode, but may have simulated entries. */
-        linux_node_of_file(&handle->file, &folder);
-        sim_disk_sync_directory(disk, 0, folder.path[0] != '\0' ? linux_node_name(&folder) : "");
+        const char *name = "";
+        if (handle->inode) {
+            name = sim_disk_name(disk, handle->inode->file);
+        } else if (handle->path) { /* A folder of the host has no inode, but may have simulated entries. */
+            name = handle->path + strlen(handle->volume->prefix);
+            name += *name == '/';
+        }
+        sim_disk_sync_directory(disk, token, name);
     } else if (handle->inode) {
         linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
-        (is_data_only ? sim_disk_sync_data : sim_disk_sync)(disk, 0, handle->inode->file);
+        (is_data_only ? sim_disk_sync_data : sim_disk_sync)(disk, token, handle->inode->file);
     }
-    linux_volume_complete(disk);
 }
 
 static void report_loss(void *context, disk_file file, uint64_t offset, uint64_t size_bytes)
@@ -211,7 +218,8 @@ int linux_volume_result(struct linux_volume *volume)
     static const int errors[] = {
         [DISK_NOT_FOUND] = ENOENT, [DISK_EXISTS] = EEXIST, [DISK_FULL] = ENOSPC, [DISK_IO_ERROR] = EIO};
     linux_volume_changed(volume);
-    if (volume->share) { /* The evidence that may excuse an exit is kept on the machine's own disk. */
+    /* The evidence that may excuse an exit is kept on the machine's own disk. */
+    if (volume->share && !sim_disk_has_carrier(volume->disk)) {
         sim_disk_adopt_status(volume->kernel->options.disk, volume->disk);
     }
     return -errors[sim_disk_last_status(volume->disk)];
@@ -255,13 +263,20 @@ void linux_files_run(struct linux_kernel *kernel)
     sim_disk_settle(files->data.disk);
 }
 
-void linux_emulated_kernel_disk_changed(struct linux_kernel *kernel)
+static void refresh_mirrors(const struct linux_volume *volume)
 {
-    for (struct linux_inode *inode = kernel->files ? kernel->files->data.inodes : NULL; inode;
-         inode = inode->next) {
+    for (struct linux_inode *inode = volume->inodes; inode; inode = inode->next) {
         if (!inode->has_stores) { /* Dirty pages stay in memory, whatever happens to the medium. */
             linux_mirror_refresh(inode, 0, LINUX_FILE_BYTES_MAX);
         }
+    }
+}
+
+void linux_emulated_kernel_disk_changed(struct linux_kernel *kernel)
+{
+    if (kernel->files) {
+        refresh_mirrors(&kernel->files->data);
+        refresh_mirrors(&kernel->files->root);
     }
 }
 
@@ -295,16 +310,16 @@ int64_t linux_sys_sync(struct linux_thread *thread)
             return 0;
         }
         if (handle->volume->disk != volume->disk && !handle->volume->share) {
-            linux_root_sync(thread->kernel->files);
-            return 0;
+            volume = handle->volume;
         }
-    } else {
-        linux_root_sync(thread->kernel->files);
     }
     if (!volume->disk) {
         return 0;
     }
     int64_t result = linux_handle_sync(thread, &(struct linux_handle){.mode = S_IFDIR, .volume = volume});
+    if (result == 0 && thread->call == SYS_sync) {
+        linux_root_sync(thread->kernel->files);
+    }
     for (int round = 0; round < 2 && result == 0; round++) { /* The first only ages recent changes. */
         (void)linux_volume_write_back(volume);
         uint32_t slot = 0;
@@ -335,6 +350,9 @@ static int install_one(struct linux_kernel *kernel, const char *path, uint32_t m
     attributes->modified_ns = attributes->changed_ns = attributes->accessed_ns =
         kernel->host.wall(kernel->host.context);
     sim_disk_fill(disk, file, bytes);
+    if (sim_disk_has_carrier(disk)) {
+        sim_disk_mark_installed(disk, file);
+    }
     sim_disk_install(disk, file, linux_node_name(&node));
     sim_disk_close(disk, file);
     if (kernel->files->watches) {

@@ -80,15 +80,13 @@ void native_syncs_begin(struct native_machine *machine, struct native_process *p
 
 static void submit(struct native_machine *machine, struct native_sync *sync)
 {
-    const size_t length = strlen(LINUX_DISK_PATH);
-    bool is_on_disk = strncmp(sync->path, LINUX_DISK_PATH, length) == 0 && strchr("/", sync->path[length]);
-    if (!machine->disk || !is_on_disk) {
+    if (!machine->disk || strncmp(sync->path, "/dev/", strlen("/dev/")) == 0) {
         sync->state = DONE;
         return;
     }
 
     /* The disk lacks the file, but times the sync of any name. */
-    const char *name = sync->path + length + strspn(sync->path + length, "/");
+    const char *name = sync->path + strspn(sync->path, "/");
     sync->state = ON_DISK;
     native_files_show_data(machine);
     sim_disk_sync_directory(machine->disk, sync->token, strlen(name) <= NAME_MAX ? name : "");

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/disk/chosen_files.h"
 #include "sim/linux/file_events.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/host/mounts.h"
@@ -146,7 +147,8 @@ static bool is_data(const struct server_node *node, const char *path)
 {
     const struct server_settings *settings = server_settings_of(node);
     if (!settings) {
-        return strncmp(path, LINUX_DISK_PATH "/", sizeof LINUX_DISK_PATH) == 0;
+        bool is_in_data = strncmp(path, LINUX_DISK_PATH "/", sizeof LINUX_DISK_PATH) == 0;
+        return is_in_data || (path[0] == '/' && sim_disk_has_data_on_root(node->machine->disk, path + 1));
     }
     for (int i = 0; i < SERVER_STORES_MAX; i++) {
         if (settings->stores[i].folder[0] != '\0' && server_path_below(path, settings->stores[i].folder)) {

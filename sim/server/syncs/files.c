@@ -185,7 +185,11 @@ static void see_rename(const struct server_node *node, const struct linux_file_e
     if (!name) {
         return;
     }
-    if (driver->syncs_renames && !is_moved_aside && (!driver->is_data_file || driver->is_data_file(name))) {
+    /* Beside data in /data, a file elsewhere is likely a pid file or the like. */
+    bool is_beside_data = !node->container && event->disk != node->machine->disk &&
+                          !sim_disk_stores_on_root(node->machine->disk);
+    if (driver->syncs_renames && !is_beside_data && !is_moved_aside &&
+        (!driver->is_data_file || driver->is_data_file(name))) {
         server_syncs_report_file(node, "unsynced file renamed", "renamed a file to", event->prefix, name);
     } else if (server_syncs_of(node->world)->rename_count++ < RENAME_NOTES_MAX) {
         char caller[SERVER_CALLER_MAX];
@@ -195,21 +199,6 @@ static void see_rename(const struct server_node *node, const struct linux_file_e
         check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                     "a file with unsynced data was renamed to %s/%s%s%s", event->prefix, general,
                     caller[0] != '\0' ? ", in " : "", caller);
-    }
-}
-
-static void see_storage(struct server_syncs *syncs, const struct linux_file_event *event, bool is_starting)
-{
-    if (!event->is_volatile) {
-        /* What a server writes while it starts, such as a pid file, is not its clients' data. */
-        bool has_begun = (syncs->pending_count > 0 || syncs->acknowledged_count > 0) && !is_starting;
-        syncs->has_used_disk |= has_begun && !event->is_for_all; /* sync() covers even an unused disk. */
-    } else if (event->kind == LINUX_FILE_WRITTEN && syncs->pending_count > 0 &&
-               !syncs->has_stored_elsewhere) {
-        const char *name = event->file != 0 ? sim_disk_name_of(event->disk, event->file) : NULL;
-        (void)snprintf(syncs->spared_file, sizeof syncs->spared_file, "%s%.120s", name ? "/" : "",
-                       name ? name : "a file");
-        syncs->has_stored_elsewhere = true;
     }
 }
 
@@ -224,10 +213,6 @@ void server_syncs_see_file(void *context, const struct linux_file_event *event)
     }
     if (is_server && node->server->driver->file) {
         node->server->driver->file(node, event);
-    }
-    if (is_server) {
-        see_storage(server_syncs_of(node->world), event,
-                    node->machine->role == SIM_ROLE_MEMBER && node->machine->as_member.is_booting);
     }
     if (event->kind == LINUX_FILE_SYNC_BEGUN) {
         *sync_of(node->dirty, event->tid) =

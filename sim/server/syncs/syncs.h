@@ -35,10 +35,6 @@ struct server_syncs {
     uint64_t acknowledged_count;
     uint32_t unwind_count;
     bool wants_callers;
-    /* Since the first write of a client, a member has written or synced a file on its disk; */
-    bool has_used_disk;
-    bool has_stored_elsewhere; /* and while one was in flight, it has written one that power losses spare. */
-    char spared_file[128];     /* The first such file. */
     struct server_pending_write early; /* One that was acknowledged too early, if `client` is set. */
 };
 

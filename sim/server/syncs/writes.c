@@ -8,8 +8,6 @@
 #include "sim/base/memory.h"
 #include "sim/check/verdict.h"
 #include "sim/check/workloads/writes.h"
-#include "sim/world/faults/counts.h"
-#include "sim/world/steps/steps.h"
 
 #include <stdlib.h>
 
@@ -145,15 +143,6 @@ void server_syncs_conclude(struct sim_world *world)
     const struct server *server = world->target->context;
     const struct server_pending_write *write = &server_syncs_of(world)->early;
     const char *lead = write->caller[0] != '\0' ? ", in " : "";
-    const struct server_syncs *syncs = server_syncs_of(world);
-    bool stores_elsewhere =
-        syncs->acknowledged_count > 0 && syncs->has_stored_elsewhere && !syncs->has_used_disk;
-    if (stores_elsewhere && sim_steps_have_fault(world) && sim_has_fault_kind(world, SIM_KIND_POWER_OFF)) {
-        check_fact_missing(world->check, CHECK_FACT_INPUTS,
-                           "the server stored its clients' writes in %s, where --exhaust finds no steps; "
-                           "keep its data in " LINUX_DISK_PATH,
-                           syncs->spared_file);
-    }
     if (write->client == 0 || (!server->driver->syncs_writes && !sim_world_can(world, SIM_CAN_CRASH))) {
         return;
     }

@@ -8,6 +8,7 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/disk/chosen_files.h"
 #include "sim/disk/strict.h"
 
 #include <assert.h>
@@ -152,7 +153,7 @@ static uint32_t on_request(void *context, struct sim_disk *disk, const struct si
     request->is_listed = is_listed(machine);
     begin_step(machine, change->is_sync ? SIM_STEP_SYNC : SIM_STEP_CHANGE, &request->step);
     /* The sync of a shared volume follows one of the machine's own disk, which gives the result. */
-    request->step.can_fail = disk == machine->disk || !change->is_sync;
+    request->step.can_fail = disk == machine->disk || sim_disk_has_carrier(disk) || !change->is_sync;
     request->step.page_count = change->page_count;
     steps_of(machine)->needs_end |= steps_of(machine)->is_explored;
     const struct sim_trial_fault *fault = steps_fault_at(steps, &request->step);

@@ -75,9 +75,9 @@ if [ -d "$(dirname "$faultline")/../scenarios" ]; then
     one_seed 0 held run holds.lua
 fi
 
-test_case "data outside /data can be lost, but its writes are no steps"
+test_case "data outside /data has steps too"
 cd outside-data
-ends_saying 3 'in /tmp/log' run put.lua --server base.lua --server-args "elsewhere pidfile" --exhaust power_off
+ends 0 run put.lua --server base.lua --server-args "elsewhere pidfile" --exhaust power_off
 gives 1 'acknowledged write lost' run put.lua --server base.lua --server-args "elsewhere unsynced pidfile" --exhaust power_off
 ends 0 run put.lua --server base.lua --server-args pidfile --exhaust power_off
 finish
