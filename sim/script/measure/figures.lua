@@ -35,11 +35,30 @@ local function ends_gap(request, is_write)
   return request.is_write == is_write and not (request.member and probes.has_service())
 end
 
+---Sampling begins with the fault, so a service that had no gap before it counts as working until then.
+---@type fun(times: number[], samples: faultline.gap_samples, from: number, to: number, resolution: number)
+local function add_samples(times, samples, from, to, resolution)
+  local was_working = false
+  for _, time in ipairs(times) do was_working = was_working or time <= from and time > from - resolution end
+  if was_working then table.insert(times, from) end
+
+  for _, time in ipairs(samples.times) do
+    if time < to then table.insert(times, time) end
+  end
+  table.sort(times)
+end
+
 ---@type fun(probe: faultline.probe, name: "write"|"read", from: number, to: number)
 local function record_gap(probe, name, from, to)
   local is_write = name == "write"
   local times = successes(probe, to, function(request) return ends_gap(request, is_write) end)
   local resolution = 2 * probe.interval * (is_write and 1 or 2)
+  local samples = probe.samples[is_write]
+  if samples and samples.times[1] then
+    add_samples(times, samples, from, to, resolution)
+    resolution = math.min(resolution, samples.resolution)
+  end
+
   local longest, count, began = longest_gap(times, from, to, resolution)
   if is_write then native.mark_write_gap(began, began + longest, began < (times[#times] or began), from) end
   if longest == 0 then native.check_resolution(name .. "_gap", resolution) end
@@ -73,6 +92,7 @@ function figures.record_gaps(probe, members, from, to, is_recovered)
   for _, m in ipairs(members) do
     longest = math.max(longest, client_gap(probe, m, math.max(from, probe.started[m]), to, is_recovered))
   end
+  if longest == 0 and probe.samples[true] then longest = probe.figures.write_gap end -- That stops every writer.
   if longest == 0 then native.check_resolution("client_gap", 2 * probe.interval) end
   probes.record(probe, "client_gap", longest)
 end

@@ -208,6 +208,7 @@ return function(c, fault)
   local is_running = start(probe, members)
   local measures_quiet = mode == "none" or (cluster_description() and not mode)
   if measures_quiet then probes.watch_quiet(probe) end
+  probes.start_sampling(probe, members, is_running)
 
   local called = now()
   fault(probe.load and function(duration) applications.rest(probe, duration) end)

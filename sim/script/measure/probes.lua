@@ -13,6 +13,7 @@ function probes.key(...) return table.concat({ "measure", ... }, offers("revisio
 
 probes.TIMEOUT = 3 -- In units.
 local INTERVAL_MIN = 0.025
+local SAMPLE_INTERVAL = 0.25 -- Between the writes to one member during a gap. Reads have twice that.
 local API_SERVER_KEEPALIVE = { every = 30, timeout = 10 }
 local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes share them.
 
@@ -23,11 +24,17 @@ local DRIVER_CALLS_MAX = 4 -- At once for one client, whose reads and writes sha
 ---@field is_write boolean
 ---@field member? faultline.member nil for the client with all endpoints
 
+---@class faultline.gap_samples
+---@field resolution number
+---@field times number[] of their successes
+
 ---@class faultline.probe
 ---@field c faultline.cluster
 ---@field unit number the election timeout, or a second if that is longer
 ---@field interval number between the writes of one client
 ---@field requests faultline.probe_request[]
+---@field succeeded table<boolean, number> when the last write (true) or read (false) did
+---@field samples table<boolean, faultline.gap_samples> likewise, for a driver
 ---@field keys string[] of the acknowledged writes
 ---@field readers faultline.client[]
 ---@field in_flight integer
@@ -62,7 +69,7 @@ function probes.new(c)
     interval = math.min(interval, math.max(finest / writes_per_unit, INTERVAL_MIN))
   end
   return { c = c, unit = unit, interval = interval, requests = {}, keys = {}, in_flight = 0, is_stopped = false,
-           readers = {}, holders = {}, figures = {}, elections = {}, started = {},
+           readers = {}, holders = {}, figures = {}, elections = {}, started = {}, succeeded = {}, samples = {},
            is_local = (described.kubernetes or {}).endpoints == "local",
            site = described.load and described.load.site, keepalive = described.load and described.load.keepalive }
 end
@@ -136,6 +143,7 @@ local function track(probe, member, is_write, call)
   local result, err = call()
   request.ended = now()
   request.ok = result ~= false
+  if request.ok then probe.succeeded[is_write] = now() end
 
   local code
   if not request.ok then code = err.code end
@@ -175,6 +183,70 @@ function probes.start_client(probe, member)
     end
   end)
   repeat_until_stopped(probe, 2 * probe.interval, function() read(probe, member, reader) end)
+end
+
+---@type fun(probe: faultline.probe, is_write: boolean): number
+local function longest_latency(probe, is_write)
+  local longest = 0
+  for _, request in ipairs(probe.requests) do
+    if request.ok and request.is_write == is_write then longest = math.max(longest, request.ended - request.sent) end
+  end
+  return longest
+end
+
+---@type fun(probe: faultline.probe, members: faultline.member[], is_write: boolean, has_begun: fun(): boolean)
+local function sample_gaps(probe, members, is_write, has_begun)
+  local usual = math.min(SAMPLE_INTERVAL, probe.interval) * (is_write and 1 or 2)
+  local interval = math.max(usual, longest_latency(probe, is_write)) -- More would swamp a slow server.
+  local samples, clients, sent_at = { resolution = 2 * interval, times = {} }, {}, {}
+  local key, count = probes.key("gap"), 0
+  local favourite -- The samples count only once one has succeeded, so all members are asked until then.
+  probe.samples[is_write] = samples
+
+  local function send(slot)
+    local result
+    count = count + 1
+    if is_write then
+      result = clients[slot]:put(key, key .. count)
+    else
+      result = clients[slot]:get(probes.key("unwritten"))
+    end
+    if result == false then return end
+    table.insert(samples.times, now())
+    probe.succeeded[is_write], favourite = now(), slot
+  end
+
+  while not (has_begun() or probe.is_stopped) do sleep(interval / 5) end
+  for slot, m in ipairs(members) do
+    -- This timeout keeps a request from waiting behind those that the fault has swallowed.
+    clients[slot] = probe.c:client { endpoints = m, timeout = DRIVER_CALLS_MAX * interval, reconnect = interval,
+                                     redirects = false }
+    native.disable_retries(clients[slot])
+  end
+
+  while not probe.is_stopped do
+    local silence = now() - (probe.succeeded[is_write] or 0)
+    for slot in ipairs(clients) do
+      local is_due = not favourite or silence >= interval or slot == favourite and silence >= 0.6 * interval
+      if is_due and now() >= (sent_at[slot] or 0) + interval then
+        sent_at[slot] = now()
+        probes.launch(probe, send, slot)
+      end
+    end
+    sleep(interval / 5)
+  end
+end
+
+---A driver's E is about as long as its failover, so the requests above are too far apart to time that. From the first
+---fault on, further clients ask whenever nothing has succeeded for a moment: first the member that answered last, and
+---then all. They count only for the gaps.
+---@type fun(probe: faultline.probe, members: faultline.member[], is_running: boolean)
+function probes.start_sampling(probe, members, is_running)
+  if offers("revisions") or probes.has_service() then return end
+  local earlier_faults = #native.fault_spans()
+  local function has_begun() return not is_running or #native.fault_spans() > earlier_faults end
+  spawn(sample_gaps, probe, members, true, has_begun)
+  spawn(sample_gaps, probe, members, false, has_begun)
 end
 
 ---Notes new leaders, and the latency of the load until a fault begins.

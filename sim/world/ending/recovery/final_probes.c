@@ -71,10 +71,14 @@ static void take_reply(struct recovery_call *call, enum base_status status)
     forget_call(recovery, call);
 }
 
+static void send_waiting(struct sim_world *world);
+
 static void on_reply(void *context, const struct wire_response *response, bool is_unknown)
 {
     (void)is_unknown;
+    struct sim_world *world = ((struct recovery_call *)context)->member->world;
     take_reply(context, response->status);
+    send_waiting(world);
 }
 
 static void send_probe(struct sim_world *world, uint32_t member, enum sim_access access)
@@ -117,9 +121,24 @@ static bool is_any_working(const struct sim_world *world)
     return false;
 }
 
+/* A driver's server may refuse a request while it works on another, so its probes take turns. etcd and cores queue
+ * their requests. */
+static void send_waiting(struct sim_world *world)
+{
+    uint64_t *waiting = world->served->recovery->final.waiting;
+    for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+        while (waiting[access] != 0 && !(world->target->hooks && is_any_working(world))) {
+            uint32_t member = (uint32_t)__builtin_ctzll(waiting[access]) + 1;
+            waiting[access] &= ~recovery_bit(member);
+            send_probe(world, member, access);
+        }
+    }
+}
+
 void sim_final_probes_send(struct sim_world *world, bool with_writes)
 {
     struct sim_recovery *recovery = world->served->recovery;
+    send_waiting(world);
     if (world->now_ns < recovery->final.next_ns || is_any_working(world)) {
         return;
     }
@@ -129,14 +148,9 @@ void sim_final_probes_send(struct sim_world *world, bool with_writes)
     }
 
     recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * INTERVAL_THOUSANDTHS;
-    enum sim_access last = with_writes ? SIM_ACCESS_WRITE : SIM_ACCESS_READ;
-    for (enum sim_access access = SIM_ACCESS_READ; access <= last; access++) {
-        for (uint32_t member = 1; member <= world->member_count; member++) {
-            if (recovery->final.question.members & recovery_bit(member)) {
-                send_probe(world, member, access);
-            }
-        }
-    }
+    recovery->final.waiting[SIM_ACCESS_READ] = recovery->final.question.members;
+    recovery->final.waiting[SIM_ACCESS_WRITE] = with_writes ? recovery->final.question.members : 0;
+    send_waiting(world);
 }
 
 /* The voters of the cluster that took the final write, unless there is nothing to recover from. */

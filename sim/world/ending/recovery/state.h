@@ -50,6 +50,7 @@ struct sim_recovery {
         struct sim_recovery_question question;
         uint64_t next_ns;
         struct recovery_call *calls;
+        uint64_t waiting[RECOVERY_ACCESS_COUNT]; /* The members that still lack their probe of this round. */
         uint64_t fastest_ns[RECOVERY_ACCESS_COUNT][SIM_MEMBERS_MAX + 1]; /* 0 before the first success. */
     } final;
 };
