@@ -120,7 +120,7 @@ scenario "leases are renewed, expire and are revoked" {
 }
 
 scenario "members restart after SIGTERM and after a crash" {
-  note = "start runs again on the old files: initialise only once, and keep the server's data under /data",
+  note = "start runs again on the old files: initialise only once",
   needs = { "crash" }, seeds = 1,
   run = function(c)
     await_service(c)

@@ -36,7 +36,8 @@ function audits.run(c, steps)
   end
   if #list == 0 or #running == 0 then return true end
 
-  local fault = choose_evenly("fault of the audit", faults.tolerated(c, { "isolate", "crash", "power_off" }))
+  local kinds = faults.tolerated(c, { "isolate", "crash", "power_off" })
+  local fault = kinds[1] and choose_evenly("fault of the audit", kinds) -- A single member in memory tolerates none.
   local _, gap = c:audit { steps = list, victims = choose_evenly("victim of the audit", running), fault = fault }
   return gap ~= "abandoned"
 end

@@ -174,8 +174,8 @@ static void print_summary(const struct suite *suite)
     }
     puts(calls->count == 0
              ? ""
-             : "\n       A failure after one of these is not judged. Configure the server to avoid them,\n"
-               "       or, if it copes without them, list them in the driver's optional_calls.");
+             : "\n       A failure after one of these is not judged, unless the trial boot has accepted it.\n"
+               "       If the server copes without the others, list them in the driver's optional_calls.");
     if (suite->repeat_count > 0 && !suite->has_diverged) {
         printf("nondeterminism: none in %" PRIu32 " repeated run%s\n", suite->repeat_count,
                suite->repeat_count == 1 ? "" : "s");

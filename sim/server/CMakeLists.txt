@@ -14,8 +14,8 @@ set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w)
 
 set(modules ${CMAKE_CURRENT_BINARY_DIR}/driver_modules.c)
 set(rows "")
-foreach(name check declaration globals leader_evidence maelstrom network operations program runtime shapes short_form tasks
-        template template_client template_start trial trial_report)
+foreach(name check declaration globals leader_evidence maelstrom network operations program replies runtime shapes
+        short_form tasks template template_client template_start template_transport trial trial_report trial_requests)
     faultline_c_bytes(bytes lua/${name}.lua)
     string(APPEND rows "    {\"${name}\", (const unsigned char[])${bytes}},\n")
 endforeach()

@@ -136,6 +136,7 @@ static void close_target(struct sim_target *target)
     server_go_functions_free(server);
     etcd_config_close(server);
     server_arguments_release(&server->optional_calls);
+    server_arguments_release(&server->learned_calls);
     server_binaries_release(&server->binaries);
     server_inputs_release(&server->inputs);
     free(server);

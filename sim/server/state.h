@@ -37,6 +37,7 @@ struct server {
     struct server_options options;
     struct etcd_config *config;             /* NULL without --server-config. */
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
+    struct server_arguments learned_calls; /* Further ones, despite which members served in the trial boot. */
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;
     struct server_functions *functions;   /* NULL until needed. */
@@ -211,6 +212,8 @@ void server_note_spared_file(const struct server_node *node);
 void server_note_preemption(struct sim_world *world);
 /* Has the machine made an unsupported request that may have mattered? */
 bool server_has_unsupported(const struct server_node *node);
+/* Adds those requests to the server's `learned_calls`. */
+void server_learn_unsupported(const struct server_node *node);
 /* Halts a failed run whose machines have made any. */
 void server_check_unsupported(struct sim_world *world);
 /* Says at once which --program an application lacks, since it may loop until the budget ends. */

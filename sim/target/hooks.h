@@ -41,7 +41,8 @@ struct sim_hooks {
      * target, since some servers write by themselves, and some announce a commit only with the next entry. */
     void (*mark_commits)(struct sim_world *world);
     struct sim_commit_lag (*commit_lag)(struct sim_world *world, sim_machine_number member);
-    bool has_own_copies; /* The driver has get_own. */
+    bool has_own_copies;         /* The driver has get_own. */
+    bool has_slash_in_probe_key; /* The driver names the key of the final write as it was up to 0.9.0. */
 };
 
 /* Does a driver's cluster show no leader? Waits and released scenarios then use a ready member in its place, whose role

@@ -5,6 +5,7 @@ set -eu
 # shellcheck source=tests/verdicts/common.sh
 . "$(dirname "$0")/common.sh"
 
+variant 'd.exits = { stop = 0 }' # This saves the trial boot, in which the server would burn too.
 on_kv 3 'exceeded 300ms of CPU time' 'sleep(100)' --server-args=--burn --seed-time 300ms
 
 children_of() { cat "/proc/$1/task/$1/children" 2>/dev/null || true; }
@@ -27,7 +28,7 @@ kill_descendant() {
 }
 
 write_case 'c:await_healthy()'
-variant 'd.poll = 0.01; d.cluster = { members = 1, election = 0.2 }'
+variant 'd.exits = { stop = 0 }; d.poll = 0.01; d.cluster = { members = 1, election = 0.2 }'
 for depth in 1 2; do
     kill_descendant $depth
     has '^not judged: .*\(killed by signal 9\|the host ended\)'

@@ -14,7 +14,7 @@ local driver = {
   name = "dqlite",
   install = "faultline server --get dqlite",
   programs = { "dqlite-demo", "dqlite", "rm", "sync" },
-  exits = { disk_error = "Error: write *.yaml: * input/output error" }, -- The demo prints its usage after that.
+  exits = { stop = 0, disk_error = "Error: write *.yaml: * input/output error" }, -- Its usage follows that line.
   guarantees = { "history", "durability", "store", "progress", "failover" },
   claims = {
     "minority.progress", "minority.disconnect", "leader.elected", "leader.no-writes", "leader.uncommitted",

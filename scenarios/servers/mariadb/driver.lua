@@ -11,7 +11,7 @@ local driver = {
     serializable = "serializable", ["repeatable read"] = "snapshot-isolation", ["read committed"] = "read-committed",
   },
   claims = { "several.at-once" },
-  exits = { disk_error = { "InnoDB: fdatasync() returned 5", "InnoDB: fsync() returned 5" } },
+  exits = { stop = 0, disk_error = { "InnoDB: fdatasync() returned 5", "InnoDB: fsync() returned 5" } },
   cluster = { members = 1, election = 2*s },
   poll = 500*ms,
 }

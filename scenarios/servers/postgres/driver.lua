@@ -15,7 +15,7 @@ local driver = {
     "minority.progress", "majority.no-writes", "majority.recovers", "partition.majority-side", "partition.heal",
     "partition.shapes", "several.at-once", "disk.slow-follower",
   },
-  exits = { disk_error = { "PANIC: * Input/output error", "FATAL: * Input/output error" } },
+  exits = { stop = 0, disk_error = { "PANIC: * Input/output error", "FATAL: * Input/output error" } },
   cluster = { election = 2*s },
   poll = 500*ms,
 }

@@ -13,7 +13,7 @@ local driver = {
   cluster = { election = 3*s },
   poll = 500*ms,
   -- Valkey 9 prints an unrelated line as it exits, so the system's error is not always in the last one.
-  exits = { disk_error = { "Can't persist AOF for fsync error", "Can't recover from AOF write error" } },
+  exits = { stop = 0, disk_error = { "Can't persist AOF for fsync error", "Can't recover from AOF write error" } },
 }
 
 ---@class redis.connection

@@ -22,7 +22,7 @@ local driver = {
     "partition.minority-side", "partition.heal", "partition.shapes", "bootstrap.all", "several.at-once",
   },
   modes = { "bootstrap", "restore", "force" },
-  exits = { bad_data = "has invalid magic number" },
+  exits = { stop = 0, bad_data = "has invalid magic number" },
   cluster = { election = 2*s, ordered_names = true }, -- It never syncs a folder; see README.md.
   poll = 500*ms,
 }

@@ -33,6 +33,15 @@ void check_prefer_cause(struct check *check, const char *place, const char *text
     check_finding_hide_environment(check->finding);
 }
 
+void check_add_observation(struct check *check, const char *text)
+{
+    if (check->is_violated) {
+        check_finding_note(check->finding, "%s", text);
+        check_finding_hide_environment(check->finding);
+        check_finding_render(check->finding, &check->violation);
+    }
+}
+
 const char *check_finding_cause(const struct check_finding *finding)
 {
     const struct check_operand *operand = check_finding_operand(finding, OPERAND);

@@ -13,6 +13,8 @@ void check_finding_suggest(struct check_finding *finding, const char *place, con
 void check_suggest_cause(struct check *check, const char *place, const char *text);
 /* The same, but an earlier cause becomes an alternative to this one. */
 void check_prefer_cause(struct check *check, const char *place, const char *text);
+/* Adds to the run's violation a note with something that was observed, which need not be its cause. */
+void check_add_observation(struct check *check, const char *text);
 /* "PLACE: TEXT", borrowed; or NULL. */
 const char *check_finding_cause(const struct check_finding *finding);
 

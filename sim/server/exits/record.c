@@ -87,7 +87,9 @@ static const char *choose_message(const struct server_exit *exit, struct check_f
     bool has_report = server_crash_is_recent(crash, finding->time_ns);
     bool lacks_message = has_report ? crash->is_only_signal : exit->has_only_status;
     bool is_error_last = strstr(exit->words.whole, crash->error.whole) != NULL;
-    if (lacks_message && !exit->child && !is_error_last &&
+    bool was_survived =
+        exit->node->machine->is_leaving && crash->error.seen_ns < exit->node->evidence.stop_ns;
+    if (lacks_message && !exit->child && !is_error_last && !was_survived &&
         server_crash_has_error(crash, exit->signal != 0, finding->time_ns)) {
         struct server_exit_words words;
         describe_status(exit, crash->error.whole, &words);

@@ -10,8 +10,8 @@ local FIELDS = {
   roles = "table", serves = "table", several_leaders = "boolean", client = "table",
   isolation = "table", delivery = "table", operations = "table",
   tls = "boolean", image = "string", exits = "table",
-  start = "function or string", ready = "function or number", leader = "function", connect = "function",
-  get = "function or string", put = "function or string", delete = "function", cas = "function",
+  start = "function or string", ready = "function or number", leader = "function or string", connect = "function",
+  get = "function or string", put = "function or string", delete = "function or string", cas = "function",
   grant = "function", renew = "function", revoke = "function",
   transact = "function", append = "function", read_log = "function", add = "function", read_set = "function",
   enqueue = "function", dequeue = "function", serve_from = "function", attach = "function",
@@ -20,9 +20,9 @@ local FIELDS = {
 local HOOKS = {
   add_member = "function", remove_member = "function", backup = "function", status = "function", modes = "table",
   uses_token = "boolean", add_before_start = "boolean", stop_before_remove = "boolean", claims = "table",
-  log_status = "function", get_own = "function", move_leader = "function",
+  log_status = "function", get_own = "function or string", move_leader = "function",
   election = "number", stale_reads = "boolean", leads = "string", join = "string", protocol = "string",
-  env = "table", files = "table", headers = "table",
+  env = "table", files = "table", headers = "table", replies = "table",
 }
 -- The functions that each capability needs.
 local NEEDS = {
@@ -43,7 +43,10 @@ local MEMBERS_MAX = 16
 local place_of, at = check.place_of, check.at
 
 -- What runs need to know beyond the file. The trial boot adds to it.
-shared.learned = { paths = {}, stored = {}, found = {}, absent = {}, refused = {} }
+shared.learned = {
+  paths = {}, stored = {}, found = {}, absent = {}, own_found = {}, own_absent = {}, deleted = {}, missing = {},
+  refused = {},
+}
 
 ---@param key string
 ---@return string[]
@@ -193,9 +196,10 @@ local function declare_hooks()
   requires("backup", driver.backup, modes.restore, '"restore" in modes')
   requires("uses_token", driver.uses_token, modes.bootstrap, '"bootstrap" in modes')
   requires("get_own", driver.get_own, driver.get, "get")
-  requires("log_status", driver.log_status, driver.status or driver.leader, "leader or status")
-  requires("move_leader", driver.move_leader, driver.status or driver.leader, "leader or status")
-  if driver.log_status or driver.leads then native.read_lines() end
+  local has_leader = driver.status or driver.leader or shared.announcement
+  requires("log_status", driver.log_status, has_leader, "leader or status")
+  requires("move_leader", driver.move_leader, has_leader, "leader or status")
+  if driver.log_status or shared.announcement then native.read_lines() end
   if driver.protocol then native.use_messages() end
   local has_status = driver.status or driver.log_status
   for _, id in ipairs(list("claims")) do check.one_of(at("claims"), id, native.claims()) end
@@ -203,7 +207,7 @@ local function declare_hooks()
     change = driver.add_member, backup = driver.backup, force = modes.force, token = driver.uses_token,
     status = has_status, vote = has_status, election = has_status and not driver.several_leaders,
     monotone = has_status and not driver.several_leaders,
-    leader = driver.status or driver.leader or driver.leads, transfer = driver.move_leader,
+    leader = has_leader, transfer = driver.move_leader,
   } do
     if is_offered then native.declare(name) end
   end
@@ -321,7 +325,7 @@ local function recognise(arguments, variables, read_file)
   return found
 end
 
----A driver of functions has a trial boot only to find its leader.
+---A driver of functions has a trial boot only to find its leader, or how its members stop.
 ---@param members integer
 local function plan_trial(members)
   local has_templates = shared.template_client ~= nil
@@ -330,8 +334,11 @@ local function plan_trial(members)
   end
 
   local is_plain = driver.put and driver.get and not (driver.client or driver.roles or driver.several_leaders)
-  local lacks_leader = members > 2 and not (driver.leader or driver.status or driver.leads)
-  local is_wanted = has_templates or is_plain and (shared.is_short or lacks_leader) and not native.has_services()
+  local lacks_leader = members > 2 and not (driver.leader or driver.status or shared.announcement)
+  local lacks_stop = not (driver.exits or {}).stop
+  local is_wanted = has_templates
+    or is_plain and (shared.is_short or lacks_leader or lacks_stop) and not native.has_services()
+  shared.learned.is_brief = not (shared.is_short or lacks_leader)
   native.plan_trial(native.json_encode(shared.learned),
     { is_wanted = is_wanted, is_short_form = shared.is_short, has_templates = has_templates })
 end

@@ -281,6 +281,7 @@ static void end_run(struct sim_world *world)
     run->state = NULL;
     drain(run);
     driver_clusters_release(run);
+    driver_advice_release(run);
     free(run);
 }
 

@@ -197,12 +197,13 @@ static bool holds_code(const char *path, const char *extension, int depth)
     return is_found;
 }
 
-/* native.add_code(host folder, extension) mounts under /app what a script in that folder may import. */
+/* native.add_code(host folder, extension, place) mounts there what a script in that folder may import. */
 int driver_add_code(lua_State *lua)
 {
     enum { DEPTH_MAX = 3 };
     struct driver_file *file = driver_context(lua);
     const char *extension = luaL_checkstring(lua, 2);
+    const char *place = luaL_checkstring(lua, 3);
     char folder[SERVER_PATH_MAX];
     if (!find_path(file, luaL_checkstring(lua, 1), folder)) {
         return 0;
@@ -218,7 +219,7 @@ int driver_add_code(lua_State *lua)
         bool exists =
             snprintf(path, sizeof path, "%s/%s", folder, name) < SERVER_PATH_MAX && realpath(path, real);
         if (exists && (is_for_node || holds_code(path, extension, DEPTH_MAX))) {
-            (void)snprintf(path, sizeof path, "/app/%s", name);
+            (void)snprintf(path, sizeof path, "%s/%s", place, name);
             server_mounts_add(&file->server->binaries, path, real);
             hash_tree(file, real, is_code);
         }

@@ -5,7 +5,7 @@
 --              write would commit the entries of earlier terms.
 --     log      The member that last printed certain words leads.
 local shared = ...
-local native, driver, learned = shared.native, shared.driver, shared.learned
+local native, learned = shared.native, shared.learned
 local evidence = {}
 
 local PROBE_KEY = "faultlineleader"
@@ -21,14 +21,27 @@ function evidence.words_of(line)
   return ((" " .. line:lower():gsub("\27%[[%d;]*m", " "):gsub("%f[%w]%a*%d%w*", " ") .. " "):gsub("%A+", " "))
 end
 
+---Returns the member that leads according to this line and the driver's own pattern. A capture names it.
+---@type fun(scope: driver.scope, line: string): driver.scope?
+function evidence.find_declared(scope, line)
+  local announcement = shared.announcement
+  if not announcement then return nil end
+
+  local is_valid, found, _, name = pcall(string.find, line, announcement.text, 1, announcement.field == "leads")
+  if not is_valid then error(("%s: %s"):format(shared.check.at("leader"), found), 0) end
+  if name then return shared.running[shared.network.find_member(name)] end
+  return found and scope
+end
+
 ---@type fun(scope: driver.scope, line: string)
 function evidence.see_line(scope, line)
-  local phrase = learned.phrase
-  local is_announcement = driver.leads and line:find(driver.leads, 1, true)
-    or phrase and line:lower():find(learned.keyword, 1, true) and evidence.words_of(line):find(phrase, 1, true)
-  if not is_announcement then return end
-  table.insert(announcers, scope)
-  scope.accepts, scope.accepted_at = true, native.now()
+  local leader, phrase = evidence.find_declared(scope, line), learned.phrase
+  if phrase and line:lower():find(learned.keyword, 1, true) and evidence.words_of(line):find(phrase, 1, true) then
+    leader = scope
+  end
+  if not leader then return end
+  table.insert(announcers, leader)
+  leader.accepts, leader.accepted_at = true, native.now()
 end
 
 ---A client's request saves a probe, or calls for one.
@@ -52,7 +65,7 @@ local function leads_by_probe(task, m, newest)
   local answer = probe(task, m, learned.probe)
   scope.accepted_at = answer.is_ok and native.now() or nil
   if answer.kind == "timeout" then return shared.newest_leader(scope.cluster) == m.id end -- A leader may be cut off.
-  scope.accepts = answer.is_ok
+  scope.accepts, scope.redirects = answer.is_ok, answer.reply and answer.reply.is_redirect
   return answer.is_ok
 end
 
@@ -74,7 +87,7 @@ end
 ---@return boolean? leads nil if the server shows no evidence
 function evidence.leads(task, m, newest)
   if learned.probe then return leads_by_probe(task, m, newest) end
-  if learned.phrase or driver.leads then return leads_by_log(task, m, newest) end
+  if learned.phrase or shared.announcement then return leads_by_log(task, m, newest) end
 end
 
 ---Local reads succeed before the first election, so without a leader only a write shows that the cluster has formed.

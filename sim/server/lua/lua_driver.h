@@ -22,6 +22,9 @@ struct driver_trial {
     bool reads_log;
     bool has_stale_reads;
     bool loses_state;
+    bool has_stranger;    /* A member never showed another's write. */
+    uint64_t stopped;     /* The members that got SIGTERM, as bits. */
+    bool has_stop_status; /* One that the driver would have had to declare. */
 };
 
 /* A driver file and the host files that it names, in server.driver_state. */
@@ -74,6 +77,11 @@ struct driver_terms {
     raft_index due_commit, marked_commit; /* The cluster's highest and its own, at the latest mark. */
 };
 
+struct driver_refusal {
+    struct server_arguments text; /* One item at most. */
+    uint64_t time_ns;
+};
+
 struct driver_membership {
     uint32_t cluster;      /* Its id, from 1. */
     enum driver_mode mode; /* Of every start until the member is ready. */
@@ -83,6 +91,7 @@ struct driver_membership {
     uint64_t tried;      /* The members on which its addition or removal has failed, */
     uint64_t redirected; /* and the one that the last attempt named. */
     struct driver_terms terms;
+    struct driver_refusal refused_read, refused_write; /* The last of its clients. */
 };
 
 struct driver_leadership {
@@ -125,6 +134,8 @@ struct driver_run {
     char unrecognised
         [SCRIPT_TEXT_MAX]; /* The last reply to a template that was neither a success nor an error. */
     uint64_t unrecognised_ns;
+    struct server_arguments
+        doubts; /* Pairs of a key and the unlearned reply that counted as a success for it. */
 };
 
 /* Generated from this folder's Lua files. */
@@ -218,12 +229,22 @@ int driver_save_trial(lua_State *lua);
 int driver_end_trial(lua_State *lua);
 /* native.isolate(member, or 0 to heal) */
 int driver_isolate(lua_State *lua);
+int driver_stop_all(lua_State *lua);
 int driver_restart_all(lua_State *lua);
+/* native.learn_stop_statuses() accepts and returns those of the members that native.stop_all() has ended in order. */
+int driver_learn_stop_statuses(lua_State *lua);
+/* native.learn_optional_calls() accepts the unsupported requests of the ready members, and returns all so far. */
+int driver_learn_optional_calls(lua_State *lua);
 
 /* advice.c */
 /* native.note_unrecognised(a likely cause, with its place) */
 int driver_note_unrecognised(lua_State *lua);
+/* native.note_doubt(key, the unlearned reply that has counted as a success, with advice) */
+int driver_note_doubt(lua_State *lua);
+/* native.note_refusal(the member that a client has asked, whether for a read, who has refused and how) */
+int driver_note_refusal(lua_State *lua);
 void driver_advise(const struct driver_run *run);
+void driver_advice_release(struct driver_run *run);
 
 /* messages.c */
 /* native.use_messages(): from now on, each line of a server's standard output is an event, and no part of its log. */
@@ -232,7 +253,7 @@ int driver_use_messages(lua_State *lua);
 int driver_send_line(lua_State *lua);
 /* native.feed(bytes for the server's standard input) */
 int driver_feed(lua_State *lua);
-/* native.violate(rule, detail) */
+/* native.violate(rule, detail, the member unless it is the current one) */
 int driver_violate(lua_State *lua);
 
 /* events.c */

@@ -11,6 +11,7 @@ local maelstrom = {}
 local INIT_TIMEOUT = 10
 local USUAL_DELAY, LONG_DELAY_ELECTIONS, LONG_DELAY_SHARE = 0.002, 0.1, 0.05
 local SERVICES = { ["lin-kv"] = true, ["seq-kv"] = true, ["lww-kv"] = true, ["lin-tso"] = true }
+local NEVER_WRITTEN = 999999999
 local UNSUPPORTED, ABSENT, MISMATCH = 10, 20, 22
 local WITHOUT_EFFECT = { [1] = true, [10] = true, [11] = true, [12] = true, [14] = true, [21] = true, [30] = true }
 
@@ -89,12 +90,23 @@ function functions.put(client, key, value)
   return reply.type == "write_ok" or raise_error(reply)
 end
 
--- Maelstrom's `cas` cannot create a key.
-function functions.cas(client, key, expected, value)
-  if expected == nil then
-    if functions.get(client, key) == nil then tasks.raise("reject", "invalid argument") end
-    return false
+---Maelstrom's `cas` cannot create a key, so the node gets one that must fail. Nodes use both of its errors for an
+---absent key, so a read tells why it has.
+---@type fun(client: maelstrom.client, key: string, value: string): false
+local function swap_absent(client, key, value)
+  local reply = call(client, { type = "cas", key = number_of(key), from = NEVER_WRITTEN, to = number_of(value) })
+  if reply.type == "cas_ok" then
+    native.violate("swapped a value that nobody wrote", ("%s got cas_ok, expected the error 20 or 22")
+      :format(network.quote(tasks.current("cas").sent)), client.member.id)
   end
+  if not (observes(reply, ABSENT) or observes(reply, MISMATCH)) then raise_error(reply) end
+
+  if functions.get(client, key) == nil then tasks.raise("reject", "invalid argument") end
+  return false
+end
+
+function functions.cas(client, key, expected, value)
+  if expected == nil then return swap_absent(client, key, value) end
 
   local reply = call(client, { type = "cas", key = number_of(key), from = number_of(expected), to = number_of(value) })
   if observes(reply, ABSENT) or observes(reply, MISMATCH) then return false end

@@ -100,7 +100,9 @@ int driver_feed(lua_State *lua)
 int driver_violate(lua_State *lua)
 {
     const struct driver_run *run = driver_context(lua);
-    const struct sim_machine *machine = run->current->node->machine;
+    const struct sim_machine *machine =
+        sim_machine_at(run->world,
+                       (sim_machine_number)luaL_optinteger(lua, 3, run->current->node->machine->number));
     struct check_finding *finding =
         check_finding_new(CHECK_ASSERTION, run->world->now_ns, machine->number, luaL_checkstring(lua, 1));
     finding->subject = check_finding_text(finding, "%s", machine->name);

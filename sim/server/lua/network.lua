@@ -18,18 +18,23 @@ function network.quote(bytes)
 end
 
 ---Accepts a member, its id, or its name or address, alone or in "HOST:PORT" or a URL.
----@param what string
 ---@param value any
----@return integer id
-function network.member_id(what, value)
+---@return integer? id
+function network.find_member(value)
   local id = type(value) == "table" and value.id or value
   if type(id) == "string" then
     local host = id:gsub("^%a+://", ""):match("^%s*([^:/%s]*)")
     id = network.service_ids[host] or network.service_ids[host:match "^%a[^.]*"] -- As in POD.SERVICE.
       or tonumber(host:match("^m?(%d+)$") or host:match("^10%.0%.0%.(%d+)$") or "")
   end
-  check.that(shared.members[id], what, value, 'a member, or its id, name or address, such as 1, "m1" or "10.0.0.1"')
-  return shared.members[id].id
+  return shared.members[id] and shared.members[id].id
+end
+
+---@type fun(what: string, value: any): integer
+function network.member_id(what, value)
+  local id = network.find_member(value)
+  check.that(id, what, value, 'a member, or its id, name or address, such as 1, "m1" or "10.0.0.1"')
+  return id
 end
 
 ---@class driver.socket

@@ -4,7 +4,7 @@ local shared = ...
 local native, check, tasks, network, driver = shared.native, shared.check, shared.tasks, shared.network, shared.driver
 local operations, program, learned = shared.operations, shared.program, shared.learned
 shared.load("short_form").complete()
-local has_evidence = shared.is_short or learned.probe or learned.phrase or driver.leads
+local has_evidence = shared.is_short or learned.probe or learned.phrase or shared.announcement
 local evidence = has_evidence and not shared.is_trial and shared.load("leader_evidence")
 
 local POLL = driver.poll or 0.2
@@ -72,12 +72,18 @@ end
 ---@return any ... the results, or the failure
 local function call(task, fn, deadline, ...)
   task.deadline, task.owned = deadline, {}
-  task.sent, task.received, task.reply = nil, nil, nil
+  task.sent, task.received, task.reply, task.performer = nil, nil, nil, nil
   local results = table.pack(tasks.try(fn, ...))
   task.deadline = nil
   if not task.is_connecting or not results[1] then tasks.close(task.owned) end
   task.is_connecting = false
   return table.unpack(results, 1, results.n)
+end
+
+---@type fun(name: string, m: table): any the first argument of that function of the driver
+function shared.connection_for(name, m)
+  if driver.connect and not shared.is_template[name] then return driver.connect(m) end
+  return m
 end
 
 ---@class driver.answer the outcome of a request that Faultline makes for itself, and that no checker sees
@@ -90,15 +96,13 @@ end
 function shared.ask(task, id, timeout, name, key, value)
   if value and shared.template_client then shared.template_client.note_write(key, value) end
   local ok, result = call(task, function()
-    local connection = members[id]
-    if driver.connect and not shared.is_template[name] then connection = driver.connect(connection) end
-    return (driver[name](connection, key, value))
+    return (driver[name](shared.connection_for(name, members[id]), key, value))
   end, native.now() + timeout)
 
-  local answer = { member = id, key = key, value = value, ended_at = native.now() }
-  answer.is_ok = ok and (name == "get" or result == true)
+  local answer = { name = name, member = id, key = key, value = value, ended_at = native.now() }
+  answer.is_ok = ok and (name == "get" or name == "get_own" or result == true)
   if ok then answer.result = result else answer.kind, answer.reason = result.kind, result.reason end
-  for field in ("sent received reply lacked_line_end is_unsupported"):gmatch("%S+") do answer[field] = task[field] end
+  for field in ("sent received reply reply_end is_unsupported"):gmatch("%S+") do answer[field] = task[field] end
   return answer
 end
 
@@ -301,7 +305,7 @@ end
 ---@return { value: any, handles: driver.handle[] }? connection
 ---@return driver.failure?
 local function take_connection(task, id, request)
-  if shared.is_template[request.name] and not request.uses_program and not request.wants_own_copy then
+  if shared.is_template[request.wants_own_copy and "get_own" or request.name] and not request.uses_program then
     return { value = members[id], handles = {}, pool = {} }
   end
   local pool = request.uses_program and -id or id
@@ -402,6 +406,16 @@ local function report_attempt(task, request, id, ok, result)
   native.report_attempt(outcome, ("%s on m%d: %s"):format(request.name, id, sent), reply)
 end
 
+---Keeps the server's own words for a finding. Followers only point to the leader, so its words come first.
+---@type fun(task: driver.task, request: table)
+local function note_refusal(task, request)
+  local is_more_telling = not request.refusal or request.member == newest_leader(request.cluster)
+  if task.received and is_more_telling then
+    request.refusal = ("m%d answered the last %s with %s")
+      :format(request.member, request.name, network.quote(task.received))
+  end
+end
+
 ---@param task driver.task
 ---@param request table
 ---@param id integer
@@ -413,18 +427,20 @@ local function attempt(task, request, id)
     task.has_sent = false
     if not ok then return failure end
   end
-  request.wants_own_copy = shared.is_template.get and needs_own_copy(request, id)
+  request.wants_own_copy = needs_own_copy(request, id)
   local connection, failure = take_connection(task, id, request)
   task.has_sent = false
   if not connection then
     report_attempt(task, request, id, false, failure)
     return failure
   end
-  local perform_with = needs_own_copy(request, id) and driver.get_own or function_for(request)
+  local perform_with = request.wants_own_copy and driver.get_own or function_for(request)
+  task.follows_redirects = native.follows_redirects()
   local ok, result, extra = call(task, perform_with, request.deadline, connection.value, operands(request))
-  request.is_offline, request.member = ok and not task.has_sent, id
+  request.is_offline, request.member = ok and not task.has_sent, task.performer or id
+  if not ok then note_refusal(task, request) end
   report_attempt(task, request, id, ok, result)
-  if evidence then evidence.see_request(running[id], request.name, ok) end
+  if evidence then evidence.see_request(running[id], request.name, ok and request.member == id) end
   if ok or result.kind == "reject" or result.kind == "redirect" then
     table.insert(connection.pool, connection)
     task.has_sent = false
@@ -454,7 +470,9 @@ end
 ---still gets requests until it refuses one.
 ---@type fun(request: table, id: integer): integer
 local function choose_member(request, id)
-  local is_futile = request.name == "put" and shared.is_template.put and learned.refuses_writes
+  local is_template_write = request.name ~= "get" and shared.is_template[request.name]
+  local will_redirect = learned.has_redirects and (not learned.probe or running[id] and running[id].redirects)
+  local is_futile = is_template_write and learned.refuses_writes and not will_redirect
     or request.name == "get" and learned.ignores_reads
     or request.name ~= "get" and driver.protocol and learned.refuses_writes
   if not (is_futile and shared.is_short and running[id] and native.follows_redirects()) then return id end
@@ -506,6 +524,9 @@ local function serve(task)
     local request = table.remove(scope.queue, 1)
     tasks.sleep(0.0001) -- An operation without I/O must take time too, or a closed-loop workload would spin.
     local status, result = perform(task, request)
+    if status ~= "ok" and request.refusal then
+      native.note_refusal(scope.member, request.name == "get", request.refusal)
+    end
     if status == "ok" and request.name == "put" then
       put_count = put_count + 1
       if put_count == 2 then second_put_at = native.now() end
@@ -569,8 +590,7 @@ end
 local function run_hook(task, number)
   local via, name, id = members[task.scope.member], native.hook(number)
   local ok, result = call(task, function()
-    local connection = via
-    if driver.connect then connection = driver.connect(via) end
+    local connection = shared.connection_for(name, via)
     task.has_sent = false
     if name == "backup" then return (driver.backup(connection, via)) end
     if name == "get_own" then return read_copy(connection) end
@@ -663,7 +683,9 @@ function events.request(scope, timeout_ns, request)
   request.deadline, request.cluster = native.now() + timeout_ns / 1e9, native.cluster(scope.member)
   local is_write = name == "put" or name == "cas" or name == "delete"
   if is_write and driver.get_own and request.key ~= "" then table.insert(written_keys, request.key) end
-  if is_write and shared.template_client then shared.template_client.note_write(request.key, request.value) end
+  if is_write and name ~= "delete" and shared.template_client then
+    shared.template_client.note_write(request.key, request.value)
+  end
   table.insert(scope.queue, request)
   if scope.workers < CONCURRENCY then tasks.spawn(scope, serve) end
 end

@@ -1,39 +1,54 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The shapes of a server's replies: what stays the same when keys, values and counters change.
+-- The shapes of a server's replies: what stays the same when keys, values and counters change. Nothing here does I/O,
+-- or knows what a word means.
 --
--- A shape is learned from replies whose meaning the trial boot has verified. The trial's keys and values are words that
--- no server uses, so they become slots. So do numbers, but one that never changed must stay so: it may be all that
--- tells a success from an error. Only a label such as "term" frees it, since a short trial sees few of those change.
+-- The trial boot's keys and values are words that no server uses, so they become slots. So do numbers, and a shape
+-- remembers which of them never changed: such a number may be all that tells a success from an error.
 local native = (...).native
 local shapes = { KEY_PREFIX = "faultlinekey", VALUE_PREFIX = "faultlinevalue" }
 
 local KEY, VALUE, OTHER_VALUE, NUMBER = "\1", "\2", "\3", "\4"
-local SLOT_NAMES = { [KEY] = "{key}", [VALUE] = "{value}", [OTHER_VALUE] = "{value}", [NUMBER] = "#" }
+local SLOT_NAMES = { [KEY] = "{key}", [VALUE] = "{value}", [OTHER_VALUE] = "{value}" }
 local NUMBER_PATTERN = "%f[%w][%a_.-]*%d[%w_.\128-\255-]*" -- Includes names, hashes and durations.
-local SLOTS_MAX = 4
-
-local STATUS_LABELS = "code status err success"
-local COUNTER_LABELS = "term index leader node server member id time date took elapsed latency duration ms epoch view "
-  .. "ballot round slot rev version seq commit applied size len count port addr"
-local ERROR_WORDS = "err fail timeout timed refus reject busy retry unavailable unknown maybe not redirect"
+local NEXT_NUMBER = "^(" .. NUMBER_PATTERN .. ")()"
+local NOT_ZERO, ANY = "#", "*"
+local TEXT_SLOTS_MAX = 4 -- Matching backtracks over each.
 
 ---@class driver.reply
 ---@field status? integer of HTTP
 ---@field text string JSON is in its canonical form
 ---@field is_json boolean
+---@field is_redirect? boolean the client has not followed it
 
 ---@class driver.shape
 ---@field status? integer
 ---@field skeleton string in base64, since it travels as JSON
----@field numbers (string|false)[] false for one that may change
----@field is_ambiguous? boolean a refusal has fitted it too
+---@field numbers string[] each is a constant, NOT_ZERO or ANY
+---@field is_ambiguous? boolean a reply without a value has fitted it too
 
----@type fun(text: string, words: string): boolean
-local function mentions(text, words)
-  for word in words:gmatch("%S+") do
-    if text:lower():find(word, 1, true) then return true end
-  end
-  return false
+---@class driver.match a reply that differs from a shape at most in numbers
+---@field shape driver.shape
+---@field value? string as the reply has it
+---@field echoes string[] the other keys and values in it
+---@field numbers string[]
+---@field distance integer
+
+-- The distances of a match, by its most different number.
+shapes.SAME = 0
+shapes.NEAR = 1 -- A constant has another value, and neither is 0.
+shapes.ZERO = 2 -- A counter is 0 for the first time, or a constant 0 has another value.
+shapes.OPPOSITE = 3 -- A constant has become 0.
+
+---@type fun(number: string): boolean
+local function is_zero(number) return number:find("^0[0.]*$") ~= nil end
+
+---@type fun(known: string, number: string): integer
+local function distance_of(known, number)
+  if known == number or known == ANY then return shapes.SAME end
+  if known == NOT_ZERO and not is_zero(number) then return shapes.SAME end
+  if known == NOT_ZERO or is_zero(known) then return shapes.ZERO end
+  if is_zero(number) then return shapes.OPPOSITE end
+  return shapes.NEAR
 end
 
 ---@type fun(status: integer?, text: string, may_be_json: boolean): driver.reply
@@ -45,32 +60,19 @@ function shapes.reply(status, text, may_be_json)
   return { status = status, text = text, is_json = false }
 end
 
----A write may take effect although its reply says otherwise, and such a reply must not be learned as a success.
----@type fun(reply: driver.reply): boolean
-function shapes.reads_as_error(reply)
-  local without_names = reply.text:gsub('"[%w_]+":', ""):gsub("faultline%l+", "")
-  return (reply.status or 200) >= 300 or mentions(without_names:lower():gsub("no[ _]?err", ""), ERROR_WORDS)
-end
-
----@type fun(reply: driver.reply): boolean
-function shapes.may_mean_absent(reply)
-  return (reply.status or 200) < 500 or mentions(reply.text, "found such exist absent missing key")
-end
+-- --- learning ---
 
 ---@param reply driver.reply
 ---@param value? string the one that a read has returned
 ---@return driver.shape
 function shapes.of(reply, value)
-  local text = reply.text:gsub(shapes.KEY_PREFIX .. "%l+", KEY)
+  local text = reply.text:gsub("[\1-\4]", "?"):gsub(shapes.KEY_PREFIX .. "%l+", KEY)
   text = text:gsub(shapes.VALUE_PREFIX .. "%l+", function(word) return word == value and VALUE or OTHER_VALUE end)
 
   local numbers = {}
-  local skeleton = text:gsub("()(" .. NUMBER_PATTERN .. ")", function(at, number)
-    local label = text:sub(math.max(1, at - 40), at - 1):match("([%a_]+)%A*$") or ""
-    if mentions(label, STATUS_LABELS) then return number end
-    local is_part_of_time = text:find("^%d:", math.max(1, at - 2))
-    local may_change = mentions(label, COUNTER_LABELS) or number:find("%D") or is_part_of_time
-    table.insert(numbers, not may_change and number)
+  local skeleton = text:gsub("()(" .. NUMBER_PATTERN .. ")()", function(at, number, after)
+    local is_part_of_time = text:sub(math.max(1, at - 6), after + 5):find("%d%d:%d%d:%d%d")
+    table.insert(numbers, is_part_of_time and ANY or number)
     return NUMBER
   end)
   return { status = reply.status, skeleton = base64.encode(skeleton), numbers = numbers }
@@ -83,17 +85,17 @@ function shapes.find_like(list, shape)
   end
 end
 
----@type table<driver.shape, { pattern: string, slots: string[], is_framed: boolean }>
-local compiled = {}
-
 ---@type fun(list: driver.shape[], shape: driver.shape)
 function shapes.add(list, shape)
   local known = shapes.find_like(list, shape)
   if not known then return table.insert(list, shape) end
+
+  assert(#known.numbers == #shape.numbers)
   for slot, number in ipairs(shape.numbers) do
-    if known.numbers[slot] ~= number then known.numbers[slot] = false end
+    local distance = distance_of(known.numbers[slot], number)
+    if distance == shapes.NEAR then known.numbers[slot] = NOT_ZERO end
+    if distance > shapes.NEAR then known.numbers[slot] = ANY end
   end
-  compiled[known] = nil
 end
 
 ---Adds only the shape that most samples have, because any of them may be an error.
@@ -116,53 +118,137 @@ function shapes.add_usual(list, samples)
   for _, shape in ipairs(identical[1] and identical or similar) do shapes.add(list, shape) end
 end
 
----@type fun(shape: driver.shape): table
-local function compile(shape)
-  local skeleton, slots, number_count = base64.decode(shape.skeleton), {}, 0
-  local pattern = skeleton:gsub("%p", "%%%0"):gsub("[\1-\4]", function(slot)
-    if slot == NUMBER then
-      number_count = number_count + 1
-      return shape.numbers[number_count] or NUMBER_PATTERN
-    end
-    if #slots == SLOTS_MAX then return slot end
-    table.insert(slots, slot)
-    return "(.-)"
-  end)
-  return { pattern = "^" .. pattern .. "$", slots = slots, is_framed = mentions(skeleton, "val") }
+-- --- matching ---
+
+---@alias shapes.part { literal: string, slot: string } the last part's slot is ""
+
+---@type table<string, shapes.part[]> by skeleton
+local compiled = {}
+
+---@type fun(shape: driver.shape): shapes.part[]
+local function parts_of(shape)
+  if compiled[shape.skeleton] then return compiled[shape.skeleton] end
+  local skeleton, parts = base64.decode(shape.skeleton), {}
+  local at = 1
+  repeat
+    local literal, slot, after = skeleton:match("^([^\1-\4]*)(.?)()", at)
+    parts[#parts + 1], at = { literal = literal, slot = slot }, after
+  until slot == ""
+  compiled[shape.skeleton] = parts
+  return parts
 end
 
----@class driver.match
----@field value? string as the reply has it
----@field echoes string[] the other keys and values in it
----@field is_framed boolean the shape says that its slot holds a value
----@field shape driver.shape
+---Fills `captures` from the part `first` on, if the text fits from `at` to its end.
+---@param parts shapes.part[]
+---@param first integer
+---@param text string
+---@param at integer
+---@param captures string[]
+---@param depth integer
+---@return boolean
+local function capture(parts, first, text, at, captures, depth)
+  for i = first, #parts do
+    local literal, slot = parts[i].literal, parts[i].slot
+    if text:sub(at, at + #literal - 1) ~= literal then return false end
+    at = at + #literal
+
+    if slot == NUMBER then
+      captures[i], at = text:match(NEXT_NUMBER, at)
+      if not at then return false end
+    elseif slot ~= "" then
+      local following, earliest = parts[i + 1].literal, at
+      if i + 1 == #parts then earliest = math.max(at, #text + 1 - #following) end
+      local stop = depth < TEXT_SLOTS_MAX and text:find(following, earliest, true)
+      while stop and not capture(parts, i + 1, text, stop, captures, depth + 1) do
+        stop = text:find(following, stop + 1, true)
+      end
+      if not stop then return false end
+      captures[i] = text:sub(at, stop - 1)
+      return true
+    end
+  end
+  return at == #text + 1
+end
 
 ---@type fun(shape: driver.shape, reply: driver.reply): driver.match?
 function shapes.match(shape, reply)
-  if shape.status ~= reply.status then return nil end
-  compiled[shape] = compiled[shape] or compile(shape)
-  local captures = { reply.text:match(compiled[shape].pattern) }
-  if not captures[1] then return nil end
+  local parts, captures = parts_of(shape), {}
+  if shape.status ~= reply.status or not capture(parts, 1, reply.text, 1, captures, 0) then return nil end
 
-  local match = { echoes = {}, shape = shape, is_framed = compiled[shape].is_framed }
-  for i, slot in ipairs(compiled[shape].slots) do
-    local is_text, text = true, captures[i]
-    if reply.is_json then is_text, text = pcall(native.json_decode, '"' .. text .. '"') end
-    if not is_text then return nil end
-    if slot == VALUE then match.value = text else table.insert(match.echoes, text) end
+  local match = { shape = shape, echoes = {}, numbers = {}, distance = shapes.SAME }
+  for i, text in ipairs(captures) do
+    if parts[i].slot == NUMBER then
+      table.insert(match.numbers, text)
+      match.distance = math.max(match.distance, distance_of(shape.numbers[#match.numbers], text))
+    else
+      local is_text, decoded = true, text
+      if reply.is_json then is_text, decoded = pcall(native.json_decode, '"' .. text .. '"') end
+      if not is_text then return nil end
+      if parts[i].slot == VALUE then match.value = decoded else table.insert(match.echoes, decoded) end
+    end
   end
   return match
 end
 
----@type fun(shape: driver.shape): string
-function shapes.text(shape)
-  local number_count = 0
-  local text = base64.decode(shape.skeleton):gsub("[\1-\4]", function(slot)
+---Whether the match differs from its shape in every number in which a refusal does. Those numbers are a status.
+---@type fun(match: driver.match, refusals: driver.shape[]): boolean
+function shapes.differs_like(match, refusals)
+  local refusal, has_status = shapes.find_like(refusals, match.shape), false
+  for slot, known in ipairs(refusal and match.shape.numbers or {}) do
+    local is_constant = known ~= NOT_ZERO and known ~= ANY
+    if is_constant and refusal.numbers[slot] ~= known then
+      if match.numbers[slot] == known then return false end
+      has_status = true
+    end
+  end
+  return has_status
+end
+
+-- --- the notation of reports, and of a driver's `replies` ---
+
+---@type fun(status: integer?, text: string): string
+local function with_status(status, text)
+  if not status then return text end
+  return status .. " " .. text
+end
+
+---@param shape driver.shape
+---@param numbers? string[] of a match, which replace the shape's constants
+---@return string
+function shapes.text(shape, numbers)
+  local count = 0
+  local text = base64.decode(shape.skeleton):gsub("#", "\\#"):gsub("[\1-\4]", function(slot)
     if slot ~= NUMBER then return SLOT_NAMES[slot] end
-    number_count = number_count + 1
-    return shape.numbers[number_count] or SLOT_NAMES[slot]
+    count = count + 1
+    local known, number = shape.numbers[count], (numbers or shape.numbers)[count]
+    if known == ANY or known == NOT_ZERO and not is_zero(number) then return "#" end
+    return number
   end)
-  return shape.status and shape.status .. " " .. text or text
+  return with_status(shape.status, text)
+end
+
+---The notation for a reply that fits no shape.
+---@type fun(reply: driver.reply, key: string, values: table<string, any>): string
+function shapes.text_of_reply(reply, key, values)
+  local text = reply.text:gsub("#", "\\#"):gsub('("?)([%w_.-]+)', function(quote, word)
+    if quote == "" and tonumber(word) then return nil end
+    if word == key then return quote .. "{key}" end
+    if values[word] then return quote .. "{value}" end
+  end)
+  text = text:gsub(NUMBER_PATTERN, function(number) return not is_zero(number) and "#" end)
+  return with_status(reply.status, text)
+end
+
+---@type fun(status: integer?, text: string, has_value: boolean): driver.shape
+function shapes.parse(status, text, has_value)
+  local numbers = {}
+  text = shapes.reply(status, text, true).text:gsub("[\1-\4]", "?")
+  text = text:gsub("{key}", KEY):gsub("{value}", has_value and VALUE or OTHER_VALUE):gsub("\\?#", function(mark)
+    if mark ~= "#" then return "#" end
+    table.insert(numbers, ANY)
+    return NUMBER
+  end)
+  return { status = status, skeleton = base64.encode(text), numbers = numbers }
 end
 
 return shapes

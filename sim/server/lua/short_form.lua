@@ -25,9 +25,25 @@ local function allow_stale_reads()
   end
 end
 
+---`leader` as a string is a Lua pattern for a line of the log, and `leads` is a literal part of one.
+local function take_announcement()
+  if driver.leads then shared.announcement = { field = "leads", text = driver.leads } end
+  if type(driver.leader) ~= "string" then return end
+
+  check.that(not driver.leads, check.at("leader"), driver.leader, "it or `leads`, not both")
+  local is_valid, matches_all = pcall(string.find, " ", driver.leader)
+  check.that(is_valid and not matches_all, check.at("leader"), driver.leader, "a Lua pattern for a line of the log")
+  shared.announcement, driver.leader = { field = "leader", text = driver.leader }, nil
+end
+
 ---The fields' types have been checked.
 function short_form.complete()
-  local has_requests = type(driver.put) == "string" or type(driver.get) == "string"
+  local has_requests = false
+  for _, name in ipairs { "put", "get", "delete", "get_own" } do
+    has_requests = has_requests or type(driver[name]) == "string"
+  end
+  take_announcement()
+
   local program = driver.programs and driver.programs[1]
   if type(driver.start) == "string" then program = shared.load("template_start").install(driver) end
   for _, field in ipairs { "join", "env", "files" } do
@@ -38,8 +54,11 @@ function short_form.complete()
   if has_requests then
     local port = shared.load("template_client").install(driver)
     driver.ready = driver.ready or ready_on(port)
-  elseif driver.headers then
-    check.that(false, check.at("headers"), driver.headers, "them only if `put` or `get` is a string")
+  end
+  for _, field in ipairs { "headers", "replies" } do
+    if driver[field] then
+      check.that(has_requests, check.at(field), driver[field], "them only if `put` or `get` is a string")
+    end
   end
   if driver.protocol then
     check.one_of(check.at("protocol"), driver.protocol, { "maelstrom" })
@@ -50,7 +69,8 @@ function short_form.complete()
   shared.is_short = next(shared.is_template) ~= nil or driver.protocol ~= nil
   if shared.is_short then
     driver.name = driver.name or (tostring(program):match("(%w[%w_-]*)[^/]*$") or "server"):sub(1, 31)
-    driver.guarantees = driver.guarantees or { "history", "durability", "progress", "failover" }
+    driver.guarantees = driver.guarantees
+      or { "history", "durability", "progress", "failover", driver.get_own and "store" }
   end
   if driver.stale_reads then allow_stale_reads() end
 end

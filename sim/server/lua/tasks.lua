@@ -28,7 +28,9 @@ local INSTANT, INSTANT_SLEEPS_MAX = 1e-5, 200000
 ---@field sent? string the current call's last request, for messages
 ---@field received? string and the reply to it
 ---@field reply? driver.reply that reply, if the request was a template's
----@field lacked_line_end? boolean
+---@field reply_end? "line"|"close"|"silence"
+---@field follows_redirects? boolean a template's request may go on to another member
+---@field performer? integer the last member that it has gone to
 ---@field is_unsupported? boolean a node of Maelstrom has said so of the request
 
 ---@class driver.failure an expected error, unlike a mistake in the driver

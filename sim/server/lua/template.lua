@@ -152,6 +152,15 @@ end
 
 -- --- commands ---
 
+---@type fun(text: string, at: integer): string?, integer?
+local function read_double_quoted(text, at)
+  if text:sub(at, at) ~= '"' then return nil end
+  local stop = text:find('["\\]', at + 1)
+  while stop and text:sub(stop, stop) == "\\" do stop = text:find('["\\]', stop + 2) end
+  if not stop then return nil end
+  return text:sub(at + 1, stop - 1):gsub('\\(["\\$`])', "%1"), stop + 1
+end
+
 ---Quotes and backslashes group and escape as in a shell.
 ---@type fun(what: string, text: string): string[]
 function template.split(what, text)
@@ -162,7 +171,7 @@ function template.split(what, text)
 
     while text:find("^%S", at) do
       local piece, after = text:match("^'([^']*)'()", at)
-      if not piece then piece, after = text:match('^"([^"]*)"()', at) end
+      if not piece then piece, after = read_double_quoted(text, at) end
       if not piece then piece, after = text:match("^\\(.?)()", at) end
       if not piece then piece, after = text:match("^([^%s'\"\\]+)()", at) end
       check.that(piece, what, text:sub(at), "a closing quote")

@@ -1,164 +1,242 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Performs `put` and `get` from their templates, and reads the replies by the shapes that the trial boot has learned.
+-- Performs a driver's operations from their templates, and decides what each reply shows.
 --
--- No reply counts as "had no effect": servers use one status for both "not the leader" and "leadership lost". A write
--- with any other reply than a success is therefore unknown, and a read is repeated on another member.
+--     the reply                         a write               a value               an absent key
+--     has a learned or declared form    succeeds              counts                counts
+--     differs in numbers other than 0   succeeds, in doubt    counts, in doubt      must be confirmed
+--     has gained or lost a 0            must be read back     counts, in doubt      must be confirmed
+--     has 0 for a constant, or differs  is unknown            the read is repeated on another member
+--
+-- A finding about a key in doubt is not judged; see advice.c. No reply counts as "had no effect", because servers use
+-- one status for both "not the leader" and "leadership lost".
 local shared = ...
 local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
 local template, shapes, learned = shared.load("template"), shared.load("shapes"), shared.learned
+local replies, transport = shared.load("replies"), shared.load("template_transport")
 local client = {}
 
-local SILENCE = 0.05 -- This pause ends a reply of a server that sends no line ends.
 local WITNESS_KEY = "faultlinewitness"
+
+---The kinds of each operation's successful replies. The first is the usual one.
+---@type table<string, string[]>
+client.KINDS = {
+  put = { "stored" }, delete = { "deleted", "missing" },
+  get = { "found", "absent" }, get_own = { "own_found", "own_absent" },
+}
 
 ---@type table<string, template.request>, table<string, template.text>
 local requests, headers = {}, {}
 ---@type table<string, integer>
 local key_numbers = {}
 local key_count, serial = 0, 0
----@type table<string, table<string, boolean>> for each value that was sent, its keys
-local written = {}
 ---@type table<string, boolean>
-local is_written_key = {}
+local is_written = {}
+---@type table<string, table<string, boolean>> for each key, the values that were sent
+local values_of = {}
 
 ---@type fun(key: string, value: string)
 function client.note_write(key, value)
-  written[value] = written[value] or {}
-  written[value][key], is_written_key[key] = true, true
+  values_of[key] = values_of[key] or {}
+  values_of[key][value], is_written[value] = true, true
+  replies.note_sent(value)
 end
 
----@type fun(socket: driver.socket): string
-local function read_line(socket)
-  if learned.lacks_line_ends == false then return socket:read_line() end
-  local text = socket:read(1)
-  socket.buffer, socket.timeout = text .. socket.buffer, SILENCE
-  local has_end, line = tasks.try(socket.read_line, socket)
-  tasks.current("read").lacked_line_end = not has_end
-  return has_end and line or socket.buffer
+-- --- sending ---
+
+---@type fun(status: integer?, text: string): driver.reply
+local function as_reply(status, text)
+  local is_bare_value = is_written[text] or is_written[text:sub(1, -2)] -- A value may itself be JSON.
+  return shapes.reply(status, text, not is_bare_value)
 end
 
----Each request has its own connection, so that the rest of one reply can never pass for the next.
----@type fun(m: table, port: integer, line: string): string
-local function send_line(m, port, line)
-  local socket = network.tcp(m, port):send(line, line:sub(-1) == "\n" and "" or "\n")
-  local reply = read_line(socket)
-  if reply:find("^%$%d+$") then return "$value " .. socket:read_line() end -- A bulk string of Redis's protocol.
-  return reply
+---@type fun(match: driver.match): string
+local function value_in(match)
+  local is_word = not is_written[match.value]
+  if requests.put then is_word = requests.put.places.value == "word" end
+  if is_word then return template.unescape_word(match.value) end
+  return match.value
+end
+
+---@type fun(key: string, value: string): boolean
+local function begins_other_value(key, value)
+  for other in pairs(values_of[key] or {}) do
+    if #other > #value and other:sub(1, #value) == value then return true end
+  end
+  return false
+end
+
+---@type fun(name: string, key: string, text: string): boolean
+local function is_whole(name, key, text)
+  if not learned.reply_end then return false end
+  local reply = as_reply(nil, text)
+  if reply.is_json or shared.is_trial then return true end
+
+  for _, kind in ipairs(client.KINDS[name]) do
+    local match = replies.match(kind, reply)
+    if match then return not (match.value and begins_other_value(key, value_in(match))) end
+  end
+  return replies.is_refusal(reply)
 end
 
 ---@type fun(name: string, m: table, key: string, value: string?): driver.reply
 local function send(name, m, key, value)
-  local request = requests[name]
+  local request, task = requests[name], tasks.current(name)
   if not key_numbers[key] then key_count, key_numbers[key] = key_count + 1, key_count + 1 end
+  replies.note_sent(key)
   serial = serial + 1
   local values = { key = key, value = value, number = key_numbers[key], serial = serial }
   local is_encoded, body = pcall(template.fill, request.body, m, values)
   if not is_encoded then tasks.raise("reject", "invalid argument") end -- JSON has only UTF-8.
 
-  local port, status, text = tonumber(template.fill(request.port, m)), nil, nil
-  if request.method then
-    local fields = { ["Content-Type"] = request.content_type }
-    for header, parts in pairs(headers) do fields[header] = template.fill(parts, m, values) end
-    local url = ("http://%s:%d%s"):format(m.name, port, template.fill(request.path, m, values))
-    local response = network.http(request.method, url, { body = body, headers = fields })
-    status, text = response.status, response.body
+  local port = tonumber(template.fill(request.port, m))
+  if not request.method then
+    task.reply = as_reply(nil, transport.send_line(m, port, body, function(text) return is_whole(name, key, text) end))
+    return task.reply
   end
-  text = text or send_line(m, port, body)
 
-  local is_bare_value = written[text] or written[text:sub(1, -2)] -- A value may itself be JSON.
-  local task = tasks.current(name)
-  task.reply = shapes.reply(status, text, not is_bare_value)
+  local fields = { ["Content-Type"] = request.content_type, ["Accept-Encoding"] = "identity" }
+  for header, parts in pairs(headers) do fields[header] = template.fill(parts, m, values) end
+  local place = { id = m.id, port = port, path = template.fill(request.path, m, values) }
+  local rules = {
+    is_write = name == "put" or name == "delete",
+    stays = name == "get_own" or not task.follows_redirects or learned.has_redirects == false,
+  }
+  local status, text, is_redirect = transport.send_http(request.method, place, { body = body, headers = fields }, rules)
+  task.reply = as_reply(status, text)
+  task.reply.is_redirect = is_redirect
   return task.reply
 end
 
----An echo must be something that was sent, or a shape that is only an echo would fit every error.
----@type fun(list: driver.shape[], reply: driver.reply): driver.match?
-local function recognise(list, reply)
-  for _, shape in ipairs(list) do
-    local match = shapes.match(shape, reply)
-    for _, echo in ipairs(match and match.echoes or {}) do
-      local word = template.unescape_word(echo)
-      if not (key_numbers[echo] or key_numbers[word] or written[echo] or written[word]) then match = nil end
+---Makes a further request to test a reply, which stays the task's last one.
+---@type fun(fn: function, ...: any): boolean, any
+local function aside(fn, ...)
+  local task = tasks.current("request")
+  local sent, received, reply, performer = task.sent, task.received, task.reply, task.performer
+  local is_ok, result = tasks.try(fn, ...)
+  task.sent, task.received, task.reply, task.performer = sent, received, reply, performer
+  return is_ok, result
+end
+
+---@type fun(name: string, m: table, key: string, value: string?): any
+local function perform(name, m, key, value) return shared.driver[name](shared.connection_for(name, m), key, value) end
+
+-- --- deciding ---
+
+---@type fun(name: string, reply: driver.reply, key: string): string
+local function describe_failure(name, reply, key)
+  local task, label = tasks.current(name), "refusal"
+  if not replies.is_refusal(reply) then
+    label = "unlearned reply"
+    local advice = replies.note_unlearned(name, client.KINDS[name][1], reply, key, is_written)
+    native.note_unrecognised(check.place_of(name) .. ": " .. advice)
+  end
+  return ("%s got the %s %s"):format(network.quote(task.sent), label, network.quote(task.received))
+end
+
+---@type fun(name: string, reply: driver.reply, key: string)
+local function note_doubt(name, reply, key)
+  local advice = replies.note_unlearned(name, client.KINDS[name][1], reply, key, is_written)
+  if tasks.current(name).scope.is_session or name == "get_own" then native.note_doubt(key, advice) end
+end
+
+---@type fun(name: string, m: table, key: string, value: string?): true
+local function write(name, m, key, value)
+  local reply = send(name, m, key, value)
+  local match = replies.match(client.KINDS[name][1], reply)
+  if match and match.distance == shapes.NEAR then note_doubt(name, reply, key) end
+  if match and match.distance <= shapes.NEAR then return true end
+
+  -- The reply for deleting an absent key often looks like a refusal.
+  if match or name == "delete" and replies.match("missing", reply) then
+    local is_read, found = aside(perform, "get", m, key)
+    if is_read and found == value then
+      if match then note_doubt(name, reply, key) end
+      return true
     end
-    if match then return match end
   end
+  tasks.raise("fail", describe_failure(name, reply, key))
 end
 
----@type fun(name: string, reply: driver.reply): string
-local function describe_unrecognised(name, reply)
-  local task = tasks.current(name)
-  local is_refusal = recognise(learned.refused, reply)
-  local text = ("%s got the %s %s"):format(network.quote(task.sent), is_refusal and "refusal" or "unrecognised reply",
-    network.quote(task.received))
-  if not (is_refusal or shapes.reads_as_error(reply)) then
-    native.note_unrecognised(("%s: %s; if that is a success, write a function"):format(check.at(name), text))
-  end
-  return text
-end
-
----@type fun(m: table, key: string, value: string): true
-function client.put(m, key, value)
-  local reply = send("put", m, key, value)
-  if recognise(learned.stored, reply) then return true end
-  tasks.raise("fail", describe_unrecognised("put", reply))
-end
-
----A value that no client wrote is for the checkers, unless the same shape may as well hold an error.
----@type fun(reply: driver.reply): string?
-local function find_value(reply)
-  local match = recognise(learned.found, reply)
+---A value that no client wrote is for the checkers, unless the same shape may as well hold an error, or the reply may
+---have been cut short.
+---@type fun(kind: string, reply: driver.reply, key: string): string?, driver.match?
+local function find_value(kind, reply, key)
+  local match = replies.match(kind, reply)
   if not (match and match.value) then return nil end
 
-  local value = match.value
-  local is_word = not requests.put and not written[value] or requests.put and requests.put.places.value == "word"
-  if is_word then value = template.unescape_word(value) end
-  local has_own_status = learned.absent[1] and learned.absent[1].status ~= reply.status
-  local is_certain = (match.is_framed or has_own_status) and not match.shape.is_ambiguous
-  return (written[value] or is_certain) and value or nil
+  local value = value_in(match)
+  if values_of[key] and values_of[key][value] then return value, match end
+  local has_clear_end = reply.status or reply.is_json or learned.reply_end == "line"
+  if not has_clear_end and begins_other_value(key, value) then return nil end
+  if is_written[value] or match.distance == shapes.SAME and not match.shape.is_ambiguous then return value, match end
 end
 
----For a server that reports an absent key as it does a failure. The member must repeat that reply between a write and a
----read that it performs. No client can have seen a value of a key that was never written, so that needs no proof.
----@type fun(m: table, key: string): boolean
-local function confirms_absence(m, key)
-  if not is_written_key[key] then return true end
+---For a reply that may also be a failure. The member must repeat it between a write and a read that it performs.
+---@type fun(name: string, m: table, key: string): boolean
+local function confirms_absence(name, m, key)
+  local found, absent = table.unpack(client.KINDS[name])
   native.note("an absent key looks like a failure, so it counted only if the member served other requests around it")
   client.note_write(WITNESS_KEY, "x")
-  return recognise(learned.stored, send("put", m, WITNESS_KEY, "x")) ~= nil
-    and recognise(learned.absent, send("get", m, key)) ~= nil
-    and find_value(send("get", m, WITNESS_KEY)) ~= nil
+  return perform("put", m, WITNESS_KEY, "x") == true
+    and replies.match(absent, send(name, m, key)) ~= nil
+    and find_value(found, send(name, m, WITNESS_KEY), WITNESS_KEY) ~= nil
 end
 
----@type fun(m: table, key: string): string?
-function client.get(m, key)
-  local reply = send("get", m, key)
-  local value, is_absent = find_value(reply), recognise(learned.absent, reply)
-  local may_be_value = value and written[value] and written[value][key] -- A value may be "nil", or empty.
-  if is_absent and learned.is_absence_vague and not confirms_absence(m, key) then
-    tasks.raise("redirect", "the read failed, or the key is absent")
+---@type fun(name: string, m: table, key: string): string?
+local function read(name, m, key)
+  local found, absent = table.unpack(client.KINDS[name])
+  local reply = send(name, m, key)
+  local value, match = find_value(found, reply, key)
+  local absence = replies.match(absent, reply)
+  if value and not (absence and absence.distance <= match.distance) then
+    if match.distance > shapes.SAME then note_doubt(name, reply, key) end
+    return value
   end
-  if is_absent and not may_be_value then return nil end
-  if value and not is_absent then return value end
-  tasks.raise("redirect", describe_unrecognised("get", reply))
+
+  -- A value may be "nil", or empty.
+  local may_be_value = absence and value and match.distance == absence.distance and (values_of[key] or {})[value]
+  if not absence or may_be_value then tasks.raise("redirect", describe_failure(name, reply, key)) end
+  if absence.distance > shapes.SAME then replies.note_unlearned(name, absent, reply, key, is_written) end
+
+  -- No client can have seen a value of a key that was never written. A member's own copy needs no quorum to answer.
+  local may_be_failure = absence.distance > shapes.SAME or (reply.status or 0) >= 500
+  if may_be_failure and values_of[key] and name == "get" then
+    local is_ok, is_confirmed = aside(confirms_absence, name, m, key)
+    if not (is_ok and is_confirmed) then tasks.raise("redirect", "the read failed, or the key is absent") end
+  end
+  return nil
 end
+
+local operations = {}
+
+function operations.put(m, key, value) return write("put", m, key, value) end
+
+function operations.delete(m, key) return write("delete", m, key, nil) end
+
+function operations.get(m, key) return read("get", m, key) end
+
+function operations.get_own(m, key) return read("get_own", m, key) end
 
 ---Replaces the driver's strings with functions.
 ---@param driver table
 ---@return template.text port
 function client.install(driver)
-  for _, name in ipairs { "put", "get" } do
+  local first
+  for _, name in ipairs { "put", "get", "delete", "get_own" } do
     if type(driver[name]) == "string" then
       requests[name] = template.parse_request(check.at(name), driver[name], name == "put")
-      driver[name], shared.is_template[name] = client[name], true
+      driver[name], shared.is_template[name] = operations[name], true
+      first = first or requests[name]
     end
   end
+  replies.declare(driver.replies, first.method ~= nil)
 
   local what = check.at("headers")
   for name, text in pairs(driver.headers or {}) do
     check.that(type(name) == "string" and name:find("^[%w_-]+$"), what, name, '{ Name = "value" }')
     headers[name:lower():gsub("%f[%a]%a", string.upper)] = template.parse_header(what, check.text(what, text))
   end
-  return (requests.put or requests.get).port
+  return first.port
 end
 
 return client

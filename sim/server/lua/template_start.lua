@@ -62,14 +62,34 @@ local function code_extension(path)
   return extension and CODE_EXTENSIONS:find(" " .. extension .. " ", 1, true) and extension or nil
 end
 
+---@type table<string, string> the host folder of each name in /app that the command has
+local owners = {}
+---@type table<string, string> by host folder, for those that cannot share /app
+local places = {}
+local place_count = 1
+
+---Files of one name from several folders, such as ../m{id}/node.conf, get /app, /app2 and so on.
+---@type fun(folder: string, name: string): string
+local function place_for(folder, name)
+  if not places[folder] and (owners[name] or folder) ~= folder then
+    place_count = place_count + 1
+    places[folder] = "/app" .. place_count
+  end
+  if places[folder] then return places[folder] end
+  owners[name] = folder
+  return "/app"
+end
+
 ---Mounts single files rather than the folder, in which a new report would change what a seed runs.
 ---@type fun(path: string)
 local function mount_file(path)
   local is_outside = path:find("^/") or path:find("%.%./")
   local folder, inside = ".", path:gsub("^%./", "")
   if is_outside then folder, inside = path:match("^(.*/)(.*)") end
-  if code_extension(path) then native.add_code(folder, code_extension(path)) end
-  learned.paths[path] = "/app/" .. inside
+
+  local place = place_for(folder, inside)
+  if code_extension(path) then native.add_code(folder, code_extension(path), place) end
+  learned.paths[path] = place .. "/" .. inside
   native.add_mount(learned.paths[path], path)
 end
 
@@ -80,7 +100,7 @@ function start.mount_files(replacement)
     local words, variables = words_of(m, join ~= nil)
     words[1] = replacement or words[1]
     if m.id == 1 and words[1]:find("python[%d.]*$") and not code_extension(words[2] or "") then
-      native.add_code(".", "py") -- As for `python3 -m package`.
+      native.add_code(".", "py", "/app") -- As for `python3 -m package`.
     end
     for _, value in pairs(variables) do table.insert(words, value) end
     for _, parts in pairs(environment) do table.insert(words, template.fill(parts, m)) end

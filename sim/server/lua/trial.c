@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 
 #include <assert.h>
+#include <signal.h>
 #include <stdlib.h>
 
 static void replace_text(struct server_arguments *holder, const char *text)
@@ -40,6 +41,7 @@ int driver_save_trial(lua_State *lua)
     trial->reads_log = flag_at(lua, 3, "reads_log");
     trial->has_stale_reads = flag_at(lua, 3, "has_stale_reads");
     trial->loses_state = flag_at(lua, 3, "loses_state");
+    trial->has_stranger = flag_at(lua, 3, "has_stranger");
 
     (void)lua_getfield(lua, 3, "election");
     trial->election_ns = (uint64_t)(lua_tonumber(lua, -1) * 1e3 + 0.5) * SERVER_MS;
@@ -67,6 +69,69 @@ int driver_isolate(lua_State *lua)
         sim_isolate(run->world, member);
     }
     return 0;
+}
+
+int driver_stop_all(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    struct driver_trial *trial = &run->file->trial;
+    assert(trial->is_running);
+    trial->stopped = 0;
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        if (sim_machine_at(run->world, member)->is_alive) {
+            trial->stopped |= driver_bit(member);
+            (void)sim_member_stop(run->world, member);
+        }
+    }
+    return 0;
+}
+
+/* A shell or a runtime turns a fatal signal into a status above 128. */
+static bool has_own_stop_status(const struct server_node *node)
+{
+    bool has_crashed =
+        node->exit_signal != 0 || server_crash_is_recent(&node->crash, node->evidence.ended_ns);
+    return !node->machine->is_alive && !has_crashed && node->exit_status != 0 &&
+           !server_is_crash_signal(node->exit_status - 128) && node->exit_status != 128 + SIGTERM;
+}
+
+int driver_learn_stop_statuses(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    struct driver_trial *trial = &run->file->trial;
+    bool is_listed[SIM_EXIT_STATUS_MAX + 1] = {false};
+    lua_newtable(lua);
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        const struct server_node *node = server_node_of(sim_machine_at(run->world, member));
+        if ((trial->stopped & driver_bit(member)) && has_own_stop_status(node) &&
+            !is_listed[node->exit_status]) {
+            is_listed[node->exit_status] = true;
+            trial->has_stop_status = true;
+            run->file->table.exits.is_stop_status[node->exit_status] = true;
+            lua_pushinteger(lua, node->exit_status);
+            lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+        }
+    }
+    return 1;
+}
+
+int driver_learn_optional_calls(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    struct server_arguments *calls = &run->file->server->learned_calls;
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        struct sim_machine *machine = sim_machine_at(run->world, member);
+        if (machine->is_alive && server_node_of(machine)->status.is_ready) {
+            server_learn_unsupported(server_node_of(machine));
+        }
+    }
+
+    lua_newtable(lua);
+    for (uint32_t slot = 0; slot < calls->count; slot++) {
+        (void)lua_pushstring(lua, calls->items[slot]);
+        lua_rawseti(lua, -2, (lua_Integer)slot + 1);
+    }
+    return 1;
 }
 
 int driver_restart_all(lua_State *lua)
@@ -201,6 +266,7 @@ const char *server_trial_report(const struct sim_target *target)
         return NULL;
     }
     const struct driver_file *file = ((const struct server *)target->context)->driver_state;
-    bool has_effect = file->trial.is_short_form || file->trial.has_leader;
+    bool has_effect = file->trial.is_short_form || file->trial.has_leader || file->trial.has_stop_status ||
+                      file->server->learned_calls.count > 0;
     return has_effect && file->trial.report.count > 0 ? file->trial.report.items[0] : NULL;
 }

@@ -4,28 +4,32 @@
 --     1. Find a member that stores a value and returns it.
 --     2. Learn the shapes of that member's replies, and then what the others do with requests.
 --     3. Cut members off until writes stop. That shows the election time, and what a new leader prints.
---     4. Restart all members.
+--     4. Stop all members, which shows their status after SIGTERM, and restart them.
+--
+-- A driver of functions that needs no evidence of its leader has only the first step and the stop.
 --
 -- Nothing is checked here, and no guarantee depends on the result. Stale reads and lost state only choose the advice
 -- for a later finding. A server may break in steps 3 and 4, so what is known is saved after each step.
 local shared = ...
 local native, tasks, driver = shared.native, shared.tasks, shared.driver
 local learned, members = shared.learned, shared.members
-local shapes, report = shared.load("shapes"), shared.load("trial_report")
+local requests, report = shared.load("trial_requests"), shared.load("trial_report")
+local get, put, await_value = requests.get, requests.put, requests.await_value
 local trial = {}
 
-local PATIENCE, TIMEOUT, LAG_MAX = 30, 5, 3
-local SAMPLE_COUNT = 5
+local PATIENCE, STOP_PATIENCE, SETTLING = 60, 15, 2
+-- Only lines with such a word are candidates. Who has printed them, and when, decides.
 local LEADER_WORDS = { "leader", "elected", "won", "primary", "master" }
 
-local word_count = 0
 ---@type { member: integer, words: string }[]
 local lines = {}
+---@type table<integer, driver.answer> the last one to each member before any was stored
+local early_writes = {}
 local has_lost_member, has_announcement = false, false
 
 ---@type fun(scope: driver.scope, line: string)
 function trial.see_line(scope, line)
-  if driver.leads and line:find(driver.leads, 1, true) then has_announcement = true end
+  if shared.load("leader_evidence").find_declared(scope, line) then has_announcement = true end
   for _, keyword in ipairs(LEADER_WORDS) do
     if line:lower():find(keyword, 1, true) then
       return table.insert(lines, { member = scope.member, words = shared.load("leader_evidence").words_of(line) })
@@ -36,51 +40,6 @@ end
 ---@param scope driver.scope
 function trial.see_end(scope) has_lost_member = has_lost_member or not scope.is_session end
 
----Words differ in length, so that no shape keeps a length. None is a prefix of another.
----@type fun(prefix: string): string
-local function new_word(prefix)
-  word_count = word_count + 1
-  local letters = tostring(word_count):gsub("%d", function(digit) return string.char(digit:byte() + 49) end)
-  return prefix .. letters .. ("x"):rep(word_count % 7) .. "z"
-end
-
----@type fun(id: integer, key: string?): driver.answer
-local function get(id, key)
-  return shared.ask(tasks.current("get"), id, TIMEOUT, "get", key or new_word(shapes.KEY_PREFIX))
-end
-
----@type fun(id: integer, key: string?, timeout: number?): driver.answer
-local function put(id, key, timeout)
-  key = key or new_word(shapes.KEY_PREFIX)
-  return shared.ask(tasks.current("put"), id, timeout or TIMEOUT, "put", key, new_word(shapes.VALUE_PREFIX))
-end
-
----@type fun(write: driver.answer): boolean
-local function may_have_stored(write)
-  return write.is_ok or write.reply ~= nil and not shapes.reads_as_error(write.reply)
-end
-
----@param id integer
----@param write driver.answer
----@param within number
----@return boolean is_seen
----@return driver.answer read the last one
-local function await_value(id, write, within)
-  local deadline, pause = native.now() + within, 0.02
-  while true do
-    local read = get(id, write.key)
-    local is_seen = read.result == write.value or (read.reply and read.reply.text:find(write.value, 1, true)) ~= nil
-    if is_seen or native.now() >= deadline then return is_seen, read end
-    tasks.sleep(pause)
-    pause = 2 * pause
-  end
-end
-
----@type fun(list: driver.shape[], answer: driver.answer, value: string?)
-local function learn(list, answer, value)
-  if answer.reply then shapes.add(list, shapes.of(answer.reply, value)) end
-end
-
 -- --- steps 1 and 2 ---
 
 ---@param id integer
@@ -89,15 +48,15 @@ end
 ---@return driver.answer write
 ---@return driver.answer? read
 function trial.try_member(id, within)
-  local write = put(id, nil, math.min(1 + 4 * within, TIMEOUT))
-  if not may_have_stored(write) then return false, write end
+  local write = put(id, nil, math.min(1 + 4 * within, requests.TIMEOUT))
+  if not requests.may_have_stored(write) then return false, write end
   local is_seen, read = await_value(id, write, within)
   return is_seen, write, read
 end
 
 ---@return string? problem
 local function await_ready()
-  local deadline = native.now() + 2 * PATIENCE
+  local deadline = native.now() + PATIENCE
   for id in ipairs(members) do
     while not (shared.running[id] and shared.running[id].is_ready) do
       if has_lost_member or native.now() > deadline then return report.not_ready(id, shared.running[id]) end
@@ -118,56 +77,36 @@ local function find_writer()
     for id in ipairs(members) do
       local is_stored, write, read = trial.try_member(id, pause)
       if is_stored then return write end
-      attempts[id] = { write = write, read = read }
+      attempts[id], early_writes[id] = { write = write, read = read }, write
     end
     if has_lost_member or native.now() > deadline then return nil, report.no_writer(attempts) end
     tasks.sleep(pause)
   end
 end
 
----@param id integer
----@return string? problem
-local function learn_replies(id)
-  local samples, last = { absent = {}, found = {}, created = {}, replaced = {} }, {}
-  local vague_count = 0
-  local function sample(kind, answer, value)
-    if answer.reply then table.insert(samples[kind], shapes.of(answer.reply, value)) end
-    learned.lacks_line_ends = answer.lacked_line_end or learned.lacks_line_ends
-  end
-
-  for _ = 1, SAMPLE_COUNT do
-    last.absent = get(id)
-    local is_vague = last.absent.reply and not shapes.may_mean_absent(last.absent.reply)
-    vague_count = vague_count + (is_vague and 1 or 0)
-    if shared.is_template.put or not is_vague then sample("absent", last.absent) end
-    for _, kind in ipairs { "created", "replaced" } do
-      local write, is_seen = put(id, last.absent.key), false
-      if may_have_stored(write) then is_seen, last.found = await_value(id, write, LAG_MAX) end
-      if is_seen then
-        sample(kind, write)
-        sample("found", last.found, write.value)
-      end
-      last[kind] = write
-    end
-  end
-
-  for kind, list in pairs(samples) do shapes.add_usual(learned[kind] or learned.stored, list) end
-  learned.is_absence_vague = 2 * vague_count > SAMPLE_COUNT
-  learned.lacks_line_ends = learned.lacks_line_ends or false
-  if shared.is_template.put and not learned.stored[1] then return report.no_shape("created", last.created) end
-  if shared.is_template.put and not samples.replaced[1] and not may_have_stored(last.replaced) then
-    return report.no_shape("replaced", last.replaced)
-  end
-  for _, kind in ipairs(shared.is_template.get and { "absent", "found" } or {}) do
-    if not learned[kind][1] then return report.no_shape(kind, last[kind] or last.absent) end
+---Members that forward requests refuse them only while they know no leader.
+---@param writer integer
+local function learn_early_refusals(writer)
+  for _, write in pairs(early_writes) do
+    local is_unlike_success = write.reply and not shared.replies.match("stored", write.reply)
+    if is_unlike_success and not await_value(writer, write, 0) then requests.learn_refusal(write) end
   end
 end
 
 ---@type fun(answer: driver.answer): boolean
 local function is_refusal(answer)
   if not shared.is_short then return answer.kind == "redirect" or answer.kind == "reject" end
-  learn(learned.refused, answer)
-  return not answer.is_ok
+  requests.learn_refusal(answer)
+  return true
+end
+
+---A redirect may name an address that clients cannot use. It is then an ordinary refusal.
+---@param id integer
+local function try_redirect(id)
+  local task = tasks.current("put")
+  task.follows_redirects = true
+  learned.has_redirects = put(id).is_ok
+  task.follows_redirects = false
 end
 
 ---@type fun(id: integer, writer: integer): boolean
@@ -176,14 +115,13 @@ local function refuses_writes(id, writer)
   for _ = 1, 2 do -- A member that forwards may not know the leader yet.
     write = put(id, nil, 1 + 4 * learned.latency)
     if write.is_ok then return false end
-    if may_have_stored(write) and await_value(writer, write, 0.5) then
-      learn(learned.stored, write)
-      write = put(id, write.key)
-      if may_have_stored(write) and await_value(writer, write, 0.5) then learn(learned.stored, write) end
+    if requests.may_have_stored(write) and await_value(writer, write, 0.5) then
+      requests.learn_replies(id, writer)
       return false
     end
     tasks.sleep(0.2)
   end
+  if write.reply and write.reply.is_redirect then try_redirect(id) end
   return is_refusal(write)
 end
 
@@ -191,21 +129,12 @@ end
 local function refuses_reads(id, write)
   local is_seen, read = await_value(id, write, 0.2)
   if not is_seen and read.is_ok and read.result == nil then
-    is_seen, read = await_value(id, write, LAG_MAX)
+    is_seen, read = await_value(id, write, requests.LAG_MAX)
     if not is_seen and read.is_ok then learned.stranger = id end
   end
-  if is_seen then
-    learn(learned.found, read, write.value)
-    local absent = get(id)
-    local is_usual = absent.reply and not absent.is_ok and absent.reply.status == learned.absent[1].status
-    if is_usual and get(id, absent.key).received == absent.received then learn(learned.absent, absent) end
-    return false
-  end
-  if read.is_ok and read.result == nil then return false end
+  if is_seen then requests.learn_replies(write.member, id) end
+  if is_seen or read.is_ok and read.result == nil then return false end
 
-  for _, shape in ipairs(read.reply and learned.found or {}) do
-    if shapes.match(shape, read.reply) then shape.is_ambiguous, read.is_ok = true, false end
-  end
   learned.ignores_reads = read.kind == "timeout"
   return is_refusal(read)
 end
@@ -217,6 +146,7 @@ local function learn_followers(write)
     if id ~= write.member then
       learned.refuses_writes = refuses_writes(id, write.member) and learned.refuses_writes
       learned.refuses_reads = refuses_reads(id, write) and learned.refuses_reads
+      requests.learn_own_copy(write.member, id)
     end
   end
 end
@@ -227,11 +157,8 @@ end
 ---@type fun(write: driver.answer): boolean
 local function is_stored(write)
   if write.is_ok then return true end
-  local is_familiar = write.reply and shapes.find_like(learned.stored, shapes.of(write.reply))
-  if not is_familiar or shapes.find_like(learned.refused, is_familiar) then return false end
-  local is_seen = await_value(write.member, write, 0)
-  if is_seen then learn(learned.stored, write) end
-  return is_seen
+  local is_familiar = write.reply and shared.shapes.find_like(learned.stored, shared.shapes.of(write.reply))
+  return is_familiar ~= nil and await_value(write.member, write, 0)
 end
 
 ---Attempts overlap, since one that was forwarded to the victim only times out.
@@ -271,23 +198,22 @@ local function learn_announcement(victim, earlier_count)
   end
 end
 
----@type fun(write: driver.answer)
-local function widen_reads(write)
-  local is_seen, read = await_value(write.member, write, 0.5)
-  if not is_seen or read.is_ok then return end
-  learn(learned.found, read, write.value)
-  local absent = get(write.member)
-  if absent.reply and shapes.find_like(learned.absent, shapes.of(absent.reply)) then learn(learned.absent, absent) end
-end
-
 ---@type fun(id: integer, write: driver.answer)
 local function note_staleness(id, write)
   local read = get(id, write.key)
   if read.is_ok and read.result == nil then learned.has_stale_reads = true end
 end
 
----@param writer integer
-local function learn_election(writer)
+---A member without a quorum either returns an old key, or refuses. Its reply to a write could be a false success.
+---@type fun(victim: integer, old: driver.answer)
+local function learn_refusal_in_minority(victim, old)
+  local is_seen, read = await_value(victim, old, 0)
+  if not (is_seen or read.is_ok or learned.stranger) then requests.learn_refusal(read) end
+end
+
+---@param first driver.answer the first write that was stored
+local function learn_election(first)
+  local writer = first.member
   for turn = 0, #members - 1 do
     local victim, began, earlier_count = (writer - 1 + turn) % #members + 1, native.now(), #lines
     native.isolate(victim)
@@ -295,15 +221,29 @@ local function learn_election(writer)
     local has_stalled = not write or write.ended_at - began > 0.1 + 3 * learned.latency
     if write and (has_stalled or learned.refuses_writes) then
       learned.failover = write.ended_at - began
-      if not (driver.leads or learned.refuses_writes) then learn_announcement(victim, earlier_count) end
+      if not (shared.announcement or learned.refuses_writes) then learn_announcement(victim, earlier_count) end
     end
     if write and shared.template_client then
-      widen_reads(write)
       note_staleness(victim, write)
+      requests.learn_replies(write.member, write.member)
+      requests.learn_own_copy(write.member, write.member)
+      if not learned.refused[1] then learn_refusal_in_minority(victim, first) end
     end
     native.isolate(0)
     if has_stalled or learned.refuses_writes then return end
+
+    -- The next quorum needs this member, so its recovery would pass for an election.
+    tasks.sleep(SETTLING)
+    await_value(victim, write, requests.TIMEOUT)
   end
+end
+
+---A member that ignores SIGTERM shows nothing.
+local function learn_stop()
+  native.stop_all()
+  local deadline = native.now() + STOP_PATIENCE
+  repeat tasks.sleep(0.05) until not next(shared.running) or native.now() > deadline
+  if not (driver.exits or {}).stop then learned.stop_statuses = native.learn_stop_statuses() end
 end
 
 ---@param earlier driver.answer a write
@@ -312,15 +252,39 @@ local function learn_durability(earlier)
   tasks.sleep(0.05)
   has_lost_member = false
   local write = find_writer()
-  local read = write and get(write.member, earlier.key)
-  learned.loses_state = read and read.is_ok and read.result == nil
+  if not write then return end
+
+  learned.optional_calls = native.learn_optional_calls()
+  requests.learn_replies(write.member, write.member)
+  local reader = learned.stranger and earlier.member or write.member
+  local _, read = await_value(reader, earlier, requests.LAG_MAX)
+  learned.loses_state = read.is_ok and read.result == nil
+end
+
+---@param write driver.answer the first that was stored
+---@return string? problem
+local function learn_cluster(write)
+  local began = native.now()
+  local timed = put(write.member)
+  learned.latency = timed.is_ok and native.now() - began or 0
+  for id in ipairs(timed.is_ok and shared.template_client and members or {}) do note_staleness(id, timed) end
+  if #members > 1 then learn_followers(write) end
+  learn_early_refusals(write.member)
+  if shared.announcement and not has_announcement then return report.no_announcement() end
+  report.save()
+
+  if #members > 2 then learn_election(write) end
+  if learned.failover then learned.optional_calls = native.learn_optional_calls() end
+  report.save()
 end
 
 ---Ends with native.end_trial, whose problem keeps the driver from being used.
 function trial.run()
   local write, problem = find_writer()
   learned.boot = native.now()
-  if write and shared.template_client then problem = learn_replies(write.member) end
+  if write then
+    problem = requests.learn_replies(write.member, write.member) or requests.learn_own_copy(write.member, write.member)
+  end
   if problem then
     -- A member's exit is the server's failure, and functions can do without the trial. Runs report both.
     learned.problem = shared.template_client and problem
@@ -329,17 +293,12 @@ function trial.run()
     return native.end_trial(is_fatal and problem or nil)
   end
 
-  local began = native.now()
-  local timed = put(write.member)
-  learned.latency = timed.is_ok and native.now() - began or 0
-  for id in ipairs(timed.is_ok and shared.template_client and members or {}) do note_staleness(id, timed) end
-  if #members > 1 then learn_followers(write) end
-  if driver.leads and not has_announcement then return native.end_trial(report.no_announcement()) end
-  report.save()
+  learned.has_served, learned.optional_calls = true, native.learn_optional_calls()
+  if not learned.is_brief then problem = learn_cluster(write) end
+  if problem then return native.end_trial(problem) end
 
-  if #members > 2 then learn_election(write.member) end
+  learn_stop()
   report.save()
-
   if shared.is_short and (driver.tolerates or {}).crash ~= false then learn_durability(write) end
   report.save()
   native.end_trial()
@@ -348,7 +307,7 @@ end
 ---A run repeats the requests during which a member exited in the trial, so that the exit becomes its finding.
 function trial.repeat_failure()
   local write = find_writer()
-  if write then learn_replies(write.member) end
+  if write then requests.learn_replies(write.member, write.member) end
   native.give_up(learned.problem)
 end
 

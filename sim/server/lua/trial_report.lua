@@ -26,8 +26,8 @@ end
 
 ---@return string
 function report.no_announcement()
-  return ("%s: in the trial boot, writes succeeded, but no member printed %s"):format(check.at("leads"),
-    quote(driver.leads))
+  local field, text = shared.announcement.field, shared.announcement.text
+  return ("%s: in the trial boot, writes succeeded, but no member printed %s"):format(check.at(field), quote(text))
 end
 
 ---@alias trial.attempt { write: driver.answer, read: driver.answer? }
@@ -70,7 +70,7 @@ function report.no_writer(attempts)
   local attempt, is_unanimous = most_telling(attempts)
   local write, read = attempt.write, attempt.read
   learned.is_other_workload = write.is_unsupported
-  if not read then
+  if not read or read.received and read.received == write.received then
     return ("%s: in the trial boot, no member accepted a write%s\n  hint: %s"):format(check.at("put"), exchange(write),
       hint_for(write, "put", is_unanimous))
   end
@@ -87,6 +87,9 @@ local MISSING_SHAPES = {
   replaced = { "put", "the server refused to overwrite a key" },
   found = { "get", "the replies with a value had no common shape" },
   absent = { "get", "the reply for an absent key could not be told from a failure" },
+  own_found = { "get_own", "the member did not return the values that it had stored" },
+  own_absent = { "get_own", "the reply for an absent key could not be told from a failure" },
+  deleted = { "delete", "a deleted key was still there, or the replies had no common shape" },
 }
 
 ---@type fun(kind: string, answer: driver.answer): string
@@ -101,13 +104,14 @@ end
 local function conclude_leader()
   if driver.leader or driver.status then return "named by the driver" end
   if learned.refuses_writes and (shared.is_short or learned.failover) then
-    learned.probe = learned.refuses_reads and not learned.is_absence_vague and "get" or "put"
+    local is_absence_vague = learned.absent[1] and (learned.absent[1].status or 0) >= 500
+    learned.probe = learned.refuses_reads and not is_absence_vague and "get" or "put"
     return "the member that accepts " .. (learned.probe == "get" and "reads" or "writes")
   end
 
-  local words = driver.leads or learned.phrase and learned.phrase:sub(2, -2)
+  local words = shared.announcement and shared.announcement.text or learned.phrase and learned.phrase:sub(2, -2)
   if words then return "the member that last printed " .. quote(words) end
-  return 'unknown, so reports show no roles; set leads = "words that only a new leader prints"'
+  return 'unknown, so reports show no roles; set leader = "a pattern that only a new leader prints"'
 end
 
 ---@return number? election nil unless the trial decides it
@@ -126,15 +130,15 @@ end
 function report.save()
   local rows, facts = {}, {}
   local function add(label, text) table.insert(rows, ("  %-9s %s\n"):format(label, text)) end
-  for _, kind in ipairs { "stored", "found", "absent", "refused" } do
+  for _, kind in ipairs { "stored", "found", "absent", "deleted", "refused" } do
     local texts = {}
     for slot, shape in ipairs(learned[kind]) do texts[slot] = quote(shapes.text(shape)) end
     if texts[1] then add(kind, table.concat(texts, " or ")) end
   end
 
-  if not learned.latency then
+  if not learned.has_served then
     add("nothing", "the server did not store and return a value")
-  elseif #shared.members > 1 then
+  elseif #shared.members > 1 and not learned.is_brief then
     local election, text = conclude_election()
     add("leader", conclude_leader())
     add("election", text)
@@ -142,9 +146,15 @@ function report.save()
     facts.reads_log = learned.phrase
   end
 
+  if learned.has_redirects == false then add("redirects", "lead nowhere, so they count as refusals") end
+  local statuses, calls = learned.stop_statuses or {}, learned.optional_calls or {}
+  if statuses[1] then add("stop", ("status %s after SIGTERM"):format(table.concat(statuses, " or "))) end
+  if calls[1] then add("calls", "it served despite the unsupported " .. table.concat(calls, ", ")) end
+
   if learned.stranger and learned.refuses_writes then
     add("reads", ("m%d calls a stored key absent; a refusal needs another reply"):format(learned.stranger))
   elseif learned.stranger then
+    facts.has_stranger = true
     add("peers", ("m%d did not show another member's write; check the peers in `start`"):format(learned.stranger))
   elseif learned.has_stale_reads then
     add("reads", "stale: one missed an acknowledged write")

@@ -51,13 +51,20 @@ void server_node_behave(const struct server_node *node)
                                                   .work_thousandths = server_work_thousandths(node)});
 }
 
-static bool is_listed(const struct server_node *node, const char *request)
+static bool contains(const struct server_arguments *requests, const char *request)
 {
-    const struct server_arguments *optional = &node->server->optional_calls;
-    for (uint32_t i = 0; i < optional->count; i++) {
-        if (strcmp(optional->items[i], request) == 0) {
+    for (uint32_t i = 0; i < requests->count; i++) {
+        if (strcmp(requests->items[i], request) == 0) {
             return true;
         }
+    }
+    return false;
+}
+
+static bool is_listed(const struct server_node *node, const char *request)
+{
+    if (contains(&node->server->optional_calls, request)) {
+        return true;
     }
     for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
         if (app->target_state && server_app_is_optional(app->target_state, request)) {
@@ -130,16 +137,16 @@ static bool gather(const struct server_node *node, struct server_arguments *requ
         if (is_optional(node, request)) {
             continue;
         }
-        has_any = true;
-        uint32_t i = 0;
-        while (i < requests->count && strcmp(requests->items[i], request) != 0) {
-            i++;
-        }
-        if (i == requests->count) {
-            server_arguments_add(requests, "%s", request);
-        }
         if (observer && observer->unsupported) {
             observer->unsupported(observer->context, request);
+        }
+        if (sim_is_member(node->machine) && contains(&node->server->learned_calls, request)) {
+            continue;
+        }
+
+        has_any = true;
+        if (!contains(requests, request)) {
+            server_arguments_add(requests, "%s", request);
         }
     }
     return has_any;
@@ -151,6 +158,11 @@ bool server_has_unsupported(const struct server_node *node)
     bool has_any = gather(node, &requests);
     server_arguments_release(&requests);
     return has_any;
+}
+
+void server_learn_unsupported(const struct server_node *node)
+{
+    (void)gather(node, &node->server->learned_calls);
 }
 
 static void join(const struct server_arguments *requests, char text[LIST_BYTES])

@@ -205,7 +205,8 @@ static bool is_converged(struct sim_world *world, const struct sim_cluster_view 
 
 struct base_bytes sim_probe_key(const struct sim_world *world)
 {
-    return base_bytes_of(world->target->hooks ? CHECK_FLAT_PROBE_KEY : CHECK_PROBE_KEY);
+    bool is_flat = world->target->hooks && !world->target->hooks->has_slash_in_probe_key;
+    return base_bytes_of(is_flat ? CHECK_FLAT_PROBE_KEY : CHECK_PROBE_KEY);
 }
 
 static void on_final_write(void *context, const struct wire_response *response, bool is_unknown)

@@ -1,0 +1,123 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Compares a reply with the shapes that the driver declares and that the trial boot has learned, and reports the forms
+-- that neither has.
+local shared = ...
+local native, check, learned, quote = shared.native, shared.check, shared.learned, shared.network.quote
+local template, shapes = shared.load("template"), shared.load("shapes")
+local replies = {}
+
+local DECLARABLE = { "stored", "found", "absent", "deleted", "refused" }
+local DECLARED_AS = { own_found = "found", own_absent = "absent", missing = "deleted" }
+local NOTES_MAX = 8
+
+---@type table<string, driver.shape[]> by kind
+local declared = {}
+---@type table<string, boolean> every key and value that was sent
+local is_sent = {}
+---@type table<string, boolean>
+local is_noted = {}
+local note_count = 0
+
+---@param text string
+function replies.note_sent(text) is_sent[text] = true end
+
+---An echo must be something that was sent, or a shape that is only an echo would fit every error.
+---@type fun(list: driver.shape[], reply: driver.reply): driver.match?
+local function find_closest(list, reply)
+  local best
+  for _, shape in ipairs(list) do
+    local match = shapes.match(shape, reply)
+    for _, echo in ipairs(match and match.echoes or {}) do
+      if not (is_sent[echo] or is_sent[template.unescape_word(echo)]) then match = nil end
+    end
+    if match and (not best or match.distance < best.distance) then best = match end
+  end
+  return best
+end
+
+---Reports do not show the white space at the end of a reply, so a declaration need not have it.
+---@type fun(kind: string, reply: driver.reply): driver.match?
+local function find_declared(kind, reply)
+  local list = declared[DECLARED_AS[kind] or kind]
+  if not list then return nil end
+  return find_closest(list, { status = reply.status, is_json = reply.is_json, text = reply.text:match("^.*%S") or "" })
+end
+
+---Returns nil unless the reply may be of that kind. The trial boot takes only what it has learned.
+---@type fun(kind: string, reply: driver.reply): driver.match?
+function replies.match(kind, reply)
+  if reply.is_redirect or find_declared("refused", reply) then return nil end
+  local match = find_declared(kind, reply) or find_closest(learned[kind], reply)
+  if not match or match.distance == shapes.SAME then return match end
+  if shared.is_trial or match.distance == shapes.OPPOSITE or shapes.differs_like(match, learned.refused) then
+    return nil
+  end
+  return match
+end
+
+---@type fun(kind: string): boolean
+function replies.is_known(kind) return learned[kind][1] ~= nil or declared[DECLARED_AS[kind] or kind] ~= nil end
+
+---Whether HTTP or the driver rules out that this reply acknowledges a write.
+---@type fun(reply: driver.reply): boolean
+function replies.is_failure(reply)
+  return reply.is_redirect or (reply.status or 0) >= 400 or find_declared("refused", reply) ~= nil
+end
+
+---@type fun(reply: driver.reply): boolean
+function replies.is_refusal(reply)
+  if reply.is_redirect or (reply.status or 0) >= 500 or find_declared("refused", reply) then return true end
+  return find_closest(learned.refused, reply) ~= nil
+end
+
+---@type fun(text: string): string
+local function as_lua(text)
+  local escaped = text:gsub("['\\]", "\\%0")
+  return "'" .. escaped:gsub("[^ -~]", function(byte) return ("\\%03d"):format(byte:byte()) end) .. "'"
+end
+
+---Puts an unlearned form into the report, once. Returns it with the line that would declare it.
+---@param name string of the operation
+---@param kind string of its success
+---@param reply driver.reply
+---@param key string
+---@param values table<string, any> those that clients have sent
+---@return string
+function replies.note_unlearned(name, kind, reply, key, values)
+  local match = find_closest(learned[kind], reply)
+  local is_similar = match and match.distance > shapes.SAME
+  local form = is_similar and shapes.text(match.shape, match.numbers) or shapes.text_of_reply(reply, key, values)
+  form = form:match("^.*%S") or ""
+
+  local field = DECLARED_AS[kind] or kind
+  if field == "found" and not form:find("{value}", 1, true) then field = "absent" end
+  local text = ("%s got the unlearned reply %s. If it means %s, add: replies = { %s = %s }; else list it as refused")
+    :format(name, quote(form), field, field, as_lua(form))
+
+  if not is_noted[text] and note_count < NOTES_MAX then
+    is_noted[text], note_count = true, note_count + 1
+    native.note(text)
+  end
+  return text
+end
+
+---@type fun(given: table?, is_http: boolean)
+function replies.declare(given, is_http)
+  for kind, forms in pairs(given and check.options(check.at("replies"), given, DECLARABLE) or {}) do
+    local what = check.at("replies") .. "." .. kind
+    declared[kind] = {}
+    for _, form in pairs(type(forms) == "table" and forms or { forms }) do
+      check.that(type(form) == "string", what, form, "a reply as the trial boot prints it, or a list of them")
+      check.that(kind ~= "found" or form:find("{value}", 1, true), what, form, "a reply with {value}")
+
+      local status, text = nil, form:match("^.*%S") or ""
+      if is_http then
+        status, text = text:match("^(%d%d%d)%f[%s\0] ?(.*)")
+        check.that(status, what, form, 'a status and a body, as in "200 OK"')
+      end
+      table.insert(declared[kind], shapes.parse(status and tonumber(status), text, kind == "found"))
+    end
+  end
+end
+
+return replies

@@ -1,0 +1,113 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Carries one filled template to a member, and returns the whole reply.
+--
+-- Each request has its own connection, so that the rest of one reply can never pass for the next.
+local shared = ...
+local native, tasks, network, learned = shared.native, shared.tasks, shared.network, shared.learned
+local transport = {}
+
+-- For a server that neither ends its lines nor closes. The longer pause outlasts three retransmissions.
+local SILENCE, LONG_SILENCE = 0.05, 1.5
+local REDIRECTS_MAX = 8
+local IS_REDIRECT = { [301] = true, [302] = true, [303] = true, [307] = true, [308] = true }
+
+-- --- lines ---
+
+---@type fun(socket: driver.socket, silence: number?): string, "line"|"close"|"silence"
+local function read_to_end(socket, silence)
+  socket.timeout = silence
+  local has_end, result = tasks.try(socket.read_line, socket)
+  socket.timeout = nil
+  if has_end then return result, "line" end
+  if socket.handle.result == "" then return socket.buffer, "close" end
+
+  local is_silent = result.kind == "timeout" and silence and native.now() + 1e-6 < tasks.current("read").deadline
+  if not is_silent then error(result) end
+  return socket.buffer, "silence"
+end
+
+---@type fun(socket: driver.socket, is_whole: fun(text: string): boolean): string
+local function read_reply(socket, is_whole)
+  if learned.reply_end == "line" then return socket:read_line() end
+  local first = socket:read(1)
+  socket.buffer = first .. socket.buffer
+  if learned.reply_end == "close" then return (read_to_end(socket)) end
+
+  local task, text, ending = tasks.current("read"), read_to_end(socket, SILENCE)
+  if ending == "silence" and not is_whole(text) then
+    text, ending = read_to_end(socket, math.min(LONG_SILENCE, (task.deadline - native.now()) / 2))
+  end
+  task.reply_end = ending
+  return text
+end
+
+---@param m table
+---@param port integer
+---@param line string
+---@param is_whole fun(text: string): boolean whether no longer reply can begin with this text
+---@return string
+function transport.send_line(m, port, line, is_whole)
+  local socket = network.tcp(m, port):send(line, line:sub(-1) == "\n" and "" or "\n")
+  local reply = read_reply(socket, is_whole)
+  local bulk_size = reply:match("^%$(%d+)$") -- A bulk string of Redis's protocol.
+  if bulk_size then return "$value " .. socket:read(tonumber(bulk_size)) end
+  return reply
+end
+
+-- --- HTTP ---
+
+---@alias transport.place { id: integer, port: integer, path: string }
+
+---@type fun(from: transport.place, location: string): transport.place? nil unless it is on a member
+local function resolve(from, location)
+  location = location:gsub("#.*", "")
+  if location:find("%G") then return nil end
+
+  local host, port, path = location:gsub("^http:", ""):match("^//([^:/?]*):?(%d*)(.*)$")
+  if host then
+    local id, number = network.find_member(host), tonumber(port) or 80
+    if not id or number < 1 or number > 65535 then return nil end
+    return { id = id, port = number, path = path:gsub("^/?", "/") }
+  end
+
+  if location:find("^[%w.+-]+:") then return nil end
+  local base = from.path:match("^[^?]*")
+  if location:find("^/") then base = "" elseif not location:find("^?") then base = base:match("^.*/") or "/" end
+  return { id = from.id, port = from.port, path = base .. location }
+end
+
+---After a write, 302 and 303 may point to its result (RFC 9110, 15.4.4). Only a read can tell.
+---@type fun(status: integer, from: transport.place, to: transport.place?): boolean
+local function may_show_result(status, from, to)
+  return (status == 302 or status == 303) and to ~= nil and to.id == from.id and to.port == from.port
+end
+
+---Follows redirects with the same method and body. Sets the task's `performer` to the member that has answered.
+---@param method string
+---@param place transport.place
+---@param options { body: string, headers: table<string, string> }
+---@param rules { is_write: boolean, stays: boolean } `stays` forbids a redirect to another member
+---@return integer status
+---@return string body
+---@return boolean is_redirect
+function transport.send_http(method, place, options, rules)
+  local response
+  for _ = 0, REDIRECTS_MAX do
+    tasks.current("http").performer = place.id
+    response = network.http(method, ("http://m%d:%d%s"):format(place.id, place.port, place.path), options)
+    local location = IS_REDIRECT[response.status] and response.headers.location
+    local target = location and resolve(place, location) or nil
+    if not location or rules.is_write and may_show_result(response.status, place, target) then
+      return response.status, response.body, false
+    end
+
+    local task = tasks.current("http")
+    task.received = ("%d, to %s %s"):format(response.status, location, response.body)
+    if not target or rules.stays and target.id ~= place.id then break end
+    if target.id == place.id and target.port == place.port and target.path == place.path then break end
+    place = target
+  end
+  return response.status, response.body, true
+end
+
+return transport

@@ -1,0 +1,187 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The requests of the trial boot, and what it learns from their replies.
+--
+-- A reply has the meaning that later reads show: it is a success if its write could be read back. A write may also take
+-- effect after an error, so a form counts only if most of several samples have it.
+local shared = ...
+local native, tasks, learned, is_template = shared.native, shared.tasks, shared.learned, shared.is_template
+local shapes, replies, report = shared.load("shapes"), shared.load("replies"), shared.load("trial_report")
+local requests = { TIMEOUT = 5, LAG_MAX = 3 }
+
+local SAMPLE_COUNT = 5
+local VAGUENESS = { line = 1, close = 2, silence = 3 } -- Of the ends of replies.
+
+local word_count = 0
+---@type driver.reply[] those that hold no value
+local valueless = {}
+
+---Words differ in length, so that no shape keeps a length. None is a prefix of another.
+---@type fun(prefix: string): string
+local function new_word(prefix)
+  word_count = word_count + 1
+  local letters = tostring(word_count):gsub("%d", function(digit) return string.char(digit:byte() + 49) end)
+  return prefix .. letters .. ("x"):rep(word_count % 7) .. "z"
+end
+
+---@type fun(name: string, id: integer, key: string?): driver.answer
+local function ask(name, id, key)
+  return shared.ask(tasks.current(name), id, requests.TIMEOUT, name, key or new_word(shapes.KEY_PREFIX))
+end
+
+---@type fun(id: integer, key: string?): driver.answer
+function requests.get(id, key) return ask("get", id, key) end
+
+---@type fun(id: integer, key: string?, timeout: number?): driver.answer
+function requests.put(id, key, timeout)
+  key = key or new_word(shapes.KEY_PREFIX)
+  return shared.ask(tasks.current("put"), id, timeout or requests.TIMEOUT, "put", key, new_word(shapes.VALUE_PREFIX))
+end
+
+---@type fun(write: driver.answer): boolean
+function requests.may_have_stored(write)
+  return write.is_ok or write.reply ~= nil and not replies.is_failure(write.reply)
+end
+
+---@type fun(read: driver.answer, write: driver.answer): boolean
+local function shows(read, write)
+  if not write.value then return read.is_ok and read.result == nil end
+  return read.result == write.value or read.reply ~= nil and read.reply.text:find(write.value, 1, true) ~= nil
+end
+
+---@param id integer
+---@param write driver.answer a put or a deletion
+---@param within number
+---@param name? string of the read, unless it is `get`
+---@return boolean is_seen
+---@return driver.answer read the last one
+function requests.await_value(id, write, within, name)
+  local deadline, pause = native.now() + within, 0.02
+  while true do
+    local read = ask(name or "get", id, write.key)
+    if shows(read, write) or native.now() >= deadline then return shows(read, write), read end
+    tasks.sleep(pause)
+    pause = 2 * pause
+  end
+end
+
+-- --- learning ---
+
+---If a reply without a value fits the shape of one with a value, then that slot may hold an error's text.
+local function mark_ambiguous_shapes()
+  for _, kind in ipairs { "found", "own_found" } do
+    for _, shape in ipairs(learned[kind]) do
+      for _, reply in ipairs(valueless) do
+        local match = shapes.match(shape, reply)
+        local is_empty_field = match and match.value == "" and reply.is_json
+        if match and not is_empty_field then shape.is_ambiguous = true end
+      end
+    end
+  end
+end
+
+---@param answer driver.answer to a request that had no effect
+function requests.learn_refusal(answer)
+  if not answer.reply then return end
+  shapes.add(learned.refused, shapes.of(answer.reply))
+  table.insert(valueless, answer.reply)
+  mark_ambiguous_shapes()
+end
+
+---@alias trial.sampler fun(case: string, answer: driver.answer, is_verified: boolean, value: string?)
+
+---Repeats a round of requests, unless all its replies are known. Then learns the usual reply in each case.
+---@param round fun(sample: trial.sampler)
+---@return table<string, driver.answer> failures the last answer of each case that has no known form
+local function learn_from(round)
+  local samples, last, is_all_known, reply_end = {}, {}, true, "line"
+  local function sample(case, answer, is_verified, value)
+    samples[case], last[case] = samples[case] or {}, answer
+    if not answer.reply then return end
+    if is_verified then table.insert(samples[case], shapes.of(answer.reply, value)) end
+    if VAGUENESS[answer.reply_end or "line"] > VAGUENESS[reply_end] then reply_end = answer.reply_end end
+    is_all_known = is_all_known and answer.is_ok
+  end
+
+  for _ = 1, SAMPLE_COUNT do
+    round(sample)
+    if is_all_known and learned.reply_end then break end
+  end
+  learned.reply_end = learned.reply_end or reply_end
+
+  local failures = {}
+  for case, list in pairs(samples) do
+    local kind, answer = learned[case] and case or "stored", last[case]
+    if #list > 1 then shapes.add_usual(learned[kind], list) end
+    local has_form = list[1] and replies.is_known(kind) or answer.reply and replies.match(kind, answer.reply)
+    if is_template[answer.name] and not has_form then failures[case] = answer end
+  end
+  mark_ambiguous_shapes()
+  return failures
+end
+
+---A member may serve the keys that it has, and refuse the others.
+---@type fun(kind: string, read: driver.answer): boolean
+local function may_show_absence(kind, read)
+  if not read.reply or read.reply.is_redirect then return false end
+  table.insert(valueless, read.reply)
+  if shapes.find_like(learned[kind], shapes.of(read.reply)) then return true end
+  return not learned[kind][1] or learned[kind][1].status == read.reply.status and not replies.is_refusal(read.reply)
+end
+
+---@type fun(writer: integer, reader: integer, name: string): table<string, driver.answer>
+local function learn_values(writer, reader, name)
+  local found, absent = table.unpack(shared.template_client.KINDS[name])
+  return learn_from(function(sample)
+    local first, has_served = ask(name, reader), false
+    for _, case in ipairs { "created", "replaced" } do
+      local write = requests.put(writer, first.key)
+      local is_seen = false
+      if requests.may_have_stored(write) then
+        local read
+        is_seen, read = requests.await_value(reader, write, requests.LAG_MAX, name)
+        sample(found, read, is_seen, write.value)
+      end
+      sample(case, write, is_seen)
+      has_served = has_served or is_seen
+    end
+    sample(absent, first, has_served and may_show_absence(absent, first))
+  end)
+end
+
+---@type fun(writer: integer, reader: integer): table<string, driver.answer>
+local function learn_deletions(writer, reader)
+  return learn_from(function(sample)
+    local write = requests.put(writer)
+    local is_stored = requests.await_value(reader, write, requests.LAG_MAX)
+    local deletion = ask("delete", writer, write.key)
+    local is_gone = is_stored and requests.may_have_stored(deletion)
+      and requests.await_value(reader, deletion, requests.LAG_MAX)
+    sample("deleted", deletion, is_gone)
+    sample("missing", ask("delete", writer, write.key), is_gone)
+  end)
+end
+
+---@type fun(failures: table<string, driver.answer>): string?
+local function first_problem(failures)
+  for _, case in ipairs { "created", "replaced", "found", "absent", "own_found", "own_absent", "deleted" } do
+    if failures[case] then return report.no_shape(case, failures[case]) end
+  end
+end
+
+---Learns the replies of one member to writes, and those of another to reads.
+---@param writer integer
+---@param reader integer
+---@return string? problem
+function requests.learn_replies(writer, reader)
+  if not shared.template_client then return nil end
+  local problem = first_problem(learn_values(writer, reader, "get"))
+  if not problem and is_template.delete then problem = first_problem(learn_deletions(writer, reader)) end
+  return problem
+end
+
+---@type fun(writer: integer, reader: integer): string?
+function requests.learn_own_copy(writer, reader)
+  if is_template.get_own then return first_problem(learn_values(writer, reader, "get_own")) end
+end
+
+return requests
