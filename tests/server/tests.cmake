@@ -42,7 +42,8 @@ add_test(NAME server_config_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:server_co
     WORKING_DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/config)
 set_tests_properties(server_config_fuzz PROPERTIES LABELS server TIMEOUT ${hang_timeout})
 
-foreach(name cases declarations leaders maelstrom parser replies spin)
+foreach(name cases declarations disk forms leaders maelstrom parser replies spin starts)
     faultline_test_script(server_templates_${name} "server" server/templates/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
+faultline_test_script(server_raft_law "server" server/raft/law.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -22,3 +22,6 @@ plays() {
     shift 3
     gives "$want" "$text" run case.lua --jobs 1 --server d.lua "$@"
 }
+
+# store WORDS [FIELDS]: d.lua drives ./store, which the test has built from store.c.
+store() { short "./store $1" ':8080 PUT {key} {value}' ':8080 GET {key}' "cluster = { members = 1 }, ${2:-}"; }

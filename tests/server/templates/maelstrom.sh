@@ -17,6 +17,18 @@ plays 0 'errors 20 (absent) and 22 (mismatch) count as observations' 'expect(cli
   end
   expect(unknown == 1 and cli:get("k") == "4")' --server-args unsure
 
+test_case "a swap of an absent key reaches the node, and swaps that never succeed cannot pass"
+create='cli:put("other", "v")
+  local _ = cli:txn { compare = { { "other", "version", "=", 0 } }, success = { { "put", "other", "w" } } }
+  local _ = cli:txn { compare = { { "k", "version", "=", 0 } }, success = { { "put", "k", "v" } } }'
+plays 0 '1 held' "$create"
+plays 1 'swapped a value that nobody wrote' "$create" --server-args creates
+plays 3 "no swap or transaction of the scenario" "$create" --server-args no-swap
+plays 1 'm. answered the last cas with .*"code": 10' 'c:audit { steps = { "serve" } }' --server-args no-swap
+
+test_case "final probes do not make each other fail"
+gives 0 '1 held' run blink.lua --server busy.lua --seeds 1 --jobs 1
+
 test_case "a partition cuts a forwarded request"
 plays 0 '1 held' 'cli:put("k", "v"); c:isolate(c[2]); expect(not c:client { endpoints = c[2], timeout = 1 }:put("k", "w"))'
 

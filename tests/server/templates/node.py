@@ -4,6 +4,7 @@
   chatty   print a line that is no message        service  ask the service lin-kv
   other    support no request                     stale    the others answer repeated reads from a cache
   pings    n0 numbers 20 messages to n1           unsure   apply a write, and answer every fourth with error 13
+  no-swap  support no cas                         creates  a cas of an absent key succeeds
 """
 import json, sys
 
@@ -14,6 +15,8 @@ def send(src, dest, **body): print(json.dumps({"src": src, "dest": dest, "body":
 def apply(kind, key, body):
     global count
     assert type(key) is int
+    if kind == "cas" and "no-swap" in sys.argv: return {"type": "error", "code": 10}
+    if kind == "cas" and "creates" in sys.argv: store.setdefault(key, body["from"])
     if kind != "write" and key not in store: return {"type": "error", "code": 20}
     if kind == "read": return {"type": "read_ok", "value": store[key]}
     if kind == "cas" and store[key] != body["from"]: return {"type": "error", "code": 22}

@@ -1,0 +1,49 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# law.sh PROGRAM COMPILER: one server gets one verdict, however it is packaged.
+set -eu
+root=$(cd "$(dirname "$0")/../../.." && pwd)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+# shellcheck source=tests/server/raft/common.sh
+. "$root/tests/server/raft/common.sh"
+[ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
+build_raft "$2"
+
+test_case "a sound server holds in every packaging, and a flawed one in none"
+first=4 last=6
+[ "${FAULTLINE_DEEP:-}" != 1 ] || first=1 last=200
+command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" $first $last
+
+test_case "strings supply the leader, each member's copy and deletions to the audit"
+echo 'return require "packaging" { driver = "all-strings", followers = "forward" }' >all.lua
+echo 'scenario "audit" { seeds = 1, run = function(c)
+  local named
+  for _, m in ipairs(c:members()) do m:on("^serving", function() named = m end) end
+  expect(c:await_leader() == named)
+  expect(c:client():put("k", "v"))
+  expect(c:audit { steps = { "catch_up", "serve", "idle" } })
+end }' >audit.lua
+gives 0 'deleted  *.200 OK' run audit.lua --server all.lua --jobs 1
+has 'last printed .^serving in term %d+'
+
+test_case "members that never met are told to check their peers"
+echo 'local d = require "packaging" {}; d.start, d.stale_reads = "./raft", true; return d' >apart.lua
+echo 'scenario "apart" { seeds = 1, run = function(c)
+  c:await_healthy(); c:client():put("k", "v"); c[1]:crash()
+end }' >case.lua
+gives 1 'likely cause: .*check the list of peers' run case.lua --server apart.lua --jobs 1
+lacks 'crash = false\|lost when all'
+
+test_case "a follower that redirects to a former leader does not serve"
+echo 'return require "packaging" { followers = "redirect" }' >redirect.lua
+echo 'scenario "failover" { seeds = 1, run = function(c)
+  local old = c:await_leader()
+  sleep(E); old:crash(); c:await_leader { other_than = old }; sleep(E)
+  for _, m in ipairs(c:members()) do
+    if m ~= old then expect(c:client { endpoints = m }:put("k", "v"), "each member serves") end
+  end
+end }' >case.lua
+gives 0 '1 held' run case.lua --server redirect.lua --jobs 1
+gives 1 'each member serves' run case.lua --server redirect.lua --jobs 1 --server-args flaw=first-hint
+finish
