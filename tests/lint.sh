@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # lint.sh [JOBS [LINTER…]]: run format, tidy, lua, shell and python on the files added after the first
-# release. Files of that release stay exempt when they are moved or edited. clang-tidy is slow, so without
-# FAULTLINE_DEEP=1 it reads only what has changed since the last release.
+# release. Files of that release stay exempt when they are moved or edited. clang-tidy and shellcheck are slow, so
+# without FAULTLINE_DEEP=1 they read only what has changed since the last release.
 # shellcheck disable=SC2317 # Linters are called by name.
 set -eu
 cd "$(dirname "$0")/.."
@@ -86,8 +86,17 @@ lint_tidy() {
 
 lint_lua() { on lua luacheck -q --no-color --formatter plain; }
 
+changed_scripts() {
+    changed_files $last_release >$logs/changed
+    if [ "${FAULTLINE_DEEP:-}" = 1 ] || grep -q 'shellcheckrc$' $logs/changed; then
+        grep '\.sh$' $logs/files
+    else
+        grep '\.sh$' $logs/files | grep -xFf $logs/changed
+    fi
+}
+
 lint_shell() {
-    on sh shellcheck -x || return
+    changed_scripts | xargs -r -P "$jobs" -n 8 shellcheck -x || return
     if added_since $one_dialect_since | grep '^tests/.*\.sh$' | xargs -r grep -HnE '^ *(ends|ends_saying|exits|says) ' | grep .; then
         echo "error: new tests use gives, command_gives, has and lacks"
         return 1

@@ -54,7 +54,7 @@ gives 2 'exit cannot occur on the built-in core' run work.lua --plant exit
 gives 2 'lost-event cannot occur on kv' run work.lua --server d.lua --plant lost-event
 gives 2 'plant: found "exit,"' run work.lua --plant exit,
 
-if [ "${FAULTLINE_DEEP:-}" = 1 ]; then seeds=40; else seeds=4; fi
-on_etcd 0 ' detected$' fuzz --plant all --seeds $seeds --param features=none --param faults=crash,partition --param members=3 \
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then set -- --seeds 40; else set -- --seeds 4 --param duration=10 --param sequence=none --param ending=none; fi
+on_etcd 0 ' detected$' fuzz --plant all "$@" --param features=none --param faults=crash,partition --param members=3 \
     --param workloads=registers,sessions,watches --known shipped
 finish

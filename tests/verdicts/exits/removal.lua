@@ -1,8 +1,9 @@
 -- Exits of real etcd that look like removals.
 
+-- The endpoint is a closed port, since a gateway on m1 would connect to itself without end.
 local function occupy_port(c, m)
   spawn(function()
-    c:exec({ "etcd", "gateway", "start", "--listen-addr=0.0.0.0:2379", "--endpoints=m1:2379" },
+    c:exec({ "etcd", "gateway", "start", "--listen-addr=0.0.0.0:2379", "--endpoints=m1:1" },
       { on = m, within = 5*s })
   end)
 end
