@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# build.sh BUILD MUTANT FOLDER: build FOLDER/faultline with one mutant applied.
+# build.sh BUILD MUTANT FOLDER [--compile]: build FOLDER/faultline with one mutant applied, or only its objects.
 #
 # Compiles only the patched file and relinks with BUILD's own commands. The patched object precedes
 # the libraries, so the linker never extracts the original. BUILD and the source tree are not modified.
@@ -34,6 +34,17 @@ compile() {
 }
 case $file in
 *.c) compile "$file" ;;
+*.lua)
+    # The build has turned the file into the bytes of an array, perhaps with other files.
+    # shellcheck disable=SC2016 # Perl expands these.
+    find "$build/sim" -name '*.c' -exec perl -0777 -e '
+        sub read_file { open(my $in, "<:raw", $_[0]) or die "$_[0]: $!\n"; <$in> }
+        my ($old, $new) = map { unpack("H*", read_file($_)) =~ s/(..)/0x$1,/gr } splice(@ARGV, 0, 2);
+        my ($text) = grep { index($_, $old) >= 0 } map { read_file($_) } @ARGV or die "the build does not embed that file\n";
+        substr($text, index($text, $old), length $old) = $new;
+        print $text =~ s/(\w+)_size = \d+/$1_size = sizeof $1 - 1/r' "$source/$file" "$out/patched/$file" {} + >"$out/patched/text.c"
+    "${CC:-cc}" -c -o "$out/patched/text.o" "$out/patched/text.c"
+    ;;
 *)
     # A patched header may affect any library source.
     (cd "$source" && find core sim reports -name '*.c' ! -path 'sim/cmd/*' ! -name '*interpose*') |
@@ -41,14 +52,4 @@ case $file in
     ;;
 esac
 
-cd "$build"
-if [ -f build.ninja ]; then
-    link=$(ninja -t commands -s faultline | sed -e 's/^: && //' -e 's/ && .*//')
-else
-    link=$(cat CMakeFiles/faultline.dir/link.txt)
-fi
-# Link-time optimisation takes half a minute, but slim libraries cannot be linked without it.
-grep -q '^FAULTLINE_SLIM_LTO:.*=ON' CMakeCache.txt && lto=-flto=auto || lto=-fno-lto
-# shellcheck disable=SC2016 # eval expands $out.
-eval "$(printf '%s\n' "$link" | sed -e 's/ -Wl,--dependency-file=[^ ]*//' -e 's/ -Xlinker --dependency-file=[^ ]*//' \
-    -e 's| -o faultline | -o "$out/faultline" "$out"/patched/*.o |') $lto"
+[ "${4:-}" = --compile ] || exec sh "$here/link.sh" "$build" "$out" faultline

@@ -8,13 +8,14 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 here=$root/tests/mutants
 detections=$here/detections.txt
 work=$(realpath -m "${FAULTLINE_MUTANTS:-$root/build-mutants}")
-only= files= seeds= scores= resumes= sample= random= key=1 quick= record= build= csv= extra= shrink=5s jobs=$(nproc)
+verdicts= seconds=inf only= files= seeds= scores= resumes= sample= random= key=1 quick= record= build= csv= extra= shrink=5s jobs=$(nproc)
 
 usage() {
     cat >&2 <<'END'
 usage: sh tests/mutants/run.sh [--build FOLDER] [--only ID]… [--file F]… [--seeds N] [--jobs J]
            [--random N [--key TEXT]] [--quick] [--record FILE]
            [--score [--resume] [--shrink TIME] [--sample N] [--csv FILE]] [-- OPTION OF faultline run…]
+       sh tests/mutants/run.sh --verdicts --build FOLDER [--random N] [--key TEXT] [--only PATH[:LINE]]… [--seconds N]
        sh tests/mutants/run.sh --apply
 END
     exit 2
@@ -27,6 +28,7 @@ while [ $# -gt 0 ]; do
     --) break ;;
     --score) scores=1 && continue ;;
     --resume) resumes=1 && continue ;;
+    --verdicts) verdicts=1 && continue ;;
     --quick) quick=1 && continue ;;
     esac
     [ $# -gt 0 ] || usage
@@ -38,6 +40,7 @@ while [ $# -gt 0 ]; do
     --jobs) jobs=$1 ;;
     --sample) sample=$1 ;;
     --random) random=$1 ;;
+    --seconds) seconds=$1 ;;
     --key) key=$1 ;;
     --record) record=$1 ;;
     --shrink) shrink=$1 ;;
@@ -143,6 +146,13 @@ surviving_claim() {
         }
     done
 }
+
+if [ -n "$verdicts" ]; then
+    [ -n "$build" ] || usage
+    mkdir -p "$work-verdicts"
+    # shellcheck disable=SC2086 # It is a list.
+    exec python3 -B "$here/verdicts.py" "$build" "$work-verdicts" "$key" "${random:-30}" "$seconds" $only
+fi
 
 mkdir -p "$work"
 mutants >"$work/selected"

@@ -43,20 +43,22 @@ def draw(costs, distance_of, key, share=SHARE):
     return sample
 
 
+def is_always_run(row, labels):
+    """Whether every CI run has the test. `row` is None for a new one."""
+    if row is None or row["place"] == "quick" or "always_in_ci" in labels:
+        return True
+    return row["place"] == "ci" and float(row["cpu_s"] or 0) < LONG_S
+
+
 def choose_extended(rows, tests, distance_of, key):
-    required = {test.name for test in tests if "always_in_ci" in test.labels}
-    for row in rows:
-        is_long = float(row["cpu_s"] or 0) >= LONG_S
-        if row["place"] == "sampled" and row["test"] in required:
-            row["place"] = "ci"
-        elif row["place"] == "ci" and is_long and row["test"] not in required:
-            row["place"] = "sampled"
-    sampled = [row for row in rows if row["place"] == "sampled"]
+    labels = {test.name: test.labels for test in tests}
+    rows = [row for row in rows if row["place"] != "quick"]
+    sampled = [row for row in rows if not is_always_run(row, labels.get(row["test"], ()))]
 
     # A row that was placed by hand has no figures.
     measured = [float(row["cpu_s"]) for row in sampled if row["cpu_s"]]
     costs = {row["test"]: float(row["cpu_s"] or sum(measured) / len(measured)) for row in sampled}
-    return [row["test"] for row in rows if row["place"] == "ci"] + draw(costs, distance_of, key)
+    return [row["test"] for row in rows if row["test"] not in costs] + draw(costs, distance_of, key)
 
 
 def choose_sanitized(rows, tests, distance_of, key):

@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Draws mutants of the code that gives verdicts. Each lacks one operand of a compound condition, in C or Lua."""
+import hashlib
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+# The areas take turns, so that a small one gets as many mutants as a large one.
+AREAS = {
+    "verdicts": ["sim/campaign/conclusion.c", "sim/campaign/demand.c", "sim/campaign/inputs.c", "sim/campaign/verdict.c",
+                 "sim/campaign/statistics/expect.c", "sim/check/verdict.c", "sim/world/ending"],
+    "checkers": ["sim/check/client", "sim/check/liveness", "sim/check/models", "sim/check/raft", "sim/check/service"],
+    "faults": ["sim/disk", "sim/script/faults", "sim/world/faults", "sim/world/network"],
+    "audit": ["sim/script/audit"],
+    "reports": ["reports", "sim/campaign/brief.c", "sim/campaign/print.c", "sim/campaign/short_layout.c"],
+}
+
+TEXT = r""""(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|"""
+TOKENS = {
+    ".c": re.compile(r"(?P<skip>/\*.*?\*/|^#(?:\\\n|[^\n])*)|" + TEXT + r"\w+|&&|\|\||->|[-+*/|&^<>=!]=|\S", re.S | re.M),
+    ".lua": re.compile(r"(?P<skip>--[^\n]*)|" + TEXT + r"\w+|[<>=~]=|\.\.|\S"),
+}
+BOUNDS = {
+    ".c": {";", ",", "?", ":", "=", "|=", "&=", "+=", "-=", "return", "&&", "||"},
+    ".lua": {";", ",", "=", "return", "and", "or", "if", "elseif", "then", "else", "while", "do", "until", "end"},
+}
+JOINTS = {".c": ("&&", "||"), ".lua": ("and", "or")}
+NESTING = {"(": 1, "[": 1, "{": 1, ")": -1, "]": -1, "}": -1}
+
+
+@dataclass(frozen=True)
+class Mutant:
+    area: str
+    file: str
+    line: int
+    start: int
+    end: int
+    removed: str
+
+
+def patch(root, mutants):
+    """The mutants of one file in the format of apply.pl, with the whole file as the context."""
+    text = changed = (root / mutants[0].file).read_text()
+    for mutant in mutants:
+        changed = changed[:mutant.start] + " " * (mutant.end - mutant.start) + changed[mutant.end:]
+    return (f"id: drawn\nsource: draw.py\nfile: {mutants[0].file}\nbreaks: a verdict\nfinds: the tests\n"
+            f"--- find\n{text}--- replace\n{changed}--- end\n")
+
+
+def operand_edge(tokens, joint, step, language):
+    """The slot of the operand's last token in that direction from its operator."""
+    slot, depth = joint + step, 0
+    while 0 <= slot < len(tokens):
+        depth += step * NESTING.get(tokens[slot][0], 0)
+        if depth < 0 or (depth == 0 and tokens[slot][0] in BOUNDS[language]):
+            break
+        if language == ".lua" and step > 0 and depth == 0 and slot + 1 < len(tokens):
+            starts_statement = re.match(r"[\w)\]}\"']", tokens[slot][0]) and re.match(r"\w", tokens[slot + 1][0])
+            if starts_statement and tokens[slot][0] != "not":
+                return slot
+        slot += step
+    return slot - step
+
+
+def is_guard(operand, following):
+    """Without a guard against NULL or nil, a mutant merely crashes."""
+    name = re.fullmatch(r"(?:!|not )?([\w.>-]+)(?: [!=]= NULL)?", operand)
+    return name and re.search(rf"(?<![\w.>]){re.escape(name[1])}(?!\w)", following)
+
+
+def removals(text, language):
+    """Yields the range of each operand, with one of its operators."""
+    tokens = [token for token in TOKENS[language].finditer(text) if not token["skip"]]
+    conjunction, disjunction = JOINTS[language]
+    for slot, token in enumerate(tokens):
+        if token[0] not in JOINTS[language]:
+            continue
+        first, last = operand_edge(tokens, slot, -1, language), operand_edge(tokens, slot, 1, language)
+        before, after = tokens[first - 1][0], tokens[min(last + 1, len(tokens) - 1)][0]
+        line = text[text.rfind("\n", 0, tokens[first].start()) + 1:token.start()]
+        chooses_value = language == ".lua" and not re.search(r"\b(if|elseif|while|until|return|(is|has|can|may)_\w+ =) ", line)
+        if "assert(" in line or chooses_value:
+            continue
+
+        left, right = text[tokens[first].start():token.start()].strip(), text[token.end():tokens[last].end()].strip()
+        rest = text[tokens[last].end():text.find("\n", tokens[last].end())]
+        if before not in (conjunction, token[0]) and not is_guard(left, right + rest):
+            yield tokens[first].start(), token.end()
+        if (token[0], after) != (disjunction, conjunction) and not is_guard(right, rest):
+            yield token.start(), tokens[last].end()
+
+
+def mutants_of(root, area, paths):
+    for path in sorted(file for path in paths for file in [root / path, *(root / path).rglob("*")]):
+        if path.suffix in TOKENS:
+            text = path.read_text()
+            for start, end in removals(text, path.suffix):
+                yield Mutant(area, str(path.relative_to(root)), text.count("\n", 0, start) + 1, start, end,
+                             " ".join(text[start:end].split()))
+
+
+def draw(root, key, count, areas=AREAS):
+    """A mutant's rank depends on its file and text, so an edit elsewhere hardly changes the sample."""
+    ranked = []
+    for area, paths in areas.items():
+        seen, ranks = {}, {}
+        for mutant in mutants_of(Path(root), area, paths):
+            name = f"{key} {mutant.file} {mutant.removed}"
+            seen[name] = seen.get(name, 0) + 1
+            ranks[mutant] = hashlib.sha256(f"{name} {seen[name]}".encode()).digest()
+        ranked += enumerate(sorted(ranks, key=ranks.get))
+    return [mutant for _, mutant in sorted(ranked, key=lambda pair: pair[0])[:count]]
