@@ -139,3 +139,21 @@ Test(check_thrift, what_was_found_may_stay_until_there_is_a_new_one)
     cr_assert_eq(begin_with_three(15), CHECK_COUNT);
     cr_assert_eq(begin_with_three(100), CHECK_THRIFT);
 }
+
+Test(check_thrift, no_snapshot_is_due_without_an_interval)
+{
+    struct rig rig;
+    rig_init(&rig);
+    struct check_kept kept = kept_at(10500);
+    kept.every = 0;
+    for (uint32_t i = 0; i < 60; i++) {
+        check_rest(rig.check, rig.now,
+                   &(struct check_rest){.patience_ns = RIG_SECOND, .heartbeat_ns = RIG_SECOND / 10});
+        kept.applied += 100;
+        kept.log_first += 100;
+        check_kept(rig.check, rig.now, &kept);
+        rig_wait(&rig, RIG_SECOND);
+    }
+    cr_assert_eq(rig_verdict(&rig), CHECK_COUNT, "said: %s", rig_sentence(&rig));
+    rig_release(&rig);
+}

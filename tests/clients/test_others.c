@@ -111,3 +111,23 @@ Test(clients_others_checks, a_limit_applies_after_a_sort_by_value)
                                .result = {.count = 3, .more = true, .record_count = 1, .records = &record}});
     box_expect(CHECK_DURABILITY, "key \"c\" is absent");
 }
+
+static void answer_in_term(raft_term term)
+{
+    box_reply(box_send_op(1, KV_RANGE, "absent", "", 0), (struct wire_response){.revision = 4, .term = term});
+}
+
+Test(clients_others_checks, a_proxy_of_another_cluster_says_nothing_about_a_member)
+{
+    const struct wire_message question = {
+        .kind = WIRE_REQUEST, .request = {.id = 1, .kind = WIRE_KV, .op = {.key = base_bytes_of("absent")}}};
+    const struct wire_message answer = {
+        .kind = WIRE_RESPONSE, .response = {.id = 1, .cluster_id = box.cluster_id + 1, .revision = 1}};
+    answer_in_term(5);
+    check_client_proxy(box.check, CLIENT + 1, 1, "m1", 23790);
+    check_client_sent(box.check, ++box.now, CLIENT + 1, 1, 9, &question);
+    check_client_received(box.check, ++box.now, CLIENT + 1, &answer);
+    box_expect_silence();
+    answer_in_term(4);
+    box_expect(CHECK_MONOTONE, "wrong header");
+}

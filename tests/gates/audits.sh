@@ -43,6 +43,15 @@ strict 3 'because a voter is down' 'c:followers()[1]:crash() c:audit()'
 strict 0 'fewer than three' 'c:audit()' 'cluster = { members = 1 },'
 strict 3 'fewer than three' 'c:audit { steps = { "serve", "minority" } }' 'cluster = { members = 1 },'
 
+test_case "without progress or a quorum, no step runs"
+strict 3 'not audited: any step' 'c:audit()' 'checks = { progress = false },'
+strict 3 'not audited: any step' 'c:audit()' 'tolerance = "exceeded",'
+strict 3 'had no quorum' 'for _, m in ipairs(c:followers()) do m:crash() end c:audit()'
+
+test_case "only the named victims fail, and only the named steps are missed"
+strict 0 '^faults injected: 2 isolate$' 'c:audit { steps = { "minority" }, victims = c[2] }'
+lacks 'no seed ran'
+
 test_case "the audit leaves the scenario's keys alone"
 strict 0 '1 held' 'c:audit() expect(c:client():get("audit") == "on")'
 

@@ -101,3 +101,25 @@ Test(perfetto, only_a_broken_promise_is_a_global_instant)
     free(held);
     free(text);
 }
+
+Test(perfetto, a_machine_without_a_role_goes_down_too)
+{
+    struct tiny tiny;
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    tiny_init(&tiny);
+    struct report_perfetto *perfetto = report_perfetto_new(&tiny.run, out);
+
+    const uint64_t fields[8] = {0};
+    struct sim_recorder recorder;
+    sim_recorder_init(&recorder, 7);
+    sim_recorder_add(&recorder, report_perfetto_sink(perfetto));
+    sim_record(&recorder, 1, SIM_EVENT_RESTART, 1, fields, base_bytes_of(""));
+    sim_record(&recorder, 2, SIM_EVENT_CRASH, 1, fields, base_bytes_of(""));
+    report_perfetto_end(perfetto);
+
+    cr_assert(fclose(out) == 0);
+    cr_expect(strstr(text, "\"down\""));
+    free(text);
+}

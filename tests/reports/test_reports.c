@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html_runs.h"
+#include "reports/plot/plot_axis.h"
 #include "reports/text.h"
 #include "tests/campaign/fixture.h"
 
@@ -6,6 +8,7 @@
 #include <jansson.h>
 #include <libxml/HTMLparser.h>
 #include <libxml/parser.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -178,4 +181,24 @@ Test(reports, texts_are_always_utf8)
         cr_assert_str_eq(clean, cases[i][1], "case %zu", i);
         free(clean);
     }
+}
+
+Test(reports, an_infinite_value_does_not_stretch_an_axis)
+{
+    struct report_axis axis = report_axis_new('y', "gap", NULL, NULL, false);
+    (void)report_axis_place(&axis, 2);
+    cr_assert(isnan(report_axis_place(&axis, (double)INFINITY)));
+    cr_assert(axis.high < 3);
+}
+
+Test(reports, a_failure_without_events_has_no_diagram)
+{
+    const struct campaign_options options = {0};
+    const struct campaign campaign = {.options = &options};
+    struct campaign_failure failure = {.kind = CAMPAIGN_VIOLATED};
+    struct campaign_tally tally = {.runs = 1, .failure_count = 1, .failures = &failure};
+    tally.file = (const void *)&options; /* Only its presence counts. */
+    cr_assert_not(report_html_can_draw(&campaign, &tally));
+    failure.event_count = 1;
+    cr_assert(report_html_can_draw(&campaign, &tally));
 }

@@ -67,6 +67,7 @@ since second.db
 TEXT
 diff expected shape || { cat said; fail "found this, expected what changed"; }
 [ "$(grep -c '<path class="trend" d="M0.0 [0-9.]*L90.0 [0-9.]*L180.0' trend.html)" -gt 10 ] || fail "found no lines through three points"
+for change in slower flakier 'now failing'; do has "<td class=\"bad\">$change<" trend.html; done
 grep -q 'red &lt;now&gt;' trend.html || fail "found a name that is not escaped"
 for cell in '"good">held</td><td class="bad">violated, ' '"bad">violated, 100%</td><td class="bad">wrong, 100%' \
     '"open">absent</td><td class="good">held' '"good">held</td><td class="open">absent'; do

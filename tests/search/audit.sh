@@ -47,6 +47,9 @@ given 'it needs them of each member' \
     'd.get_own = nil; function d.status(m) local s = old.status(m); if m.id == 2 then s.commit = nil end; return s end'
 audits 0 'not audited: catch_up, of m2, which' 'expect(not c:audit { steps = { "catch_up" } })'
 
+given 'copies are compared only under the guarantee store' 'table.remove(d.guarantees); function d.get_own(m) return m.name end'
+audits 0 "not audited: each member's copy" 'expect(c:audit { steps = { "catch_up" } })'
+
 given 'a commit index stays behind' \
     'function d.status(m) local s = old.status(m); if m.id == 3 then s.commit = 1 end; return s end'
 audits 1 '^progress: m3 does not catch up: .*at index 1, and a peer was at 3 (audit step catch_up)'
@@ -69,6 +72,13 @@ given 'an unreadable copy is named' \
     'function d.get_own(m, k) if m.id == 2 and now() < 100 then reject("no") end; return old.get_own(m, k) end'
 audits 0 'not audited: the copy of m2, because reading it failed with "' \
     'expect(not c:audit { steps = { "catch_up" } }); sleep(100)'
+given 'a copy is read again until it is readable' \
+    'function d.get_own(m, k) if m.id == 2 and now() < 15 then reject("no") end; return old.get_own(m, k) end'
+audits 0 '1 held' 'expect(c:audit { steps = { "catch_up" } })'
+given 'of three different copies, none is the usual one' 'function d.get_own(m) return m.name end'
+audits 1 '^store: members disagree: .*"m2" on m2, but "m1" on m1'
+given 'the last copy is the odd one' 'function d.get_own(m, k) return m.id == 3 and "1" or old.get_own(m, k) end'
+audits 1 '^store: members disagree: .*"1" on m3, but "2" on m1'
 given 'an unreadable copy hides no difference between the others' \
     'function d.get_own(m, k) if m.id == 1 then reject("no") end; return m.name end'
 audits 1 '^store: members disagree: .*"m3" on m3, but "m2" on m2'
@@ -96,6 +106,9 @@ audits 1 '^progress: m. does not stay the leader: .*(audit step idle)'
 
 given 'a transfer has no effect' 'function d.move_leader(via, m) return m.id == 2 or old.move_leader(via, m) end'
 audits 1 '^progress: m2 cannot become the leader'
+has 'acknowledged transfers have had no effect'
+given 'a transfer is refused' 'function d.move_leader() reject("no") end'
+audits 1 '^progress: m. cannot become the leader: .*failed with' 'c:audit { steps = { "lead" } }'
 given 'a member need not be a voter' 'function d.move_leader(via, m) return m.id ~= 2 and old.move_leader(via, m) end'
 audits 0 'not audited: lead, of m2, because' 'expect(not c:audit { steps = { "lead" } })'
 given 'a member cannot commit' \
@@ -120,6 +133,10 @@ audits 1 'serves no delete' 'local f = c:inject("slow", { on = c[2], factor = 2 
 test_case 'a short delay excuses nothing, but a long one does'
 audits 1 'serves no delete' 'c:network { latency = E / 50 }; c:link(c[1], c[2], { latency = E / 40 }); c:audit()'
 audits 0 'because of the fault storm' 'c:network { latency = E / 10 }; expect(not c:audit()); c:network { latency = 0 }'
+audits 0 'because of the fault late' 'c:link(c[1], c[2], { latency = E / 10 }); expect(not c:audit())'
+
+test_case 'a fault of a member that is not audited excuses nothing'
+audits 1 'serves no delete' 'c:cut(c[1], c[2]); c[1]:crash(); c:audit()'
 
 test_case 'a small cluster does not pass the steps that need three voters'
 runs 0 'not audited: minority and membership, in a cluster of fewer' 'expect(not c:audit())' 'cluster = { members = 2 },'
@@ -141,12 +158,14 @@ test_case 'the built-in core passes with the largest minority down'
 runs 0 '10 power_off' 'expect(c:audit { fault = "power_off" })' 'cluster = { members = 5 },'
 test_case 'wrong options are refused'
 runs 2 'case.lua:1: c:audit: steps: .*"led".*catch_up, serve' 'c:audit { steps = { "led" } }'
+runs 2 'case.lua:1: c:audit: steps: ' 'c:audit { steps = { lead = true } }'
 runs 2 'case.lua:1: .*fault' 'c:audit { fault = "cut" }'
 
 given 'the default fuzzer finds a store that stops while any member is down' 'function d.put(m, k, v)
     for _, peer in pairs(m.cluster.voters) do if not try(tcp, peer, 80, { timeout = 50*ms }) then reject("no") end end
     return old.put(m, k, v) end'
 gives 1 '^progress: m. serves no write while a minority' fuzz --server d.lua --seeds 8 --fail-fast --jobs 1
+audits 1 'while a minority is down: ' 'c:audit { steps = { "minority" }, fault = "crash" }'
 given 'handovers hold on a correct store' ''
 gives 0 '1 held' fuzz --server d.lua --param handovers=true --param rounds=2 --param bootstrap_faults=false --seeds 1
 has '^faults injected: .*isolate'

@@ -85,6 +85,18 @@ meets scenarios/servers/claims/stalls.lua description_stalls
 meets sim/script/syntax/parser.c script_syntax_fuzz
 meets tests/verdicts/recovery/drivers.sh verdicts_recovery
 
+test_case "a drawn mutant lacks one operand, and the key decides the sample"
+PYTHONPATH=$here/../mutants python3 - "$here/../.." <<'END' || fail "wrong mutants"
+import sys
+from draw import draw, removals
+def removed(text, language):
+    return [text[start:end] for start, end in removals(text, language)]
+assert removed('if (p && p->n > f(1, "&&") && !q) { assert(a || b); } /* a && b */\n', ".c") == ['&& p->n > f(1, "&&")', "&& !q"]
+assert removed("local is_on = a == 1 or not f(b)\ng() -- a and b\n", ".lua") == ["a == 1 or", "or not f(b)"]
+first, again, other = (draw(sys.argv[1], key, 9, {"audit": ["sim/script/audit"]}) for key in "112")
+assert first == again != other and len(set(first)) == 9
+END
+
 test_case "CI always runs the tests of verdicts and gates"
 python3 "$here/sample.py" "$build" 1 </dev/null >out
 sed -n 's/^\(verdicts_[a-z_]*\|gates_[a-z]*\),\(ci\|sampled\),.*/\1/p' "$here/places.csv" >required

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/state.h"
 #include "tests/sim/disk_rig.h"
 
 #include <criterion/criterion.h>
@@ -566,4 +567,45 @@ Test(sim_disk, a_reset_disk_is_empty)
     cr_assert_eq(durable_file(&rig, "a", 20, 'n'), file);
     cr_assert_eq(disk_rig_content(&rig, "a", bytes, sizeof bytes), 20);
     disk_rig_release(&rig);
+}
+
+/* The number of name changes that a power loss could still undo. */
+static uint32_t left_after_commit(const char *earlier, const char *synced, bool was_asked_before)
+{
+    struct disk_rig rig;
+    disk_rig_init(&rig, 1);
+    disk_rig_create(&rig, earlier);
+    uint64_t before = rig.disk->name_change_next;
+    disk_rig_create(&rig, synced);
+
+    sim_disk_names_commit_own(rig.disk, sim_disk_name_find(rig.disk, synced), NULL,
+                              was_asked_before ? before : rig.disk->name_change_next);
+    uint32_t count = rig.disk->name_change_count;
+    disk_rig_release(&rig);
+    return count;
+}
+
+Test(sim_disk, a_sync_commits_only_earlier_names_on_its_path)
+{
+    cr_assert_eq(left_after_commit("wal", "wal/1", false), 0);
+    cr_assert_eq(left_after_commit("wal.tmp", "wal/1", false), 1);
+    cr_assert_eq(left_after_commit("wal/1", "wal.tmp", false), 1);
+    cr_assert_eq(left_after_commit("wal", "wal/1", true), 2);
+}
+
+Test(sim_disk, a_host_need_not_listen_for_surviving_writes)
+{
+    uint32_t survivor_count = 0;
+    for (uint64_t seed = 1; seed <= 40; seed++) {
+        struct disk_rig rig;
+        uint8_t bytes[BIG];
+        disk_rig_init(&rig, seed);
+        rig.host.survived = NULL;
+        durable_file(&rig, "a", 3, 'a');
+        disk_rig_write(&rig, disk_rig_open(&rig, "a"), 0, "n", 1, 1);
+        sim_disk_power_loss(rig.disk, &rig.power);
+        survivor_count += disk_rig_content(&rig, "a", bytes, sizeof bytes) == 3 && bytes[0] == 'n';
+        disk_rig_release(&rig);
+    }
+    cr_assert_gt(survivor_count, 0);
 }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/client/load.h"
+#include "sim/world/ending/convergence.h"
+#include "sim/world/inside.h"
 #include "sim/world/world.h"
 
 #include <criterion/criterion.h>
@@ -188,4 +190,29 @@ Test(sim_world, snapshots_of_a_long_history_cost_no_more_than_it)
         uint64_t most = FEW + 5 + (state > SMALL ? state / 4 / LARGE : 0);
         cr_assert_leq(apart, most, "%lu entries after snapshot %u", (unsigned long)apart, i);
     }
+}
+
+Test(sim_world, futile_elections_are_no_progress)
+{
+    static struct sim_world world;
+    const struct sim_cluster_view level = {.applied_low = 9, .applied_high = 9};
+    cr_assert_not(sim_cluster_is_progressing(&world, &level, true));
+    world.has_probed_write = true;
+    cr_assert(sim_cluster_is_progressing(&world, &level, true));
+    cr_assert_not(sim_cluster_is_progressing(&world, &level, false));
+}
+
+Test(sim_world, each_fault_of_a_disk_marks_its_machine)
+{
+    const struct sim_disk_behaviour faults[] = {{.read_error_ppm = 1}, {.write_error_ppm = 1}, {.sync_error_ppm = 1},
+                                                {.misdirect_ppm = 1},  {.full_bytes = 1},      {.is_lying = true}};
+    const struct sim_options options = options_of(6);
+    struct sim_world *world = sim_world_new(&options, 1);
+    cr_assert_null(sim_world_boot(world));
+    for (uint32_t member = 1; member <= 6; member++) {
+        cr_assert_not(world->machines[member]->is_harmed);
+        sim_member_set_disk(world, member, &faults[member - 1]);
+        cr_assert(world->machines[member]->is_harmed);
+    }
+    sim_world_free(world);
 }
