@@ -10,6 +10,7 @@ write_check '30 deaf' 'name = "<b>"'
 checks 1 'cut off  *1  *1.0 s  *3[0-9]\.[0-9] s  *0  loss not noticed' --filter 'holder is' --db results.db --html all.html
 holder=$(sed -n 's/.*world  *\(a[123]\) is cut off, triggered.*/\1/p' out)
 has "^expect: loss not noticed: $holder worked beyond its lease"
+has "$holder  *still works"
 has '^<b>: the holder is paused  *1  *3[01]\.[0-9] s  *1 step'
 sed -n 's/^  \(expect: \)/\1/p' out >known.txt
 
@@ -46,6 +47,10 @@ write_check '2 logs' 'acquired = "elected", working = "step %(epoch (%d+)"'
 checks 0 'held; 1 stale step fenced' --filter paused
 write_check '2 logs' 'acquired = "elected", working = "step %(epoch"'
 checks 1 'needs fencing' --filter paused
+
+test_case "a step may follow its grant at once, and the report says if it is the only one"
+write_check '2 job' 'accept = "needs fencing"'
+checks 0 'each grant had one step' --faults none
 
 test_case "a lock that outlasts the wait has no failover"
 write_check '60 fenced' 'within = 20*s'

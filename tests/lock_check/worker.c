@@ -71,6 +71,13 @@ static bool may_work(long token)
 static void lead(long token)
 {
     puts(is("logs") ? "INFO elected" : "became leader");
+    if (is("job")) {
+        print_step(token);
+        (void)poll(NULL, 0, STEP_MS);
+        (void)call("release", token);
+        return;
+    }
+
     while (may_work(token)) {
         print_step(token);
         if (is("shares")) {

@@ -6,7 +6,7 @@ local copies = {}
 
 local COPY_COUNT = 3 -- Some false grants need two waiters.
 local POLL, RESTART_DELAY = 0.1, 1
-local FAILED_STARTS_MAX = 30 * COPY_COUNT
+local FAILED_STARTS_MAX, FIRST_START_BACKOFF = 4 * COPY_COUNT, 3
 local PATIENCE = 4 -- In periods.
 
 ---@class lock.run
@@ -56,11 +56,14 @@ function copies.holder(run) return run.by_name[run.history.holder.copy] end
 
 -- --- lines ---
 
----@type fun(run: lock.run, app: faultline.application)
-local function fire_aim(run, app)
+---@type fun(run: lock.run, app: faultline.application, is_first_step: boolean?)
+local function fire_aim(run, app, is_first_step)
   local h, aim = run.history, run.aim
   local tenure = h.copies[app.name].tenure
-  if not aim or (tenure and tenure.granted < h.holder.granted and #tenure.steps > 0) then return end
+  if not aim then return end
+  local is_stale = tenure and tenure.granted < h.holder.granted and #tenure.steps > 0
+  if is_stale and not is_first_step then return end
+
   run.aim = nil
   aim(app)
 end
@@ -94,8 +97,12 @@ end
 ---Many programs exit when they lose the lock, and rely on a service manager.
 ---@type fun(run: lock.run, app: faultline.application)
 local function supervise(run, app)
+  -- Restarts back off until the first grant: the store may still be starting, or the program may be broken.
+  local delay, due = RESTART_DELAY, 0
   while not run.is_over do
-    if not app.alive and not run.is_off[app] then
+    if not app.alive and not run.is_off[app] and (run.has_grant or now() >= due) then
+      delay = delay * FIRST_START_BACKOFF
+      due = now() + delay
       run.restarts, run.last_exit = run.restarts + 1, app.exit
       history.start(run.history, app.name, now())
       app:restart()
@@ -137,7 +144,7 @@ end
 ---@type fun(run: lock.run)
 local function await_first_steps(run)
   local steps, options = run.history.steps, run.options
-  wait(run, function() return #steps >= 2 or run.restarts >= FAILED_STARTS_MAX end)
+  wait(run, function() return #steps >= 2 or (not run.has_grant and run.restarts >= FAILED_STARTS_MAX) end)
   if #steps >= 2 and run.has_grant then return end
 
   local problem = ('no copy printed a line that matches acquired = "%s"'):format(options.acquired)
@@ -161,9 +168,14 @@ function copies.start(c, options)
     is_off = {}, restarts = 0 }
   for _ = 1, COPY_COUNT do add_copy(run) end
   if not offers "native" then
+    local has_new_grant = {} -- The history learns of a line only once the program waits.
     at("print", { member = run.apps }, function(app, event)
       run.last_line = event.line
-      if run.aim and event.line:find(options.working) then fire_aim(run, app) end
+      if event.line:find(options.acquired) then has_new_grant[app] = true end
+      if event.line:find(options.working) then
+        fire_aim(run, app, has_new_grant[app])
+        has_new_grant[app] = nil
+      end
     end)
   end
 

@@ -32,7 +32,9 @@ local BLOCKS = { isolate = true, partition = true, cut = true, delay = true }
 ---@field copy string the one at fault
 ---@field other? string
 ---@field detail string
----@field tenure? lock.tenure of an overlap: the one at fault,
+---@field old? lock.tenure of an overlap: the earlier one,
+---@field new? lock.tenure the later one,
+---@field tenure? lock.tenure the one at fault,
 ---@field count? integer how many of its last steps were stale,
 ---@field length? number and for how long both copies worked
 
@@ -211,7 +213,10 @@ local function add_overlaps(h, context, found)
       if is_stale[old] or new.granted >= end_of(old) then break end
 
       local flaw = not is_stale[new] and judge_overlap(context, old, new)
-      if flaw then found[#found + 1], is_stale[flaw.tenure] = flaw, true end
+      if flaw then
+        flaw.old, flaw.new = old, new
+        found[#found + 1], is_stale[flaw.tenure] = flaw, true
+      end
     end
   end
 end

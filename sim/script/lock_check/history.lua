@@ -67,6 +67,14 @@ function history.step(h, copy, time, token)
   if not token or token == h.highest.token then h.holder = tenure end
 end
 
+---@type fun(h: lock.history): boolean
+function history.has_second_step(h)
+  for _, tenure in ipairs(h.tenures) do
+    if #tenure.steps > 1 then return true end
+  end
+  return false
+end
+
 ---The longest time without a step between `from` and `to`.
 ---@type fun(h: lock.history, from: number, to: number): number
 function history.longest_gap(h, from, to)

@@ -71,7 +71,26 @@ static int skip(lua_State *lua)
     script_doom(lua, SCRIPT_INAPPLICABLE, "%s", lua_tostring(lua, 1));
 }
 
-/* native.violate(rule, message, detail, copy, other copy or nil, note or nil) */
+/* The check may run long after an overlap, so the timeline needs its lines as a witness. Each is { copy, time, text }. */
+static void add_lines(lua_State *lua, int list, struct check_finding *finding)
+{
+    for (lua_Integer place = 1; lua_geti(lua, list, place) == LUA_TTABLE; place++) {
+        int line = lua_gettop(lua);
+        for (lua_Integer field = 1; field <= 3; field++) {
+            lua_geti(lua, line, field);
+        }
+
+        uint64_t time_ns = (uint64_t)(lua_tonumber(lua, line + 2) * 1e9);
+        check_finding_witness(finding, (struct check_witness){.client = script_check_machine(lua, line + 1, call),
+                                                              .sent_ns = time_ns,
+                                                              .returned_ns = time_ns,
+                                                              .outcome = CHECK_TXN_OK,
+                                                              .text = lua_tostring(lua, line + 3)});
+        lua_settop(lua, line - 1);
+    }
+}
+
+/* native.violate(rule, message, detail, copy, other copy or nil, note or nil, lines) */
 static int violate(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, call);
@@ -88,6 +107,7 @@ static int violate(lua_State *lua)
     if (!lua_isnil(lua, 6)) {
         check_finding_note(finding, "%s", lua_tostring(lua, 6));
     }
+    add_lines(lua, 7, finding);
 
     check_finding_free(run->failed_expectation);
     run->failed_expectation = finding;
@@ -103,6 +123,13 @@ static int begin(lua_State *lua)
     if (script_target(lua)->is_trial) {
         script_doom(lua, SCRIPT_INAPPLICABLE, "the trial run is over");
     }
+    return 0;
+}
+
+static int note_single_steps(lua_State *lua)
+{
+    check_limit(sim_world_check(world_of(lua)), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+                "each grant had one step, so any work after it was not checked; print a step at the end of a job too");
     return 0;
 }
 
@@ -227,6 +254,7 @@ static int load_modules(lua_State *lua)
     static const luaL_Reg natives[] = {{"begin", begin},
                                        {"check_options", check_options},
                                        {"count_check", count_check},
+                                       {"note_single_steps", note_single_steps},
                                        {"default_faults", default_faults},
                                        {"draw", draw},
                                        {"fault_total", fault_total},

@@ -101,6 +101,18 @@ local function gravest(run, found)
   if not run.options.accept then return inherent end
 end
 
+---@type fun(run: lock.run, flaw: lock.flaw): table[]
+local function witness_of(run, flaw)
+  local old, new = flaw.old, flaw.new
+  if not (old and new) then return {} end
+
+  return {
+    { run.by_name[old.copy], history.end_of(old), "still works" },
+    { run.by_name[new.copy], new.granted, "gets the lock" },
+    { run.by_name[old.copy], old.granted, "gets the lock" },
+  }
+end
+
 ---Ends the run if it has a flaw so far, or if the caller has found one.
 ---@type fun(run: lock.run, own: lock.flaw?): lock.flaw[]
 function verdict.check(run, own)
@@ -114,7 +126,7 @@ function verdict.check(run, own)
   draw(run, found)
   local kind = KINDS[flaw.kind]
   native.violate(kind.rule, kind.message:format(flaw.copy), flaw.detail, run.by_name[flaw.copy],
-    run.by_name[flaw.other], kind.note)
+    run.by_name[flaw.other], kind.note, witness_of(run, flaw))
 end
 
 ---Like `check`, but leaves a single stale step open: the next one may still be to come.
@@ -127,6 +139,7 @@ end
 ---@type fun(run: lock.run)
 function verdict.conclude(run)
   local found = verdict.check(run)
+  if not history.has_second_step(run.history) then native.note_single_steps() end
   record_figures(run, found)
   draw(run, found)
 end
