@@ -215,6 +215,7 @@ bool kv_is_serializable(const struct kv_op *op)
     if (op->kind != KV_TXN) {
         return all_serializable(op, 1);
     }
-    return op->txn && all_serializable(op->txn->success, op->txn->success_count) &&
+    bool has_range = op->txn && op->txn->success_count + op->txn->failure_count > 0;
+    return has_range && all_serializable(op->txn->success, op->txn->success_count) &&
            all_serializable(op->txn->failure, op->txn->failure_count);
 }

@@ -43,7 +43,7 @@ enum base_status kv_check(const struct kv_op *op, uint32_t ops_max);
 /* Does the operation change nothing whatever the store holds? */
 bool kv_is_read_only(const struct kv_op *op);
 /* Will any state do, however old? A range says so itself; a transaction is so when each of
- * its ranges is, and thus when it only compares. */
+ * its ranges is, and it has at least one. */
 bool kv_is_serializable(const struct kv_op *op);
 
 /* Apply one operation that came through the log. The result's memory is in

@@ -61,7 +61,7 @@ scenario "server: what a timeout is called" {
   end,
 }
 
--- Transactions with only comparisons and serializable reads are served locally.
+-- A transaction is served locally only if it asks for that, with serializable reads.
 scenario "server: transactions that are as old as their member" {
   tags = { "server", "txn" }, seeds = 10,
   cluster = { members = 3 },
@@ -74,7 +74,7 @@ scenario "server: transactions that are as old as their member" {
     c:isolate(m)
     expect(cli:put("k", "new"))
     local answer = there:txn { compare = { { "k", "value", "=", "old" } } }
-    expect(answer and answer.succeeded, "a compare-only transaction is served locally")
+    expect(not answer, "a transaction that only compares needs a quorum")
     answer = there:txn { success = { { "get", "k", { serializable = true } } } }
     expect(answer and answer.succeeded, "a serializable transaction is served locally")
     expect(not there:txn { success = { { "get", "k" } } }, "a linearizable transaction needs a quorum")
