@@ -23,6 +23,16 @@ if grep -rnE 'check_tally\(|stored_name|tall(y->|ies\[[a-z]*\]\.)counts\b' --inc
     exit 1
 fi
 
+# A checker that asked the core what is allowed would accept the core's bugs. It may use the core's types, its decoders and
+# its names of things.
+core_functions=$(find core -name '*.h' \( ! -path 'core/base/*' -o -name status.h \) -exec cat {} + |
+    grep -oE '\b[a-z]+_[a-z_0-9]+\(' | tr -d '(' | grep -vE '_(decode|text)$|^wire_(auth_read|flatten|flat_size)$' |
+    grep -E '^(base_status|client|kv|lease|member|raft|wal|wire)_' | sort -u | paste -sd '|')
+if grep -rnE "\\b($core_functions)\\(" --include='*.[ch]' sim/check; then
+    echo "found a checker that calls the core, expected it to decide by itself"
+    exit 1
+fi
+
 grep -rE '^ *# *include "' --include='*.[ch]' --include='*.def' --include='*.cpp' core sim reports |
     sed 's|: *# *include "\([^"]*\)".*| \1|' | sort | awk -v readme=README.md -v folders="$(echo sim/*/)" '
 function allow(folder, list) {
@@ -54,7 +64,7 @@ BEGIN {
     allow("sim/symbols", "core/base/ sim/base/")
     allow("sim/guest", "core/ sim/base/")
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
-    allow("sim/world", "core/ sim/check/raft/preconditions.h sim/check/lease_ends.h sim/check/client/other_clients.h sim/check/ledger.h sim/check/finding/ sim/check/workloads/writes.h sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/utf8.h sim/check/client/final_reads.h sim/disk/bandwidth.h sim/disk/disk.h sim/disk/chosen_files.h sim/disk/stall.h sim/disk/strict.h sim/disk/watcher.h sim/guest/ sim/trace/ sim/target/hooks.h sim/target/target.h")
+    allow("sim/world", "core/ sim/check/deferred.h sim/check/raft/preconditions.h sim/check/lease_ends.h sim/check/client/other_clients.h sim/check/ledger.h sim/check/finding/ sim/check/workloads/writes.h sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/utf8.h sim/check/client/final_reads.h sim/disk/bandwidth.h sim/disk/disk.h sim/disk/chosen_files.h sim/disk/stall.h sim/disk/strict.h sim/disk/watcher.h sim/guest/ sim/trace/ sim/target/hooks.h sim/target/target.h")
     allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
     allow("sim/server", "core/ sim/check/deferred.h sim/check/raft/observed/rules.h sim/check/workloads/writes.h sim/disk/posix.h sim/disk/strict.h sim/linux/file_events.h sim/campaign/claims.def sim/check/client/initial_store.h sim/check/client/swap.h sim/check/finding/ sim/check/models/ sim/base/ sim/disk/chosen_files.h sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/client/other_clients.h sim/linux/contacts.h sim/linux/process/refused.h sim/linux/simplifications.def sim/linux/control.h sim/linux/lock_sites.h sim/linux/native/native.h sim/symbols/lock_sites.h sim/check/signature.h sim/check/utf8.h sim/deployment/description.h sim/debug/debug.h sim/image/catalog.h sim/image/image.h sim/deployment/kubernetes/kubernetes.h sim/linux/container.h sim/symbols/symbols.h sim/symbols/debugging.h sim/linux/linux.h sim/linux/inspect.h sim/script/ sim/target/ sim/world/ sim/yaml/")
     allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")

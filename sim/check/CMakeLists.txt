@@ -41,6 +41,7 @@ faultline_sources(sim
         finding/others.c
         finding/prose.c
         finding/sentence.c
+        consistency.c
         deferred.c
         evidence.c
         evidence_names.c

@@ -4,6 +4,7 @@
 #include "sim/check/client/state.h"
 #include "sim/check/deferred.h"
 #include "sim/check/finding/finding.h"
+#include "sim/check/finding/harmless.h"
 #include "sim/check/finding/others.h"
 #include "sim/check/ledger.h"
 #include "sim/check/plan.h"
@@ -243,8 +244,7 @@ static uint64_t consequences_if_known(struct check *check)
             add_answered_key(check, finding);
             return check->continuation->accept(check->continuation->context, finding);
         }
-        bool is_harmless = finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;
-        return is_harmless ? CHECK_BIT(EXPECT) : check_consequences(finding->checker);
+        return check_finding_is_harmless(finding) ? CHECK_BIT(EXPECT) : check_consequences(finding->checker);
     }
     if (check->continuation) {
         return check->continuation->identify(check->continuation->context, finding, accepts_catalogue(check));

@@ -48,6 +48,8 @@ uint64_t sim_disk_last_written_bytes(const struct sim_disk *disk);
 /* Background write-back: what was unsynced at the previous call becomes durable, unless the disk
  * is stalled, lies or fails syncs. Returns whether anything is still unsynced. */
 bool sim_disk_write_back(struct sim_disk *disk);
+/* Whether a power loss could take back a write to the file. */
+bool sim_disk_has_unsynced_write(const struct sim_disk *disk, disk_file file);
 
 /* --- without faults, latency or random draws --- */
 

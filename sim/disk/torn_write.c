@@ -13,6 +13,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/posix.h"
 #include "sim/disk/watcher.h"
 
 #include <assert.h>
@@ -280,4 +281,17 @@ void sim_disk_file_lose(struct sim_disk *disk, uint32_t slot, uint64_t upto, str
     free(loss.again);
     free(loss.again_at);
     free(loss.is_dead);
+}
+
+bool sim_disk_has_unsynced_write(const struct sim_disk *disk, disk_file file)
+{
+    assert(file > 0 && file <= disk->inode_count);
+
+    const struct disk_inode *inode = &disk->inodes[file - 1];
+    for (uint32_t slot = 0; slot < inode->change_count; slot++) {
+        if (inode->changes[slot].size > 0) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -24,7 +24,9 @@ faultline_sources(sim
         deployment.c
         disaster.c
         ending/convergence.c
+        ending/each_member.c
         ending/evidence/configurations.c
+        ending/evidence/refusals.c
         ending/stall.c
         ending/ending.c
         ending/evidence/clusters.c

@@ -16,8 +16,23 @@ static bool is_over(const struct sim_machine *machine)
     return machine->doom != SIM_DOOM_NONE;
 }
 
+static bool has_members(const struct sim_world *world, uint64_t cluster_id)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (world->machines[number]->as_member.cluster_id == cluster_id) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sim_host_led(struct sim_world *world, uint64_t cluster_id)
 {
+    /* A cluster that was wiped supersedes no other. The bootstrap after it may bring an earlier id back. */
+    while (world->led_count > 0 && !has_members(world, world->led[world->led_count - 1])) {
+        world->led_count--;
+    }
+
     for (uint32_t i = 0; i < world->led_count; i++) {
         if (world->led[i] == cluster_id) {
             return;

@@ -62,12 +62,9 @@ Test(check_permission, a_granted_read_must_succeed)
     box_expect(CHECK_PERMISSION, "granted access denied");
 }
 
-Test(check_permission, a_range_from_the_empty_key_guarantees_no_access)
+Test(check_permission, a_range_from_the_empty_key_grants_access)
 {
     permit(WIRE_ACCESS_READ, "", "z");
-    read_on(1, 0, "x", "", false);
-    box_expect_silence();
-    permit(WIRE_ACCESS_READ, "\1", "z");
     read_on(1, 0, "x", "", false);
     box_expect(CHECK_PERMISSION, "granted access denied");
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/final_reads.h"
 
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -117,6 +117,37 @@ static void report_unread(struct check_clients *clients, uint32_t member)
     clients->check->inconclusive = clients->final_reason;
 }
 
+static bool has_final_reader(const struct check_clients *clients, const struct seen_cluster *cluster)
+{
+    for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
+        if ((clients->final_members >> (member - 1) & 1) && clients->members[member].cluster == cluster) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A cluster with another id has another history, so no read of it contradicts the writes that were lost. Only a restore
+ * or a forced restart may replace a cluster, and those begin a new generation. */
+static void report_vanished_cluster(struct check_clients *clients)
+{
+    const struct check *check = clients->check;
+    for (uint32_t slot = 0; slot < clients->clusters.count && !check->options.is_lossy; slot++) {
+        const struct seen_cluster *cluster = clients->clusters.at[slot];
+        bool has_writes = cluster->has_revisions && cluster->acknowledged > 0;
+        if (!has_writes || cluster->generation != check->generations->newest || has_final_reader(clients, cluster)) {
+            continue;
+        }
+
+        struct check_finding *finding = check_finding_new(CHECK_DURABILITY, clients->now, 0, "acknowledged write lost");
+        check_finding_number(finding, "expected_revision", CHECK_OPERAND_REVISION, cluster->acknowledged);
+        check_add_revision(clients, finding, cluster, cluster->acknowledged);
+        check_finding_describe(finding, "cluster %" PRIx64 " is gone, but had acknowledged revision %" PRId64, cluster->id,
+                               cluster->acknowledged);
+        check_clients_submit(clients, finding, 0);
+    }
+}
+
 bool check_final_round(struct check *check, uint64_t now, const struct check_final_reader *reader,
                        bool may_send)
 {
@@ -169,6 +200,7 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
         check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, may_send);
     if (wanted == 0 && !is_lagging) {
         check_replicas_report(clients, check_replicas_unread(clients, reader));
+        report_vanished_cluster(clients);
     }
     return wanted != 0 || is_lagging;
 }

@@ -523,9 +523,8 @@ void check_members_replied(struct check_clients *clients, const struct seen_clus
         is_change = true;
         change->reply = check_witness_of(request, SEEN_IN_ACK);
         if (response->status != BASE_OK) {
-            /* An etcd follower retries a promotion at the leader, and may thus be refused by its own success. */
-            change->is_rejected = response->status != BASE_MEMBER_NOT_LEARNER;
-            if (change->is_rejected && change->shown_in && cluster) {
+            change->is_rejected = true;
+            if (change->shown_in && cluster) {
                 const struct list list = {.clients = clients,
                                           .server = change->shown_by.member,
                                           .reply = change->shown_by};

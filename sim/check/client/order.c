@@ -3,27 +3,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/operands.h"
 
-#include <inttypes.h>
+#include "sim/check/consistency.h"
+#include "sim/check/finding/harmless.h"
 
-/* As in etcd, a transaction is serializable if it consists of serializable reads. */
-static bool is_serializable(const struct kv_op *op)
-{
-    if (op->kind != KV_TXN) {
-        return op->kind == KV_RANGE && (op->flags & KV_SERIALIZABLE);
-    }
-    bool is_all = true;
-    for (uint32_t slot = 0; slot < op->txn->success_count; slot++) {
-        is_all &= is_serializable(&op->txn->success[slot]);
-    }
-    for (uint32_t slot = 0; slot < op->txn->failure_count; slot++) {
-        is_all &= is_serializable(&op->txn->failure[slot]);
-    }
-    return is_all;
-}
+#include <inttypes.h>
 
 bool check_is_linearizable(const struct wire_request *request)
 {
-    return request->kind == WIRE_COMPACT || (request->kind == WIRE_KV && !is_serializable(&request->op));
+    return request->kind == WIRE_COMPACT || (request->kind == WIRE_KV && !check_is_serializable(&request->op));
 }
 
 static struct check_finding *revision_finding(struct check_clients *clients, enum check_judge checker,
@@ -71,7 +58,11 @@ static void report_regression(struct check_clients *clients, const struct seen_c
     bool misses_write = missed_write != 0;
     enum check_judge checker = CHECK_HISTORY;
     const char *symptom = "stale read";
-    if (has_restarted || request->write || is_writer || request->message->request.kind == WIRE_COMPACT) {
+    const struct wire_request *sent = &request->message->request;
+    if (sent->kind == WIRE_KV && check_only_compares(&sent->op)) {
+        symptom = CHECK_STALE_COMPARISON;
+        misses_write = false;
+    } else if (has_restarted || request->write || is_writer || sent->kind == WIRE_COMPACT) {
         /* A compaction of deletes can lower the revision without losing data. */
         bool is_lost = misses_write && clients->compaction_requested <= found;
         checker = is_lost ? CHECK_DURABILITY : CHECK_MONOTONE;

@@ -191,8 +191,7 @@ static void need(struct question *question, unsigned access, struct base_bytes k
         struct bounds role = role_bounds(question, grant->role);
         struct bounds own = role.may != 0 || has_key ? bounds_of(question, grant) : role;
         all.may |= has_key ? role.may & own.may : 0;
-        /* No key is empty. etcd 3.4 accepts a range that begins so, but sorts that beginning after all keys. */
-        bool covers_range = has_key && grant->key.size > 0 && reaches(grant->range_end, end);
+        bool covers_range = has_key && reaches(grant->range_end, end);
         all.must |= covers_range ? role.must & own.must : 0;
         may_reach |= has_end && (role.may & own.may & access) != 0;
     }
@@ -227,21 +226,6 @@ static void need_for(struct question *question, const struct kv_op *op)
         need(question, WIRE_ACCESS_WRITE, op->key, op->range_end);
     }
     question->must_allow &= op->lease == 0; /* That also needs write access to the lease's other keys. */
-}
-
-static bool is_linearizable(const struct kv_op *op)
-{
-    if (op->kind != KV_TXN) {
-        return op->kind != KV_RANGE || (op->flags & KV_SERIALIZABLE) == 0;
-    }
-    bool is_any = false;
-    for (uint32_t slot = 0; slot < op->txn->success_count; slot++) {
-        is_any |= is_linearizable(&op->txn->success[slot]);
-    }
-    for (uint32_t slot = 0; slot < op->txn->failure_count; slot++) {
-        is_any |= is_linearizable(&op->txn->failure[slot]);
-    }
-    return is_any;
 }
 
 /* The stamp before which acknowledged changes had reached the member when it got the request. */
@@ -303,7 +287,7 @@ static void check_access(struct check_clients *clients, const struct seen_reques
     bool is_watch = sent->kind == WIRE_WATCH_CREATE;
     struct question question = {.permissions = permissions,
                                 .from = caught_up_to(permissions, request,
-                                                     !is_watch && is_linearizable(&sent->op), clients->stamp),
+                                                     !is_watch && check_is_linearizable(sent), clients->stamp),
                                 .may_allow = true,
                                 .must_allow =
                                     !is_watch}; /* Older versions deny a watch whose token has expired. */

@@ -596,6 +596,14 @@ static void check_cancellation(struct check_clients *clients, const struct seen_
                check_text(clients,
                           "from revision %" PRId64 " was canceled by a compaction at %" PRId64 ", which %s",
                           watch->requested, compacted, fault));
+        return;
+    }
+
+    /* A proxy's watch serves several clients, and may lag behind what it has told one of them. */
+    if (compacted <= watch->covered && check_proxy_port(clients, watch->client, watch->member) == 0) {
+        report(clients, watch, "current watch canceled", (struct change){0},
+               check_text(clients, "had all events up to revision %" PRId64 ", but was canceled by a compaction at %" PRId64,
+                          watch->covered, compacted));
     }
 }
 

@@ -4,11 +4,27 @@
 #include "sim/check/ledger.h"
 #include "sim/check/observe/filter.h"
 
+/* Whether each member that ever ran in the cluster was wiped, or has stopped after a request to remove it. */
+static bool is_extinct(const struct check *check, const struct check_cluster *cluster)
+{
+    for (uint32_t number = 0; number < check->member_capacity; number++) {
+        const struct check_member *member = check->members[number];
+        if (member && member->cluster == cluster && (member->is_up || member->identity->dismissals == 0)) {
+            return false;
+        }
+    }
+    return cluster->election.count > 0;
+}
+
 void check_identity(struct check *check, uint64_t now, uint32_t number, uint64_t cluster_id, raft_id id)
 {
     (void)now;
     struct check_member *member = check_member(check, number);
     bool is_known = member->cluster && member->cluster->id == cluster_id;
+    if (!is_known && check->options.is_lossy && is_extinct(check, check_cluster(check, cluster_id))) {
+        /* A bootstrap with the same token gives the same ids, but counts its terms from the start. */
+        (void)check_cluster_make(check, cluster_id);
+    }
     check_identify(member, is_known ? member->cluster : check_cluster(check, cluster_id), id);
 }
 
@@ -104,6 +120,12 @@ void check_forced(struct check *check, uint64_t now, uint32_t number)
     check_identify(member, cluster, id);
     cluster->founders = (struct check_electorate){.count = 1}; /* It is the only voter. */
     cluster->founders.voters[0] = member->identity;
+    for (uint32_t slot = 0; slot < 2; slot++) { /* It may have loaded its configuration from a snapshot already. */
+        struct check_electorate *half = &member->halves[slot];
+        for (uint32_t i = 0; i < half->count; i++) {
+            half->voters[i] = check_identity_of(cluster, half->voters[i]->id);
+        }
+    }
     /* It discards uncommitted entries, so the restart defines its durable state. */
     member->synced.is_set = false;
     member->disk = (struct check_tip){0};

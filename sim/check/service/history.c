@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/service/history.h"
 
-#include "core/kv/kv.h"
+#include "sim/check/consistency.h"
 #include "sim/check/ledger.h"
 #include "sim/check/service/answer.h"
 #include "sim/check/state.h"
@@ -134,7 +134,7 @@ static const char *verb(const struct wire_request *request)
     }
     switch (request->op.kind) {
     case KV_RANGE:
-        return kv_is_serializable(&request->op) ? "serializable read" : "read";
+        return check_is_serializable(&request->op) ? "serializable read" : "read";
     case KV_PUT:
         return "put";
     case KV_DELETE_RANGE:
@@ -251,7 +251,7 @@ static bool bounds_hold(struct check *check, uint64_t now, uint32_t client, cons
                         struct check_cluster *cluster)
 {
     int64_t revision = response->revision;
-    bool is_serial = request->kind == WIRE_KV && kv_is_serializable(&request->op);
+    bool is_serial = request->kind == WIRE_KV && check_is_serializable(&request->op);
     if (revision > cluster->store.revision) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
                     "revision without a write: client %" PRIu32 "'s %s returned revision %" PRId64

@@ -505,7 +505,8 @@ bool check_store_apply(struct check *check, uint64_t now, struct check_member *m
         compare_effect(check, now, member, entry->index, effect);
         return false;
     }
-    if (store->applied == 0 && entry->index > 1 && revision > store->revision + 1) {
+    bool has_inherited_write = member->cluster->parent && revision > store->revision;
+    if (store->applied == 0 && entry->index > 1 && (revision > store->revision + 1 || has_inherited_write)) {
         store->is_partial = true;
         store->revision = revision;
         store->known_from = revision;

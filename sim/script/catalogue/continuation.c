@@ -8,6 +8,7 @@
 #include "sim/script/catalogue/continuation.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/finding/harmless.h"
 #include "sim/check/signature.h"
 #include "sim/world/client/hold.h"
 
@@ -32,11 +33,6 @@ static bool share(const struct check_finding *a, const struct check_finding *b, 
     return left && right && left->number == right->number && base_bytes_equal(left->bytes, right->bytes);
 }
 
-static bool omits_lease(const struct check_finding *finding)
-{
-    return finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;
-}
-
 /* The findings about etcd's lock service name the leases, and the world knows those of built-in clients. */
 static bool lock_involves(const struct sim_world *world, const struct check_finding *finding, int64_t lease)
 {
@@ -56,7 +52,7 @@ static bool follows_from(const struct sim_world *world, const struct check_findi
         return lease && lock_involves(world, finding, lease->number);
     }
     if (finding->checker != earlier->checker) {
-        bool can_follow = earlier->checker == CHECK_HISTORY && !omits_lease(earlier) &&
+        bool can_follow = earlier->checker == CHECK_HISTORY && !check_finding_is_harmless(earlier) &&
                           (check_consequences(CHECK_HISTORY) >> finding->checker & 1);
         return can_follow && share(finding, earlier, "key");
     }
@@ -66,7 +62,7 @@ static bool follows_from(const struct sim_world *world, const struct check_findi
     if (finding->checker == CHECK_WATCH) {
         return share(finding, earlier, "client") && share(finding, earlier, "watch_key");
     }
-    return omits_lease(finding) && omits_lease(earlier);
+    return check_finding_is_harmless(earlier) && finding->rule && strcmp(finding->rule, earlier->rule) == 0;
 }
 
 static uint64_t disabled_by(const struct check_finding *finding, enum check_judge checker)
@@ -74,7 +70,7 @@ static uint64_t disabled_by(const struct check_finding *finding, enum check_judg
     const uint64_t expectations = CHECK_BIT(EXPECT) | CHECK_ASKS_AGAIN;
     /* A waiter for a lock reads the queue again after each event, so no watch can make it a second holder. */
     bool harms_one = checker == CHECK_LEASE || checker == CHECK_LOCK || checker == CHECK_WATCH ||
-                     checker == CHECK_PERMISSION || omits_lease(finding);
+                     checker == CHECK_PERMISSION || check_finding_is_harmless(finding);
     bool can_resume =
         finding->rule || finding->bug.id; /* The checkers of cores would repeat their finding. */
     if (harms_one && can_resume) {

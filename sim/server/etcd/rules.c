@@ -2,6 +2,7 @@
 #include "sim/server/etcd/rules.h"
 
 #include "core/base/hash.h"
+#include "sim/disk/posix.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/members/members.h"
 
@@ -101,6 +102,11 @@ void etcd_rules_sent(const struct server_node *node, const struct raft_message *
 {
     if (sim_world_can(node->world, SIM_CAN_NATIVE)) { /* These rules compare a message with the log. */
         return;
+    }
+
+    const struct etcd_wal *wal = &((const struct etcd_member *)node->driver_state)->wal;
+    if (wal->recovered_disk && !sim_disk_has_unsynced_write(wal->recovered_disk, wal->recovered_file)) {
+        check_rules_written_back(etcd_rules(node), node->machine->number);
     }
 
     const struct raft_status_report *raft = &node->status.raft;

@@ -153,6 +153,8 @@ static void recover(struct reading *reading, const char *name)
     (void)snprintf(reading->folder, sizeof reading->folder, "%.*s", slash ? (int)(slash - name) : 0, name);
     etcd_rules_reset(node);
     reading->wal->pid = reading->event->pid;
+    reading->wal->recovered_disk = reading->event->disk;
+    reading->wal->recovered_file = reading->event->file;
     (void)sim_disk_list(reading->event->disk, reading->folder, read_if_segment, reading);
     reading->wal->unwritten_snapshot = 0; /* An earlier process wrote those records. */
     const struct sim_disk_damage *damage = sim_disk_damage(reading->event->disk);
@@ -175,6 +177,7 @@ static void see_segment(struct server_node *node, const struct linux_file_event 
         if (event->kind == LINUX_FILE_SYNC_BEGUN) {
             check_rules_sync_begun(etcd_rules(node), node->machine->number);
         } else if (event->kind == LINUX_FILE_SYNCED) {
+            wal->recovered_disk = NULL;
             check_rules_synced(etcd_rules(node), node->machine->number);
         }
     }

@@ -13,6 +13,7 @@
 #include "sim/world/activity/activity.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/ending/evidence/refusals.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/ending/evidence/used.h"
 #include "sim/world/faults/record.h"
@@ -205,6 +206,7 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
                        call.began_ns);
     }
     sim_used_returned(world, machine->number, &call.request->request, response);
+    sim_refusals_see(machine, &call, response);
     const struct wire_request *asked = &call.request->request;
     bool is_like_probe = asked->kind == WIRE_KV && (asked->op.kind == KV_RANGE || asked->op.kind == KV_PUT);
     sim_served_returned(world,

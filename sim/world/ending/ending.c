@@ -31,6 +31,7 @@
 #include "sim/world/client/final_reads.h"
 #include "sim/world/data/durations.h"
 #include "sim/world/ending/convergence.h"
+#include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/grace.h"
 #include "sim/world/ending/evidence/left_out.h"
 #include "sim/world/ending/heal.h"
@@ -336,6 +337,7 @@ static void advance(struct sim_world *world, const struct sim_clusters *clusters
         enter(world, COMPARE);
     }
     if (ending->phase == COMPARE) {
+        sim_report_unfinished_starts(world, clusters, members);
         sim_clusters_compare(world, clusters);
         if (members != 0 &&
             !sim_world_can(world, SIM_CAN_PROCESSES)) { /* A server's are those that were read. */

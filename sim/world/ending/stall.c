@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/target/hooks.h"
+#include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/message_type.h"
@@ -102,6 +103,12 @@ static void print_repeats(const struct sim_stall_record *record, uint32_t member
 void sim_stall_describe(struct sim_world *world, const struct sim_cluster_view *view,
                         const struct sim_stall_record *record, struct check_finding *finding)
 {
+    uint32_t writer = sim_choose_first_writer(world, view);
+    if (writer != 0 && view->has_leader) {
+        check_finding_number(finding, "writer", CHECK_OPERAND_MACHINE, writer);
+        check_finding_note(finding, "the writes went to m%" PRIu32, writer);
+    }
+
     for (uint32_t slot = 0; slot < view->live; slot++) {
         char state[STATE_BYTES];
         print_state(world, view->members[slot], state);

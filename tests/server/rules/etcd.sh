@@ -8,8 +8,8 @@ set -eu
 test_case "unusual correct runs hold, with every message and record read"
 deep=false
 [ "${FAULTLINE_DEEP:-}" != 1 ] || deep=true
-on_etcd 0 'persisted exempted: "entry not synced" is waived' run "$here/unusual.lua" --jobs 1 --param deep=$deep
-! grep -E '(election|commit).* exempted' out || fail "the rules were not checked"
+on_etcd 0 ' held' run "$here/unusual.lua" --jobs 1 --param deep=$deep
+! grep -E '(election|commit|persisted).* exempted' out || fail "the rules were not checked"
 
 test_case "a snapshot's file is synced before the WAL names it"
 "$2" -o etcd "$here/hasty_snapshot.c"

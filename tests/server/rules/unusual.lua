@@ -30,17 +30,17 @@ scenario "a cluster grows from one voter and shrinks again, under TLS" {
   end,
 }
 
-scenario "a follower acknowledges from the page cache, and an isolated leader stalls" {
+scenario "a follower dies as its sync returns, and an isolated leader stalls" {
   seeds = 1,
   cluster = { election = 0.5 },
   run = function(c)
     c:await_healthy()
     local leader, follower = c:leader(), c:followers()[1]
-    at("before:syscall fdatasync /wal/", { member = follower, nth = 1 }, function(m) m:crash() end)
+    at("after:syscall fdatasync /wal/", { member = follower, nth = 1 }, function(m) m:crash() end)
     -- A new commit index or entry would make it sync first. So nothing commits, and a transfer blocks proposals.
     local other = c:followers()[2]
     other:pause()
-    c:client { endpoints = leader }:async("put", "k", "unsynced")
+    c:client { endpoints = leader }:async("put", "k", "synced")
     sleep(50*ms)
     spawn(function() c:move_leader(follower) end)
     follower:restart()

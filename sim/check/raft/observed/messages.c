@@ -72,7 +72,6 @@ static void see_leader_message(struct check_rules *rules, struct rules_member *m
                        rules_entry_at(cluster, rules_log_of(message->term), commit));
 }
 
-/* etcd fills in the snapshot when it gets to sending it, so that may be of a later term than the message. */
 static void see_snapshot(struct check_rules *rules, struct rules_member *member,
                          const struct raft_snapshot *snapshot)
 {
@@ -144,6 +143,27 @@ static void see_acknowledgement(struct check_rules *rules, struct rules_member *
     }
 }
 
+/* The receiver would otherwise have an entry of a term that it has not reached. */
+static void check_content_term(struct check_rules *rules, const struct rules_member *member,
+                               const struct raft_message *message)
+{
+    const char *rule = "entry of a later term";
+    struct rules_place last = {0};
+    if (message->type == RAFT_MSG_SNAP) {
+        rule = "snapshot of a later term";
+        last = (struct rules_place){message->snapshot->index, message->snapshot->term};
+    } else if (message->type == RAFT_MSG_APP && message->entry_count > 0) {
+        const struct raft_entry *entry = &message->entries[message->entry_count - 1];
+        last = (struct rules_place){entry->index, entry->term};
+    }
+
+    if (last.term > message->term) {
+        rules_report(rules, member, CHECK_LOG_MATCHING, rule, (struct rules_place){last.index, message->term},
+                     "sent entry %" PRIu64 " of term %" PRIu64 " in a message of term %" PRIu64, last.index, last.term,
+                     message->term);
+    }
+}
+
 void check_rules_sent(struct check_rules *rules, uint32_t number, const struct raft_message *message)
 {
     struct rules_member *member = rules_member(rules, number);
@@ -186,6 +206,7 @@ void check_rules_sent(struct check_rules *rules, uint32_t number, const struct r
     default:
         break;
     }
+    check_content_term(rules, member, message);
     rules_read_sent(rules, member, message);
 }
 

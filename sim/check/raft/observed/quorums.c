@@ -43,18 +43,17 @@ static struct rules_tally count_in(const struct rules_configuration *configurati
     uint32_t own_roles = rules_roles(configuration, question->term->leader);
     bool is_sole_voter =
         (own_roles & RULES_VOTER) != 0 && tally.voter_count == (own_roles == RULES_VOTER ? 1 : 0);
-    /* With one voter, reads need no heartbeat, even from a leader that has just removed itself. */
-    bool is_lone_read = question->support == RULES_CONFIRMED && tally.voter_count == 1;
-    tally.is_quorum = tally.count > tally.voter_count / 2 || is_sole_voter || is_lone_read;
+    tally.is_quorum = tally.count > tally.voter_count / 2 || is_sole_voter;
     return tally;
 }
 
 struct rules_tally rules_count(const struct rules_cluster *cluster, struct rules_question question)
 {
     struct rules_tally tally = {0};
-    for (const struct rules_configuration *configuration = rules_configuration_of(cluster, question.log);
-         configuration; configuration = configuration->previous) {
+    const struct rules_configuration *newest = rules_configuration_of(cluster, question.log);
+    for (const struct rules_configuration *configuration = newest; configuration; configuration = configuration->previous) {
         tally = count_in(configuration, &question);
+        tally.is_outdated = tally.is_quorum && configuration != newest && rules_may_be_disjoint(configuration, newest);
         if (tally.is_quorum || configuration->place.index <= question.floor ||
             configuration->place.term == RULES_FOUNDING_TERM) {
             break;
@@ -105,6 +104,19 @@ static void report_commit(struct check_rules *rules, const struct rules_member *
     }
 }
 
+/* Raft's proof needs a leader to have applied each change before it appends the next. */
+static void check_quorum_is_current(struct check_rules *rules, const struct rules_member *member,
+                                    const struct rules_term *term, struct rules_place entry)
+{
+    struct rules_tally tally = rules_count_stored(member->cluster, term, entry.index);
+    if (tally.is_outdated && entry.term == term->number) {
+        rules_report(rules, member, CHECK_COMMIT, "commit two changes behind", entry,
+                     "committed entry %" PRIu64 " with %" PRIu32 " of %" PRIu32
+                     " former voters; a majority of the configuration in its log can avoid them",
+                     entry.index, tally.count, tally.voter_count);
+    }
+}
+
 void rules_check_commit(struct check_rules *rules, const struct rules_member *member, raft_term number,
                         struct rules_place entry)
 {
@@ -135,6 +147,7 @@ void rules_check_commit(struct check_rules *rules, const struct rules_member *me
     if (!rules_may_be_committed(cluster, entry, number)) {
         report_commit(rules, member, term, entry);
     }
+    check_quorum_is_current(rules, member, term, entry);
     /* A power loss can still take back what a sole voter has committed. Its sync repeats this call. */
     if (term->leader != member->identity->id || rules_has(cluster, member->identity->synced.last, entry)) {
         cluster->committed = entry;

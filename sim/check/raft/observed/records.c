@@ -174,9 +174,6 @@ void check_rules_recovered(struct check_rules *rules, uint32_t number, bool has_
         cluster->excuse = "a member came back without data that it had synced";
     } else if (is_behind(synced, found)) {
         rules_reach(rules, RULES_UNSYNCED_RECOVERY, true);
-        if (!member->identity->has_unsynced) {
-            member->identity->durable = *synced;
-        }
         member->identity->has_unsynced = true;
     }
     if (has_read_corruption) {
@@ -197,22 +194,30 @@ void rules_rely(struct check_rules *rules, const struct rules_member *member, ra
                 struct rules_place entry)
 {
     const struct rules_image *durable = &member->identity->durable;
-    const char *rule = NULL;
     if (!member->identity->has_unsynced || durable->state.term > term) {
         return;
     }
+
+    const char *record = NULL;
     if (vote != RAFT_NONE && (durable->state.term < term || durable->state.vote != vote)) {
-        rule = "vote not synced";
+        record = "a vote";
     } else if (durable->state.term < term) {
-        rule = "term not synced";
+        record = "a term";
     } else if (entry.index > 0 && rules_lacks(member->cluster, durable->last, entry)) {
-        rule = "entry not synced";
+        record = "an entry";
     }
-    if (rule) {
-        check_limit(rules->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PERSISTED),
-                    "\"%s\" is waived for the unsynced WAL records that a member found at its restart, until "
-                    "its next sync",
-                    rule);
+    if (record) {
+        rules_report(rules, member, CHECK_PERSISTED, "recovered record not synced", (struct rules_place){entry.index, term},
+                     "acknowledged %s that its former process had written, but that no process has synced", record);
+    }
+}
+
+void check_rules_written_back(struct check_rules *rules, uint32_t number)
+{
+    struct rules_member *member = rules_member(rules, number);
+    if (member && member->identity->has_unsynced) {
+        member->identity->durable = member->identity->synced;
+        member->identity->has_unsynced = false;
     }
 }
 
@@ -265,6 +270,7 @@ void check_rules_sync_begun(struct check_rules *rules, uint32_t number)
     }
     member->replaced_index = 0;
     member->syncing = member->written;
+    member->identity->durable = member->written;
 }
 
 void check_rules_synced(struct check_rules *rules, uint32_t number)

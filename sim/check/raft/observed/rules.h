@@ -55,6 +55,8 @@ void check_rules_snapshot(struct check_rules *rules, uint32_t member, const stru
                           bool has_configuration);
 void check_rules_sync_begun(struct check_rules *rules, uint32_t member);
 void check_rules_synced(struct check_rules *rules, uint32_t member);
+/* The kernel has no unsynced data of the log. */
+void check_rules_written_back(struct check_rules *rules, uint32_t member);
 
 /* --- messages --- */
 

@@ -9,6 +9,7 @@
  *
  * Configurations. A change takes effect when a member applies it, which is invisible and may lag without bound. A quorum
  * of any configuration in the leader's log is accepted, back to the one that it is known to have applied: its "floor".
+ * But a quorum that elects or commits must overlap those of the newest one.
  *
  * Excuses. Raft assumes that synced data lasts. In a cluster where it has not, a broken rule is an exemption, except
  * those of `persisted`, which concern one process only. */
@@ -99,9 +100,10 @@ struct rules_identity {
     struct rules_identity *next;
     raft_id id;
     struct rules_image synced;
-    /* A restart has found more than `durable`. etcd does not sync that again, so it is part of `synced`. */
-    bool has_unsynced;
+    /* Covered by a sync that has begun. Linux completes one even if its process is killed. */
     struct rules_image durable;
+    /* A restart has found more than that in the page cache. One rule reports it, so for the others it is `synced`. */
+    bool has_unsynced;
     raft_index acknowledged; /* The highest, in any term. */
 };
 
@@ -197,7 +199,7 @@ void rules_report(struct check_rules *rules, const struct rules_member *member, 
 
 /* --- records.c --- */
 
-/* A message of the member relies on this term, and on the vote and the entry unless they are zero. Reports an exemption
+/* A message of the member relies on this term, and on the vote and the entry unless they are zero. Reports a finding
  * if they only count as synced. */
 void rules_rely(struct check_rules *rules, const struct rules_member *member, raft_term term, raft_id vote,
                 struct rules_place entry);
@@ -254,6 +256,7 @@ struct rules_question {
 
 struct rules_tally {
     bool is_quorum;
+    bool is_outdated; /* The quorum can miss one of the newest configuration in the log. */
     uint32_t count; /* Both in the last configuration that was tried. */
     uint32_t voter_count;
 };

@@ -5,6 +5,7 @@
  * is one that has only just begun to start. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/evidence.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/steps/steps.h"
@@ -74,6 +75,42 @@ static bool is_scripted(const struct sim_machine *machine)
     const struct sim_boot *boot = &machine->as_member.boot;
     return machine->world->options.cluster.start_none || boot->has_peers || boot->token || boot->discovery ||
            boot->srv || boot->name || boot->url;
+}
+
+/* Returns what the scenario has done to keep a starting member waiting, or NULL. */
+static const char *find_start_hindrance(const struct sim_machine *member)
+{
+    const struct sim_world *world = member->world;
+    const struct sim_boot *boot = &member->as_member.boot;
+    bool is_first_start = member->as_member.member_id == RAFT_NONE;
+    if (sim_intends(world, SIM_INTENT_REFUSED_START)) {
+        return "which the scenario intends";
+    }
+    if (is_first_start && (boot->has_peers || boot->discovery || boot->srv || boot->name || boot->url)) {
+        return "with bootstrap settings from the scenario";
+    }
+    if (member->held_until_ns > world->now_ns) {
+        return "while the scenario was delaying one of its threads";
+    }
+    return NULL;
+}
+
+void sim_served_never_started(const struct sim_machine *member)
+{
+    struct sim_world *world = member->world;
+    const char *hindrance = find_start_hindrance(member);
+    if (hindrance) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS), "a member never finished its start, %s", hindrance);
+        return;
+    }
+
+    struct check_finding *finding = check_finding_new(CHECK_PROGRESS, world->now_ns, member->number, "never finished its start");
+    finding->subject = check_finding_text(finding, "%s", member->name);
+    finding->is_hang = true;
+    check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member->number);
+    check_finding_describe(finding, "it has run for %.0f s, and its cluster serves without it",
+                           (double)(world->now_ns - world->served->members[member->number].started_ns) / 1e9);
+    check_report(world->check, finding);
 }
 
 void served_check_refusals(struct sim_world *world)

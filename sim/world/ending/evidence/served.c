@@ -35,6 +35,7 @@ void sim_served_free(struct sim_served *served)
     for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
         free(served->configurations[number]);
     }
+    free(served->streaks);
     free(served->clients);
     free(served);
 }

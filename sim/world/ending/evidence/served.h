@@ -41,6 +41,8 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
 void sim_served_contacted(struct sim_world *world);
 /* After healing, a live quorum has made no progress. */
 void sim_served_stalled(struct sim_world *world);
+/* Its cluster has converged, but the member is still starting. Violates `progress`, unless the scenario is the cause. */
+void sim_served_never_started(const struct sim_machine *member);
 /* The scenario has evaluated an assertion of its own. */
 void sim_served_asserted(struct sim_world *world);
 /* Has one followed the last injection of this kind of fault? */

@@ -28,6 +28,7 @@ struct served_client {
     struct served_cluster cluster; /* That served it last, */
     uint64_t since_ns;             /* and first did so then. */
     uint64_t written_ns;           /* Of its last successful write. */
+    bool was_served;
 };
 
 struct served_outcomes {
@@ -75,6 +76,7 @@ struct sim_served {
     struct served_client *clients;                               /* By machine. */
     uint32_t client_count, client_capacity;
     struct sim_recovery *recovery;
+    struct served_streak *streaks; /* See refusals.c; NULL until it is needed. */
     uint32_t epoch;
     struct served_outcomes reads, writes; /* Of the scenario's workload. */
     bool has_started;                     /* Any member. */
