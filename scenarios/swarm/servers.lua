@@ -89,7 +89,7 @@ local WORKLOADS = {
   "monitoring", "rewrites", "lookups", "proxy",
 }
 local ENDINGS = { "restore", "force_new_cluster" }
-local ENDING_WEIGHTS = { restart = 6, sole_voter = 2, idle_restart = 2, comeback = 2, none = 10 }
+local ENDING_WEIGHTS = { restart = 6, sole_voter = 2, idle_restart = 2, comeback = 2, hasty_growth = 2, none = 8 }
 for name, weight in pairs(ENDING_WEIGHTS) do
   for _ = 1, weight do table.insert(ENDINGS, name) end
 end

@@ -422,3 +422,36 @@ case("a removal is forgotten if a restart brings a voter back, and no member lea
   expect(not matches("(1 2)", 7, 1))
   expect(not matches("(1 2)", 6, 8))
 end)
+
+case("a leader commits two changes behind only while a follower has applied more than it", function()
+  local function matches(applied_at)
+    return causes.two_changes_unapplied(run_of({ rule = "commit two changes behind", member = "m1" }, {
+      leads(1, "m1", 2), log(applied_at, "m1", "switched to configuration voters=(1 2 3)"),
+      log(8, "m2", "switched to configuration voters=(1 2 3 4)"),
+    }))
+  end
+  expect(matches(0.5))
+  expect(not matches(9))
+end)
+
+case("a member refuses writes only after a snapshot that skipped over 5,000 entries", function()
+  local function matches(finding, index)
+    local line = ("[commit: 10, lastindex: 10] starts to restore snapshot [index: %d, term: 2]"):format(index)
+    return causes.refusal_after_snapshot(run_of(finding, { log(3, "m1", line) }))
+  end
+  expect(matches({ member = "m1", error = "too many requests" }, 5011))
+  expect(matches({ member = "m2", writer = "m1" }, 5011))
+  expect(not matches({ member = "m1", error = "too many requests" }, 5010))
+  expect(not matches({ member = "m1", error = "no leader" }, 5011))
+  expect(not matches({ member = "m1", writer = "m2" }, 5011))
+end)
+
+case("a start is stuck on another only while that one is stuck too", function()
+  local function matches(other)
+    local events = { log(1, "m4", "Go Version"), log(1, "m5", "Go Version"), other }
+    return causes.joint_start(run_of({ member = "m4" }, events))
+  end
+  expect(matches(nil))
+  expect(not matches(log(2, "m5", "newRaft")))
+  expect(not matches(event(2, "m5", "crash")))
+end)

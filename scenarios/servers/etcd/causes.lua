@@ -6,7 +6,10 @@ for _, group in ipairs {
   (require "causes.divergence"), (require "causes.leases"), (require "causes.members"), (require "causes.permissions"),
   (require "causes.consensus"), (require "causes.snapshots"), (require "causes.store"),
 } do
-  for name, condition in pairs(group) do causes[name] = condition end
+  for name, condition in pairs(group) do
+    assert(not causes[name], name)
+    causes[name] = condition
+  end
 end
 
 return causes

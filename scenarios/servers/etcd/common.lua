@@ -7,11 +7,18 @@ local common = {}
 ---@param follower faultline.member
 function common.leave_behind(c, follower)
   c:isolate(follower)
+  common.compact_logs(c, follower)
+end
+
+---Drops the entries that the unreachable members need from the logs of the others.
+---@param c faultline.cluster
+---@param follower? faultline.member one that runs
+function common.compact_logs(c, follower)
   local client = c:client { endpoints = c:leader() }
   for i = 1, 12 do client:put("filler", i) end
   sleep(200*ms)
   for _, m in ipairs(c:members()) do
-    if m ~= follower then
+    if m ~= follower and m.alive then
       m:crash()
       m:restart()
     end
@@ -56,6 +63,15 @@ function common.user(c, access, key)
   expect(root:add_user("user", "secret") and root:add_role("app") and root:grant_role("user", "app"))
   expect(root:grant_permission("app", access, key))
   return c:client { user = "user", password = "secret" }
+end
+
+---A member that was added earlier would otherwise start with the list of that moment.
+---@param c faultline.cluster
+---@return string argument
+function common.initial_cluster(c)
+  local peers = {}
+  for i, m in ipairs(c:members()) do peers[i] = ("%s=http://%s:2380"):format(m.name, m.name) end
+  return "--initial-cluster " .. table.concat(peers, ",")
 end
 
 return common

@@ -4,6 +4,7 @@ local causes = require "causes"
 
 local ISSUES = "https://github.com/etcd-io/etcd/issues/"
 local RAFT_ISSUES = "https://github.com/etcd-io/raft/issues/"
+local GROVE = "https://github.com/mit-pdos/etcd-grove"
 local ADVISORIES = "https://github.com/etcd-io/etcd/security/advisories/"
 local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
 local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
@@ -204,6 +205,12 @@ local bugs = {
     breaks = { "leader.uncommitted", "several.at-once" },
   },
   {
+    id = "#22516", title = "A member refuses every write after it has caught up by snapshot",
+    symptoms = { "progress: a healthy cluster keeps failing a request", "progress: *no write has succeeded*" },
+    cause = causes.refusal_after_snapshot, reproductions = { "22516-refused-after-snapshot.lua" },
+    breaks = { "partition.heal" },
+  },
+  {
     id = "raft#558", title = "After a torn write, a minority elects a second leader", link = RAFT_ISSUES .. "558",
     symptoms = { "configuration: campaign two changes behind" }, consequences = SPLIT_BRAIN,
     cause = causes.torn_commit_index, reproductions = { "558-torn-commit.lua" },
@@ -259,6 +266,17 @@ local bugs = {
     detection = "0.7 on 3.7.1",
   },
   {
+    id = "compare-only", title = "An isolated member answers a transaction that only compares", link = GROVE,
+    symptoms = { "history: stale read in a transaction that only compares" },
+    cause = causes.comparison_without_quorum, reproductions = { "compare-only.lua" },
+    breaks = { "partition.minority-side" },
+  },
+  {
+    id = "current-watch", title = "A snapshot cancels a watch that has missed nothing", link = GROVE,
+    symptoms = { "watch: current watch canceled" }, cause = causes.watch_canceled_by_snapshot,
+    reproductions = { "current-watch.lua" },
+  },
+  {
     id = "denied-lease", title = "A deposed leader reports a live lease as expired", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { DENIED }, cause = causes.denied_lease,
     reproductions = { "denied-lease.lua" },
@@ -273,13 +291,18 @@ local bugs = {
   },
   {
     id = "removed-leader", title = "A removed leader serves a stale read if one voter remains (raft#534)",
-    link = report "removed-leader", symptoms = { "history: stale read" }, cause = causes.read_on_removed_leader,
-    reproductions = { "removed-leader.lua" },
+    link = report "removed-leader", symptoms = { "history: stale read", "commit: read index without a quorum" },
+    cause = causes.read_on_removed_leader, reproductions = { "removed-leader.lua" },
   },
   {
     id = "empty-alarm", title = "An alarm without a type and a member makes all members exit", fixed = { "3.5.0" },
     link = "https://github.com/etcd-io/etcd/commit/ae194c147024466f729cbcc2bf035d224fe3a198",
     symptoms = { "assertion: *key required*" }, cause = causes.empty_alarm, reproductions = { "empty-alarm.lua" },
+  },
+  {
+    id = "empty-key-permission", title = "A permission for a range from the empty key grants nothing",
+    not_seen = { "3.5.30" }, symptoms = { "permission: granted access denied" }, cause = causes.range_from_empty_key,
+    reproductions = { "empty-key-permission.lua" },
   },
   {
     id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
@@ -307,6 +330,11 @@ local bugs = {
     id = "invalid-peer-url", title = "An update with an invalid peer URL makes the other members panic",
     link = report "invalid-peer-url", symptoms = { "assertion: *ewURLs*" }, cause = causes.invalid_peer_url,
     reproductions = { "invalid-peer-url.lua" },
+  },
+  {
+    id = "joint-start", title = "Two new members that start together wait for each other for ever",
+    link = report "joint-start", symptoms = { "progress: *never finished its start" }, cause = causes.joint_start,
+    reproductions = { "joint-start.lua" },
   },
   {
     id = "lease-before-apply", title = "A member reports a lease as expired before it has applied the grant",
@@ -363,7 +391,7 @@ local bugs = {
   },
   {
     -- PromoteMember retries a forwarded promotion, and returns the error of its last attempt.
-    id = "retried-promotion", title = "A promotion takes effect although it fails with \"learner not ready\"",
+    id = "retried-promotion", title = "A promotion takes effect although it fails",
     symptoms = { "configuration: rejected promotion took effect" }, cause = causes.retried_promotion,
     detection = "4.0 on 3.5.30",
   },
@@ -380,6 +408,11 @@ local bugs = {
     breaks = { "leader.lease-kept" },
   },
   {
+    id = "snapshot-term", title = "A deposed leader sends a snapshot that is newer than its message's term",
+    link = GROVE, symptoms = { "log-matching: snapshot of a later term" }, cause = causes.snapshot_after_deposal,
+    reproductions = { "snapshot-term.lua" },
+  },
+  {
     id = "snapshots-out-of-order", title = "A member cannot restart after it has saved two snapshots out of order",
     since = { "3.7.0" }, link = report "snapshots-out-of-order",
     symptoms = { "assertion: *read WAL*slice bounds out of range*", "assertion: *state.commit * out of range*" },
@@ -391,6 +424,22 @@ local bugs = {
     link = report "superseded-event", symptoms = { "watch: missed event", "watch: incomplete revision" },
     cause = causes.superseded_event_compacted, reproductions = { "superseded-event.lua" },
     detection = "2.5 on 3.7.1",
+  },
+  {
+    id = "transfer-in-replay", title = "A transfer of leadership makes a restarted member panic", link = GROVE,
+    symptoms = { "assertion: *error getting unapplied entries*" }, cause = causes.transfer_in_replay,
+    reproductions = { "transfer-in-replay.lua" },
+  },
+  {
+    id = "two-additions", title = "A leader commits with a quorum that is two changes old, and the write can be lost",
+    link = report "two-additions", symptoms = { "commit: commit two changes behind" }, consequences = SPLIT_BRAIN,
+    cause = causes.two_changes_unapplied, reproductions = { "two-additions.lua" },
+    breaks = { "partition.minority-side" },
+  },
+  {
+    id = "unsynced-recovery", title = "A restarted member acknowledges records that it has only in the page cache",
+    symptoms = { "persisted: recovered record not synced" }, cause = causes.unsynced_recovery,
+    reproductions = { "unsynced-recovery.lua" },
   },
   {
     id = "watch-from-now", title = "A watch from now delivers an event that its confirmation includes",

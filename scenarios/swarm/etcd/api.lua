@@ -142,7 +142,7 @@ function api.send_read(cli, key)
     { "txn", { success = { get } } }, { "txn", { compare = exists, success = { get }, failure = { get } } },
     { "txn", choose {
       { success = shuffle { get, unsafe } }, { compare = exists, success = { get }, failure = { unsafe } },
-      { compare = { { key, "version", "<", 0 } }, success = { unsafe }, failure = { get } },
+      { compare = { { key, "version", "<", 0 } }, success = { unsafe }, failure = { get } }, { compare = exists },
     } },
   }))
 end

@@ -165,4 +165,22 @@ function endings.comeback(swarm)
   c:await_healthy { within = 60*s }
 end
 
+-- Two voters are added while the leader applies nothing, and a bare majority of the old voters then takes a write.
+function endings.hasty_growth(swarm)
+  local c, on = swarm.c, settle(swarm)
+  if not on or #on.followers < 2 or offers("native") then return record("skipped_endings", 1) end
+
+  at("before:func (*EtcdServer).applyConfChange", { member = on.leader, nth = 1, hold = 2*s }, function() end)
+  for _ = 1, 2 do
+    spawn(function() c:add_member { start = false } end)
+    sleep(250*ms)
+  end
+
+  on:separate { on.leader, table.unpack(on.followers, 1, #on:voters() // 2) }
+  on.clients[on.leader.name]:async("put", "hasty", "v")
+  sleep(300*ms)
+  c:heal()
+  sleep(3*s)
+end
+
 return endings

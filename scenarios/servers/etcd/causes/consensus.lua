@@ -52,4 +52,40 @@ function causes.forgotten_removal(run)
   return false
 end
 
+-- Within the leader's term, a follower has applied a change that the leader has not.
+function causes.two_changes_unapplied(run)
+  local member = breaker_of(run.finding, "commit two changes behind")
+  if not member then return false end
+
+  local election = last(run:select("role", { role_name = "leader" }, member))
+  local switch = last(run:select("log", "switched to configuration", member))
+  if not (election and switch) or evidence.is_tampered(run, member, 0) then return false end
+
+  for _, line in ipairs(run:select("log", "switched to configuration")) do
+    local is_ahead = line.machine ~= member and voters_in(line) ~= voters_in(switch)
+    if is_ahead and line.time > math.max(election.time, switch.time) then return true end
+  end
+  return false
+end
+
+-- The sender had already stepped down into a later term than that of its message.
+function causes.snapshot_after_deposal(run)
+  local line = evidence.logged(run, run.finding.member, "became follower at term")
+  return line and tonumber(line.text:match "at term (%d+)") > run.finding.term and evidence.is_recent(run, line, 10)
+end
+
+-- The process compacted its log while it replayed that log, and was then told to campaign.
+function causes.transfer_in_replay(run)
+  local member = run.finding.member
+  return evidence.started(run, member) > 0 and evidence.logged(run, member, "compacted [Rr]aft log")
+    and evidence.is_recent(run, evidence.logged(run, member, "received MsgTimeoutNow"), 1)
+end
+
+-- Only the process died, so the page cache survived. Linux writes that back within a minute.
+function causes.unsynced_recovery(run)
+  local member = run.finding.member
+  local restart = last(run:select("restart", nil, member))
+  return evidence.is_recent(run, restart, evidence.DORMANT_MAX) and not evidence.is_tampered(run, member, 0)
+end
+
 return causes

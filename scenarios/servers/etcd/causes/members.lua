@@ -71,6 +71,23 @@ function causes.read_on_removed_leader(run)
     and is_recent(run, switch, 10)
 end
 
+---@type fun(run: table, member: string): boolean
+local function has_never_run_raft(run, member) return not run:select("log", "newRaft", member)[1] end
+
+-- Another new member still runs, and has not reached Raft either. Each listened before the other had asked it.
+function causes.joint_start(run)
+  local member = run.finding.member
+  if not has_never_run_raft(run, member) then return false end
+
+  for _, line in ipairs(run:select("log", "[Gg]o.[Vv]ersion")) do
+    local other = line.machine
+    local is_stopped = evidence.first(run:select("crash", nil, other), line.time)
+      or evidence.first(run:select("power off", nil, other), line.time)
+    if other ~= member and has_never_run_raft(run, other) and not is_stopped then return true end
+  end
+  return false
+end
+
 function causes.empty_alarm(run)
   return is_recent(run, last(run:select("note", "raises an alarm of type 0 for member 0$")), 2)
 end

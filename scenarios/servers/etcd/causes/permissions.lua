@@ -81,4 +81,17 @@ function causes.permission_not_reduced(run)
   return false
 end
 
+-- Of all the ranges that were granted, only those from the empty key cover the finding's key.
+function causes.range_from_empty_key(run)
+  local is_covered = false
+  for _, call in ipairs(run:select("invoke")) do
+    local grant = call.permission
+    if grant and covers(grant, run.finding.key) then
+      if grant.key ~= "" then return false end
+      is_covered = true
+    end
+  end
+  return is_covered
+end
+
 return causes

@@ -138,4 +138,20 @@ function causes.truncated_entries_return(run)
   return false
 end
 
+-- The member's last snapshot skipped more entries than it may have left to apply.
+function causes.refusal_after_snapshot(run)
+  local finding = run.finding
+  if finding.error and finding.error ~= "too many requests" then return false end
+
+  local line = logged(run, finding.writer or finding.error and finding.member, "starts to restore snapshot")
+  if not line then return false end
+  local commit, index = line.text:match "commit: (%d+).*snapshot %[index: (%d+)"
+  return index - commit > 5000
+end
+
+-- A snapshot makes every watch of the member catch up from its last event.
+function causes.watch_canceled_by_snapshot(run)
+  return evidence.is_recent(run, logged(run, run.finding.member, APPLYING), 10)
+end
+
 return causes

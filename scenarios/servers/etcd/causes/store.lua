@@ -210,4 +210,10 @@ function causes.write_during_watch_creation(run)
   return true
 end
 
+-- etcd takes a transaction for serializable if none of its operations says otherwise. The rule itself has seen the
+-- request, so only damage to the member's data remains to be excluded.
+function causes.comparison_without_quorum(run)
+  return not evidence.is_tampered(run, run.finding.member, 0)
+end
+
 return causes
