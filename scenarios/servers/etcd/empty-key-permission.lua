@@ -1,5 +1,5 @@
--- etcd 3.4 accepts a permission for a range from the empty key, but sorts that key after all others, so the user gets no
--- access. Later versions reject the grant.
+-- etcd 3.4 accepts a permission for a range from the empty key, but sorts that key after all others, so the user gets
+-- no access. Later versions reject the grant.
 local common = require "common"
 
 scenario "a role may read a range that begins with the empty key" {

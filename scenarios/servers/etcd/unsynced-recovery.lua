@@ -5,7 +5,7 @@ scenario "a restarted follower acknowledges an entry from the page cache" {
   run = function(c)
     c:await_healthy()
     local leader, follower, other = c:leader(), table.unpack(c:followers())
-    at(param("moment", "before") .. ":syscall fdatasync /wal/", { member = follower, nth = 1 }, function(m) m:crash() end)
+    at("before:syscall fdatasync /wal/", { member = follower, nth = 1 }, function(m) m:crash() end)
 
     -- A new commit index or entry would make it sync first. So nothing commits, and a transfer blocks proposals.
     other:pause()

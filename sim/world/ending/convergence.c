@@ -6,6 +6,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/target/hooks.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/ending/give_up.h"
@@ -284,7 +285,10 @@ void sim_final_write_send(struct sim_world *world, const struct sim_cluster_view
     }
     *has_asked(world) = true;
     world->probe_state = WRITE_IN_FLIGHT;
-    (void)sim_client_call(world, world->prober, &request, on_final_write, world);
+    uint32_t member = sim_choose_first_writer(world, view);
+    if (member == 0 || sim_client_call_at(world, world->prober, member, &request, on_final_write, world) == 0) {
+        (void)sim_client_call(world, world->prober, &request, on_final_write, world);
+    }
 }
 
 uint64_t sim_clusters_converged_members(struct sim_world *world, const struct sim_clusters *clusters)
