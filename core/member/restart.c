@@ -197,14 +197,23 @@ static void leave_joint(struct eviction *eviction, struct crowd *crowd)
     evict(eviction, &leave);
 }
 
-/* The log discards entries only by overwriting them, so a member without peers to evict writes an empty entry. */
-static void discard_tail(struct eviction *eviction)
+/* A sole voter's disk is a quorum, so its entries are committed whatever index it has stored. Any entries that remain
+ * follow a change that gave it a peer, whose eviction overwrites them. */
+static raft_index commit_as_sole_voter(const struct member *member, raft_index committed, struct crowd *crowd)
 {
-    struct raft_entry first;
-    bool has_tail = raft_entry_at(eviction->member->raft, eviction->next, &first) == RAFT_OK;
-    if (eviction->count == 0 && has_tail) {
-        eviction->entries[eviction->count++] = (struct raft_entry){.term = eviction->term, .index = eviction->next++};
+    struct raft_entry entry;
+    while (raft_entry_at(member->raft, committed + 1, &entry) == RAFT_OK) {
+        bool is_sole_voter = !crowd->is_joint && crowd->voters.count == 1 && crowd->voters.ids[0] == member->id;
+        if (!is_sole_voter) {
+            break;
+        }
+
+        committed++;
+        if (entry.type != RAFT_ENTRY_NORMAL) {
+            crowd_of(member, committed, crowd);
+        }
     }
+    return committed;
 }
 
 /* What is above the commit is discarded; what is known to be committed stays. */
@@ -215,6 +224,7 @@ static bool force_new_cluster(struct member *member, struct recovery *recovery)
     raft_index committed = state->commit > begin ? state->commit : begin;
     struct crowd crowd;
     crowd_of(member, committed, &crowd);
+    committed = commit_as_sole_voter(member, committed, &crowd);
     struct eviction eviction = {.member = member, .term = state->term, .next = committed + 1};
     if (crowd.is_joint) {
         leave_joint(&eviction, &crowd);
@@ -228,7 +238,6 @@ static bool force_new_cluster(struct member *member, struct recovery *recovery)
             evict_one(&eviction, WIRE_MEMBER_REMOVE, crowd.all.ids[i]);
         }
     }
-    discard_tail(&eviction);
     for (uint32_t i = 0; i < eviction.count; i++) {
         if (raft_restore_entry(member->raft, &eviction.entries[i]) != RAFT_OK) {
             return false;

@@ -47,3 +47,30 @@ scenario "the only survivor is a member that a joint change is removing" {
     expect(#c:client { endpoints = survivor }:members() == 2)
   end,
 }
+
+scenario "a sole voter that is forced keeps a write whose commit index it had not synced" {
+  seeds = 10, cluster = { members = 1 },
+  run = function(c)
+    expect(c:client():put("k", "v"))
+    sleep(1*s)
+    c[1]:power_off()
+    expect(c:force_new_cluster(c[1]))
+    expect(c:client():get("k") == "v")
+  end,
+}
+
+-- Healing restarts that member, and the survivor cannot tell it to stop.
+scenario "the survivor has missed the addition of a member" {
+  seeds = 5, tolerance = "lossy", cluster = { strict_reconfig = false },
+  run = function(c)
+    c:await_converged()
+    local survivor = c:followers()[1]
+    survivor:crash()
+    expect(c:add_member { learner = true })
+    for _, m in ipairs(c:members()) do
+      if m.alive then m:crash() end
+    end
+    expect(c:force_new_cluster(survivor))
+    expect(c:client { endpoints = survivor }:put("k", "v"))
+  end,
+}

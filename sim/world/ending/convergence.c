@@ -115,7 +115,7 @@ static void view_measure(struct sim_world *world, struct sim_cluster_view *view)
 static bool is_left_behind(const struct sim_world *world, const struct sim_machine *machine)
 {
     enum sim_removal removal = world->target->removal ? world->target->removal(machine) : SIM_NOT_REMOVED;
-    return removal == SIM_REMOVED ||
+    return removal == SIM_REMOVED || sim_configuration_is_superseded(machine) ||
            (removal == SIM_MAYBE_REMOVED && machine->as_member.station != SIM_LEADER);
 }
 

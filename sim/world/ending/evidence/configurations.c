@@ -74,3 +74,23 @@ void sim_configuration_remember(const struct sim_machine *member)
     *served->configurations[member->number] = *newest.state;
     served->members[member->number].applied = newest.applied;
 }
+
+bool sim_configuration_is_superseded(const struct sim_machine *member)
+{
+    const struct sim_world *world = member->world;
+    const struct served_member *members = world->served->members;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *other = world->machines[number];
+        bool is_successor = other->is_alive && other->as_member.cluster_id == member->as_member.cluster_id &&
+                            members[number].epoch > members[member->number].epoch;
+        if (!is_successor) {
+            continue;
+        }
+
+        const struct raft_conf_state *state = sim_configuration_newest(other).state;
+        if (state && state->voters.count > 0 && !raft_conf_has(state, member->as_member.member_id)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -18,5 +18,7 @@ struct sim_applied_configuration {
 void sim_configuration_remember(const struct sim_machine *member);
 /* The newest one of any process that ran on the member's present data, or on its last data if it is down. */
 struct sim_applied_configuration sim_configuration_newest(const struct sim_machine *member);
+/* Its cluster was forced to continue without it. The survivor may never have known it, and then cannot tell it to stop. */
+bool sim_configuration_is_superseded(const struct sim_machine *member);
 
 #endif
