@@ -111,7 +111,7 @@ for plan = param("first", 1), param("last", 3) do
   for i = 1, pick { 1, 2, 3 } do steps[i] = pick(names_of(ROUTINE)) end
   steps[#steps + 1] = pick(names_of(DESTRUCTIVE))
 
-  -- limitations.md: only the core demands this declaration if a recovery drops writes.
+  -- As the manual says, only the core demands this declaration if a recovery drops writes.
   local is_lossy = pick { true, false, false } or steps[#steps] == "restore_old" or steps[#steps] == "force"
   scenario(("plan %d: %s%s"):format(plan, table.concat(steps, ", "), is_lossy and "; lossy" or "")) {
     seeds = 1, tolerance = is_lossy and "lossy" or nil, cluster = { members = pick { 1, 3, 3, 3 } },

@@ -190,6 +190,7 @@ static void add_fourth(enum check_change_kind kind)
 {
     commit(change(5, 2, kind, 4));
     restart(4, 5);
+    sync_log(4);
     acknowledge(4, 5);
 }
 
@@ -330,13 +331,13 @@ Test(check_rules, a_deposed_leader_has_not_got_the_snapshot_of_another_member)
     holds();
 }
 
-Test(check_rules, recovered_records_count_as_synced)
+Test(check_rules, recovered_records_are_not_synced)
 {
     replicate(plain(5, 2), 1);
     write_entry(2, plain(5, 2));
     restart(2, 5);
     acknowledge(2, 5);
-    is_exempt(CHECK_PERSISTED);
+    breaks(CHECK_PERSISTED, "recovered record not synced");
 }
 
 Test(check_rules, leader_without_votes)
@@ -682,31 +683,30 @@ Test(check_rules, an_intact_restart_excuses_nothing)
     breaks(CHECK_COMMIT, "commit without a quorum");
 }
 
-static uint64_t count_exemptions(void)
-{
-    uint32_t count = 0;
-    uint64_t total = 0;
-    const struct check_limit *limits = check_limits(check, &count);
-    for (uint32_t slot = 0; slot < count; slot++) {
-        total += limits[slot].kind == CHECK_LIMIT_EVIDENCE ? limits[slot].count : 0;
-    }
-    return total;
-}
-
-Test(check_rules, recovered_records_are_exempt_only_if_acknowledged_before_a_sync)
+Test(check_rules, recovered_records_may_be_acknowledged_once_they_are_durable)
 {
     replicate(plain(5, 2), 1);
     restart(2, 5);
     acknowledge(2, 4);
-    cr_assert_eq(count_exemptions(), 0);
+    check_rules_written_back(rules, 2);
     acknowledge(2, 5);
-    cr_assert_eq(count_exemptions(), 1);
-    replicate(plain(6, 2), 2);
-    cr_assert_eq(count_exemptions(), 1);
-    replicate(plain(7, 2), 1);
-    write_entry(2, plain(7, 2));
-    acknowledge(2, 7);
-    breaks(CHECK_PERSISTED, "entry not synced");
+
+    write_entry(3, plain(5, 2));
+    check_rules_sync_begun(rules, 3);
+    restart(3, 5);
+    acknowledge(3, 5);
+    holds();
+}
+
+Test(check_rules, the_founders_quorum_does_not_outlast_two_additions)
+{
+    add_fourth(CHECK_CHANGE_ADD_VOTER);
+    commit(change(6, 2, CHECK_CHANGE_ADD_VOTER, 5));
+    check_rules_switched(rules, 2, &(struct raft_conf_state){.voters = {5, {1, 2, 3, 4, 5}}});
+    check_rules_applied(rules, 2, 6);
+    replicate(plain(7, 2), 2);
+    announce(7);
+    breaks(CHECK_COMMIT, "commit two changes behind");
 }
 
 Test(check_rules, lost_data_excuses_no_missing_sync)
