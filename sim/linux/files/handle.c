@@ -565,7 +565,7 @@ static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *han
     struct sim_disk *disk = thread->kernel->options.disk;
     bool is_shared = handle->volume->share && !sim_disk_has_carrier(handle->volume->disk);
     bool is_of_host = !handle->inode && !S_ISDIR(handle->mode);
-    if (is_of_host || !is_on_device(handle->volume, handle->inode)) {
+    if ((is_of_host && !handle->volume->share) || !is_on_device(handle->volume, handle->inode)) {
         return 0;
     }
     if (wait->is_done) {
@@ -585,7 +585,7 @@ static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *han
     }
     if (wait->ticket == 0) {
         wait->ticket = ++thread->kernel->scheduler.last_ticket;
-        if (is_shared) {
+        if (is_shared || is_of_host) { /* These only wait for the machine's disk. */
             sim_disk_sync_directory(disk, wait->ticket, "");
         } else {
             linux_volume_ask_sync(handle, wait->ticket, is_data_only(thread, handle));
