@@ -135,3 +135,24 @@ scenario "a founder starts late, as an existing member" {
     c:heal()
   end,
 }
+
+scenario "a deposed leader proposes a change beyond one that its successor has committed" {
+  seeds = 3, cluster = { check_quorum = false, strict_reconfig = false },
+  run = function(c)
+    c:await_converged()
+    local deposed = c:leader()
+    c:isolate(deposed)
+    deposed:pause()
+    c:await_leader { other_than = deposed }
+    expect(c:add_member { learner = true })
+    for _, m in ipairs(c:members()) do
+      if m ~= deposed then m:crash() end
+    end
+    deposed:resume()
+
+    local client = c:client { endpoints = deposed }
+    for i = 1, 8 do client:async("put", "k", i) end
+    sleep(100*ms)
+    expect(not c:add_member { learner = true, start = false })
+  end,
+}

@@ -62,7 +62,14 @@ static void require_previous_commit(struct check *check, uint64_t now, const str
                                     raft_index change, raft_index commit)
 {
     raft_index previous = check_configuration_last(&leader->cluster->epochs, change - 1);
-    if (previous > commit) {
+    if (previous <= commit) {
+        return;
+    }
+
+    /* A deposed leader has another entry at that index. */
+    struct check_cluster *cluster = leader->cluster;
+    if (check_lineage_term(&cluster->lineage, leader->log, previous) ==
+        check_lineage_term(&cluster->lineage, cluster->committed, previous)) {
         check_precondition_report(check, now, leader, CHECK_CONFIGURATION, "two pending changes",
                                   "sent the change in entry %" PRIu64 " with the commit index %" PRIu64
                                   ", which does not cover the change in entry %" PRIu64,
