@@ -6,11 +6,11 @@ set -eu
 . "$(dirname "$0")/../server/common.sh"
 "$2" -O0 -pthread -o spinner "$here/spinner.c"
 
-# driver FILE START [FIELDS]: START is the body of `start`.
+# driver FILE START [FIELDS]: START is the body of `start`. `exits` saves the trial boot.
 driver() {
     cat >"$1" <<END
 local d = { name = "spinner", programs = { "./spinner" }, guarantees = { "progress" }, cluster = { members = 1 },
-  ready = 7000, ${3:-} }
+  ready = 7000, exits = { stop = 0 }, ${3:-} }
 function d.start(m) $2 end
 function d.get(m) return tcp(m, 7000):send("GET\\n"):read_line() end
 function d.put(m) return tcp(m, 7000):send("PUT\\n"):read_line() == "OK" end
