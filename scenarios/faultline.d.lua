@@ -1304,10 +1304,10 @@ function application:volume_loss() end
 ---`a:recreate()`: of a Compose service: kill it, and discard its own files and anonymous volumes; a:restart() starts the new container
 function application:recreate() end
 
----`a:wipe()`: delete a stopped application's /data
+---`a:wipe()`: delete a stopped application's data
 function application:wipe() end
 
----`a:image()`: copy /data, for a stale restart
+---`a:image()`: copy its data, for a stale restart
 ---@return faultline.image
 function application:image() end
 
@@ -1322,7 +1322,7 @@ function application:list_files(path) end
 ---`a:slow(factor)`: slow the CPU
 function application:slow(factor) end
 
----`a:disk{latency=, sync=, stall=, full=, error={…}, rot=, misdirect=, lie=}`: inject disk faults under /data
+---`a:disk{latency=, sync=, stall=, full=, error={…}, rot=, misdirect=, lie=}`: inject disk faults
 ---@param options? faultline.member_disk_options
 function application:disk(options) end
 
