@@ -135,15 +135,17 @@ static void report_vanished_cluster(struct check_clients *clients)
     for (uint32_t slot = 0; slot < clients->clusters.count && !check->options.is_lossy; slot++) {
         const struct seen_cluster *cluster = clients->clusters.at[slot];
         bool has_writes = cluster->has_revisions && cluster->acknowledged > 0;
-        if (!has_writes || cluster->generation != check->generations->newest || has_final_reader(clients, cluster)) {
+        if (!has_writes || cluster->generation != check->generations->newest ||
+            has_final_reader(clients, cluster)) {
             continue;
         }
 
-        struct check_finding *finding = check_finding_new(CHECK_DURABILITY, clients->now, 0, "acknowledged write lost");
+        struct check_finding *finding =
+            check_finding_new(CHECK_DURABILITY, clients->now, 0, "acknowledged write lost");
         check_finding_number(finding, "expected_revision", CHECK_OPERAND_REVISION, cluster->acknowledged);
         check_add_revision(clients, finding, cluster, cluster->acknowledged);
-        check_finding_describe(finding, "cluster %" PRIx64 " is gone, but had acknowledged revision %" PRId64, cluster->id,
-                               cluster->acknowledged);
+        check_finding_describe(finding, "cluster %" PRIx64 " is gone, but had acknowledged revision %" PRId64,
+                               cluster->id, cluster->acknowledged);
         check_clients_submit(clients, finding, 0);
     }
 }

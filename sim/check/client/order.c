@@ -10,7 +10,8 @@
 
 bool check_is_linearizable(const struct wire_request *request)
 {
-    return request->kind == WIRE_COMPACT || (request->kind == WIRE_KV && !check_is_serializable(&request->op));
+    return request->kind == WIRE_COMPACT ||
+           (request->kind == WIRE_KV && !check_is_serializable(&request->op));
 }
 
 static struct check_finding *revision_finding(struct check_clients *clients, enum check_judge checker,

@@ -285,12 +285,11 @@ static void check_access(struct check_clients *clients, const struct seen_reques
     struct check_permissions *permissions = clients->permissions;
     const struct wire_request *sent = &request->message->request;
     bool is_watch = sent->kind == WIRE_WATCH_CREATE;
-    struct question question = {.permissions = permissions,
-                                .from = caught_up_to(permissions, request,
-                                                     !is_watch && check_is_linearizable(sent), clients->stamp),
-                                .may_allow = true,
-                                .must_allow =
-                                    !is_watch}; /* Older versions deny a watch whose token has expired. */
+    struct question question = {
+        .permissions = permissions,
+        .from = caught_up_to(permissions, request, !is_watch && check_is_linearizable(sent), clients->stamp),
+        .may_allow = true,
+        .must_allow = !is_watch}; /* Older versions deny a watch whose token has expired. */
     for (uint32_t slot = 0; slot < permissions->logins.count; slot++) {
         if (permissions->logins.at[slot].client == request->client) {
             question.user = base_bytes_of(permissions->logins.at[slot].user);

@@ -602,7 +602,9 @@ static void check_cancellation(struct check_clients *clients, const struct seen_
     /* A proxy's watch serves several clients, and may lag behind what it has told one of them. */
     if (compacted <= watch->covered && check_proxy_port(clients, watch->client, watch->member) == 0) {
         report(clients, watch, "current watch canceled", (struct change){0},
-               check_text(clients, "had all events up to revision %" PRId64 ", but was canceled by a compaction at %" PRId64,
+               check_text(clients,
+                          "had all events up to revision %" PRId64
+                          ", but was canceled by a compaction at %" PRId64,
                           watch->covered, compacted));
     }
 }

@@ -81,11 +81,12 @@ static void add_lines(lua_State *lua, int list, struct check_finding *finding)
         }
 
         uint64_t time_ns = (uint64_t)(lua_tonumber(lua, line + 2) * 1e9);
-        check_finding_witness(finding, (struct check_witness){.client = script_check_machine(lua, line + 1, call),
-                                                              .sent_ns = time_ns,
-                                                              .returned_ns = time_ns,
-                                                              .outcome = CHECK_TXN_OK,
-                                                              .text = lua_tostring(lua, line + 3)});
+        check_finding_witness(finding,
+                              (struct check_witness){.client = script_check_machine(lua, line + 1, call),
+                                                     .sent_ns = time_ns,
+                                                     .returned_ns = time_ns,
+                                                     .outcome = CHECK_TXN_OK,
+                                                     .text = lua_tostring(lua, line + 3)});
         lua_settop(lua, line - 1);
     }
 }
@@ -129,7 +130,8 @@ static int begin(lua_State *lua)
 static int note_single_steps(lua_State *lua)
 {
     check_limit(sim_world_check(world_of(lua)), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
-                "each grant had one step, so any work after it was not checked; print a step at the end of a job too");
+                "each grant had one step, so any work after it was not checked; print a step at the end of a "
+                "job too");
     return 0;
 }
 

@@ -53,7 +53,8 @@ struct etcd_wal {
     disk_file snapshot_file;
     uint64_t unwritten_snapshot; /* The index of one that it has recorded without having just written it. */
     bool has_reported_database;
-    struct sim_disk *recovered_disk; /* Of the last segment that it found, until it has synced that; or NULL. */
+    struct sim_disk
+        *recovered_disk; /* Of the last segment that it found, until it has synced that; or NULL. */
     disk_file recovered_file;
 };
 

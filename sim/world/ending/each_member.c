@@ -19,12 +19,14 @@ static uint64_t members_of(const struct sim_cluster_view *view)
 
 uint32_t sim_choose_first_writer(const struct sim_world *world, const struct sim_cluster_view *view)
 {
-    bool does_each_voter_forward = sim_world_can(world, SIM_CAN_PROCESSES) && sim_world_can(world, SIM_CAN_REVISIONS);
+    bool does_each_voter_forward =
+        sim_world_can(world, SIM_CAN_PROCESSES) && sim_world_can(world, SIM_CAN_REVISIONS);
     if (!does_each_voter_forward || world->has_probed_write) {
         return 0;
     }
 
-    uint64_t voters = sim_roster_of(world, view->newest).voters & sim_members_serving(world) & members_of(view);
+    uint64_t voters =
+        sim_roster_of(world, view->newest).voters & sim_members_serving(world) & members_of(view);
     uint64_t suspects = voters & sim_refusals_suspects(world);
     if (suspects != 0) {
         voters = suspects;
@@ -40,7 +42,8 @@ uint32_t sim_choose_first_writer(const struct sim_world *world, const struct sim
 }
 
 /* A member that has yet to start has no cluster, but it has an id if it was added or has run before. */
-static bool is_awaited(const struct sim_world *world, const struct sim_cluster_view *view, const struct sim_machine *member)
+static bool is_awaited(const struct sim_world *world, const struct sim_cluster_view *view,
+                       const struct sim_machine *member)
 {
     if (world->target->removal && world->target->removal(member) != SIM_NOT_REMOVED) {
         return false;
@@ -53,7 +56,8 @@ static bool is_awaited(const struct sim_world *world, const struct sim_cluster_v
     return newest->voters.count + newest->learners.count > view->belonging;
 }
 
-void sim_report_unfinished_starts(struct sim_world *world, const struct sim_clusters *clusters, uint64_t converged)
+void sim_report_unfinished_starts(struct sim_world *world, const struct sim_clusters *clusters,
+                                  uint64_t converged)
 {
     for (uint32_t slot = 0; slot < clusters->count; slot++) {
         const struct sim_cluster_view *view = &clusters->views[slot];

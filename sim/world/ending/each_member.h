@@ -9,6 +9,7 @@
  * The seed chooses its voter, among those that the scenario has seen fail if there are any. Returns 0 if any member will do. */
 uint32_t sim_choose_first_writer(const struct sim_world *world, const struct sim_cluster_view *view);
 /* Reports each member that is still starting, although the members of its cluster are among `converged`. */
-void sim_report_unfinished_starts(struct sim_world *world, const struct sim_clusters *clusters, uint64_t converged);
+void sim_report_unfinished_starts(struct sim_world *world, const struct sim_clusters *clusters,
+                                  uint64_t converged);
 
 #endif

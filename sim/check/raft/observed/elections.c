@@ -132,9 +132,10 @@ void rules_see_leader(struct check_rules *rules, struct rules_member *member, st
     struct rules_tally tally =
         rules_count(cluster, (struct rules_question){term, RULES_VOTED, 0, log, term->floor});
     if (tally.is_outdated) {
-        rules_report(rules, member, CHECK_CONFIGURATION, "campaign two changes behind", (struct rules_place){0, term->number},
-                     "leads term %" PRIu64 " with the votes of %" PRIu32 " of %" PRIu32 " former voters", term->number,
-                     tally.count, tally.voter_count);
+        rules_report(rules, member, CHECK_CONFIGURATION, "campaign two changes behind",
+                     (struct rules_place){0, term->number},
+                     "leads term %" PRIu64 " with the votes of %" PRIu32 " of %" PRIu32 " former voters",
+                     term->number, tally.count, tally.voter_count);
     } else if (!tally.is_quorum) {
         rules_report(rules, member, CHECK_ELECTION, "elected without a quorum",
                      (struct rules_place){0, term->number},

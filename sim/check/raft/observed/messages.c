@@ -159,8 +159,8 @@ static void check_content_term(struct check_rules *rules, const struct rules_mem
 
     if (last.term > message->term) {
         rules_report(rules, member, CHECK_LOG_MATCHING, rule, (struct rules_place){last.index, message->term},
-                     "sent entry %" PRIu64 " of term %" PRIu64 " in a message of term %" PRIu64, last.index, last.term,
-                     message->term);
+                     "sent entry %" PRIu64 " of term %" PRIu64 " in a message of term %" PRIu64, last.index,
+                     last.term, message->term);
     }
 }
 

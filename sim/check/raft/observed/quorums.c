@@ -51,9 +51,11 @@ struct rules_tally rules_count(const struct rules_cluster *cluster, struct rules
 {
     struct rules_tally tally = {0};
     const struct rules_configuration *newest = rules_configuration_of(cluster, question.log);
-    for (const struct rules_configuration *configuration = newest; configuration; configuration = configuration->previous) {
+    for (const struct rules_configuration *configuration = newest; configuration;
+         configuration = configuration->previous) {
         tally = count_in(configuration, &question);
-        tally.is_outdated = tally.is_quorum && configuration != newest && rules_may_be_disjoint(configuration, newest);
+        tally.is_outdated =
+            tally.is_quorum && configuration != newest && rules_may_be_disjoint(configuration, newest);
         if (tally.is_quorum || configuration->place.index <= question.floor ||
             configuration->place.term == RULES_FOUNDING_TERM) {
             break;

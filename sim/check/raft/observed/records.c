@@ -207,8 +207,10 @@ void rules_rely(struct check_rules *rules, const struct rules_member *member, ra
         record = "an entry";
     }
     if (record) {
-        rules_report(rules, member, CHECK_PERSISTED, "recovered record not synced", (struct rules_place){entry.index, term},
-                     "acknowledged %s that its former process had written, but that no process has synced", record);
+        rules_report(rules, member, CHECK_PERSISTED, "recovered record not synced",
+                     (struct rules_place){entry.index, term},
+                     "acknowledged %s that its former process had written, but that no process has synced",
+                     record);
     }
 }
 

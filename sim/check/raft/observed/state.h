@@ -257,7 +257,7 @@ struct rules_question {
 struct rules_tally {
     bool is_quorum;
     bool is_outdated; /* The quorum can miss one of the newest configuration in the log. */
-    uint32_t count; /* Both in the last configuration that was tried. */
+    uint32_t count;   /* Both in the last configuration that was tried. */
     uint32_t voter_count;
 };
 

@@ -100,11 +100,13 @@ void sim_served_never_started(const struct sim_machine *member)
     struct sim_world *world = member->world;
     const char *hindrance = find_start_hindrance(member);
     if (hindrance) {
-        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS), "a member never finished its start, %s", hindrance);
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a member never finished its start, %s", hindrance);
         return;
     }
 
-    struct check_finding *finding = check_finding_new(CHECK_PROGRESS, world->now_ns, member->number, "never finished its start");
+    struct check_finding *finding =
+        check_finding_new(CHECK_PROGRESS, world->now_ns, member->number, "never finished its start");
     finding->subject = check_finding_text(finding, "%s", member->name);
     finding->is_hang = true;
     check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member->number);

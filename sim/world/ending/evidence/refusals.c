@@ -29,7 +29,8 @@ struct served_streak {
 };
 
 /* Member 0 stands for the clients with several endpoints. */
-static struct served_streak *streak_of(const struct sim_world *world, uint32_t member, const struct wire_request *request)
+static struct served_streak *streak_of(const struct sim_world *world, uint32_t member,
+                                       const struct wire_request *request)
 {
     uint32_t kind = request->kind;
     if (request->kind == WIRE_KV) {
@@ -65,7 +66,8 @@ static bool is_refusal(enum base_status status)
 }
 
 /* A client that was never served may have a wrong address or certificate, and one with a short deadline proves nothing. */
-static bool is_unanswered(const struct sim_machine *client, const struct sim_call *call, enum base_status status)
+static bool is_unanswered(const struct sim_machine *client, const struct sim_call *call,
+                          enum base_status status)
 {
     struct sim_world *world = client->world;
     bool has_waited = world->now_ns - call->began_ns >= WAIT_UNITS * recovery_unit_ns(world);
@@ -92,7 +94,8 @@ static raft_term healthy_term(const struct sim_machine *client)
     }
     struct sim_roster roster = sim_roster_of(world, leader);
     bool may_redirect = !sim_world_can(world, SIM_CAN_REVISIONS) && !(endpoints & recovery_bit(leader));
-    if ((uint32_t)__builtin_popcountll(roster.voters) < roster.voter_count || (endpoints & ~roster.voters) || may_redirect) {
+    if ((uint32_t)__builtin_popcountll(roster.voters) < roster.voter_count || (endpoints & ~roster.voters) ||
+        may_redirect) {
         return 0;
     }
 
@@ -138,37 +141,44 @@ static void report(struct sim_world *world, uint32_t member, const struct wire_r
     check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member);
     check_finding_bytes(finding, "requests", CHECK_OPERAND_TEXT, base_bytes_of(kind));
     check_finding_bytes(finding, "error", CHECK_OPERAND_TEXT, base_bytes_of(base_status_text(status)));
-    check_finding_describe(finding, "%s served 0 of %" PRIu32 " such %s in %.0f s without a fault (last error: %s)",
+    check_finding_describe(finding,
+                           "%s served 0 of %" PRIu32 " such %s in %.0f s without a fault (last error: %s)",
                            member != 0 ? world->machines[member]->name : "the members", streak->count, kind,
                            (double)(world->now_ns - streak->since_ns) / 1e9, base_status_text(status));
     check_defer(world->check, finding);
 }
 
-static void extend(const struct sim_machine *client, const struct sim_call *call, uint32_t member, enum base_status status)
+static void extend(const struct sim_machine *client, const struct sim_call *call, uint32_t member,
+                   enum base_status status)
 {
     struct sim_world *world = client->world;
     struct served_streak *streak = streak_of(world, member, &call->request->request);
     raft_term term = healthy_term(client);
-    bool is_healthy = term != 0 && fault_free_since_ns(world, status != BASE_TOO_MANY_REQUESTS) <= call->began_ns;
+    bool is_healthy =
+        term != 0 && fault_free_since_ns(world, status != BASE_TOO_MANY_REQUESTS) <= call->began_ns;
     if (!is_healthy) {
         streak->count = 0;
         return;
     }
 
     if (streak->count == 0 || streak->term != term || fault_free_since_ns(world, false) > streak->since_ns) {
-        *streak = (struct served_streak){.since_ns = call->began_ns, .term = term, .has_succeeded = streak->has_succeeded};
+        *streak = (struct served_streak){.since_ns = call->began_ns,
+                                         .term = term,
+                                         .has_succeeded = streak->has_succeeded};
     }
     streak->count++;
 
     uint64_t limit_ns = STREAK_UNITS * recovery_unit_ns(world) + sim_data_allowance_ns(world);
     bool is_repeated = streak->count >= FAILURES_MIN && world->now_ns - streak->since_ns >= limit_ns;
-    bool is_valid = streak->has_succeeded || sim_world_can(world, SIM_CAN_REVISIONS); /* A driver's errors are opaque. */
+    bool is_valid =
+        streak->has_succeeded || sim_world_can(world, SIM_CAN_REVISIONS); /* A driver's errors are opaque. */
     if (is_valid && (is_repeated || world->now_ns - call->began_ns >= limit_ns)) {
         report(world, member, &call->request->request, streak, status);
     }
 }
 
-void sim_refusals_see(const struct sim_machine *client, const struct sim_call *call, const struct wire_response *response)
+void sim_refusals_see(const struct sim_machine *client, const struct sim_call *call,
+                      const struct wire_response *response)
 {
     struct sim_world *world = client->world;
     const struct wire_request *request = &call->request->request;

@@ -10,7 +10,8 @@ struct sim_call;
 struct sim_machine;
 
 /* A call has ended. May find a violation of `progress`, which waits for the end of the run. */
-void sim_refusals_see(const struct sim_machine *client, const struct sim_call *call, const struct wire_response *response);
+void sim_refusals_see(const struct sim_machine *client, const struct sim_call *call,
+                      const struct wire_response *response);
 /* The members that have failed their last put in a healthy cluster, with bit n - 1 for member n. */
 uint64_t sim_refusals_suspects(const struct sim_world *world);
 
