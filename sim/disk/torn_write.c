@@ -101,10 +101,10 @@ static bool redo_part(struct loss *loss, uint32_t i, enum survival survival)
     return all;
 }
 
-/* The size after the first size_count of `count` changes. */
-static uint64_t size_on_medium(const struct loss *loss, uint64_t size, uint32_t count)
+/* The size after the first size_count changes. */
+static uint64_t size_on_medium(const struct loss *loss, uint64_t size)
 {
-    for (uint32_t i = 0; i < count && i < loss->size_count; i++) {
+    for (uint32_t i = 0; i < loss->size_count; i++) {
         const struct disk_change *change = &loss->inode->changes[i];
         uint64_t end = change->offset + change->size;
         size = change->kind == DISK_CHANGE_TRUNCATE || end > size ? end : size;
@@ -182,7 +182,7 @@ static uint32_t redo_some(struct loss *loss, uint32_t slot, uint32_t count)
     uint64_t size_count = sim_random_below(loss->random, (uint64_t)count + 1);
     loss->size_count = of_file < 2 ? 0 : of_file == 2 ? count : (uint32_t)size_count;
     uint32_t reachable = loss->disk->has_journal ? follow_journal(loss, count) : count;
-    uint64_t size = size_on_medium(loss, loss->inode->size, count);
+    uint64_t size = size_on_medium(loss, loss->inode->size);
     /* A core's log ends at the first record that is not whole, so zeros and a short file are alike to it. */
     if (loss->disk->has_journal && of_file > 2 && loss->size_count < reachable) {
         size = draw_size_inside(loss, size);
