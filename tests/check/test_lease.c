@@ -66,6 +66,25 @@ Test(check_lease, gone_too_soon)
     rig_release(&rig);
 }
 
+Test(check_lease, a_follower_that_applies_a_grant_late_does_not_renew_it)
+{
+    struct rig rig;
+    rig_init(&rig);
+    rig_lead(&rig, 1, 5);
+    promote(&rig, 1, 5);
+    uint64_t call = rig_invoke(&rig, 11, &grant);
+    raft_index index = rig_commit(&rig, "grant");
+    for (uint32_t member = 1; member <= RIG_MEMBERS; member++) {
+        rig_apply(&rig, member, index, 5, "grant", &grant, BASE_OK, 1);
+        rig_wait(&rig, RIG_SECOND);
+    }
+    answer(&rig, call, &grant, TTL_S, BASE_OK);
+
+    rig_effect(&rig, &revoke);
+    EXPECT(CHECK_LEASE, "renewed at 1.000 s");
+    rig_release(&rig);
+}
+
 Test(check_lease, gone_in_time)
 {
     struct rig rig;

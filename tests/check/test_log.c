@@ -176,6 +176,21 @@ Test(check_state_machine, an_entry_is_left_out)
     rig_release(&rig);
 }
 
+Test(check_state_machine, the_first_entry_after_a_start_may_have_any_index)
+{
+    struct rig rig;
+    rig_init(&rig);
+    rig_lead(&rig, 1, 5);
+    rig_commit(&rig, "a");
+    rig_commit(&rig, "b");
+    check_down(rig.check, rig.now, 2, false);
+    check_start(rig.check, rig.now, 2, 2);
+    check_identity(rig.check, rig.now, 2, RIG_CLUSTER, rig_id(2));
+    rig_apply(&rig, 2, 2, 5, "b", NULL, BASE_OK, 1);
+    EXPECT(CHECK_COUNT);
+    rig_release(&rig);
+}
+
 Test(check_state_machine, snapshot_of_what_was_never_committed)
 {
     struct rig rig;

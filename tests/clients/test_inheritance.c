@@ -122,6 +122,42 @@ Test(clients_inheritance, a_write_before_the_first_reply_leaves_older_keys_check
     box_expect(CHECK_DURABILITY, "acknowledged write lost");
 }
 
+/* A key may have expired before the backup. The restored cluster is then forced, at a revision that is in doubt. */
+static bool is_trusted_after_forcing(bool was_read)
+{
+    box_open();
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_GRANT, .ttl_s = 1}),
+              (struct wire_response){.lease = LEASE, .ttl_s = 1, .revision = 1});
+    box_put("a", "1", LEASE, 2);
+    box_put("a", "2", LEASE, 3);
+    box.now += 2 * SECOND;
+    (void)box_send(1, (struct wire_request){.kind = WIRE_BACKUP});
+    for (uint32_t member = 1; member <= 3; member++) {
+        check_down(box.check, ++box.now, member, false);
+    }
+
+    box_restart(1);
+    restore(0);
+    box_get(1, "z", NULL, 0, 0, BACKUP);
+    if (was_read) {
+        box_get(1, "a", NULL, 0, 0, BACKUP);
+    }
+
+    check_down(box.check, ++box.now, 1, false);
+    box_restart(1);
+    check_forced(box.check, box.now, 1);
+    box.now += 2 * SECOND;
+    box_get(1, "z", NULL, 0, 0, BACKUP + 1);
+    box_expect_silence();
+    return box_is_exempt("before its first reply");
+}
+
+Test(clients_inheritance, a_key_of_unknown_state_is_reported_as_trusted)
+{
+    cr_assert(is_trusted_after_forcing(false));
+    cr_assert_not(is_trusted_after_forcing(true));
+}
+
 static void lose_key_in_lossy_restore(bool is_backup_late)
 {
     box_open_with((struct check_options){.is_lossy = true});

@@ -1,5 +1,6 @@
 /* A lease's remaining time and keys, and its use after a revocation. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
 #include "tests/check/client_rig.h"
 
 #include <criterion/criterion.h>
@@ -241,4 +242,17 @@ Test(clients_leases, only_a_member_that_lags_lists_a_revoked_lease)
     later.revision = 2;
     box_reply(box_send(2, request), later);
     box_expect(CHECK_LEASE, "the member had applied its revocation");
+}
+
+Test(clients_leases, the_final_reads_await_no_key_whose_lease_may_end)
+{
+    box_put("a", "1", LEASE, 2);
+    (void)box_final_round();
+    cr_assert(check_leases_outlasts(box.check->clients, LEASE));
+
+    open_with_lease();
+    box_put("a", "1", LEASE, 2);
+    box.now += (TTL - 1) * SECOND;
+    (void)box_final_round();
+    cr_assert_not(check_leases_outlasts(box.check->clients, LEASE));
 }

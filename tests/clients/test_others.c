@@ -131,3 +131,20 @@ Test(clients_others_checks, a_proxy_of_another_cluster_says_nothing_about_a_memb
     answer_in_term(4);
     box_expect(CHECK_MONOTONE, "wrong header");
 }
+
+static bool hides_writes_despite(const char *key)
+{
+    box_open();
+    check_unobserved_client(box.check, ++box.now, true);
+    check_unobserved_client(box.check, ++box.now, false);
+    box_put(key, "1", 0, 0);
+    box_get(1, key, "1", 0, 0, 0);
+    return check_hides_all_writes(box.check);
+}
+
+Test(clients_others_checks, a_probe_is_no_checked_write_of_the_scenario)
+{
+    cr_assert_not(hides_writes_despite("a"));
+    cr_assert(hides_writes_despite(CHECK_PROBE_KEY));
+    cr_assert(hides_writes_despite(CHECK_FLAT_PROBE_KEY));
+}

@@ -52,6 +52,12 @@ test_case "only the named victims fail, and only the named steps are missed"
 strict 0 '^faults injected: 2 isolate$' 'c:audit { steps = { "minority" }, victims = c[2] }'
 lacks 'no seed ran'
 
+test_case "the newest configuration counts, whichever member has an older one"
+for id in 1 4; do
+    strict 0 '1 held' "c:isolate(c[$id]) sleep(10) expect(c:remove_member(c[$id])) sleep(1)
+        expect(c:audit { steps = { 'serve' } })" 'cluster = { members = 4 },'
+done
+
 test_case "the audit leaves the scenario's keys alone"
 strict 0 '1 held' 'c:audit() expect(c:client():get("audit") == "on")'
 

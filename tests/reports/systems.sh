@@ -46,6 +46,13 @@ is 'steps join the column of their system' 'all;–' "$(row 'start (crash)' | se
 has 'width:25%' page.html
 has 'needs server processes' page.html
 
+test_case "an expected violation is not listed under its claim"
+echo 'scenario "hazard" { claims = { "own" }, shows = { "expect" }, seeds = 1, run = function() expect(false, "as foreseen") end }' >hazard.lua
+gives 0 '' run hazard.lua --jobs 1 --db hazard.db
+gives 0 'own' report hazard.db slow.db -o page.html
+lacks 'as foreseen' page.html
+test_case ""
+
 cp fast.db copy.db
 gives 0 runs report fast.db fast.db copy.db steps.db steps.db
 is 'repeated runs count once' 3 "$(row runs)"

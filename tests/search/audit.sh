@@ -34,6 +34,10 @@ given 'a correct store passes every step' ''
 audits 0 '^faults injected: .*3 isolate'
 lacks 'not audited'
 
+test_case 'a second audit uses the same clients'
+audits 0 '1 held' 'local function next_client() c:audit { steps = { "serve" } }; return c:client().id end
+    expect(next_client() + 1 == next_client())'
+
 given 'one line says what a driver lacks' 'd.move_leader, d.get_own, d.add_member, d.remove_member = nil'
 audits 0 'not audited: .*copy (needs get_own.*, lead (needs move_leader), membership (needs add_member'
 audits 0 '1 held' 'expect(not c:audit { steps = { "lead" } })'
@@ -129,6 +133,10 @@ audits 1 '^progress: m. cannot remove a member' 'c:audit { steps = { "membership
 given 'a fault that has ended during the audit excuses nothing' 'function d.delete() reject("no") end'
 audits 1 'serves no delete' 'c[2]:disk { stall = 5*s }; c:audit()'
 audits 1 'serves no delete' 'local f = c:inject("slow", { on = c[2], factor = 2 }); spawn(function() sleep(15) f:undo() end); c:audit()'
+
+test_case 'a recurring fault extends the patience only once'
+audits 0 'because of the fault' 'spawn(function() for _ = 1, 30 do c[2]:disk { stall = 1*ms }; sleep(7) end end)
+    expect(not c:audit { steps = { "serve" } })'
 
 test_case 'a short delay excuses nothing, but a long one does'
 audits 1 'serves no delete' 'c:network { latency = E / 50 }; c:link(c[1], c[2], { latency = E / 40 }); c:audit()'

@@ -208,3 +208,22 @@ Test(sim_fault_spans, an_owner_ends_only_its_own_span, .init = boot)
     cr_assert(sim_is_cut(world, follower, other));
     cr_assert_not(sim_is_cut(world, other, follower));
 }
+
+Test(sim_fault_spans, a_pattern_needs_all_its_parts, .init = boot)
+{
+    cr_assert_null(sim_member_pause(world, other));
+    cr_expect_not(sim_has_fault_kind(world, SIM_KIND_ISOLATE));
+    sim_isolate(world, follower);
+    cr_expect(sim_has_fault_kind(world, SIM_KIND_ISOLATE));
+    cr_expect_not(sim_has_fault_kind(world, SIM_KIND_SNAPSHOT));
+}
+
+Test(sim_fault_spans, the_event_that_begins_a_span_is_listed, .init = boot)
+{
+    uint32_t count = 0;
+    cr_assert_null(sim_member_pause(world, follower));
+    run_until(21);
+    cr_assert_null(sim_member_pause(world, other));
+    cr_assert_not_null(sim_fault_events(world, &count));
+    cr_assert_eq(count, 2);
+}

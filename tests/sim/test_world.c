@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/client/load.h"
 #include "sim/world/ending/convergence.h"
+#include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/inside.h"
 #include "sim/world/world.h"
 
@@ -214,5 +215,24 @@ Test(sim_world, each_fault_of_a_disk_marks_its_machine)
         sim_member_set_disk(world, member, &faults[member - 1]);
         cr_assert(world->machines[member]->is_harmed);
     }
+    sim_world_free(world);
+}
+
+Test(sim_world, a_lying_disk_need_not_keep_its_configuration)
+{
+    const struct sim_options options = options_of(3);
+    struct sim_world *world = sim_world_new(&options, 1);
+    cr_assert_null(sim_world_boot(world));
+    while (sim_world_now(world) < 10 * options.cluster.election_ns) {
+        cr_assert(sim_world_step(world));
+    }
+
+    sim_member_set_disk(world, 1, &(struct sim_disk_behaviour){.is_lying = true});
+    for (uint32_t member = 1; member <= 2; member++) {
+        sim_configuration_remember(world->machines[member]);
+        cr_assert_null(sim_member_crash(world, member));
+    }
+    cr_assert_null(sim_configuration_newest(world->machines[1]).state);
+    cr_assert_not_null(sim_configuration_newest(world->machines[2]).state);
     sim_world_free(world);
 }
