@@ -9,6 +9,7 @@
 #include "sim/cmd/find.h"
 #include "sim/script/deployment/compose.h"
 #include "sim/server/host/cache.h"
+#include "sim/server/server.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -158,12 +159,33 @@ void cmd_job_add(struct cmd_job *job, const char *name, const char *format, ...)
     va_end(arguments);
 }
 
+/* A driver that does not open yet, perhaps because its server is not built, is taken to have several members. */
+static bool has_one_member(const char *server)
+{
+    if (!sim_ends_with(server, ".lua")) {
+        return false;
+    }
+
+    char error[SERVER_ERROR_MAX];
+    struct sim_target *target = server_open(&(struct server_options){.name = server}, error);
+    if (!target) {
+        return false;
+    }
+    bool is_alone = !sim_target_can(target, SIM_CAN_REPLICATION);
+    sim_target_close(target);
+    return is_alone;
+}
+
 void cmd_job_add_server_steps(struct cmd_job *job, const char *server)
 {
     const char *known = cmd_find_catalogue(server) ? " --known shipped" : "";
     cmd_job_add(job, "fuzz", "fuzz --server %s%s", server, known);
     job->steps[job->step_count - 1].nightly_name = "nightly-fuzz";
     job->steps[job->step_count - 1].seeds = " --seeds 20";
+
+    if (has_one_member(server)) { /* None of the five failures applies, and that would fail the job. */
+        return;
+    }
     cmd_job_add(job, "failures", "run servers/claims/modes.lua --server %s%s --seeds 3 --brief", server,
                 known);
 }

@@ -29,6 +29,14 @@ for project in github: gitlab: github:2 gitlab:2; do
     has '^1 scenario: 1 held'
 done
 
+test_case "a server of one member has no step that needs several"
+gives 0 '' server --new single
+cd single
+gives 0 '' init --server driver.lua
+lacks modes.lua .github/workflows/faultline.yml
+gives 0 '1 held' run scenarios --server driver.lua --seeds 1
+cd ..
+
 test_case "a node for Maelstrom gets a driver, and a first scenario that needs no restart"
 gives 0 'maelstrom.lua  starts ./node' init node --server maelstrom
 has 'faultline fuzz --server maelstrom.lua' node/.github/workflows/faultline.yml
