@@ -56,6 +56,8 @@ static void populate(struct linux_kernel *kernel)
         {"/var/run", S_IFLNK | 0777, "/run"},
         {"/tmp", S_IFDIR | 0777, ""},
         {LINUX_DISK_PATH, S_IFDIR | 0700, ""},
+        {"/var/lib", S_IFDIR | 0777, ""},
+        {"/var/log", S_IFDIR | 0777, ""},
     };
     static const char *const libraries[] = {"/lib", "/lib64", "/usr/lib", "/usr/lib64"};
     for (size_t i = 0; i < sizeof initial / sizeof initial[0]; i++) {

@@ -227,7 +227,8 @@ static void add_system(struct native_machine *machine)
 
 bool native_files_init(struct native_machine *machine)
 {
-    static const char *const folders[] = {LINUX_DISK_PATH, "/tmp", "/var/tmp", "/run", "/proc", "/dev/shm"};
+    static const char *const folders[] = {LINUX_DISK_PATH, "/tmp", "/var/tmp", "/var/lib",
+                                          "/var/log",      "/run", "/proc",    "/dev/shm"};
     static const char *const links[][2] = {{"/var/run", "/run"},
                                            {"/dev/fd", "/proc/self/fd"},
                                            {"/dev/stdin", "fd/0"},
