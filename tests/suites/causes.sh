@@ -55,6 +55,11 @@ test_case "a known failure hides neither log.Fatal nor the tests after its panic
 for tests in 'Quorum|Fatal' 'OldPanic|Open'; do
     gives 3 'may hide another, because the runner printed no summary' test --seeds 1 --known ../known.txt -- ./suite.test -test.run "$tests"
 done
+run='./suite.test -test.run'
+for script in "$run Quorum; $run Fatal" "$run Fatal; $run Quorum"; do
+    gives 3 'the runner printed no summary' test --seeds 1 --known ../known.txt -- sh -c "$script"
+done
+gives 0 '' test --seeds 1 --known ../known.txt -- sh -c "$run Quorum; $run Quorum"
 
 test_case "a test's child may print a failing summary, but a script's may not"
 gives 0 '^--- FAIL: TestQuorum' test --seeds 1 -- ./suite.test -test.run Child

@@ -7,6 +7,7 @@
 #include "sim/check/evidence.h"
 #include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
+#include "sim/linux/control.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/exits/exits.h"
 #include "sim/symbols/lock_sites.h"
@@ -60,6 +61,23 @@ static void note_printed_refusals(struct server_node *node, const char *line)
     }
 }
 
+/* A test binary of Go may end without any line of its runner, so only its start shows that a summary is due. One that
+ * starts while another runs is taken for the child of a test. */
+static void count_go_runner(struct server_node *node, const struct linux_execution *execution)
+{
+    struct server_test_results *results = &node->tests;
+    struct server_runner_log named = {0};
+    server_runner_log_see_command(&named, execution->arguments, true);
+
+    struct linux_listed_process previous = {.pid = results->go_runner_pid - 1};
+    bool is_nested = results->go_runner_pid != 0 && linux_kernel_next_process(node->kernel, &previous) &&
+                     previous.pid == results->go_runner_pid;
+    if (named.runner == SERVER_RUNNER_GO && !is_nested) {
+        results->go_runner_pid = execution->pid;
+        results->go_runner_count++;
+    }
+}
+
 void server_test_results_see_execution(struct server_node *node, const struct linux_execution *execution)
 {
     if (!server_node_is_test(node)) {
@@ -73,6 +91,9 @@ void server_test_results_see_execution(struct server_node *node, const struct li
     }
     bool is_go = symbols_is_go(execution->host_path);
     server_runner_log_see_options(log, execution->arguments, execution->environment, is_go);
+    if (is_go && node->tests.is_shell) {
+        count_go_runner(node, execution);
+    }
 
     /* Only the first program must print a summary, since a script may send its runner's output elsewhere. */
     if (node->pid == 0 && log->runner == SERVER_RUNNER_NONE) {
@@ -357,7 +378,7 @@ static const char *why_not_accepted(const struct server_test_results *results)
     if (log->runner == SERVER_RUNNER_NONE) {
         return NULL;
     }
-    if (log->is_running) {
+    if (log->is_running || log->summary_count < results->go_runner_count) {
         return "the runner printed no summary";
     }
     if (log->has_stopped_early || log->stops_at_failure) {

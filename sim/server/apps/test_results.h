@@ -17,6 +17,8 @@ struct server_test_results {
     /* The crash that the output shows at its end, and after each failed test but the last. NULL without output. */
     struct server_crash *last_report, *reports;
     uint32_t report_count;
+    uint32_t go_runner_count; /* Of the test binaries that a shell has started. */
+    int go_runner_pid;        /* Of the last one. */
     bool
         is_shell; /* The program runs others in turn. Otherwise, a second runner is a child of the first one's test. */
     /* Like unsupported requests, these may have caused a failure: the refusals whose errors the program has printed, and the
