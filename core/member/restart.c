@@ -73,7 +73,8 @@ static void recover_piece(void *context, struct base_bytes piece)
 struct crowd {
     struct raft_id_set all;
     struct raft_id_set voters;
-    struct raft_id_set outgoing; /* The voters before the joint configuration, if there is one. */
+    struct raft_id_set outgoing; /* The voters before the joint configuration, if there is one, */
+    struct raft_id_set former;   /* and all members then. */
     bool is_joint;
 };
 
@@ -89,8 +90,16 @@ static void crowd_add(struct crowd *crowd, const struct raft_id_set *ids, bool i
 
 static void crowd_change(struct crowd *crowd, const struct raft_conf_change *change)
 {
+    /* A leader in a joint configuration appends no change but its end, so any other shows that it was rejected. */
+    if (crowd->is_joint && !raft_conf_change_is_leave(change)) {
+        crowd->all = crowd->former;
+        crowd->voters = crowd->outgoing;
+        crowd->is_joint = false;
+    }
+
     if (!crowd->is_joint) {
         crowd->outgoing = crowd->voters;
+        crowd->former = crowd->all;
     }
     for (uint32_t i = 0; i < change->change_count; i++) {
         raft_id id = change->changes[i].id;
@@ -126,6 +135,7 @@ static void crowd_of(const struct member *member, raft_index committed, struct c
     crowd_add(out, &snapshot->configuration.learners, false);
     crowd_add(out, &snapshot->configuration.voters_outgoing, false);
     crowd_add(out, &snapshot->configuration.learners_next, false);
+    out->former = out->all;
     for (raft_index index = snapshot->index + 1; index <= committed; index++) {
         struct raft_entry entry;
         struct raft_conf_change change;
@@ -195,6 +205,9 @@ static void leave_joint(struct eviction *eviction, struct crowd *crowd)
         (void)raft_id_set_add(&crowd->voters, member->id);
     }
     evict(eviction, &leave);
+
+    /* Only applying the joint change shows whether it is rejected. Removing a member twice does no harm. */
+    crowd_add(crowd, &crowd->former, false);
 }
 
 /* A sole voter's disk is a quorum, so its entries are committed whatever index it has stored. Any entries that remain

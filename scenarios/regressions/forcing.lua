@@ -74,3 +74,24 @@ scenario "the survivor has missed the addition of a member" {
     expect(c:client { endpoints = survivor }:put("k", "v"))
   end,
 }
+
+-- A leader that lags logs the change without validating it, and every member rejects it when it is applied.
+scenario "a cluster is forced after a rejected joint change" {
+  seeds = 6, cluster = { strict_reconfig = false },
+  run = function(c)
+    c:await_healthy()
+    local leader, first, second = c:leader(), table.unpack(c:followers())
+    leader:slow(1000, "apply")
+    local load = c:load { clients = 10, mix = { put = 1 } }
+    sleep(200*ms)
+    expect(not c:change_members { remove = { first }, promote = { second } })
+    load:stop()
+    leader:slow(1, "apply")
+    sleep(3*s)
+    if random(2) == 1 then expect(c:add_member { learner = true }) end
+
+    for _, m in ipairs(c:members()) do m:crash() end
+    expect(c:force_new_cluster(leader))
+    expect(#c:client { endpoints = leader }:members() == 1)
+  end,
+}
