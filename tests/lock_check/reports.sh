@@ -50,6 +50,8 @@ checks 1 'needs fencing' --filter paused
 
 test_case "a step may follow its grant at once, and the report says if it is the only one"
 write_check '2 job' 'accept = "needs fencing"'
+checks 3 'no overlap could show' --filter dies
+write_check '2 job fenced'
 checks 0 'each grant had one step' --faults none
 
 test_case "a lock that outlasts the wait has no failover"

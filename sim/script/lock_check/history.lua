@@ -75,6 +75,13 @@ function history.has_second_step(h)
   return false
 end
 
+---@type fun(h: lock.history): number
+function history.longest_tenure(h)
+  local longest = 0
+  for _, tenure in ipairs(h.tenures) do longest = math.max(longest, history.end_of(tenure) - tenure.granted) end
+  return longest
+end
+
 ---The longest time without a step between `from` and `to`.
 ---@type fun(h: lock.history, from: number, to: number): number
 function history.longest_gap(h, from, to)

@@ -5,6 +5,7 @@ local max, now, record = math.max, now, native.record
 local verdict = {}
 
 local DRAWN_TENURES_MAX, PICTURE_COLUMNS = 300, 400
+local INSTANT = 1e-4 -- No message travels in this time.
 
 -- The rule and the message make up a signature, so users' files of known findings depend on them.
 local KINDS = {
@@ -139,6 +140,9 @@ end
 ---@type fun(run: lock.run)
 function verdict.conclude(run)
   local found = verdict.check(run)
+  if not run.history.highest and history.longest_tenure(run.history) < INSTANT then
+    native.give_up("each grant and its step came at once, so no overlap could show; print a step at the job's end too")
+  end
   if not history.has_second_step(run.history) then native.note_single_steps() end
   record_figures(run, found)
   draw(run, found)
