@@ -127,10 +127,26 @@ static bool is_ours(struct member *member, uint64_t connection, const struct wir
     return false;
 }
 
+/* Such a leader may be about to apply its own removal, and a client waits for that reply. */
+static bool is_leader_with_backlog(const struct member *member)
+{
+    if (member->config.engine || member->role != RAFT_LEADER) {
+        return false;
+    }
+
+    struct raft_status_report status;
+    raft_get_status(member->raft, &status);
+    return status.hard_state.commit > member->apply.applied;
+}
+
 /* Told that we are out by a peer that knows: whoever lags learns of its removal so. That
  * a message was misdelivered says nothing about us, and neither does another cluster. */
 static void receive_refusal(struct member *member, const struct wire_message *message)
 {
+    if (is_leader_with_backlog(member)) {
+        return; /* The peer will refuse its next message too. */
+    }
+
     const struct wire_refusal *refusal = &message->refusal;
     bool is_ours = message->cluster_id == member->cluster_id && refusal->refused == member->id &&
                    refusal->intended == message->from;

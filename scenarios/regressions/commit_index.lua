@@ -156,3 +156,14 @@ scenario "a deposed leader proposes a change beyond one that its successor has c
     expect(not c:add_member { learner = true, start = false })
   end,
 }
+
+scenario "a leader with a slow disk answers its own removal, although its peers already refuse it" {
+  seeds = 6, cluster = { async_storage = true, strict_reconfig = false },
+  run = function(c)
+    c:await_converged()
+    local leader, began = c:leader(), now()
+    leader:disk { sync = 300*ms }
+    expect(c:remove_member(leader))
+    expect(now() - began < 1*s)
+  end,
+}
