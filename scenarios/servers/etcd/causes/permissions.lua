@@ -81,7 +81,7 @@ function causes.permission_not_reduced(run)
   return false
 end
 
--- Of all the ranges that were granted, only those from the empty key cover the finding's key.
+-- The only granted ranges that cover the finding's key begin with the empty key.
 function causes.range_from_empty_key(run)
   local is_covered = false
   for _, call in ipairs(run:select("invoke")) do
