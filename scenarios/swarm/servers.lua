@@ -93,6 +93,7 @@ local ENDING_WEIGHTS = { restart = 6, sole_voter = 2, idle_restart = 2, comeback
 for name, weight in pairs(ENDING_WEIGHTS) do
   for _ = 1, weight do table.insert(ENDINGS, name) end
 end
+local HAS_OWN_FAULTS = { idle_restart = true, comeback = true, hasty_growth = true }
 local requested, are_pinned = shared.request()
 local are_sequences_named = sequences.declare()
 -- A user who tunes the random faults or their workloads wants them in every seed.
@@ -219,7 +220,9 @@ scenario "swarm: server processes" {
     local swarm = faults.begin(c, world, {})
     world.has_stable_leader = world.cluster.pre_vote and not api.has_flag(c, "pre-vote=false")
       and not api.is_overridden(c, "election-timeout")
-    local ending = param("ending", requested and "none" or choose_evenly("ending", ENDINGS))
+    local ending = requested and "none" or choose_evenly("ending", ENDINGS)
+    if is_tuned and HAS_OWN_FAULTS[ending] then ending = "none" end
+    ending = param("ending", ending)
     -- A prepared feature is about to reach its moment, and makes restarts expensive.
     local scripted = schedule.draw(swarm, needs.sequences, not is_tuned and #needs.preparations == 0)
     schedule.run(swarm, scripted)
