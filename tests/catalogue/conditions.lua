@@ -436,7 +436,7 @@ end)
 
 case("a member refuses writes only after a snapshot that skipped over 5,000 entries", function()
   local function matches(finding, index)
-    local line = ("[commit: 10, lastindex: 10] starts to restore snapshot [index: %d, term: 2]"):format(index)
+    local line = ("log [committed=10, applied=10] starts to restore snapshot [index: %d, term: 2]"):format(index)
     return causes.refusal_after_snapshot(run_of(finding, { log(3, "m1", line) }))
   end
   expect(matches({ member = "m1", error = "too many requests" }, 5011))

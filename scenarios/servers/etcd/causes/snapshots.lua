@@ -145,7 +145,7 @@ function causes.refusal_after_snapshot(run)
 
   local line = logged(run, finding.writer or finding.error and finding.member, "starts to restore snapshot")
   if not line then return false end
-  local commit, index = line.text:match "commit: (%d+).*snapshot %[index: (%d+)"
+  local commit, index = line.text:match "committed=(%d+).*snapshot %[index: (%d+)"
   return index - commit > 5000
 end
 
