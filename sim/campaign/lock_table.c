@@ -39,7 +39,7 @@ bool campaign_lock_table_is_open(const struct campaign *campaign)
     return has_flaw && has_empty_row;
 }
 
-/* Of a metric of sim/script/lock_check/verdict.lua. */
+/* A figure sums up one metric of sim/script/lock_check/verdict.lua. */
 struct figure {
     bool is_known;
     double max, sum;
