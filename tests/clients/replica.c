@@ -42,12 +42,25 @@ static int open_socket(int family, int type, unsigned member, uint16_t port)
     return fd;
 }
 
+/* A stream may deliver a line in parts. */
+static void read_line(int fd, char line[LINE])
+{
+    size_t size = 0;
+    while (size < LINE - 1 && !memchr(line, '\n', size)) {
+        ssize_t part = read(fd, line + size, LINE - 1 - size);
+        if (part <= 0) {
+            break;
+        }
+        size += (size_t)part;
+    }
+    line[size] = '\0';
+}
+
 static void ask(unsigned member, const char *verb, const char *key, const char *value, char reply[LINE])
 {
     int fd = open_socket(AF_INET, SOCK_STREAM, member, PEER_PORT);
     (void)dprintf(fd, "%s %s %s\n", verb, key, value);
-    ssize_t size = read(fd, reply, LINE - 1);
-    reply[size > 0 ? size : 0] = '\0';
+    read_line(fd, reply);
     (void)close(fd);
 }
 
@@ -58,7 +71,8 @@ static void serve(int client, unsigned turn)
     char key[80] = "";
     char value[80] = "";
     char reply[LINE] = "OK\n";
-    if (read(client, line, sizeof line - 1) <= 0 || sscanf(line, "%7s %79s %79s", verb, key, value) < 2) {
+    read_line(client, line);
+    if (sscanf(line, "%7s %79s %79s", verb, key, value) < 2) {
         return;
     }
     key[strcspn(key, "/")] = '\0';
