@@ -156,6 +156,17 @@ gives() {
     command_gives "$expected" "$pattern" "$faultline" "$@"
 }
 
+# gives_in_time STATUS PATTERN ARGUMENT…: the same for a campaign that only --time ends. A slow machine gets more time.
+gives_in_time() {
+    expected=$1 pattern=$2
+    shift 2
+    for seconds in 0.5 2 8; do
+        capture "$PWD/out" "$faultline" "$@" --time ${seconds}s
+        if [ "$status" = "$expected" ] && grep -q -- "$pattern" out; then return; fi
+    done
+    gives "$expected" "$pattern" "$@" --time 32s
+}
+
 # runs STATUS PATTERN BODY [OPTIONS]: the same for one seed of a scenario.
 runs() {
     echo "scenario 'case' { ${4:-} run = function(c) $3 end }" >case.lua

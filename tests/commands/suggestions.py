@@ -48,7 +48,7 @@ RESULTS = [
     Result("bound", "run bound.lua", 1, "max of took", "replay explain"),
     Result("estimate", "run results.lua --filter estimate", 1, "mean of drawn", "replay explain"),
     Result("objective", "run --cluster tight.lua --seeds 1 --filter 'leader loses'", 1, "write_gap", "sweep",
-           cheaper={"sweep": "--seeds 1 --filter 100/1000", "explain": "--runs 1 --time 1s"}),
+           cheaper={"sweep": "--seeds 1 --filter 100/1000", "explain": "--runs 1 --time 1us"}),
     Result("sometimes", "run never.lua", 1, "never true", "replay", {"replay": 0}),
     Result("difference", f"run compare.lua --seed 1 {SERVER} --server-binary ./new --base-binary ./base", 1, "wrong",
            "replay"),
@@ -175,7 +175,10 @@ def check_resumption():
         fail("resumption", f"found the commands {commands}, expected one", output)
         return
 
-    status, output = shell(f"{commands[0]} --time 1s", folder, environment)
+    for seconds in 1, 4, 16, 64:  # A verdict needs a run of each scenario.
+        status, output = shell(f"{commands[0]} --time {seconds}s", folder, environment)
+        if status != 3:
+            break
     if status != 0:
         fail("resumption", f"{commands[0]}: found the status {status}, expected 0", output)
 

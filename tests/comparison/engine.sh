@@ -57,13 +57,13 @@ in_default_layout
 has '; the base is '
 has 'shrink last'
 lacks 'explain\|debug\|--native'
-on_both 1 'faultline shrink finds its steps' explain case.lua --seed 1 --runs 1 --time 1s
+on_both 1 'faultline shrink finds its steps' explain case.lua --seed 1 --runs 1 --time 1us
 
 test_case "nothing suggests shrink for a difference without steps"
 write 'observe("get", "k", pick(1, 2))'
 in_default_layout
 lacks 'shrink\|explain\|debug\|--native'
-on_both 1 'the builds differ: get: outcome' explain case.lua --seed 1 --runs 1 --time 1s
+on_both 1 'the builds differ: get: outcome' explain case.lua --seed 1 --runs 1 --time 1us
 lacks 'faultline shrink'
 
 test_case "the command for a checker's shrunk finding has no base"

@@ -45,7 +45,7 @@ gives 1 '^progress: .* there is no leader' fuzz "$swarm/everything.lua" "$@" --p
     --param rounds=1 --seeds 100 --fail-fast
 has 'note: m3 is [a-z]*, term [0-9]*, last entry'
 has 'repeats .*MsgVote at'
-gives 1 ' actions\? → ' shrink last -o small.lua --jobs 1 --time 2s
+gives 1 ' actions\? → ' shrink last -o small.lua --jobs 1 --time 1us
 gives 1 '^progress: .* there is no leader' run small.lua --seed "$(sed -n 's/.* run small.lua --seed \([0-9]*\).*/\1/p' small.lua)" "$@"
 
 test_case "the store of a core loses nothing after a crash in its rewrite"

@@ -38,8 +38,5 @@ python3 -B "$here/kept.py" "$faultline" || fail "see above"
 
 test_case "--time names the seed that it discards"
 write_case 'while c:seed() > 1 and now() < 200 do for _ = 1, 1e6 do end sleep(1*ms) end'
-for seconds in 1 4 16; do
-    "$faultline" run case.lua --time ${seconds}s --jobs 1 >out 2>&1 && break
-done
-has 'time ended during these runs, which were discarded: seed 2$'
+gives_in_time 0 'time ended during these runs, which were discarded: seed 2$' run case.lua --jobs 1
 finish

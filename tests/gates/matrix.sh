@@ -81,8 +81,8 @@ commands='file pair live | run INPUT --seeds 1 --jobs 1
 file pair LIVE path none | fuzz INPUT --seeds 2 --jobs 1
 file pair LIVE | sweep SWEEP --seeds 1 --jobs 1
 file pair LIVE path | replay INPUT --seed 1
-file pair path | explain INPUT --seed 1 --runs 1 --time 100ms --jobs 1
-file pair path | shrink INPUT --seed 1 --time 100ms --jobs 1
+file pair path | explain INPUT --seed 1 --runs 1 --time 1us --jobs 1
+file pair path | shrink INPUT --seed 1 --time 1us --jobs 1
 file pair | run INPUT --seeds 1 --jobs 1 --verify'
 
 # A native run takes real time, so only the first command has one by default.

@@ -142,7 +142,7 @@ if [ -n "${FAULTLINE_DEEP:-}" ]; then
       c[1]:delete()
       select(2, c:compose()).await_recovery(now())
     end }' >case.lua
-    gives 1 ':delete()' shrink case.lua --deployment "$file" --server etcd --images images --seed 1 --time 10s
+    gives 1 ':delete()' shrink case.lua --deployment "$file" --server etcd --images images --seed 1 --time 1us
 
     for name in ordered-ready unpublished liveness-quorum empty-dir prestop-remove; do
         test_case "the fuzzer finds $name"

@@ -71,7 +71,7 @@ is_clean
 
 test_case "explain and shrink hide a Secret"
 for command in explain shrink; do
-    "$faultline" $command "$@" --jobs 1 --time 1s >out 2>&1 || true
+    "$faultline" $command "$@" --jobs 1 --time 1us >out 2>&1 || true
     has 'seed 1'
     is_clean
 done

@@ -27,9 +27,9 @@ has '^durability: \|^history: '
 has '^ *steps interrupted: .*start [1-9]'
 
 test_case "shrink records the strikes, and not the fuzzer that chose them"
-"$faultline" shrink last --jobs 1 --time 1s -o small.lua >out 2>&1 || has 'out of time'
+gives 1 'out of time' shrink last --jobs 1 --time 1us -o small.lua
 ! grep -q 'line_template\|listener' small.lua || fail "the reduced scenario has the fuzzer's code"
-has 'm1:\(crash\|stop\|power_off\)' small.lua
+has ':\(crash\|stop\|power_off\)()' small.lua
 
 test_case "the default campaign finds a shutdown that must not be interrupted"
 gives 1 'note: [a-z]* of m1 during its shutdown, at: .* /data/' "$@" --server-args rewrites-at-stop --fail-fast

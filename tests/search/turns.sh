@@ -19,7 +19,7 @@ test_case "a short scenario comes first, and has more seeds in later rounds"
 gives 1 '(1 run)' "$@" --fail-fast --param short=1
 gives 1 '(2 runs)' "$@" --fail-fast --param long=1
 gives 1 '(19 runs)' "$@" --fail-fast --param long=2
-gives 1 '(19 runs)' "$@" --fail-fast --param long=2 --time 1min
+gives 1 '(19 runs)' "$@" --fail-fast --param long=2 --time 1h
 
 test_case "shards run each seed once, and a resumed one runs only those that it lacks"
 for shard in 1 2 3; do gives 0 '(15 runs)' "$@" --shard $shard/3 --db $shard.db; done

@@ -198,9 +198,9 @@ on_etcd 0 '^1 scenario: ' "$@"
 on_etcd 1 '^persisted: ' "$@" --server-args --unsafe-no-fsync
 
 test_case '--exhaust with steps left'
-verdict 3 'for i = 1, 200 do cli:put("k" .. i, "v") end' --exhaust all --time 0.2s --html r.html
+verdict 0 'for i = 1, 200 do cli:put("k" .. i, "v") end'
+gives_in_time 3 'not judged  case  ([0-9]* of [0-9]* trials)' run case.lua --jobs 1 --json r.json --exhaust all --html r.html
 is verdict 'not judged' "$(report 's["verdict"]')"
-has 'not judged  case  ([0-9]* of [0-9]* trials)' said
 
 test_case '--exhaust with a failed expectation'
 explore='c:explore(c:leader()); local leader = c:leader()'

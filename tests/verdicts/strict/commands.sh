@@ -62,9 +62,9 @@ has '>stopped early<' early.svg
 
 test_case "--time names a stuck run, but not a long one"
 sed 's/{ run/{ limit = 9999*hour, run/' stuck-lock.lua >stuck.lua
-ends_saying 3 'still waiting: cli:lock at line 6' run stuck.lua --time 2s --jobs 1
-ends_saying 3 'still waiting: sleep at line 6' run stuck-loop.lua --time 3s --jobs 1
-ends 0 run stuck-loop.lua --time 2s --jobs 1 --param sleeps=true
+gives_in_time 3 'still waiting: cli:lock at line 6' run stuck.lua --jobs 1
+gives_in_time 3 'still waiting: sleep at line 6' run stuck-loop.lua --jobs 1
+gives_in_time 0 'which were discarded' run stuck-loop.lua --jobs 1 --param sleeps=true
 
 test_case "a history's assumptions are stated"
 ends_saying 0 'the same unit' check mixed-units.csv --model kv
