@@ -11,6 +11,7 @@
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/recordings.h"
+#include "sim/campaign/rerun.h"
 #include "sim/campaign/turns.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/memory_fit.h"
@@ -158,6 +159,12 @@ static bool must_repeat(const struct campaign_options *options, const struct cam
     return options->verify || (fuzzes_core && seed == unit->seed_first && !options->plan.plant);
 }
 
+static uint64_t seed_ns(const struct campaign_options *options)
+{
+    return options->seed_ns > 0 ? options->seed_ns : campaign_seed_ns(options->plan.target);
+}
+
+/* The result begins with the details of a rerun, which most runs leave empty. */
 static void run_task(void *context, uint64_t number, struct base_buffer *result)
 {
     const struct campaign *campaign = context;
@@ -197,25 +204,24 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
     if (may_confirm || (has_failed && repeats)) {
         send_interim(&outcome);
     }
+    struct base_buffer details = {.allocator = &campaign_memory};
     if (repeats) {
         campaign_watch_begin();
         sim_target_repeat(plan->target, true);
         script_run(at->file, at->scenario->number, &options, &worker_worlds, &again);
         sim_target_repeat(plan->target, false);
     } else if (may_confirm) {
-        campaign_confirm_failure(at, &options, &worker_worlds, &outcome);
+        const struct campaign_failed_run failed = {at, &options, seed_ns(campaign->options), &worker_worlds, &outcome};
+        campaign_confirm_failure(&failed, campaign->options->with_events ? &details : NULL);
     }
+    base_put_bytes(result, base_buffer_view(&details));
+    base_buffer_release(&details);
     campaign_result_put(result, &outcome, again.digest);
     script_outcome_release(&outcome);
     if (repeats) {
         script_outcome_release(&again);
     }
     let_go_of_much();
-}
-
-static uint64_t seed_ns(const struct campaign_options *options)
-{
-    return options->seed_ns > 0 ? options->seed_ns : campaign_seed_ns(options->plan.target);
 }
 
 /* All that is asked of a scenario's seeds can be judged now. */
@@ -268,13 +274,17 @@ static void tell(const struct campaign *campaign, const struct campaign_tally *t
     }
 }
 
-static bool tally_result(struct campaign *campaign, uint64_t task, struct base_bytes bytes)
+static bool tally_result(struct campaign *campaign, uint64_t task, struct base_bytes bytes, struct base_bytes details)
 {
     uint64_t seed = 0;
     struct campaign_tally *tally = tally_of(campaign, task, &seed);
     struct campaign_result result;
     campaign_result_get(&result, bytes);
+    size_t failure_count = tally->failure_count;
     bool is_good = campaign_tally_add(tally, seed, &result);
+    if (details.size > 0 && tally->failure_count > failure_count) {
+        campaign_rerun_attach(tally, details);
+    }
     bool is_drawn = campaign_pictures_has(tally, seed) || tally->scenario->has_time_figure;
     if (result.outcome.verdict == SCRIPT_HELD && !is_drawn) {
         result.outcome.activity = NULL; /* No report will draw it, so it is not stored. */
@@ -299,19 +309,27 @@ static bool recall(struct campaign *campaign, uint64_t task)
         campaign_plan_task(&campaign->plan, known, &unit, &seed);
         base_buffer_reset(&result);
         options->recall(options->context, &campaign->plan.units[unit], seed, &result);
-        goes_on = tally_result(campaign, known, base_buffer_view(&result));
+        goes_on = tally_result(campaign, known, base_buffer_view(&result), (struct base_bytes){0});
     }
     base_buffer_release(&result);
     campaign->is_enough = !goes_on;
     return goes_on;
 }
 
+static bool take_run(struct campaign *campaign, uint64_t number, struct base_bytes bytes, struct base_bytes details)
+{
+    uint64_t task = task_of(campaign, number);
+    campaign->is_enough = !recall(campaign, task) || !tally_result(campaign, task, bytes, details);
+    return !campaign->is_enough;
+}
+
 static bool take_result(void *context, uint64_t number, struct base_bytes bytes)
 {
-    struct campaign *campaign = context;
-    uint64_t task = task_of(campaign, number);
-    campaign->is_enough = !recall(campaign, task) || !tally_result(campaign, task, bytes);
-    return !campaign->is_enough;
+    struct base_reader reader;
+    base_reader_init(&reader, bytes);
+    struct base_bytes details = base_get_bytes(&reader);
+    size_t size = base_reader_left(&reader);
+    return take_run(context, number, (struct base_bytes){bytes.data + bytes.size - size, size}, details);
 }
 
 static bool take_loss(void *context, uint64_t number, const char *why)
@@ -375,7 +393,7 @@ static bool take_interim(void *context, uint64_t number, struct base_bytes bytes
         note_undone(context, number);
         return true;
     }
-    return take_result(context, number, bytes);
+    return take_run(context, number, bytes, (struct base_bytes){0});
 }
 
 static void add_gap(struct campaign *campaign, const char *sentence)

@@ -2,10 +2,14 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/confirm.h"
 
+#include "sim/campaign/memory.h"
+#include "sim/campaign/rerun.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/target/target.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -60,32 +64,79 @@ static bool needs_confirmation(const struct campaign_unit *unit, const struct sc
     return ++seen->count <= CONFIRMED_PER_SIGNATURE || is_shortest || failures->has_diverged;
 }
 
-void campaign_confirm_failure(const struct campaign_unit *unit, const struct script_run_options *options,
-                              struct script_worlds **worlds, struct script_outcome *outcome)
+/* Tallies the run alone, as the parent will, so that both accept the same findings and describe the same failure. */
+static void init_tally(struct campaign_tally *tally, const struct campaign_failed_run *run)
 {
-    if (!needs_confirmation(unit, outcome)) {
+    struct base_buffer bytes = {.allocator = &campaign_memory};
+    struct campaign_result result;
+    campaign_result_put(&bytes, run->outcome, "");
+    campaign_result_get(&result, base_buffer_view(&bytes));
+
+    campaign_tally_init(tally, run->unit);
+    tally->accepted = script_file_target(run->unit->file)->checks.known;
+    (void)campaign_tally_add(tally, run->unit->seed_first,
+                             &result); /* The options select the rerun, not this seed. */
+    assert(tally->known + tally->failure_count == 1);
+
+    campaign_result_release(&result);
+    base_buffer_release(&bytes);
+}
+
+static void start_watch(uint64_t budget_ns)
+{
+    campaign_watch_end();
+    campaign_watch_init(&(struct campaign_watch){.run_ns = budget_ns, .interrupt = script_interrupt});
+    campaign_watch_begin();
+}
+
+static void withdraw_verdict(struct script_outcome *outcome, struct script_outcome *again)
+{
+    outcome->verdict = SCRIPT_UNJUDGED;
+    if (again->verdict == SCRIPT_UNJUDGED) {
+        again->error[script_unconfirmed_reason_size(again->error, again->finding)] = '\0';
+        (void)snprintf(outcome->error, sizeof outcome->error, "the replay of a failure was cut short: %.900s",
+                       again->error);
+        script_unconfirmed_add(outcome, &outcome->violation);
         return;
     }
+
+    check_finding_free(outcome->finding); /* No replay could give it a timeline. */
+    outcome->finding = NULL;
+    (void)snprintf(outcome->error, sizeof outcome->error,
+                   "the replay of a failure diverged, so the server is not deterministic here (--verify "
+                   "shows where). The failure was: %s",
+                   outcome->violation.sentence);
+}
+
+static void confirm(const struct campaign_failed_run *run, const struct campaign_tally *tally,
+                    struct base_buffer *details)
+{
     struct script_outcome again = {0};
-    campaign_watch_begin();
-    script_run(unit->file, unit->scenario->number, options, worlds, &again);
-    if (strcmp(outcome->digest, again.digest) != 0) {
+    start_watch(CAMPAIGN_RERUN_BUDGETS * run->budget_ns);
+    if (details) {
+        campaign_rerun(tally, &tally->failures[0], *run->options, run->worlds, &again, details);
+    } else {
+        script_run(tally->file, tally->scenario->number, run->options, run->worlds, &again);
+    }
+    start_watch(run->budget_ns);
+
+    if (strcmp(run->outcome->digest, again.digest) != 0) {
         failures->has_diverged = true;
-        outcome->verdict = SCRIPT_UNJUDGED;
-        if (again.verdict == SCRIPT_UNJUDGED) {
-            again.error[script_unconfirmed_reason_size(again.error, again.finding)] = '\0';
-            (void)snprintf(outcome->error, sizeof outcome->error,
-                           "the replay of a failure was cut short: %.900s", again.error);
-            script_unconfirmed_add(outcome, &outcome->violation);
-        } else {
-            check_finding_free(outcome->finding); /* No replay could give it a timeline. */
-            outcome->finding = NULL;
-            (void)snprintf(
-                outcome->error, sizeof outcome->error,
-                "the replay of a failure diverged, so the server is not deterministic here (--verify "
-                "shows where). The failure was: %s",
-                outcome->violation.sentence);
+        withdraw_verdict(run->outcome, &again);
+        if (details) {
+            base_buffer_reset(details); /* The rows describe another run. */
         }
     }
     script_outcome_release(&again);
+}
+
+void campaign_confirm_failure(const struct campaign_failed_run *run, struct base_buffer *details)
+{
+    assert(run->outcome->verdict == SCRIPT_VIOLATED);
+    struct campaign_tally tally;
+    init_tally(&tally, run);
+    if (tally.known == 0 && needs_confirmation(run->unit, run->outcome)) {
+        confirm(run, &tally, details);
+    }
+    campaign_tally_release(&tally);
 }

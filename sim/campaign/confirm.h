@@ -5,10 +5,19 @@
 
 #include "sim/campaign/plan.h"
 
-/* Runs the seed again, and makes `outcome` "not judged" if the digests differ. A worker does so for its first
- * failures of each signature and for each shortest one, which include the runs that reports show. */
-void campaign_confirm_failure(const struct campaign_unit *unit, const struct script_run_options *options,
-                              struct script_worlds **worlds, struct script_outcome *outcome);
+/* A run that has just failed in this worker. */
+struct campaign_failed_run {
+    const struct campaign_unit *unit;
+    const struct script_run_options *options;
+    uint64_t budget_ns; /* Of CPU time, for one run. */
+    struct script_worlds **worlds;
+    struct script_outcome *outcome;
+};
+
+/* Runs the seed again, and makes the outcome "not judged" if the digests differ. A worker does so for its first
+ * failures of each signature and for each shortest one, but never for a finding that --known accepts. `details` may be
+ * NULL. Otherwise it is empty, and gets those of a confirmed failure (rerun.h). */
+void campaign_confirm_failure(const struct campaign_failed_run *run, struct base_buffer *details);
 /* Call before a worker makes copies of itself, so that their confirmations count too. */
 void campaign_confirm_prepare(void);
 

@@ -5,6 +5,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/part.h"
 #include "sim/campaign/recordings.h"
+#include "sim/campaign/rerun.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/pool.h"
@@ -124,6 +125,31 @@ struct script_observer campaign_stacks_observer(struct campaign_failure *failure
     return (struct script_observer){failure, skip_step, take_stacks};
 }
 
+void campaign_rerun(const struct campaign_tally *tally, const struct campaign_failure *failure,
+                    struct script_run_options options, struct script_worlds **worlds,
+                    struct script_outcome *outcome, struct base_buffer *details)
+{
+    struct campaign_failure own = *failure;
+    own.stacks = NULL;
+    const struct script_observer observer = campaign_stacks_observer(&own);
+    struct campaign_story story;
+    campaign_story_init(&story, failure);
+    options.sink = &story.sink;
+    options.observer = &observer;
+    campaign_run_again(tally->file, tally->scenario->number, &options, 0, worlds, outcome);
+
+    size_t count = 0;
+    story.account = outcome->account;
+    struct campaign_event *events = campaign_story_take(&story, &count);
+    put_events(details, events, has_timeline(failure) ? count : 0);
+    base_put_bytes(details, base_bytes_of(""));
+    base_put_bytes(details, base_bytes_of(own.stacks ? own.stacks : ""));
+
+    free(own.stacks);
+    campaign_events_free(events, count);
+    campaign_story_release(&story);
+}
+
 /* In a worker: the run with its story, or for two that parted both again. */
 static void look_at(void *context, uint64_t task, struct base_buffer *result)
 {
@@ -148,34 +174,17 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
     if (task >= view->failed) {
         until.time_ns = time_of_asking(tally, &options, failure->sentence);
     }
-    struct campaign_story story;
-    campaign_story_init(&story, &until);
-    options.sink = &story.sink;
-    until.stacks = NULL;
-    const struct script_observer observer = campaign_stacks_observer(&until);
-    options.observer = &observer;
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome = {0};
-    campaign_run_again(tally->file, tally->scenario->number, &options, 0, &worlds, &outcome);
-    size_t count = 0;
-    story.account = outcome.account;
-    struct campaign_event *events = campaign_story_take(&story, &count);
-    put_events(result, events, has_timeline(failure) ? count : 0);
-    base_put_bytes(result, base_bytes_of(""));
-    base_put_bytes(result, base_bytes_of(until.stacks ? until.stacks : ""));
-    free(until.stacks);
-    campaign_events_free(events, count);
+    campaign_rerun(tally, &until, options, &worlds, &outcome, result);
     script_outcome_release(&outcome);
     script_worlds_free(worlds);
-    campaign_story_release(&story);
 }
 
-static bool seen(void *context, uint64_t task, struct base_bytes result)
+static void get_details(struct base_bytes details, struct campaign_failure *failure)
 {
-    struct view *view = context;
-    struct campaign_failure *failure = view->failures[task];
     struct base_reader reader;
-    base_reader_init(&reader, result);
+    base_reader_init(&reader, details);
     get_events(&reader, failure);
     char *sentence = get_text(&reader);
     if (sentence[0] != '\0') {
@@ -188,6 +197,12 @@ static bool seen(void *context, uint64_t task, struct base_bytes result)
     free(failure->stacks);
     failure->stacks = stacks[0] != '\0' ? campaign_text_copy(stacks) : NULL;
     free(stacks);
+}
+
+static bool seen(void *context, uint64_t task, struct base_bytes result)
+{
+    const struct view *view = context;
+    get_details(result, view->failures[task]);
     return true;
 }
 
@@ -222,16 +237,40 @@ static void add_unmet(struct view *view)
     }
 }
 
+/* Adds the failures that reports show in detail, and that have not been rerun. Later failures change no choice. */
+static void add_failures(struct view *view)
+{
+    size_t shown_count = 0;
+    for (size_t i = 0; i < view->tally->failure_count && shown_count < TIMELINES_MAX; i++) {
+        struct campaign_failure *failure = &view->tally->failures[i];
+        bool is_wanted = failure->is_first || shown_count < CAMPAIGN_LOOKS_MAX;
+        bool has_details = has_timeline(failure) || campaign_is_hang(failure) || failure->kind == CAMPAIGN_PARTED;
+        if (!is_wanted || !has_details) {
+            continue;
+        }
+
+        shown_count++;
+        if (!failure->events) {
+            view->failures[view->count++] = failure;
+        }
+    }
+}
+
+void campaign_rerun_attach(struct campaign_tally *tally, struct base_bytes details)
+{
+    assert(tally->failure_count > 0);
+    struct campaign_failure *newest = &tally->failures[tally->failure_count - 1];
+    struct view view = {.tally = tally};
+    add_failures(&view);
+    if (view.count > 0 && view.failures[view.count - 1] == newest) {
+        get_details(details, newest);
+    }
+}
+
 void campaign_look_again(const struct campaign_look *look, struct campaign_tally *tally)
 {
     struct view view = {.look = look, .tally = tally};
-    for (size_t i = 0; i < tally->failure_count && view.count < TIMELINES_MAX; i++) {
-        struct campaign_failure *failure = &tally->failures[i];
-        bool is_wanted = failure->is_first || view.count < CAMPAIGN_LOOKS_MAX;
-        if (is_wanted && (has_timeline(failure) || campaign_is_hang(failure) || failure->kind == CAMPAIGN_PARTED)) {
-            view.failures[view.count++] = failure;
-        }
-    }
+    add_failures(&view);
     view.failed = view.count;
     add_unmet(&view);
     if (view.count == 0) {
@@ -241,7 +280,8 @@ void campaign_look_again(const struct campaign_look *look, struct campaign_tally
                                  .workers = look->jobs < view.count ? look->jobs : (uint32_t)view.count,
                                  .tasks = view.count,
                                  .work = look_at,
-                                 .watch = {.run_ns = 4 * look->seed_ns, .interrupt = script_interrupt},
+                                 .watch = {.run_ns = CAMPAIGN_RERUN_BUDGETS * look->seed_ns,
+                                           .interrupt = script_interrupt},
                                  .done = seen,
                                  .lost = lost,
                                  .is_over = is_over};

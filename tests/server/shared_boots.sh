@@ -56,6 +56,19 @@ has '^status 0'
 has '^living copies: 4 made, 7 runs held'
 has '^dying copies: 4 made, 7 runs held'
 
+test_case "an accepted finding runs once, and a new one twice"
+sed 's/sleep(500\*ms)/sleep(random() * s) expect(false)/' boots.lua >failing.lua
+command_gives 0 '^7 known, 0 timelines, 7 runs' "$copies" memory_driver.lua ./echo failing.lua runs
+has '^0 known, 7 timelines, 14 runs'
+
+test_case "timelines do not depend on which failures a worker has confirmed"
+for jobs in 1 4; do
+    gives 1 '1 did not' run failing.lua --server memory_driver.lua --seeds 12 --jobs $jobs --db "failing$jobs.db"
+done
+is "the seeds with a timeline" '1 2 3 4 5 6 7 8 ' "$(query failing4 'SELECT DISTINCT seed FROM event')"
+is "the timelines" "$(query failing1 'SELECT * FROM event')" "$(query failing4 'SELECT * FROM event')"
+
+test_case "mistakes, and shrink"
 runs 2 'case.lua:1: seeds_per_boot: the run never called c:end_boot' 'sleep(1*s)' 'seeds_per_boot = 2,'
 runs 2 'case.lua:1: c:end_boot: the boot has already ended' 'c:end_boot() c:end_boot()'
 runs 2 'c:end_boot: cannot be called in a callback' 'at("role:leader", function() c:end_boot() end) sleep(5*s)'
