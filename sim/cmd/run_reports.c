@@ -47,7 +47,7 @@ static void print_speed(const struct campaign *campaign)
     uint64_t took_ns = workers_ns();
     uint64_t made = campaign->tallied - campaign->recalled;
     if (took_ns > 0 && made > 0) {
-        printf("%.0f seeds per CPU-hour\n", (double)made / ((double)took_ns / 3.6e12));
+        printf("%.0f runs per CPU-hour\n", (double)made / ((double)took_ns / 3.6e12));
     }
 }
 
