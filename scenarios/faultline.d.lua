@@ -269,8 +269,8 @@
 
 ---@class faultline.lock_check_options
 ---@field acquired? string `acquired = "^became leader"`: Lua pattern of the line that a copy prints when it gets the lock
----@field working? string `working = "^working%s*(%d*)"`: Lua pattern of the line for each step; its first capture, if any, is the fencing token
----@field accept? "needs fencing" `accept = nil`: "needs fencing": a single stale step after a pause is no finding
+---@field working? string `working = "^working%s*(%d*)"`: Lua pattern of the line for each action; its first capture, if any, is the fencing token
+---@field accept? "needs fencing" `accept = nil`: "needs fencing": a single stale action after a pause is no finding
 ---@field within? faultline.duration `within = 5*min`: how long to wait for a failover; it must exceed the lease
 ---@field setup? fun(c: faultline.cluster) `setup = nil`: runs before the copies start, for example to create a table or start a proxy
 ---@field name? string `name = nil`: a prefix for its scenarios' names, if a file has several checks
@@ -351,7 +351,7 @@
 
 ---@class faultline.audit_options
 ---@field steps? string[] `steps = nil`: some of catch_up, serve, idle, lead, minority and membership; nil: all that the target offers
----@field victims? faultline.any_member|faultline.any_member[] `victims = nil`: the members that fail in turn in the step minority; nil: all
+---@field victims? faultline.any_member|faultline.any_member[] `victims = nil`: the members that fail in turn in the part minority; nil: all
 ---@field fault? "isolate"|"crash"|"power_off" `fault = "isolate"`: how they fail
 
 ---@class faultline.replace_member_options
@@ -458,7 +458,7 @@
 ---@class faultline.application_hold_at_options
 ---@field hold? faultline.duration `hold = 20*ms`: how long it waits
 ---@field times? integer `times = 1`: how many passes are delayed, one after the other
----@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each holds for `hold`, or a half, a quarter or an eighth of it
+---@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each delays for `hold`, or a half, a quarter or an eighth of it
 ---@field passes? 'faultline.next'|'faultline.all'|'faultline.some'|'faultline.none' `passes = "next"`: which passes wait: the next `times`, all, some within limits on time, or none
 ---@field all_lines? boolean `all_lines = false`: the share is also of the statements that do not synchronize, outside Go
 ---@field lasting? boolean `lasting = false`: it applies to every process of the machine for the rest of the run, also after restarts
@@ -472,7 +472,7 @@
 ---@class faultline.hold_at_options
 ---@field hold? faultline.duration `hold = 20*ms`: how long it waits
 ---@field times? integer `times = 1`: how many passes are delayed, one after the other
----@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each holds for `hold`, or a half, a quarter or an eighth of it
+---@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each delays for `hold`, or a half, a quarter or an eighth of it
 ---@field passes? 'faultline.next'|'faultline.all'|'faultline.some'|'faultline.none' `passes = "next"`: which passes wait: the next `times`, all, some within limits on time, or none
 ---@field all_lines? boolean `all_lines = false`: the share is also of the statements that do not synchronize, outside Go
 ---@field lasting? boolean `lasting = false`: it applies to every process of the machine for the rest of the run, also after restarts
@@ -1511,7 +1511,7 @@ function empirical(durations, shares) end
 ---@return faultline.duration
 function quantile(delay, share) end
 
----`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its steps known to the report; a true cond says that a fault has struck there
+---`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its points known to the report; a true cond says that a fault has struck there
 function recovery_step(recovery, step, cond) end
 
 ---`reached(name, cond)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it

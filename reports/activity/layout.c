@@ -25,8 +25,8 @@ const struct report_legend_entry report_legend[] = {
     {"a-due", "due", "m-4-9h8l-4 6z"},
     {"a-gone", "gone", "m-3.5-3.5h7v7h-7z"},
     {"a-holds", "holds the lock", NULL},
-    {"a-works", "step", NULL},
-    {"a-stale", "stale step", NULL},
+    {"a-works", "action", NULL},
+    {"a-stale", "stale action", NULL},
     {NULL, NULL, NULL},
 };
 

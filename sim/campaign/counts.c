@@ -196,8 +196,13 @@ static void add_plants(const struct campaign_tally *tallies, size_t tally_count,
 
 /* Lists the unused evidence of one kind in a line. That fails no campaign, but its report must not suggest a test. */
 static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
-                       enum check_evidence_kind kind, struct campaign_count_lines *lines)
+                       enum check_evidence_kind kind, bool is_short, struct campaign_count_lines *lines)
 {
+    const char *heading = check_evidence_row(kind)->heading;
+    if (is_short && kind == CHECK_EVIDENCE_AUDIT_STEP) {
+        heading = "parts of the audit that no seed ran:"; /* In this layout, a step is a disk operation. */
+    }
+
     char *line = NULL;
     for (size_t slot = 0; slot < tally_count; slot++) {
         const struct check_evidence *idle = NULL;
@@ -208,7 +213,7 @@ static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
 
             const char *before = ",";
             if (!line) {
-                before = check_evidence_row(kind)->heading;
+                before = heading;
                 line = new_line(lines);
             }
             char text[SCRIPT_TEXT_MAX];
@@ -220,7 +225,7 @@ static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
 void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
 {
     struct campaign_count_lines lines = {0};
-    add_listed(tallies, tally_count, CHECK_EVIDENCE_IDLE_OBJECTIVE, &lines);
+    add_listed(tallies, tally_count, CHECK_EVIDENCE_IDLE_OBJECTIVE, false, &lines);
     if (lines.count > 0) {
         fprintf(out, "%s\n", lines.items[0]);
     }
@@ -283,7 +288,7 @@ static void add_totals(const struct campaign_tally *tallies, size_t tally_count,
     }
 }
 
-static void add_warnings(const struct campaign_tally *tallies, size_t tally_count,
+static void add_warnings(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
                          struct campaign_count_lines *out)
 {
     const char *warning = campaign_reached_warning(tallies, tally_count);
@@ -298,7 +303,7 @@ static void add_warnings(const struct campaign_tally *tallies, size_t tally_coun
     }
     for (enum check_evidence_kind kind = 0; kind < CHECK_EVIDENCE_KIND_COUNT; kind++) {
         if (check_evidence_row(kind)->if_unused == CHECK_UNUSED_LISTED) {
-            add_listed(tallies, tally_count, kind, out);
+            add_listed(tallies, tally_count, kind, is_short, out);
         }
     }
     campaign_patterns_add(tallies, tally_count, out);
@@ -310,7 +315,7 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
 {
     out->count = 0;
     add_totals(tallies, tally_count, false, out);
-    add_warnings(tallies, tally_count, out);
+    add_warnings(tallies, tally_count, false, out);
 }
 
 void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
@@ -320,7 +325,7 @@ void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies
     if (with_totals) {
         add_totals(tallies, tally_count, true, &lines);
     }
-    add_warnings(tallies, tally_count, &lines);
+    add_warnings(tallies, tally_count, true, &lines);
     for (size_t i = 0; i < lines.count; i++) {
         fprintf(out, "%s\n", lines.items[i]);
     }

@@ -104,7 +104,9 @@ const char *campaign_limit_kind(enum check_limit_kind kind)
     return names[kind];
 }
 
-const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX])
+/* `label` precedes the text of a CHECK_LIMIT_NOTE. */
+static const char *labelled_text(const struct campaign_limit *limit, const char *label,
+                                 char out[SCRIPT_TEXT_MAX])
 {
     char lead[CAMPAIGN_CHECKERS_TEXT_MAX + 64];
     char names[CAMPAIGN_CHECKERS_TEXT_MAX];
@@ -112,7 +114,7 @@ const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCR
     if (limit->limit.kind == CHECK_LIMIT_EXIT) {
         (void)snprintf(lead, sizeof lead, "%" PRIu64 " excused exit%s", count, count == 1 ? "" : "s");
     } else if (limit->limit.kind == CHECK_LIMIT_NOTE) {
-        (void)snprintf(lead, sizeof lead, "note");
+        (void)snprintf(lead, sizeof lead, "%s", label);
     } else if (limit->limit.kind == CHECK_LIMIT_KNOWN && limit->limit.checkers == 0) {
         (void)snprintf(lead, sizeof lead, "checking continued after a known finding");
     } else if (limit->limit.kind == CHECK_LIMIT_KNOWN && (limit->limit.checkers & CHECK_ASKS_AGAIN)) {
@@ -129,11 +131,17 @@ const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCR
     return out;
 }
 
-static void print_list(FILE *out, const char *indent, const struct campaign_limit *all, size_t count)
+const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX])
+{
+    return labelled_text(limit, "note", out);
+}
+
+static void print_list(FILE *out, const char *indent, const char *label, const struct campaign_limit *all,
+                       size_t count)
 {
     for (size_t i = 0; i < count && i < PRINTED_MAX; i++) {
         char text[SCRIPT_TEXT_MAX];
-        fprintf(out, "%s%s\n", indent, campaign_limit_text(&all[i], text));
+        fprintf(out, "%s%s\n", indent, labelled_text(&all[i], label, text));
     }
     if (count > PRINTED_MAX) {
         fprintf(out, "%sand %zu more, which the HTML and JSON reports list\n", indent, count - PRINTED_MAX);
@@ -171,7 +179,7 @@ void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
     count = print_further_findings(out, tallies, tally_count, all, count);
     fputs(count > 0 ? "exemptions\n" : "", out);
-    print_list(out, "  ", all, count);
+    print_list(out, "  ", "note", all, count);
     free(all);
 }
 
@@ -193,9 +201,9 @@ void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies
         }
     }
 
-    print_list(out, "", notes, note_count);
+    print_list(out, "", "warning", notes, note_count);
     fputs(exemption_count > 0 ? "exemptions\n" : "", out);
-    print_list(out, "  ", all, exemption_count);
+    print_list(out, "  ", "warning", all, exemption_count);
     free(notes);
     free(all);
 }

@@ -16,7 +16,7 @@
 enum column { SEEDS, NOBODY_WORKED, TWO_WORKED, RESTARTS };
 
 const struct campaign_lock_row campaign_lock_heading = {"fault",
-                                                        {"seeds", "nobody worked", "two worked", "restarts"},
+                                                        {"seeds", "none worked", "two worked", "restarts"},
                                                         "verdict"};
 
 bool campaign_is_lock_row(const struct campaign_tally *tally)
@@ -82,7 +82,7 @@ static void add_finding(const struct campaign_finding *finding, char out[CAMPAIG
 static void add_excused(struct figure steps, const char *how, char out[CAMPAIGN_LOCK_VERDICT_BYTES])
 {
     if (steps.sum > 0) {
-        sim_text_append(out, CAMPAIGN_LOCK_VERDICT_BYTES, "; %.0f stale step%s %s", steps.sum,
+        sim_text_append(out, CAMPAIGN_LOCK_VERDICT_BYTES, "; %.0f stale action%s %s", steps.sum,
                         steps.sum > 1 ? "s" : "", how);
     }
 }
@@ -116,7 +116,7 @@ struct campaign_lock_row campaign_lock_row_of(const struct campaign_tally *tally
     struct figure overlap = figure_of(tally, "two_worked");
     double steps = figure_of(tally, "stale_steps").max;
     if (overlap.max < 0.05 && steps > 0) { /* The duration would read as 0. */
-        (void)snprintf(row.figures[TWO_WORKED], CAMPAIGN_LOCK_FIGURE_BYTES, "%.0f step%s", steps,
+        (void)snprintf(row.figures[TWO_WORKED], CAMPAIGN_LOCK_FIGURE_BYTES, "%.0f action%s", steps,
                        steps > 1 ? "s" : "");
     } else {
         put_duration(overlap, row.figures[TWO_WORKED]);

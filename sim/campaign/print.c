@@ -356,7 +356,7 @@ static void print_figures(const struct campaign_printer *printer, const struct c
     }
 }
 
-static void print_counts(FILE *out, const struct campaign_tally *tally)
+static void print_counts(FILE *out, const struct campaign_tally *tally, bool is_short)
 {
     const struct {
         uint64_t count;
@@ -371,7 +371,11 @@ static void print_counts(FILE *out, const struct campaign_tally *tally)
     if (total > tally->runs) {
         fprintf(out, " of %" PRIu64, total);
     }
-    fprintf(out, " %s%s", exhaust_run_noun(tally->scenario), total == 1 ? "" : "s");
+    const char *noun = exhaust_run_noun(tally->scenario);
+    if (is_short && tally->scenario->exhaust) {
+        noun = "crash run";
+    }
+    fprintf(out, " %s%s", noun, total == 1 ? "" : "s");
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (parts[i].count > 0) {
             fprintf(out, ", %" PRIu64 " %s", parts[i].count, parts[i].text);
@@ -405,7 +409,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         campaign_print_verdict(printer, verdict);
     }
     fprintf(out, "%s", tally->scenario->name);
-    print_counts(out, tally);
+    print_counts(out, tally, printer->is_short);
     bool is_one_row = tally->scenario->is_experiment && printer->volume != CAMPAIGN_LOUD;
     if (is_one_row) {
         print_point_values(out, tally);
@@ -438,7 +442,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         print_metrics(printer, tally);
     }
     if (printer->volume != CAMPAIGN_QUIET) {
-        campaign_recoveries_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD);
+        campaign_recoveries_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD, printer->is_short);
     }
     bool is_fuzzing = sim_target_or_default(campaign->options->plan.target)->is_fuzzing;
     bool has_room = printer->volume != CAMPAIGN_QUIET && !printer->is_short;

@@ -49,7 +49,7 @@ void campaign_progress_show(struct campaign_progress *progress, const struct cam
     }
     if (campaign->finished > 0) {
         double pace = (double)campaign->finished / seconds;
-        const char *noun = campaign->options->plan.exhaust ? "trial" : "seed";
+        const char *noun = campaign->options->plan.exhaust ? "run" : "seed";
         if (pace >= 1) {
             fprintf(progress->out, "  %.*f %ss/s", pace < 10, pace, noun);
         } else {

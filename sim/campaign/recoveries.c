@@ -57,17 +57,17 @@ static void print_steps(FILE *out, const char *indent, const struct campaign_tal
 }
 
 void campaign_recoveries_print(FILE *out, const char *indent, const struct campaign_tally *tally,
-                               bool lists_steps)
+                               bool lists_steps, bool is_short)
 {
     struct campaign_recovery all[CAMPAIGN_RECOVERIES_MAX];
     size_t count = campaign_recoveries_of(tally, all);
 
+    const char *heading = is_short ? "points interrupted: " : "steps interrupted: ";
     size_t listed = 0;
     for (const struct campaign_recovery *one = all; one < all + count; one++) {
         if (one->step_count > 0) {
             fprintf(out, "%s%s%s %" PRIu64 " of %" PRIu64, listed == 0 ? indent : "",
-                    listed == 0 ? "steps interrupted: " : ", ", one->name, one->struck_count,
-                    one->step_count);
+                    listed == 0 ? heading : ", ", one->name, one->struck_count, one->step_count);
             listed++;
         }
     }

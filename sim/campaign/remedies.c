@@ -34,8 +34,7 @@ static const struct campaign_remedy of_other = {"see where it stops, with replay
 static const struct campaign_remedy of_divergence = {"remove the source of randomness", "two-runs-differ"};
 static const struct campaign_remedy of_no_fault = {
     "call c:nemesis, or start an application without fuzz = false", "no-fault-took-effect"};
-static const struct campaign_remedy of_trials = {"let all trials run to their end",
-                                                 "the-campaign-is-incomplete"};
+static const struct campaign_remedy of_trials = {"let all crash runs finish", "the-campaign-is-incomplete"};
 
 static const struct campaign_remedy of_unfit_core = {"try --server etcd, or choose other scenarios",
                                                      "nothing-was-checked"};
@@ -104,7 +103,7 @@ const struct campaign_remedy *campaign_remedy_of_campaign(const struct campaign 
 void campaign_remedy_print(FILE *out, int indent, const struct campaign_remedy *remedy)
 {
     if (remedy) {
-        fprintf(out, "%*swhat to do: %s; see scenarios/manual/verdicts.md#%s\n", indent, "", remedy->advice,
+        fprintf(out, "%*swhat to do: %s; see faultline help verdicts#%s\n", indent, "", remedy->advice,
                 remedy->section);
     }
 }

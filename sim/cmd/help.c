@@ -96,9 +96,10 @@ static const struct {
     const char *old_name;
     const char *name;
 } renamed_pages[] = {{"assertions", "scenarios"},     {"bug-reports", "debugging"}, {"commands", "README"},
-                     {"deployment", "tls-and-users"}, {"servers", "etcd"},          {"systems", "campaigns"}};
+                     {"deployment", "tls-and-users"}, {"servers", "etcd"},          {"systems", "campaigns"},
+                     {"own-cluster", "production"}};
 
-/* Takes a page as messages name it, too: "scenarios/manual/verdicts.md#two-runs-differ". */
+/* Takes a page as messages name it, "verdicts#two-runs-differ", or by its path, as earlier releases did. */
 static bool maybe_print_page(const char *topic)
 {
     static const char folder[] = "scenarios/manual/";

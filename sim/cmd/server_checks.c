@@ -174,7 +174,7 @@ static void print_summary(const struct suite *suite)
     }
     puts(calls->count == 0
              ? ""
-             : "\n       A failure after one of these is not judged, unless the trial boot has accepted it.\n"
+             : "\n       A failure after one of these is not judged, unless the first boot has accepted it.\n"
                "       If the server copes without the others, list them in the driver's optional_calls.");
     if (suite->repeat_count > 0 && !suite->has_diverged) {
         printf("nondeterminism: none in %" PRIu32 " repeated run%s\n", suite->repeat_count,
@@ -186,7 +186,7 @@ void cmd_print_trial(const struct sim_target *target, FILE *out)
 {
     const char *report = server_trial_report(target);
     if (report && report[0] != '\0') {
-        fprintf(out, "learned in a trial boot:\n%s", report);
+        fprintf(out, "learned in the first boot:\n%s", report);
     }
 }
 

@@ -34,7 +34,7 @@ gives 0 '^  held  *number 7' run many.lua --seeds 1 -v
 
 test_case "what weakens a check stays"
 gives 0 '1 disabled: history' run holds.lua --seeds 1 --checks -history
-runs 0 '^note: not shown that' 'expect(not c:client():put("k", string.rep("x", 2*MiB)))'
+runs 0 '^warning: not shown that' 'expect(not c:client():put("k", string.rep("x", 2*MiB)))'
 
 test_case "a pass without a fault says so"
 runs 0 '^held, but no fault was injected; .*c:nemesis' 'expect(c:client():put("k", "v"))'
@@ -107,7 +107,7 @@ test_case "each reason for not judged has a remedy"
 remedy() {
     section=$1
     shift
-    gives 3 "what to do: .*; see scenarios/manual/verdicts.md#$section\$" "$@"
+    gives 3 "what to do: .*; see faultline help verdicts#$section\$" "$@"
 }
 remedy the-cluster-did-not-serve run several.lua --scenario unjudged --seeds 1 --db r.db
 remedy the-cluster-did-not-serve merge r.db -o merged.db
@@ -130,6 +130,22 @@ sed -n '/^## The cluster did not serve/,/^## Nothing was checked/s/^## //p' \
     "$("$faultline" help scenarios/manual/verdicts.md#two-runs-differ)" | tr 'A-Z ' 'a-z-' | sort >sections
 tr -d '\n' <"$root/sim/campaign/remedies.c" | grep -o '", *"[a-z]*-[-a-z]*"}' | cut -d '"' -f 3 | sort -u >named
 is "sections" "$(cat sections)" "$(cat named)"
+
+test_case "messages name a page by a command that finds it, and never by its path in the source"
+find "$root/sim" "$root/reports" \( -name '*.c' -o -name '*.lua' -o -name options.def -o -name evidence.def -o -name api.def \) \
+    -exec grep -hE '^[^"]*"[^"]*(manual/|see faultline help )' {} + >pointers
+lacks 'manual/[a-z-]*\.md' pointers
+sed -n 's/.*see faultline help \([a-z#-]*\).*/\1/p' pointers >topics
+has '^verdicts#' topics
+echo own-cluster >>topics
+while read -r topic; do
+    gives 0 '/manual/[a-z-]*\.md$' help "$topic"
+    case $topic in *#?*)
+        sed -n 's/^##* //p' "$(cat out)" | tr 'A-Z ' 'a-z-' >sections
+        has "^${topic#*#}\$" sections
+        ;;
+    esac
+done <topics
 
 test_case "record takes a unit, which a results file keeps"
 scenario units "record('keys_after_restart', 1500, { unit = 'keys' }) record('wait', 0.25, { unit = 's' })

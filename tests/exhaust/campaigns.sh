@@ -58,7 +58,7 @@ for faults in '' twice 'crash,' Crash crash@m1:3 power_off@m1:after-3 crash@m1:a
 explores 2 sound crash --plant all
 explores 3 sound crash@m1:after-999 --seed 1
 has 'never reached step 999 of m1'
-gives 2 'one trial' replay "$scenario" --seed 1 --exhaust crash
+gives 2 'one fault' replay "$scenario" --seed 1 --exhaust crash
 sed -i 's/^  name = "store",/& tolerates = { power_loss = false },/' driver.lua
 explores 2 no-sync power_off
 explores 0 no-sync all

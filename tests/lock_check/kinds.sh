@@ -29,7 +29,7 @@ for lease in $leases; do
 
     test_case "a fenced program holds with a lease of $lease s"
     write_check "$lease fenced"
-    checks 0 '^the holder is paused .* 1 step .* held; [0-9]* stale steps fenced$' --seeds "$seeds"
+    checks 0 '^the holder is paused .* 1 action .* held; [0-9]* stale actions fenced$' --seeds "$seeds"
 done
 
 test_case "--fail-fast completes the table, in which a flaw has only its own kind"

@@ -11,7 +11,7 @@ checks 1 'cut off  *1  *1.0 s  *3[0-9]\.[0-9] s  *0  loss not noticed' --filter 
 holder=$(sed -n 's/.*world  *\(a[123]\) is cut off, triggered.*/\1/p' out)
 has "^expect: loss not noticed: $holder worked beyond its lease"
 has "$holder  *still works"
-has '^<b>: the holder is paused  *1  *3[01]\.[0-9] s  *1 step'
+has '^<b>: the holder is paused  *1  *3[01]\.[0-9] s  *1 action'
 sed -n 's/^  \(expect: \)/\1/p' out >known.txt
 
 test_case "a results file and the campaign's page have the table"
@@ -29,9 +29,9 @@ is "signatures" 2 "$(wc -l <known.txt)"
 write_check '2 deaf'
 checks 0 'known: loss not noticed' --filter 'holder is' --known known.txt --seeds 3
 
-test_case "an accepted stale step and a restart are counted"
+test_case "an accepted stale action and a restart are counted"
 write_check '2 exits' 'accept = "needs fencing"'
-checks 0 '^the holder is paused .* 1 step  *1  held; 1 stale step accepted$' --faults none --verify
+checks 0 '^the holder is paused .* 1 action  *1  held; 1 stale action accepted$' --faults none --verify
 lacks '^random faults'
 
 test_case "run injects the same faults, and --faults chooses the random ones"
@@ -44,7 +44,7 @@ checks 3 'no copy printed a line that matches acquired = "^became leader"; the p
 write_check '2 logs' 'within = 9*s, acquired = "elected"'
 checks 3 'fewer than two lines matched working' --fail-fast
 write_check '2 logs' 'acquired = "elected", working = "step %(epoch (%d+)"'
-checks 0 'held; 1 stale step fenced' --filter paused
+checks 0 'held; 1 stale action fenced' --filter paused
 write_check '2 logs' 'acquired = "elected", working = "step %(epoch"'
 checks 1 'needs fencing' --filter paused
 
@@ -52,7 +52,7 @@ test_case "a step may follow its grant at once, and the report says if it is the
 write_check '2 job' 'accept = "needs fencing"'
 checks 3 'no overlap could show' --filter dies
 write_check '2 job fenced'
-checks 0 'each grant had one step' --faults none
+checks 0 'each grant had one action' --faults none
 
 test_case "a lock that outlasts the wait has no failover"
 write_check '60 fenced' 'within = 20*s'

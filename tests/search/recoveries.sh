@@ -20,11 +20,11 @@ print(sum(n > 0 for n in json.load(open("r.json"))["scenarios"][0]["recoveries"]
 
 test_case "the default campaign finds a start that must not be interrupted"
 set -- fuzz --server store_driver.lua --seeds 12 --jobs 1 --param workloads=inserts
-gives 0 '^ *steps interrupted: .*shutdown [1-9][0-9]* of [1-9]' "$@" --server-args stops-slowly
+gives 0 '^ *points interrupted: .*shutdown [1-9][0-9]* of [1-9]' "$@" --server-args stops-slowly
 has '^ *recoveries never reached: .*catch-up, change of leader, change of membership, restore'
 gives 1 'note: [a-z]* of m1 during its start, at: .* /data/' "$@" --server-args rewrites --fail-fast
 has '^durability: \|^history: '
-has '^ *steps interrupted: .*start [1-9]'
+has '^ *points interrupted: .*start [1-9]'
 
 test_case "shrink records the strikes, and not the fuzzer that chose them"
 gives 1 'out of time' shrink last --jobs 1 --time 1us -o small.lua
@@ -36,7 +36,7 @@ gives 1 'note: [a-z]* of m1 during its shutdown, at: .* /data/' "$@" --server-ar
 
 test_case "chosen faults replace the recoveries"
 gives 0 '1 held' fuzz --server store_driver.lua --seeds 4 --jobs 1 --faults pause --server-args rewrites
-! grep -q 'steps interrupted\|never reached' out || fail "expected no recovery"
+! grep -q 'points interrupted\|never reached' out || fail "expected no recovery"
 gives 2 'has no catch-up to interrupt' fuzz --server store_driver.lua --seeds 1 --param recovery=catch-up
 
 # A member of this cluster syncs two files as it starts, and two as it meets a leader.

@@ -83,7 +83,7 @@ campaign=
 test_case "and also if the script exits"
 echo 'scenario "x" { run = function(c) c:app { "sh", "-c", "sleep 1 || exit 3" } sleep(5*s) end }' >exits.lua
 gives 3 'Allow it with --program sleep$' run exits.lua --server etcd --program sh --seeds 1
-has 'scenarios/manual/verdicts.md#a-request-is-not-emulated'
+has 'faultline help verdicts#a-request-is-not-emulated'
 is "warnings" 1 "$(grep -c 'warning: .*--program sleep' out)"
 
 begin raft raft.py

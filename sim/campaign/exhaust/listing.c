@@ -138,7 +138,7 @@ static bool take_steps(void *context, uint64_t task, struct base_bytes result)
     }
     exhaust_plan_cover(job->plan, slot, &base, job->request.faults);
     if (job->plan->trial_count > EXHAUST_TRIAL_COUNT_MAX) {
-        return refuse_size(job, EXHAUST_TRIAL_COUNT_MAX, "trials");
+        return refuse_size(job, EXHAUST_TRIAL_COUNT_MAX, "crash runs");
     }
     return true;
 }
@@ -226,7 +226,7 @@ static bool choose_faults(struct exhaust_request *request, const struct sim_targ
 {
     if (target->hooks && !sim_target_can(target, SIM_CAN_CRASH)) {
         (void)snprintf(error, SCRIPT_TEXT_MAX,
-                       "--exhaust: its trials restart members, but the driver of %.200s has tolerates = { "
+                       "--exhaust: its runs restart members, but the driver of %.200s has tolerates = { "
                        "crash = false }",
                        target->name);
         return false;

@@ -165,9 +165,8 @@ void exhaust_run_task(const struct exhaust_tasks *tasks, uint64_t task, struct s
     }
     if (outcome->verdict == SCRIPT_HELD && !scenario->exhaust->listings[chain.trial->listing].has_trials) {
         outcome->verdict = SCRIPT_UNJUDGED;
-        (void)snprintf(
-            outcome->error, sizeof outcome->error,
-            "--exhaust: found no step for these faults. A step is a change under /data or to a container's "
-            "files, or for reset a transfer between members or between services");
+        (void)snprintf(outcome->error, sizeof outcome->error,
+                       "--exhaust: found no step for these faults. A step is a change to a disk, "
+                       "or for reset a transfer between members or between services");
     }
 }

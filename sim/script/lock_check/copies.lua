@@ -204,10 +204,10 @@ function copies.at_next_step(run, act)
   if wait(run, function() return holder end) then return holder, time, result end
 
   if #run.history.steps == step_count then
-    report_no_failover(run, copies.except(run, copies.holder(run))[1], "the holder's last step")
+    report_no_failover(run, copies.except(run, copies.holder(run))[1], "the holder's last action")
   end
   verdict.check(run)
-  native.give_up("no fault could be aimed, because the holder prints its steps without write or writev")
+  native.give_up("no fault could be aimed, because the holder prints its actions without write or writev")
 end
 
 ---Waits until one of `apps` works under a grant that it got after `since`, and returns that tenure.

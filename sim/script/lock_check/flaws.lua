@@ -144,8 +144,8 @@ end
 
 ---@type fun(count: integer): string
 local function steps_text(count)
-  if count == 1 then return "1 step" end
-  return count .. " steps"
+  if count == 1 then return "1 action" end
+  return count .. " actions"
 end
 
 ---@type fun(context: lock.context, old: lock.tenure, new: lock.tenure): lock.flaw
@@ -223,7 +223,7 @@ end
 
 -- --- tokens ---
 
----A copy may keep its token if nobody has held the lock in between.
+---A copy may keep its token if no other copy has held the lock in between.
 ---@type fun(h: lock.history, context: lock.context): lock.flaw?
 local function find_bad_token(h, context)
   local owners = {}

@@ -43,7 +43,7 @@ local function measure_period(run)
   watch(run, 1.25)
 end
 
----Somebody must work again, and then the lock must move once more: to `former`, unless that has it already.
+---Some copy must work again, and then the lock must move once more: to `former`, unless that has it already.
 ---@type fun(run: lock.run, former: faultline.application, cause: string)
 local function check_recovery(run, former, cause)
   local repaired = now()

@@ -13,7 +13,7 @@ local KINDS = {
   false_grant = { rule = "false grant", message = "%s was told that it holds the lock" },
   no_failover = { rule = "no failover", message = "%s did not take the lock" },
   bad_token = { rule = "bad token", message = "the token of %s did not rise" },
-  needs_fencing = { rule = "needs fencing", message = "%s made one stale step after a pause",
+  needs_fencing = { rule = "needs fencing", message = "%s made one stale action after a pause",
     note = 'every lease allows that; print a fencing token, or declare accept = "needs fencing"' },
 }
 
@@ -141,7 +141,7 @@ end
 function verdict.conclude(run)
   local found = verdict.check(run)
   if not run.history.highest and history.longest_tenure(run.history) < INSTANT then
-    native.give_up("each grant and its step came at once, so no overlap could show; print a step at the job's end too")
+    native.give_up("each grant and its action came at once, so no overlap could show; print an action at the job's end too")
   end
   if not history.has_second_step(run.history) then native.note_single_steps() end
   record_figures(run, found)

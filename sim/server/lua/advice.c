@@ -118,15 +118,15 @@ void driver_advise(const struct driver_run *run)
     } else if (trial->has_stranger && finding->checker != CHECK_ASSERTION) {
         check_suggest_cause(
             check, path,
-            "in the trial boot, a member never showed another's write; check the list of peers in `start`");
+            "in the first boot, a member never showed another's write; check the list of peers in `start`");
     } else if (trial->loses_state && has_restarted(run->world)) {
         check_suggest_cause(
             check, path,
-            "a member restarted, and in the trial boot a restart lost the server's state. If it is "
+            "a member restarted, and in the first boot a restart lost the server's state. If it is "
             "meant to be in memory, add: tolerates = { crash = false }");
     } else if (trial->has_stale_reads && is_wrong_read) {
         check_suggest_cause(check, path,
-                            "the server's reads were stale in the trial boot too. If that is intended, add: "
+                            "the server's reads were stale in the first boot too. If that is intended, add: "
                             "stale_reads = true");
     } else if (is_waiting && run->unrecognised[0] != '\0' &&
                finding->time_ns < run->unrecognised_ns + RECENT_NS) {

@@ -330,7 +330,7 @@ end
 local function plan_trial(members)
   local has_templates = shared.template_client ~= nil
   if native.has_services() and (has_templates or driver.protocol) then
-    error(at("put") .. ": a deployment has no trial boot, so its driver needs `put` and `get` as functions", 0)
+    error(at("put") .. ": a deployment learns no replies, so its driver needs `put` and `get` as functions", 0)
   end
 
   local is_plain = driver.put and driver.get and not (driver.client or driver.roles or driver.several_leaders)

@@ -107,7 +107,7 @@ function replies.declare(given, is_http)
     local what = check.at("replies") .. "." .. kind
     declared[kind] = {}
     for _, form in pairs(type(forms) == "table" and forms or { forms }) do
-      check.that(type(form) == "string", what, form, "a reply as the trial boot prints it, or a list of them")
+      check.that(type(form) == "string", what, form, "a reply as the first boot prints it, or a list of them")
       check.that(kind ~= "found" or form:find("{value}", 1, true), what, form, "a reply with {value}")
 
       local status, text = nil, form:match("^.*%S") or ""

@@ -206,7 +206,7 @@ static bool boot(struct driver_trial *trial, const struct sim_options *options, 
     const char *reason = "";
     bool is_wrong = sim_world_halted(world, &reason) == SIM_HALT_USAGE && trial->is_short_form;
     bool lacks_shapes = trial->has_templates && trial->result.count == 0;
-    (void)snprintf(error, SERVER_ERROR_MAX, "%s%s", is_wrong ? "" : "the trial boot failed: ", reason);
+    (void)snprintf(error, SERVER_ERROR_MAX, "%s%s", is_wrong ? "" : "the first boot failed: ", reason);
     append_log(trial, world, error);
 
     driver_close_scope(client);

@@ -17,7 +17,7 @@ end
 
 ---@type fun(id: integer, scope: driver.scope?): string
 function report.not_ready(id, scope)
-  local lead = ("%s: in the trial boot, m%d"):format(check.at("start"), id)
+  local lead = ("%s: in the first boot, m%d"):format(check.at("start"), id)
   if not scope then return lead .. " exited" end
   if scope.join_attempt then return report.no_writer { scope.join_attempt } end
   local text = ("%s never became %s"):format(lead, scope.problem or "ready")
@@ -27,7 +27,7 @@ end
 ---@return string
 function report.no_announcement()
   local field, text = shared.announcement.field, shared.announcement.text
-  return ("%s: in the trial boot, writes succeeded, but no member printed %s"):format(check.at(field), quote(text))
+  return ("%s: in the first boot, writes succeeded, but no member printed %s"):format(check.at(field), quote(text))
 end
 
 ---@alias trial.attempt { write: driver.answer, read: driver.answer? }
@@ -71,14 +71,14 @@ function report.no_writer(attempts)
   local write, read = attempt.write, attempt.read
   learned.is_other_workload = write.is_unsupported
   if not read or read.received and read.received == write.received then
-    return ("%s: in the trial boot, no member accepted a write%s\n  hint: %s"):format(check.at("put"), exchange(write),
+    return ("%s: in the first boot, no member accepted a write%s\n  hint: %s"):format(check.at("put"), exchange(write),
       hint_for(write, "put", is_unanimous))
   end
 
   local hint = "if both requests are as the server expects, it loses writes; otherwise the driver is wrong. A reply "
     .. "that encodes its value needs `get` as a function"
   if not read.received then hint = hint_for(read, "get", false) end
-  return ("%s: in the trial boot, no member returned the value of a write%s%s\n  hint: %s"):format(check.at("get"),
+  return ("%s: in the first boot, no member returned the value of a write%s%s\n  hint: %s"):format(check.at("get"),
     exchange(write), exchange(read), hint)
 end
 
@@ -95,7 +95,7 @@ local MISSING_SHAPES = {
 ---@type fun(kind: string, answer: driver.answer): string
 function report.no_shape(kind, answer)
   local name, text = table.unpack(MISSING_SHAPES[kind])
-  return ("%s: in the trial boot, %s%s\n  hint: use another request, or write the driver's `%s` as a function")
+  return ("%s: in the first boot, %s%s\n  hint: use another request, or write the driver's `%s` as a function")
     :format(check.at(name), text, exchange(answer), name)
 end
 

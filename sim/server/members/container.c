@@ -202,7 +202,7 @@ static void see_in_other(struct server_node *node, const struct server_service *
     } else if (driver->recognise && strcmp(name, driver->name) == 0) {
         sim_world_halt(
             node->world, SIM_HALT_UNJUDGED,
-            "%s starts %s, but did not in the trial boot; give it x-faultline: {member: true} or false",
+            "%s starts %s, but did not in the first boot; give it x-faultline: {member: true} or false",
             service->name, name);
     }
 }

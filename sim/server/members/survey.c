@@ -291,18 +291,19 @@ static bool collect(const struct server_survey *survey, const char *product, str
         const struct server_service *service = candidate->found.service;
         if (!runs_server(candidate) && role_of(candidate) == DEPLOYMENT_MEMBER) {
             return service_fail(project, service, &service->spec->place, error,
-                                "it has member: true, but did not start %s in a trial boot; run the file "
+                                "it has member: true, but did not start %s in the first boot; run the file "
                                 "without --server to see its output",
                                 product);
         }
         if (is_awaited_pod(survey, candidate)) {
             char output[SIM_POD_TEXT_MAX];
             pod_last_output(candidate->machine, output);
-            return service_fail(project, service, &service->spec->place, error,
-                                "no pod started %s in a trial boot, or has it on its PATH (last output: %s); "
-                                "check --server, or "
-                                "declare an application with the annotation x-faultline: \"member: false\"",
-                                product, output[0] != '\0' ? output : "none");
+            return service_fail(
+                project, service, &service->spec->place, error,
+                "no pod started %s in the first boot, or has it on its PATH (last output: %s); "
+                "check --server, or "
+                "declare an application with the annotation x-faultline: \"member: false\"",
+                product, output[0] != '\0' ? output : "none");
         }
         if (!runs_server(candidate)) {
             continue;

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# replies.sh PROGRAM: what a trial boot learns of replies, and what it says if it cannot.
+# replies.sh PROGRAM: what a first boot learns of replies, and what it says if it cannot.
 set -eu
 # shellcheck source=tests/server/templates/common.sh
 . "$(dirname "$0")/common.sh"
@@ -41,7 +41,7 @@ gives 0 'a m1 10.0.0.1$' replay case.lua --seed 1 -v --server d.lua
 
 test_case "a wrong driver is shown its request and the reply"
 short ./web.py 'PUT :8080/key/{key} {"value":"{value}"}' "$get" "$alone"
-gives 2 'd.lua:3: put: in the trial boot, no member accepted a write' server d.lua
+gives 2 'd.lua:3: put: in the first boot, no member accepted a write' server d.lua
 has 'request to m1: .PUT /key/'
 has 'reply: .404 "no such route"'
 has "hint: the driver's .put. does not fit"
@@ -60,11 +60,11 @@ test_case "words that no leader prints are a mistake"
 short ./web.py "$put" "$get" "$alone"'leads = "I lead"'
 gives 2 'd.lua:5: leads: .*no member printed .I lead' server d.lua
 
-test_case "a server that exits in the trial boot is a finding"
+test_case "a server that exits in the first boot is a finding"
 gives 1 'exited unexpectedly.*the third write' server d.lua --server-args dies
 has 'hint: the server itself failed'
 
-test_case "a failed trial boot shows the start of the log, where a usage text has its cause"
+test_case "a failed first boot shows the start of the log, where a usage text has its cause"
 # shellcheck disable=SC2016
 printf '#!/bin/sh\necho invalid id\nfor i in 1 2 3 4 5 6 7 8; do echo "option $i"; done\nexit 2\n' >usage.sh
 chmod +x usage.sh
