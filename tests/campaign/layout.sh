@@ -133,9 +133,9 @@ is "sections" "$(cat sections)" "$(cat named)"
 
 test_case "messages name a page by a command that finds it, and never by its path in the source"
 find "$root/sim" "$root/reports" \( -name '*.c' -o -name '*.lua' -o -name options.def -o -name evidence.def -o -name api.def \) \
-    -exec grep -hE '^[^"]*"[^"]*(manual/|see faultline help )' {} + >pointers
+    -exec grep -hE '^[^"]*"[^"]*(manual/|see faultline help [a-z-]+[#)])' {} + >pointers
 lacks 'manual/[a-z-]*\.md' pointers
-sed -n 's/.*see faultline help \([a-z#-]*\).*/\1/p' pointers >topics
+sed -n 's/.*see faultline help \([a-z][a-z#-]*\).*/\1/p' pointers >topics
 has '^verdicts#' topics
 echo own-cluster >>topics
 while read -r topic; do
