@@ -141,7 +141,7 @@ end
 function verdict.conclude(run)
   local found = verdict.check(run)
   if not run.history.highest and history.longest_tenure(run.history) < INSTANT then
-    native.give_up("each grant and its action came at once, so no overlap could show; print an action at the job's end too")
+    native.give_up("each grant and its action came at once, so no overlap could show; print one at the job's end too")
   end
   if not history.has_second_step(run.history) then native.note_single_steps() end
   record_figures(run, found)
