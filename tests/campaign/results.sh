@@ -80,6 +80,13 @@ says "2 scenarios: 1 held, 1 did not (2 runs)"
 ends 0 merge "$work/old.db" -o "$work/merged-0.4.db" --known ../reports/old/known-08fdda48.txt
 says "known findings"
 
+# Version 0.10.0 stored the parts of an audit, and gave the signature of an assertion an anchor.
+cp ../reports/old/results-ce755a9b.db "$work/old.db"
+ends 1 report "$work/old.db" -o "$work/old.html"
+says "2 scenarios: 1 held, 1 did not (2 runs)"
+ends 0 merge "$work/old.db" -o "$work/merged-0.10.db" --known ../reports/old/known-ce755a9b.txt
+says "known findings"
+
 # Others read it, too: a column for each axis, and units in the names.
 ends 0 sweep grid.lua --db "$work/grid.db" -o "$work/grid"
 is "what was measured" "2|minus|3|-4.0
