@@ -50,7 +50,8 @@ static const struct {
      " AND (file, sha256) NOT IN (SELECT file, sha256 FROM main.script)"},
     /* The built-in core is part of the program. Builds of one clean commit give the same runs. */
     {"origin", "SELECT 'the shards were run by different builds of faultline' FROM main.part AS ours"
-               " JOIN other.part AS theirs USING(campaign) WHERE ours.program <> theirs.program"
+               " JOIN other.part AS theirs ON substr(ours.campaign, 1, 16) = substr(theirs.campaign, 1, 16)"
+               " WHERE ours.program <> theirs.program"
                " AND min(ours.shards, theirs.shards) > 1"
                " AND (SELECT count(DISTINCT json_extract(text, '$.commit')) <> 1"
                " OR max(json_extract(text, '$.tree') NOT IN ('clean', 'archive'))"

@@ -4,6 +4,7 @@
 
 #include "reports/db/db_read.h"
 #include "reports/db/db_state.h"
+#include "sim/campaign/blocks.h"
 #include "sim/campaign/command.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
@@ -35,12 +36,14 @@ struct range {
     uint64_t last;
     uint64_t start;
     uint64_t stride;
+    uint64_t block_size;
 };
 
 static bool is_in_shard(const struct part *part, const struct range *range, uint64_t place)
 {
     assert(part->shards > 0);
-    uint64_t number = range->start % part->shards + place % part->shards * (range->stride % part->shards);
+    uint64_t block = campaign_block_of(range->block_size, range->first, range->first + place);
+    uint64_t number = range->start % part->shards + block % part->shards * (range->stride % part->shards);
     return number % part->shards == part->shard - 1;
 }
 
@@ -54,16 +57,11 @@ static uint64_t print_missing_seeds(sqlite3 *handle, const struct part *part, co
                                         range->scenario, 0);
     (void)sqlite3_bind_int(row, 3, part->needs_repeat);
     uint64_t size = range->last - range->first + 1;
-    uint64_t place = 0;
-    uint64_t step = 1; /* A shard's seeds are evenly spaced. */
     uint64_t count = 0;
-    while (place < size && place < part->shards && !is_in_shard(part, range, place)) {
-        place++;
-    }
-    while (step < part->shards && !is_in_shard(part, range, place + step)) {
-        step++;
-    }
-    for (; place < size && is_in_shard(part, range, place); place += step) {
+    for (uint64_t place = 0; place < size; place++) {
+        if (!is_in_shard(part, range, place)) {
+            continue;
+        }
         (void)sqlite3_reset(row);
         (void)sqlite3_bind_int64(row, 2, (sqlite3_int64)range->first + (sqlite3_int64)place);
         if (report_db_next(row)) {
@@ -89,17 +87,22 @@ static char *describe_missing(sqlite3 *handle, const struct part *part, struct c
     size_t lacking = 0;
     FILE *out = open_memstream(&text, &size);
     sqlite3_stmt *row = NULL;
-    (void)sqlite3_prepare_v2(handle,
-                             "SELECT scenario, seed_first, seed_last, start, stride, name FROM range"
-                             " JOIN scenario ON scenario.id = range.scenario WHERE part = ? ORDER BY place",
-                             -1, &row, NULL);
+    (void)sqlite3_prepare_v2(
+        handle,
+        "SELECT scenario, seed_first, seed_last, start, stride, name,"
+        " coalesce((SELECT stride FROM range AS boots WHERE boots.part = range.part"
+        " AND boots.place = -1 - range.place AND CAST(stride AS INTEGER) > 0), 1) FROM range"
+        " JOIN scenario ON scenario.id = range.scenario"
+        " WHERE part = ? AND place >= 0 ORDER BY place",
+        -1, &row, NULL);
     (void)sqlite3_bind_text(row, 1, part->id, -1, SQLITE_TRANSIENT);
     while (out && report_db_next(row)) {
         struct range range = {.scenario = sqlite3_column_int64(row, 0),
                               .first = report_db_number(row, 1),
                               .last = report_db_number(row, 2),
                               .start = report_db_number(row, 3),
-                              .stride = report_db_number(row, 4)};
+                              .stride = report_db_number(row, 4),
+                              .block_size = report_db_number(row, 6)};
         char *seeds = NULL;
         FILE *list = open_memstream(&seeds, &size);
         if (!list) {

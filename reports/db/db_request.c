@@ -9,6 +9,7 @@
 #include "reports/origin.h"
 #include "reports/report.h"
 #include "sim/base/read_file.h"
+#include "sim/campaign/blocks.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/options.h"
@@ -146,7 +147,7 @@ bool report_db_asked(const char *path, struct report_words *out, char error[REPO
 }
 
 /* The identity that all shards of a campaign share: a hash of the options, the programs under test and
- * the scripts. With --costs, a dot and a hash of the seed assignment follow. */
+ * the scripts. With --costs or whole boots, a dot and a hash of the seed assignment follow. */
 static void campaign_key(const struct campaign_plan *plan, const struct report_words *words,
                          char out[REPORT_KEY_MAX])
 {
@@ -173,10 +174,16 @@ static void campaign_key(const struct campaign_plan *plan, const struct report_w
         }
     }
     int used = snprintf(out, REPORT_KEY_MAX, "%016" PRIx64, hash);
+    bool has_whole_boots = false;
     for (size_t i = 0; i < plan->unit_count; i++) {
+        uint64_t block_size = campaign_block_size(plan, &plan->units[i]);
         assignment = base_hash_u64(assignment, plan->units[i].start);
+        if (block_size > 1) {
+            assignment = base_hash_u64(assignment, block_size);
+            has_whole_boots = true;
+        }
     }
-    if (plan->is_dealt) {
+    if (plan->is_dealt || has_whole_boots) {
         (void)snprintf(out + used, REPORT_KEY_MAX - (size_t)used, ".%016" PRIx64, assignment);
     }
 }
@@ -194,6 +201,13 @@ static void put_ranges(struct report_db *db, const struct campaign_plan *plan)
         (void)snprintf(numbers[5], 24, "%zu", plan->is_by_seed ? plan->unit_count : (size_t)1);
         report_db_put(db, "INSERT OR REPLACE INTO range VALUES(?,?,?,?,?,?,?)", db->part, numbers[0],
                       numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], NULL);
+
+        uint64_t block_size = campaign_block_size(plan, unit);
+        if (block_size > 1) {
+            (void)snprintf(numbers[5], 24, "%" PRIu64, block_size);
+            report_db_put(db, "INSERT OR REPLACE INTO range VALUES(?,-1 - ?,?,?,-1,0,?)", db->part,
+                          numbers[0], numbers[1], numbers[2], numbers[5], NULL);
+        }
     }
 }
 

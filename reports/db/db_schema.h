@@ -35,7 +35,11 @@ static const char report_db_tables[] =
  * db_coverage.h has it. `setting` is described in db_settings.h. `limitation` has what weakened the
  * checkers of a run; `checkers` is a bit for each, in the order of `armed`.
  * A campaign is all its shards; a part is one of them. Of a range of seeds the one in place
- * i (from 0) belongs to shard (start + i * stride) % shards + 1. */
+ * i (from 0) belongs to shard (start + i * stride) % shards + 1.
+ *
+ * If shards take whole boots, i counts boots. The range in place p then has a second row in place -1 - p, whose stride is
+ * the size of a boot. Readers up to 0.10.0 would look for the wrong seeds of a missing shard. To them the second row is
+ * a range without an end, so they always report the gap. */
 static const char report_db_more_tables[] =
     "CREATE TABLE IF NOT EXISTS drawn(scenario INTEGER, seed INTEGER, place INTEGER, name TEXT, value TEXT,"
     " PRIMARY KEY(scenario, seed, place)) WITHOUT ROWID;"

@@ -3,6 +3,7 @@
 
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
+#include "sim/campaign/blocks.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
@@ -183,10 +184,9 @@ static uint64_t seeds_of(const struct campaign_unit *unit)
     return unit->seed_last - unit->seed_first + 1;
 }
 
-/* The place of the first seed of a unit that is this shard's. */
-static uint64_t first_place(const struct campaign_plan *plan, const struct campaign_unit *unit)
+static bool alternates_units(const struct campaign_plan *plan)
 {
-    return (plan->shard + plan->shard_count - unit->start % plan->shard_count) % plan->shard_count;
+    return plan->is_by_seed && plan->unit_count > 1;
 }
 
 uint64_t campaign_unit_task_count(const struct campaign_plan *plan, const struct campaign_unit *unit)
@@ -194,8 +194,10 @@ uint64_t campaign_unit_task_count(const struct campaign_plan *plan, const struct
     if (plan->task_count == UINT64_MAX && unit->seed_last == UINT64_MAX) {
         return UINT64_MAX / 2 / plan->unit_count;
     }
-    uint64_t place = first_place(plan, unit);
-    return seeds_of(unit) > place ? (seeds_of(unit) - place - 1) / plan->shard_count + 1 : 0;
+    if (seeds_of(unit) == 0) {
+        return 0;
+    }
+    return campaign_shard_count_before(plan, unit, unit->seed_last) + campaign_shard_has(plan, unit, unit->seed_last);
 }
 
 static bool takes_turns(const struct campaign_plan *plan, const struct campaign_plan_options *options)
@@ -209,7 +211,7 @@ static uint64_t count_tasks(struct campaign_plan *plan, bool is_endless)
     if (is_endless) {
         return UINT64_MAX;
     }
-    if (plan->is_by_seed) {
+    if (alternates_units(plan)) {
         uint64_t all = seeds_of(&plan->units[0]) * plan->unit_count;
         return all > plan->shard ? (all - plan->shard - 1) / plan->shard_count + 1 : 0;
     }
@@ -360,7 +362,7 @@ void campaign_plan_task(const struct campaign_plan *plan, uint64_t task, size_t 
 {
     assert(task < plan->task_count);
     task = plan->order ? plan->order[task] : task;
-    if (plan->is_by_seed) {
+    if (alternates_units(plan)) {
         uint64_t number = task * plan->shard_count + plan->shard;
         *unit = (size_t)(number % plan->unit_count);
         *seed = plan->units[*unit].seed_first + number / plan->unit_count;
@@ -370,7 +372,7 @@ void campaign_plan_task(const struct campaign_plan *plan, uint64_t task, size_t 
         struct campaign_place place = campaign_turns_place(plan, task);
         const struct campaign_unit *own = &plan->units[place.unit];
         *unit = place.unit;
-        *seed = own->seed_first + first_place(plan, own) + place.nth * plan->shard_count;
+        *seed = campaign_shard_seed(plan, own, place.nth);
         return;
     }
     size_t low = 0; /* The last unit that begins there or earlier: those before it may have no task. */
@@ -385,7 +387,7 @@ void campaign_plan_task(const struct campaign_plan *plan, uint64_t task, size_t 
     }
     const struct campaign_unit *of = &plan->units[low];
     *unit = low;
-    *seed = of->seed_first + first_place(plan, of) + (task - of->before) * plan->shard_count;
+    *seed = campaign_shard_seed(plan, of, task - of->before);
     assert(*seed <= of->seed_last);
 }
 
@@ -396,12 +398,13 @@ bool campaign_plan_find(const struct campaign_plan *plan, size_t unit, uint64_t 
         return false;
     }
     uint64_t place = seed - of->seed_first;
-    if (!plan->is_by_seed) {
-        *task = of->before + place / plan->shard_count;
-        bool is_ours = (of->start + place) % plan->shard_count == plan->shard;
+    if (!alternates_units(plan)) {
+        uint64_t nth = campaign_shard_count_before(plan, of, seed);
+        *task = of->before + nth;
+        bool is_ours = campaign_shard_has(plan, of, seed);
         *task = is_ours && plan->order ? plan->places[*task] : *task;
         if (is_ours && plan->takes_turns) {
-            *task = campaign_turns_task(plan, (struct campaign_place){unit, place / plan->shard_count});
+            *task = campaign_turns_task(plan, (struct campaign_place){unit, nth});
         }
         return is_ours;
     }

@@ -85,8 +85,8 @@ struct campaign_unit {
     const struct script_scenario *scenario; /* The file's, or the plan's: a point of a grid. */
     uint64_t seed_first;
     uint64_t seed_last;
-    /* Seeds are dealt to the shards one by one: the one in place i goes to start + i, modulo
-     * their number. */
+    /* Seeds, or whole boots, are dealt to the shards one by one: the one in place i goes to start + i,
+     * modulo their number. */
     uint64_t start;
     uint64_t before; /* Tasks of this shard in the units before. */
 };

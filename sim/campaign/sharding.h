@@ -5,8 +5,8 @@
 
 #include "sim/campaign/plan.h"
 
-/* Sets each unit's `start`. Seeds are assigned round-robin, the most expensive scenarios first, so shards
- * differ by at most the most expensive run. Without costs, plan order is used. */
+/* Sets each unit's `start`. Seeds, or whole boots, are assigned round-robin, the most expensive scenarios first.
+ * Without costs, plan order is used. */
 void campaign_deal(struct campaign_plan *plan, const struct campaign_cost *costs, size_t cost_count);
 
 #endif

@@ -13,3 +13,4 @@ faultline_test_script(search_turns "script;unsanitized" search/turns.sh $<TARGET
 faultline_test_script(search_hashicorp "server;unsanitized" search/hashicorp.sh $<TARGET_FILE:faultline>)
 faultline_test_script(check_preconditions "scenarios;mutant" check/preconditions.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(server_promises "server;unsanitized" server/promises/etcd.sh $<TARGET_FILE:faultline>)
+faultline_test_script(campaign_whole_boots "campaign;reports" campaign/whole_boots.sh $<TARGET_FILE:faultline>)

@@ -1,0 +1,25 @@
+/* Shards take a unit's seeds in turn, in blocks. A block is one seed, or the seeds of one boot. The first and the last
+ * block are smaller if the range of seeds cuts through their boots. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_BLOCKS_H
+#define SIM_CAMPAIGN_BLOCKS_H
+
+#include "sim/campaign/plan.h"
+
+/* Whole boots, unless a shard would then get none. */
+uint64_t campaign_block_size(const struct campaign_plan *plan, const struct campaign_unit *unit);
+
+/* How many seeds precede this one in a whole block. */
+uint64_t campaign_block_offset(uint64_t size, uint64_t seed);
+/* The number of a seed's block, where that of `seed_first` is 0. */
+uint64_t campaign_block_of(uint64_t size, uint64_t seed_first, uint64_t seed);
+
+/* The following concern the plan's own shard. */
+bool campaign_shard_has(const struct campaign_plan *plan, const struct campaign_unit *unit, uint64_t seed);
+uint64_t campaign_shard_count_before(const struct campaign_plan *plan, const struct campaign_unit *unit,
+                                     uint64_t seed);
+/* `nth` counts from 0. */
+uint64_t campaign_shard_seed(const struct campaign_plan *plan, const struct campaign_unit *unit,
+                             uint64_t nth);
+
+#endif
