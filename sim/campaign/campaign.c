@@ -131,6 +131,7 @@ struct boot {
 static uint64_t share_boot(void *context)
 {
     struct boot *boot = context;
+    campaign_worker_offer_tasks();
     boot->number = campaign_sharing_fork(boot->campaign->options->plan.target,
                                          count_same_boot(boot->campaign, boot->number));
     (void)unit_of(boot->campaign, boot->number, &boot->seed);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/worker.h"
 
 #include <criterion/criterion.h>
@@ -300,4 +301,50 @@ Test(campaign_pool, an_interim_result_stands_unless_it_is_replaced_or_withdrawn)
                                  .is_over = has_sent};
     cr_assert_eq(campaign_pool_run(&pool), 4);
     cr_assert_str_eq(endings.text, "ildi");
+}
+
+enum { BOOT_TASKS = 4 };
+
+static int finished_tasks[2]; /* A pipe. */
+
+static uint64_t count_boot(void *context, uint64_t task)
+{
+    (void)context;
+    return BOOT_TASKS - task % BOOT_TASKS;
+}
+
+/* Task 0 ends only after the other tasks of its order, which another worker must therefore take. */
+static void work_after_others(void *context, uint64_t task, struct base_buffer *result)
+{
+    char byte = 0;
+    campaign_worker_offer_tasks();
+    for (int i = 1; task == 0 && i < BOOT_TASKS; i++) {
+        while (read(finished_tasks[0], &byte, 1) != 1) {
+        }
+    }
+    if (task > 0 && task < BOOT_TASKS && write(finished_tasks[1], &byte, 1) != 1) {
+        abort();
+    }
+    work(context, task, result);
+}
+
+Test(campaign_pool, idle_workers_take_waiting_tasks)
+{
+    for (uint32_t workers = 2; workers <= 4; workers++) {
+        cr_assert_eq(pipe(finished_tasks), 0);
+        struct seen seen = {.stop_at = UINT64_MAX};
+        struct campaign_pool pool = {.context = &seen,
+                                     .workers = workers,
+                                     .tasks = 40,
+                                     .work = work_after_others,
+                                     .done = done,
+                                     .lost = lost,
+                                     .together = count_boot};
+        cr_assert_eq(campaign_pool_run(&pool), 40);
+        cr_assert_eq(seen.lost, 0);
+        cr_assert_not(seen.is_out_of_order);
+        cr_assert_not(seen.is_false);
+        (void)close(finished_tasks[0]);
+        (void)close(finished_tasks[1]);
+    }
 }

@@ -74,6 +74,7 @@ static void maybe_fork(void *context, struct sim_world *world)
     struct chain *chain = context;
     while (chain->may_fork && sim_world_events(world) + 1 == chain->trial->event &&
            !sim_steps_have_fault(world)) {
+        campaign_worker_offer_tasks();
         if (!campaign_sharing_delegate(script_file_target(chain->unit->file))) {
             chain->may_fork = false;
             return;

@@ -3,6 +3,7 @@
 #include "sim/campaign/workers/pool.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/worker.h"
 
 #include <assert.h>
@@ -25,9 +26,16 @@ struct slot {
     size_t size;
 };
 
+/* The waiting tasks of a worker's order, which an idle worker may take. */
+struct offer {
+    uint64_t made_ns; /* Real time; 0: there is no offer. */
+    bool is_taken;    /* The worker does not know that its order has become shorter. */
+};
+
 struct run {
     const struct campaign_pool *pool;
     struct campaign_worker *workers;
+    struct offer *offers; /* By worker. */
     struct slot *slots; /* A ring of WINDOW_MAX, by task. */
     uint64_t next;      /* The first task that nobody was given. */
     uint64_t handed;    /* Tasks below were handed over; handed <= next. */
@@ -81,14 +89,73 @@ static uint64_t chunk(const struct run *run)
     return count > room ? room : count;
 }
 
+static struct offer *offer_of(const struct run *run, const struct campaign_worker *worker)
+{
+    return &run->offers[worker - run->workers];
+}
+
+/* Half of the unfinished tasks, which never includes the current one. */
+static uint64_t spare_count(const struct campaign_worker *owner)
+{
+    return (owner->count - owner->finished) / 2;
+}
+
+/* How much sooner the spare tasks would begin on a worker that must first repeat their shared beginning. Time only
+ * decides where a task runs, which changes no result. */
+static uint64_t gain_ns(const struct run *run, const struct campaign_worker *owner)
+{
+    uint64_t made_ns = offer_of(run, owner)->made_ns;
+    if (made_ns == 0 || spare_count(owner) == 0) {
+        return 0;
+    }
+
+    uint64_t beginning_ns = made_ns - owner->given_ns;
+    uint64_t task_ns = (campaign_real_ns() - made_ns) / (owner->finished + 1);
+    uint64_t wait_ns = task_ns * (owner->count - owner->finished - spare_count(owner));
+    return wait_ns > beginning_ns ? wait_ns - beginning_ns : 0;
+}
+
+/* Returns NULL if no offer is worth taking. */
+static struct campaign_worker *find_best_offer(const struct run *run)
+{
+    struct campaign_worker *owner = NULL;
+    uint64_t best_ns = 0;
+    for (uint32_t i = 0; i < run->pool->workers; i++) {
+        uint64_t own_ns = gain_ns(run, &run->workers[i]);
+        if (own_ns > best_ns) {
+            best_ns = own_ns;
+            owner = &run->workers[i];
+        }
+    }
+    return owner;
+}
+
+static bool take_waiting_tasks(struct run *run, struct campaign_worker *idle)
+{
+    struct campaign_worker *owner = find_best_offer(run);
+    if (!owner) {
+        return false;
+    }
+
+    uint64_t count = spare_count(owner);
+    owner->count -= count;
+    offer_of(run, owner)->is_taken = true;
+    assert(owner->finished < owner->count);
+    return campaign_worker_order(idle, owner->first + owner->count, count);
+}
+
 /* Give an idle worker something to do. false: there is nothing now. */
 static bool order(struct run *run, struct campaign_worker *worker)
 {
     const struct campaign_pool *pool = run->pool;
+    *offer_of(run, worker) = (struct offer){0};
     if (run->orphan_count > 0) {
         return campaign_worker_order(worker, run->orphans[--run->orphan_count], 1);
     }
-    if (run->next == pool->tasks || (pool->may_begin && !pool->may_begin(pool->context))) {
+    if (run->next == pool->tasks) {
+        return take_waiting_tasks(run, worker);
+    }
+    if (pool->may_begin && !pool->may_begin(pool->context)) {
         return false;
     }
     uint64_t count = chunk(run);
@@ -174,16 +241,30 @@ static void bury(struct run *run, struct campaign_worker *worker)
 static void collect(struct run *run, struct campaign_worker *worker)
 {
     bool is_alive = campaign_worker_read(worker);
+    struct offer *offer = offer_of(run, worker);
     struct base_bytes result = {0};
     size_t at = 0;
     for (size_t start = 0; campaign_worker_next(worker, &at, &result); start = at) {
         assert(worker->finished < worker->count);
+        if (campaign_worker_is_offer(worker, start)) {
+            if (offer->made_ns == 0) {
+                offer->made_ns = campaign_real_ns();
+            }
+            continue;
+        }
+
         base_buffer_reset(&worker->interim);
         if (!campaign_worker_is_interim(worker, start)) {
             finish(run, worker->first + worker->finished, result.data, result.size, false);
             worker->finished++;
         } else if (result.size > 0) {
             memcpy(base_buffer_extend(&worker->interim, result.size), result.data, result.size);
+        }
+
+        if (offer->is_taken && worker->finished == worker->count) { /* The next task is another worker's now. */
+            char why[CAMPAIGN_WHY_MAX];
+            campaign_worker_end(worker, true, why);
+            return;
         }
     }
     campaign_worker_consume(worker, at);
@@ -212,7 +293,7 @@ static void distribute(struct run *run)
     for (uint32_t i = 0; i < pool->workers; i++) {
         struct campaign_worker *worker = &run->workers[i];
         bool has_work = run->orphan_count > 0 || run->next < pool->tasks;
-        if (worker->pid == 0 && has_work) {
+        if (worker->pid == 0 && (has_work || find_best_offer(run))) {
             campaign_worker_start(worker, pool, run->workers, pool->workers);
         }
         if (worker->pid != 0 && worker->finished == worker->count && !order(run, worker) &&
@@ -278,6 +359,7 @@ static void release(struct run *run)
     }
     free(run->slots);
     free(run->orphans);
+    free(run->offers);
     free(run->workers);
 }
 
@@ -286,6 +368,7 @@ uint64_t campaign_pool_run(const struct campaign_pool *pool)
     assert(pool->workers > 0 && pool->workers <= CAMPAIGN_WORKERS_MAX);
     struct run run = {.pool = pool};
     run.workers = campaign_alloc(pool->workers * sizeof run.workers[0]);
+    run.offers = campaign_alloc(pool->workers * sizeof run.offers[0]);
     run.slots = campaign_alloc(WINDOW_MAX * sizeof run.slots[0]);
     struct pollfd *polls = campaign_alloc(pool->workers * sizeof polls[0]);
     struct sigaction ignore = {.sa_handler = SIG_IGN};

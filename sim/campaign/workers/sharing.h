@@ -5,8 +5,10 @@
 #define SIM_CAMPAIGN_WORKERS_SHARING_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
+struct campaign_worker;
 struct sim_target;
 
 /* For the worker's loop. `end` follows the last task of its order. */
@@ -23,5 +25,11 @@ uint64_t campaign_sharing_fork(const struct sim_target *target, uint64_t count);
 /* Leaves the current task to a copy, if the order holds another. Returns true in the worker once the copy has finished
  * it, and the next task is then current. Returns false in the process that is to finish the task itself. */
 bool campaign_sharing_delegate(const struct sim_target *target);
+
+/* worker.c. For a pool's `work`, at the end of the shared beginning: from now on, the pool may give the last tasks of
+ * this order to idle workers. It ends this worker once the others are done. */
+void campaign_worker_offer_tasks(void);
+/* For the pool: is such an offer next in the input, from `at` on? */
+bool campaign_worker_is_offer(const struct campaign_worker *worker, size_t at);
 
 #endif

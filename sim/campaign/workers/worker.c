@@ -23,6 +23,7 @@
 enum { READ_SIZE = 65536, DISMISS_SIGNAL = SIGUSR2, DISMISS_MS = 2000 };
 
 #define INTERIM (UINT64_C(1) << 63)
+#define OFFER (UINT64_C(1) << 62) /* In place of a length: an offer of tasks (sharing.h). */
 
 static int own_results = -1; /* In a worker. */
 
@@ -64,14 +65,24 @@ static void on_dismissal(int signal)
     sim_children_exit(0);
 }
 
-void campaign_worker_send_interim(struct base_bytes result)
+static void send_marked(struct base_bytes result, uint64_t marks)
 {
     assert(own_results >= 0);
     uint8_t length[8];
-    base_store_u64(length, result.size | INTERIM);
+    base_store_u64(length, result.size | marks);
     if (!write_all(own_results, length, sizeof length) || !write_all(own_results, result.data, result.size)) {
         sim_children_exit(0);
     }
+}
+
+void campaign_worker_send_interim(struct base_bytes result)
+{
+    send_marked(result, INTERIM);
+}
+
+void campaign_worker_offer_tasks(void)
+{
+    send_marked((struct base_bytes){0}, OFFER);
 }
 
 /* A worker's life. */
@@ -179,7 +190,7 @@ bool campaign_worker_next(const struct campaign_worker *worker, size_t *at, stru
     if (input->size - *at < 8) {
         return false;
     }
-    uint64_t size = base_load_u64(input->data + *at) & ~INTERIM;
+    uint64_t size = base_load_u64(input->data + *at) & ~(INTERIM | OFFER);
     if (input->size - *at - 8 < size) {
         return false;
     }
@@ -191,6 +202,11 @@ bool campaign_worker_next(const struct campaign_worker *worker, size_t *at, stru
 bool campaign_worker_is_interim(const struct campaign_worker *worker, size_t at)
 {
     return worker->input.size - at >= 8 && (base_load_u64(worker->input.data + at) & INTERIM) != 0;
+}
+
+bool campaign_worker_is_offer(const struct campaign_worker *worker, size_t at)
+{
+    return worker->input.size - at >= 8 && (base_load_u64(worker->input.data + at) & OFFER) != 0;
 }
 
 void campaign_worker_consume(struct campaign_worker *worker, size_t size)
