@@ -11,6 +11,7 @@ faultline_sources(sim
         file.c
         file_systems.c
         name.c
+        observer.c
         paths.c
         posix.c
         space.c

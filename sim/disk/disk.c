@@ -23,6 +23,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/disk/bandwidth.h"
+#include "sim/disk/observer.h"
 #include "sim/disk/posix.h"
 #include "sim/disk/stall.h"
 #include "sim/disk/state.h"
@@ -143,7 +144,10 @@ static void ask_write(struct sim_disk *disk, const char *verb, bool is_log, uint
                       enum disk_status status)
 {
     uint64_t latency = sim_dist_draw(&disk->behaviour.write, disk->random);
-    ask(disk, is_log, token, latency, status)->verb = verb;
+    struct disk_operation *operation = ask(disk, is_log, token, latency, status);
+    operation->verb = verb;
+    operation->name = disk->change_name;
+    operation->new_name = disk->change_new_name;
     disk->last_status = status;
     sim_disk_watch_after(disk, disk->ticket);
 }
@@ -244,6 +248,13 @@ bool sim_disk_take(struct sim_disk *disk, struct sim_disk_done *out)
     }
     struct disk_operation operation = pop_operation(device);
     finish(disk, &operation);
+    if (operation.kind != DISK_OPERATION_OTHER) {
+        struct sim_disk_effect effect = {.kind = SIM_DISK_SYNCED, .file = operation.inode + 1};
+        if (operation.is_lie || operation.status != DISK_OK) {
+            effect.kind = SIM_DISK_SYNC_FAILED;
+        }
+        sim_disk_report(disk, effect);
+    }
     sim_disk_watch_after(disk, operation.ticket);
     if (operation.inode != DISK_NO_SLOT) {
         sim_disk_inode_drop(disk, operation.inode);
@@ -251,6 +262,9 @@ bool sim_disk_take(struct sim_disk *disk, struct sim_disk_done *out)
     *out = (struct sim_disk_done){.token = operation.token,
                                   .status = operation.status,
                                   .verb = operation.verb,
+                                  .name = operation.name,
+                                  .new_name = operation.new_name,
+                                  .is_on_volume = operation.volume != NULL,
                                   .took_ns = now - operation.asked_ns};
     return true;
 }
@@ -523,6 +537,7 @@ static struct disk_operation *ask_sync(struct sim_disk *disk, bool is_log, uint6
     operation->chance = chance;
     operation->is_lie = device->behaviour.is_lying;
     operation->verb = "fsync";
+    operation->name = disk->change_name;
     operation->ticket = ticket;
     operation->journal_next = disk->name_change_next;
     return operation;

@@ -112,6 +112,8 @@ struct sim_disk_done {
     enum disk_status status;
     const char *verb; /* "write", "fsync" … */
     uint64_t took_ns; /* From when it was asked. */
+    const char *name, *new_name; /* The file, and the target of a rename; NULL unless the disk is observed. */
+    bool is_on_volume;
 };
 
 /* The next operation that is complete by now; false: none. A sync's effect on the

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/disk/bandwidth.h"
+#include "sim/disk/observer.h"
 #include "sim/disk/strict_state.h"
 #include "sim/disk/volumes.h"
 #include "sim/disk/watcher.h"
@@ -138,7 +139,8 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
     sim_disk_crash(disk);
     sim_disk_note_power_loss(disk);
     sim_disk_choose_mixture(disk, random);
-    sim_disk_names_lose(disk, random);
+    sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_LOSING_POWER});
+    sim_disk_lose_and_report_names(disk, random);
     for (uint32_t slot = 0; slot < disk->inode_count; slot++) {
         struct disk_inode *inode = &disk->inodes[slot];
         if (inode->reference_count > 0) {
@@ -155,6 +157,7 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
     }
     disk->journal_committed = disk->name_change_next;
     sim_disk_drop_cache(disk);
+    sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_LOST_POWER});
 }
 
 void sim_disk_wipe(struct sim_disk *disk)
@@ -167,6 +170,7 @@ void sim_disk_wipe(struct sim_disk *disk)
     disk->damage = (struct sim_disk_damage){0};
     disk->has_lied = false;
     assert(disk->used_bytes == 0);
+    sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_WIPED});
 }
 
 /* Is it one of those in the directory whose names end so? */

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/observer.h"
 #include "sim/disk/strict_state.h"
 
 #include <assert.h>
@@ -211,6 +212,8 @@ void sim_disk_file_write(struct sim_disk *disk, struct disk_inode *inode, uint64
         save(inode, change, left < bytes.size ? left : bytes.size);
     }
     sim_disk_file_put(disk, inode, offset, bytes.data, bytes.size);
+    disk_file file = (disk_file)(inode - disk->inodes) + 1;
+    sim_disk_report(disk, (struct sim_disk_effect){SIM_DISK_WRITTEN, file, offset, offset + bytes.size});
 }
 
 void sim_disk_file_truncate(struct sim_disk *disk, struct disk_inode *inode, uint64_t size)
@@ -231,6 +234,8 @@ void sim_disk_file_truncate(struct sim_disk *disk, struct disk_inode *inode, uin
         sim_disk_space_set(disk, inode, size, UINT64_MAX, false);
     }
     sim_disk_file_cut(disk, inode, size);
+    disk_file file = (disk_file)(inode - disk->inodes) + 1;
+    sim_disk_report(disk, (struct sim_disk_effect){SIM_DISK_TRUNCATED, file, size, UINT64_MAX});
 }
 
 void sim_disk_file_tag(struct disk_inode *inode, const struct disk_tag *tags, uint32_t tag_count)

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/observer.h"
 #include "sim/disk/strict_state.h"
 #include "sim/disk/watcher.h"
 
@@ -169,6 +170,7 @@ void sim_disk_name_create(struct sim_disk *disk, const char *name, uint32_t inod
     add_change(disk, DISK_NAME_CREATE, name, inode);
     assign(disk, name, inode);
     add_directories(disk, name, false);
+    sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_NAMED});
 }
 
 static void rename_one(struct sim_disk *disk, const char *from, const char *to)
@@ -189,6 +191,7 @@ static void rename_one(struct sim_disk *disk, const char *from, const char *to)
         assign(disk, to, inode);
         assign(disk, from, DISK_NO_SLOT);
         add_directories(disk, to, false);
+        sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_NAMED});
     }
 }
 
@@ -224,6 +227,7 @@ void sim_disk_name_remove(struct sim_disk *disk, const char *name)
     assert(inode != DISK_NO_SLOT);
     disk->inodes[inode].removed_at = add_change(disk, DISK_NAME_REMOVE, name, inode)->number;
     assign(disk, name, DISK_NO_SLOT);
+    sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_REMOVED});
 }
 
 void sim_disk_name_put(struct sim_disk *disk, const char *name, uint32_t inode)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/disk/posix.h"
 
+#include "sim/disk/observer.h"
 #include "sim/disk/state.h"
 #include "sim/disk/volumes.h"
 
@@ -118,6 +119,7 @@ bool sim_disk_write_back(struct sim_disk *disk)
             is_dirty = is_dirty || inode->change_count > 0;
         }
     }
+    sim_disk_report(disk, (struct sim_disk_effect){.kind = SIM_DISK_WRITTEN_BACK});
     return is_dirty;
 }
 

@@ -128,6 +128,7 @@ struct disk_operation {
     uint64_t journal_next; /* Of a sync: the disk's name_change_next when it was asked. */
     bool is_data_only;     /* fdatasync */
     struct sim_disk *volume; /* Whose sync this is, and whose `inode`; NULL for the disk's own. */
+    const char *name, *new_name; /* As sim_disk_done has them. */
 };
 
 /* What serves operations, one after another. */
@@ -194,6 +195,9 @@ struct sim_disk {
     struct sim_disk *carrier, *volume; /* At most one is set; see volumes.h. */
     bool is_root;
     bool is_sparing; /* The change that is being made meets no fault. */
+    const char *change_name, *change_new_name; /* Of that change, as sim_disk_done has them. */
+    const void *narrator;                      /* This and the next may be NULL; see observer.h. */
+    const void *observer;
 };
 
 #define DISK_NO_SLOT UINT32_MAX

@@ -5,6 +5,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/observer.h"
 
 #include <stdlib.h>
 
@@ -124,4 +125,14 @@ void sim_disk_unwritten_evict(struct disk_inode *inode)
         inode->old_pages = page->next;
         free(page);
     }
+}
+
+bool sim_disk_range_is_unwritten(const struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end)
+{
+    for (const struct disk_old_page *page = disk->inodes[file - 1].old_pages; page; page = page->next) {
+        if (page->offset < end && from < page->offset + DISK_PAGE_BYTES) {
+            return true;
+        }
+    }
+    return false;
 }

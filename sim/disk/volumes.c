@@ -36,6 +36,7 @@ static void disown_syncs(struct disk_device *device)
         operation->kind = DISK_OPERATION_OTHER;
         operation->inode = DISK_NO_SLOT;
         operation->volume = NULL;
+        operation->name = NULL;
     }
 }
 

@@ -2,6 +2,7 @@
 #include "sim/disk/watcher.h"
 
 #include "core/base/hash.h"
+#include "sim/disk/observer.h"
 #include "sim/disk/strict_state.h"
 #include "sim/disk/volumes.h"
 
@@ -47,6 +48,7 @@ struct sim_disk_version sim_disk_version_of(const struct sim_disk *disk)
 
 uint32_t sim_disk_watch_request(struct sim_disk *disk, struct sim_disk_change change)
 {
+    sim_disk_name_change(disk, change.file, change.name, change.new_name);
     return disk->watcher ? disk->watcher->requested(disk->watcher->context, disk, &change) : 0;
 }
 
@@ -66,6 +68,9 @@ bool sim_disk_watch_begin(struct sim_disk *disk, struct sim_disk_change change)
 {
     disk->is_sparing =
         change.name ? sim_disk_spares_name(disk, change.name) : sim_disk_spares_file(disk, change.file);
+    if (disk->is_sparing) {
+        sim_disk_name_change(disk, change.file, change.name, change.new_name);
+    }
     disk->ticket = disk->is_sparing ? 0 : sim_disk_watch_request(disk, change);
     if (sim_disk_watch_before(disk, disk->ticket)) {
         return true;

@@ -144,7 +144,9 @@ struct linux_host {
      * the run at once, before the thread proceeds. */
     bool (*call)(void *context, const struct linux_call *call);
     void (*tap)(void *context, const struct linux_tap *tap); /* TCP streams. */
-    void (*random)(void *context, struct base_bytes bytes);  /* What getrandom returns. */
+    /* A UDP datagram that is sent, or that a socket accepts. `connection` is the time of its sending. Optional. */
+    void (*tap_datagram)(void *context, const struct linux_tap *tap);
+    void (*random)(void *context, struct base_bytes bytes); /* What getrandom returns. */
     /* The run cannot be judged. Called once; no thread of this machine runs afterwards. */
     void (*abandon)(void *context, const char *reason);
     /* Would an ARP request for the address be answered now? */

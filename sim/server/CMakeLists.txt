@@ -173,6 +173,12 @@ add_library(faultline_server STATIC
     status.c
     syncs/files.c
     syncs/writes.c
+    trail/copies.c
+    trail/label.c
+    trail/messages.c
+    trail/pattern.c
+    trail/transfers.c
+    trail/writes.c
     tls/certificates.c
     tls/entropy.c
     tls/key_log.c

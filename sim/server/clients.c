@@ -15,6 +15,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/server/others.h"
 #include "sim/server/syncs/syncs.h"
+#include "sim/server/trail/trail.h"
 
 #include <stdlib.h>
 
@@ -71,6 +72,7 @@ static void observe_response(const struct server_connection *connection, const s
     struct server_run *run = member->world->target_state;
     member->as_member.served++;
     server_saw_reply(connection->client, response);
+    server_trail_see_reply(connection->client, member->number, response);
     server_syncs_see_reply(connection->client, connection->number, member->number, response);
     if (response->data.size > 0 && connection->client->server->driver->read_backup) {
         struct server_backup *backup = sim_allocate(sizeof *backup);
@@ -175,6 +177,7 @@ void server_client_send(struct sim_machine *client, uint32_t member, uint64_t nu
         if (message->kind == WIRE_REQUEST) {
             sim_cover_asked(connection->member, &message->request);
             server_saw_request(node, &message->request);
+            server_trail_see_request(node, &message->request);
             server_syncs_see_request(node, number, connection->session->port == 0, &message->request);
         }
         node->server->driver->send(connection->session, message);

@@ -22,6 +22,7 @@
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
 #include "sim/server/syncs/syncs.h"
+#include "sim/server/trail/trail.h"
 #include "sim/target/guarded.h"
 
 #include <stdio.h>
@@ -61,6 +62,7 @@ static void conclude(struct sim_world *world)
             server_node_record_digest(node);
         }
     }
+    server_transfers_conclude(world);
     server_exits_conclude(world);
     server_holds_conclude(world);
     server_check_final_states(world);
@@ -84,6 +86,8 @@ static void end_run(struct sim_world *world)
     struct server_run *run = world->target_state;
     world->reach = NULL; /* The script and the sinks may be gone. */
     world->recorder.sinks = NULL;
+    server_trail_end_run(world);
+    server_transfers_end_run(world);
     server_others_end_flows(world);
     for (uint32_t number = SIM_NUMBER_MAX; number > 0; number--) {
         struct server_node *node = node_at(world, number);

@@ -63,8 +63,10 @@ struct server_run {
     struct server_exit_ledger exits;
     struct server_services *services; /* NULL until needed. */
     struct server_backup *backups;
-    struct linux_native_run *native; /* NULL for a simulated run. */
-    struct server_syncs *syncs;      /* NULL until needed. */
+    struct linux_native_run *native;    /* NULL for a simulated run. */
+    struct server_syncs *syncs;         /* NULL until needed. */
+    struct server_transfers *transfers; /* Likewise. */
+    struct server_search *search;       /* Likewise. */
     void *driver_state;
 };
 

@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         call_text.c
+        details.c
         diff.c
         event_text.c
         read.c

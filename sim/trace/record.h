@@ -133,6 +133,10 @@ struct sim_recorder {
     void *attempt_context;
     /* While sinks hear of a disk operation, a stall, a held goroutine or a clock's jump: its length; else 0. */
     int64_t span_ns;
+    /* Internal: see sim/trace/details.h. */
+    struct sim_sink *detail_sink;
+    void *trail;
+    const void *detail;
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

@@ -93,6 +93,7 @@ faultline_sources(sim
         steps/trial.c
         trap.c
         views.c
+        disk_paths.c
         world.c
     HEADERS
         client/client_state.def

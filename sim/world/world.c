@@ -8,6 +8,7 @@
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/activity/activity.h"
+#include "sim/world/disk_paths.h"
 #include "sim/world/ending/ending.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/faults/counts.h"
@@ -220,6 +221,7 @@ static void disk_make(struct sim_machine *machine)
         machine->disk = sim_disk_new(&machine->disk_host, &machine->random_disk);
     }
     sim_disk_behave(machine->disk, &behaviour);
+    sim_disk_narrate(machine->disk, &sim_machine_disk_narrator);
     sim_disk_set_bandwidth(machine->disk, usual->bandwidth_bytes);
     sim_disk_set_log_apart(machine->disk, usual->is_log_apart);
     if (world->steps) {
@@ -651,6 +653,7 @@ static void tell_disk_done(struct sim_machine *machine, const struct sim_disk_do
         return;
     }
     sim_disk_done_words(done, words);
+    sim_append_operation_paths(words, sizeof words, machine, done);
     machine->world->recorder.span_ns = (int64_t)done->took_ns;
     sim_emit_words(machine->world, SIM_EVENT_DISK_DONE, machine->number, fields, "", words);
     machine->world->recorder.span_ns = 0;

@@ -1,6 +1,7 @@
 /* The findings about registers. The witness holds the whole contradiction. The sentence names the operation that
  * exposed it, and one other that it conflicts with. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/private_values.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/client/registers.h"
 #include "sim/check/histories/witness.h"
@@ -11,6 +12,15 @@
 static const char *value_text(struct check_clients *clients, const struct seen_value *value)
 {
     return value->is_known ? check_text_value(clients, value) : "no value";
+}
+
+static void add_value(struct check_finding *finding, const char *name, const struct seen_value *value)
+{
+    if (value->is_known) {
+        size_t size = value->size < sizeof value->head ? value->size : sizeof value->head;
+        check_finding_bytes(finding, name, CHECK_OPERAND_VALUE,
+                            sim_value_shown((struct base_bytes){value->head, size}));
+    }
 }
 
 static void add_to_witness(struct check_clients *clients, struct check_finding *finding,
@@ -66,6 +76,8 @@ void check_registers_report_disagreement(struct check_clients *clients, const st
         check_clients_finding(clients, CHECK_STORE, found.member, "members disagree");
     check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
     check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, other.member);
+    add_value(finding, "value", &found.value);
+    add_value(finding, "other_value", &other.value);
     check_finding_describe(finding,
                            "key %s has %s %s m%" PRIu32 ", but %s %s m%" PRIu32
                            ", %s after all faults healed%s",
@@ -143,6 +155,7 @@ static void describe(struct check_clients *clients, struct check_finding *findin
     }
     check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, other->reply.member);
     check_finding_time(finding, "other_returned_at", other->reply.returned_ns);
+    add_value(finding, "other_value", &other->value);
     if (is_rival(other, culprit)) {
         check_finding_describe(finding,
                                "%s's compare-and-swap on m%" PRIu32 " also found it, and replaced it with",
@@ -169,6 +182,7 @@ void check_registers_report(struct check_clients *clients, enum check_judge chec
     check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, exposed->key->name);
     check_add_client(clients, finding, exposed->reply.client, exposed->reply.member);
     check_finding_time(finding, "sent_at", exposed->reply.sent_ns);
+    add_value(finding, "value", sought(exposed));
     add_to_witness(clients, finding, exposed);
     if (cited != CHECK_NEVER && !contradicts(access_of(clients, recording, cited), exposed)) {
         cited = CHECK_NEVER;

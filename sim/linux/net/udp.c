@@ -11,6 +11,21 @@ enum {
     SEGMENT_COUNT_MAX = 64
 };
 
+static void tap(const struct linux_kernel *kernel, enum linux_tap_kind kind, struct linux_ip peer,
+                const struct linux_packet *packet)
+{
+    struct linux_tap event = {.kind = kind,
+                              .connection = packet->sequence,
+                              .peer_address = (uint32_t)peer.low,
+                              .bytes = packet->data};
+    if (linux_ip_is_multicast(peer) || linux_network_is_broadcast(kernel, peer)) {
+        event.peer_address = INADDR_BROADCAST;
+    }
+    if (kernel->host.tap_datagram && !(packet->flags & LINUX_RST)) {
+        kernel->host.tap_datagram(kernel->host.context, &event);
+    }
+}
+
 /* --- receiving --- */
 
 static void accept_packet(struct linux_socket *socket, const struct linux_packet *packet)
@@ -30,6 +45,7 @@ static void accept_packet(struct linux_socket *socket, const struct linux_packet
         linux_file_notify(&socket->file, POLLERR);
     }
     if ((!is_refusal || queues_errors) && socket->received.size + socket->errors.size < LINUX_STREAM_BYTES) {
+        tap(socket->file.kernel, LINUX_TAP_DELIVERED, packet->source, packet);
         from = linux_apparent_address(socket, from);
         linux_datagram_enqueue(socket, &from, ancillary, packet->data);
     }
@@ -127,6 +143,8 @@ int linux_udp_send(struct linux_socket *socket, const struct linux_address *to, 
     fill_header(socket, given, &packet);
     for (size_t at = 0; error == 0; at += segment) {
         packet.data = (struct base_bytes){io->bytes + at, linux_min(segment, io->size - at)};
+        packet.sequence = linux_now(kernel);
+        tap(kernel, LINUX_TAP_SENT, packet.destination, &packet);
         linux_network_send(kernel, &packet);
         if (at + segment >= io->size) {
             break;

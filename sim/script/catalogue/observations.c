@@ -131,7 +131,9 @@ static void keep_request(struct script_evidence *evidence, struct kept *kept,
 /* Most events are messages, and their fields say everything. Their lines are made only if a finding needs them. */
 static bool is_printed_later(enum sim_event_kind kind)
 {
-    return kind == SIM_EVENT_SEND || kind == SIM_EVENT_RECEIVE;
+    /* The body of a line is known only in a rerun, and a condition must decide alike in every run. */
+    bool is_line = kind == SIM_EVENT_SEND_LINE || kind == SIM_EVENT_RECEIVE_LINE;
+    return kind == SIM_EVENT_SEND || kind == SIM_EVENT_RECEIVE || is_line;
 }
 
 static void take(void *context, const struct sim_event *event)

@@ -31,6 +31,7 @@ void script_landmarks_request(struct script_landmarks *landmarks, struct script_
             landmarks->requests[count++] = *older;
         }
     }
+    request.is_in_own_file = request.source && !request.source->module;
     landmarks->requests[count] = request;
     landmarks->request_count = count + 1;
 }
@@ -49,6 +50,7 @@ void script_landmarks_assert(struct script_landmarks *landmarks, uint64_t task,
                          script_reads_assigned(expression, &place);
 
         request->is_asserted = is_last || is_stored;
+        request->is_in_assertion = is_stored && stored_count == 0;
         has_last |= is_last;
         stored_count += is_stored;
     }

@@ -32,7 +32,9 @@ struct script_request {
     uint32_t line;
     uint32_t client;
     uint64_t sent_ns;
-    bool is_asserted; /* The failed assertion may be about its reply. */
+    bool is_asserted;     /* The failed assertion may be about its reply. */
+    bool is_in_assertion; /* The latest whose reply is in a variable of the assertion. */
+    bool is_in_own_file;  /* Not in a module. */
 };
 
 struct script_landmarks {

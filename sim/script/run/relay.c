@@ -9,6 +9,15 @@ static void pass_on(void *context, const struct sim_event *event)
         relay->to->recorder = relay->sink.recorder;
         relay->to->event(relay->to->context, event);
     }
+
+    /* Details pass through the relay too, so that each attempt counts the same events. */
+    if (relay->sink.recorder && relay->sink.recorder->detail_sink == relay->to) {
+        relay->wants_details = true;
+        relay->trail = relay->sink.recorder->trail;
+    }
+    if (relay->wants_details) {
+        sim_details_ask(&relay->sink, relay->trail);
+    }
 }
 
 void script_relay_init(struct script_relay *relay, struct sim_sink *to, const bool *is_void)

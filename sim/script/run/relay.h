@@ -3,6 +3,7 @@
 #ifndef SIM_SCRIPT_RUN_RELAY_H
 #define SIM_SCRIPT_RUN_RELAY_H
 
+#include "sim/trace/details.h"
 #include "sim/trace/record.h"
 
 struct script_relay {
@@ -11,6 +12,8 @@ struct script_relay {
     const bool *is_void; /* While set, events are dropped, because the next attempt will not repeat them. */
     uint64_t seen_count; /* In this attempt. */
     uint64_t told_count;
+    bool wants_details; /* `to` has asked for them, with this trail. */
+    struct sim_trail *trail;
 };
 
 /* `to` and `is_void` are borrowed. */

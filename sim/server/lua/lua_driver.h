@@ -251,6 +251,7 @@ void driver_advice_release(struct driver_run *run);
 int driver_use_messages(lua_State *lua);
 /* native.send_line(the recipient's scope, the message's type, the line, whether it is for a client) */
 int driver_send_line(lua_State *lua);
+int driver_encode_write(lua_State *lua);
 /* native.feed(bytes for the server's standard input) */
 int driver_feed(lua_State *lua);
 /* native.violate(rule, detail, the member unless it is the current one) */

@@ -29,9 +29,17 @@ local client_count = 0
 ---@type table<string, integer>, string[]
 local numbers, texts = {}, {}
 
----@type fun(text: string): integer
-local function number_of(text)
-  if not numbers[text] then numbers[text], texts[#texts + 1] = #texts + 1, text end
+local text_count = 0
+
+---A value that is long enough to search for gets a number that is, too.
+---@type fun(text: string, is_value: boolean?): integer
+local function number_of(text, is_value)
+  if not numbers[text] then
+    text_count = text_count + 1
+    local number = text_count
+    if is_value and #text >= 6 then number = number + 7300000 end
+    numbers[text], texts[number] = number, text
+  end
   return numbers[text]
 end
 
@@ -74,6 +82,13 @@ local function observes(reply, code)
   return true
 end
 
+---Returns the value's number, and tells the trail of the write to look for that.
+---@type fun(key: string, value: string): integer
+local function written(key, value)
+  native.encode_write(value, tostring(number_of(key)), tostring(number_of(value, true)))
+  return number_of(value)
+end
+
 ---@type table<string, function>
 local functions = { connect = connect }
 
@@ -86,7 +101,7 @@ function functions.get(client, key)
 end
 
 function functions.put(client, key, value)
-  local reply = call(client, { type = "write", key = number_of(key), value = number_of(value) })
+  local reply = call(client, { type = "write", key = number_of(key), value = written(key, value) })
   return reply.type == "write_ok" or raise_error(reply)
 end
 
@@ -108,7 +123,8 @@ end
 function functions.cas(client, key, expected, value)
   if expected == nil then return swap_absent(client, key, value) end
 
-  local reply = call(client, { type = "cas", key = number_of(key), from = number_of(expected), to = number_of(value) })
+  local request = { type = "cas", key = number_of(key), from = number_of(expected), to = written(key, value) }
+  local reply = call(client, request)
   if observes(reply, ABSENT) or observes(reply, MISMATCH) then return false end
   return reply.type == "cas_ok" or raise_error(reply)
 end

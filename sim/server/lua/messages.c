@@ -4,6 +4,7 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/check/finding/finding.h"
+#include "sim/server/trail/trail.h"
 
 /* A packet has these fields, and then the line. No packet of a kernel begins with this mark. */
 static const char mark[] = "\xff\xff\xff\xffline";
@@ -13,7 +14,8 @@ struct envelope {
     char type[48];
     bool is_for_client;
     uint32_t sender;
-    lua_Integer scope;
+    uint32_t scope;
+    uint32_t serial;
 };
 
 static struct driver_scope *find_scope(const struct driver_run *run, lua_Integer id)
@@ -42,10 +44,13 @@ static bool take_packet(struct server_node *node, struct base_bytes packet)
     memcpy(&envelope, packet.data, sizeof envelope);
     struct driver_scope *scope = find_scope(driver_run_of(node->world), envelope.scope);
     if (scope) {
-        sim_emit_text(node->world, SIM_EVENT_RECEIVE_LINE, node->machine->number,
-                      (uint64_t[]){envelope.sender}, base_bytes_of(envelope.type));
-        driver_post(scope, "message", envelope.is_for_client,
-                    (struct base_bytes){packet.data + sizeof envelope, packet.size - sizeof envelope});
+        const struct server_line line = {envelope.sender,
+                                         node->machine->number,
+                                         envelope.serial,
+                                         envelope.type,
+                                         {packet.data + sizeof envelope, packet.size - sizeof envelope}};
+        server_transfers_emit_line(node->world, SIM_EVENT_RECEIVE_LINE, &line);
+        driver_post(scope, "message", envelope.is_for_client, line.text);
     }
     return true;
 }
@@ -74,17 +79,26 @@ int driver_send_line(lua_State *lua)
     uint32_t to = recipient->node->machine->number;
     struct envelope envelope = {.is_for_client = lua_toboolean(lua, 4) != 0,
                                 .sender = run->current->node->machine->number,
-                                .scope = recipient->id};
+                                .scope = (uint32_t)recipient->id,
+                                .serial = (uint32_t)run->world->recorder.count};
     memcpy(envelope.mark, mark, sizeof mark);
     (void)snprintf(envelope.type, sizeof envelope.type, "%s", luaL_checkstring(lua, 2));
-    sim_emit_text(run->world, SIM_EVENT_SEND_LINE, envelope.sender, (uint64_t[]){to},
-                  base_bytes_of(envelope.type));
+    server_transfers_emit_line(run->world, SIM_EVENT_SEND_LINE,
+                               &(struct server_line){envelope.sender, to, envelope.serial, envelope.type,
+                                                     line});
 
     struct base_buffer packet = {.allocator = &server_memory};
     server_buffer_add(&packet, (struct base_bytes){(const uint8_t *)&envelope, sizeof envelope});
     server_buffer_add(&packet, line);
     sim_packet_send(run->world, envelope.sender, to, 0, base_buffer_view(&packet));
     base_buffer_release(&packet);
+    return 0;
+}
+
+int driver_encode_write(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    server_trail_see_encoding(run->world, driver_bytes(lua, 1), driver_bytes(lua, 2), driver_bytes(lua, 3));
     return 0;
 }
 

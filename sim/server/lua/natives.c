@@ -537,6 +537,7 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"restart_all", driver_restart_all},
                                    {"note_unrecognised", driver_note_unrecognised},
                                    {"send_line", driver_send_line},
+                                   {"encode_write", driver_encode_write},
                                    {"feed", driver_feed},
                                    {"violate", driver_violate},
                                    {NULL, NULL}};

@@ -35,6 +35,7 @@
 #include "sim/server/others.h"
 #include "sim/server/syncs/syncs.h"
 #include "sim/server/tls/certificates.h"
+#include "sim/server/trail/trail.h"
 #include "sim/world/date.h"
 #include "sim/world/network/retransmission.h"
 
@@ -151,6 +152,7 @@ static void tap(void *context, const struct linux_tap *event)
         server_syncs_see_tap(node, event);
     }
     server_others_tap(node, event);
+    server_transfers_see_stream(node, event);
     if (node->world->steps) {
         server_steps_tap(node, event);
     }
@@ -214,6 +216,7 @@ static void create_kernel(struct server_node *node)
                               .transmit = transmit,
                               .call = call,
                               .tap = tap,
+                              .tap_datagram = server_transfers_see_datagram,
                               .random = drew,
                               .abandon = abandon,
                               .lost = lost,

@@ -3,6 +3,8 @@
 #include "sim/server/syncs/syncs.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
+#include "sim/check/evidence.h"
 #include "sim/debug/debug.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/disk/posix.h"
@@ -196,9 +198,10 @@ static void see_rename(const struct server_node *node, const struct linux_file_e
         char general[SIM_DISK_NAME_LENGTH_MAX + 1];
         server_syncs_name_caller(node, caller);
         generalise(name, general);
-        check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "a file with unsynced data was renamed to %s/%s%s%s", event->prefix, general,
-                    caller[0] != '\0' ? ", in " : "", caller);
+        char what[SERVER_CALLER_MAX] = "";
+        sim_text_append(what, sizeof what, "a file with unsynced data was renamed to %s/%s", event->prefix,
+                        general);
+        server_syncs_warn(node->world->check, what, caller);
     }
 }
 
@@ -224,4 +227,10 @@ void server_syncs_see_file(void *context, const struct linux_file_event *event)
     } else if (event->kind == LINUX_FILE_RENAMED && is_server) {
         see_rename(node, event);
     }
+}
+
+void server_syncs_warn(struct check *check, const char *what, const char *caller)
+{
+    check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s%s%s", what, caller[0] != '\0' ? ", in " : "", caller);
+    check_evidence_count(check, CHECK_EVIDENCE_MISSING_SYNC_NOTE, what, 1);
 }

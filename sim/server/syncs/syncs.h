@@ -47,6 +47,8 @@ void server_syncs_forget(struct server_node *node);
 bool server_syncs_is_dirty(const struct server_node *node, struct sim_disk *disk, disk_file file);
 /* Names the functions that are making the current system call; "" if they are unknown. */
 void server_syncs_name_caller(const struct server_node *node, char out[SERVER_CALLER_MAX]);
+/* Notes a missing sync that the driver's guarantees allow. `caller` may be "". */
+void server_syncs_warn(struct check *check, const char *what, const char *caller);
 /* Defers a finding of `persisted` about the current system call: "m1 ACTION PATH while it had unsynced data". */
 void server_syncs_report_file(const struct server_node *node, const char *rule, const char *action,
                               const char *prefix, const char *name);

@@ -147,8 +147,8 @@ void server_syncs_conclude(struct sim_world *world)
         return;
     }
     if (!server->driver->syncs_writes) {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "a write was acknowledged before any member had synced%s%s", lead, write->caller);
+        server_syncs_warn(world->check, "a write was acknowledged before any member had synced",
+                          write->caller);
         return;
     }
     struct check_finding *finding = check_finding_new(CHECK_PERSISTED, write->answered_ns, write->sender,

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE
+#include "sim/server/trail/pattern.h"
+
+#include <assert.h>
+#include <string.h>
+
+enum { DISTINCTIVE_BYTES = 3, LONG_BYTES = 6 };
+
+static bool is_digit(uint8_t byte)
+{
+    return byte >= '0' && byte <= '9';
+}
+
+static bool is_alphanumeric(uint8_t byte)
+{
+    return is_digit(byte) || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
+}
+
+/* Adds the digits of `width` bits each that lie in the value, from its bit `first` up to bit `end`. Zeros pad the value. */
+static void add_digits(struct server_pattern *pattern, const char *digits, size_t width, size_t first,
+                       size_t end)
+{
+    assert(pattern->form_count < SERVER_PATTERN_FORMS_MAX);
+    const struct server_form *value = &pattern->forms[0];
+    struct server_form *form = &pattern->forms[pattern->form_count++];
+
+    for (; first + width <= end; first += width) {
+        unsigned digit = 0;
+        for (size_t bit = first; bit < first + width; bit++) {
+            digit = 2 * digit + (((unsigned)value->bytes[bit / 8] >> (7 - bit % 8)) & 1);
+        }
+        form->bytes[form->size++] = (uint8_t)digits[digit];
+    }
+}
+
+void server_pattern_init(struct server_pattern *pattern, struct base_bytes value)
+{
+    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    *pattern = (struct server_pattern){.is_number = true};
+    if (value.size == 0) {
+        return;
+    }
+    if (value.size > SERVER_PATTERN_VALUE_BYTES) {
+        value.size = SERVER_PATTERN_VALUE_BYTES;
+    }
+
+    memcpy(pattern->forms[0].bytes, value.data, value.size);
+    pattern->forms[pattern->form_count++].size = value.size;
+    for (size_t at = 0; at < value.size; at++) {
+        pattern->is_number &= is_digit(value.data[at]);
+    }
+
+    size_t bits = 8 * value.size;
+    if (value.size >= LONG_BYTES) { /* Within a longer text, base64 has three alignments. */
+        add_digits(pattern, "0123456789abcdef", 4, 0, bits);
+        for (size_t first = 0; first < 6; first += 2) {
+            add_digits(pattern, base64, 6, first, bits);
+        }
+    } else if (value.size >= DISTINCTIVE_BYTES) {
+        add_digits(pattern, base64, 6, 0, bits + 5);
+    }
+}
+
+bool server_pattern_is_distinctive(const struct server_pattern *pattern)
+{
+    if (pattern->is_number) {
+        return pattern->forms[0].size >= LONG_BYTES;
+    }
+    return pattern->forms[0].size >= DISTINCTIVE_BYTES;
+}
+
+/* Half of all random bytes have their highest bit set. Negative numbers are common in plain data too. */
+static bool has_random_context(struct base_bytes bytes, size_t start, size_t end)
+{
+    size_t count = 0;
+    size_t high_count = 0;
+    for (size_t distance = 1; distance <= SERVER_PATTERN_CONTEXT_BYTES; distance++) {
+        const size_t places[] = {start - distance, end + distance - 1};
+        for (size_t side = 0; side < 2; side++) {
+            if (places[side] < bytes.size) {
+                count++;
+                high_count += bytes.data[places[side]] >= 0x80 && bytes.data[places[side]] != 0xff;
+            }
+        }
+    }
+    return high_count > 4 && 5 * high_count > count;
+}
+
+static bool has_neighbour(struct base_bytes bytes, size_t start, size_t end,
+                          bool (*is_of_class)(uint8_t byte))
+{
+    return (start > 0 && is_of_class(bytes.data[start - 1])) ||
+           (end < bytes.size && is_of_class(bytes.data[end]));
+}
+
+static bool is_credible(const struct server_pattern *pattern, struct base_bytes bytes, size_t start,
+                        size_t end)
+{
+    size_t value_size = pattern->forms[0].size;
+    if (value_size < LONG_BYTES) {
+        return !has_neighbour(bytes, start, end, is_alphanumeric) && !has_random_context(bytes, start, end);
+    }
+
+    bool is_whole_number =
+        pattern->is_number && end - start == value_size && value_size < SERVER_PATTERN_VALUE_BYTES;
+    return !is_whole_number || !has_neighbour(bytes, start, end, is_digit);
+}
+
+struct server_match server_pattern_find(const struct server_pattern *pattern, struct base_bytes bytes,
+                                        size_t after)
+{
+    struct server_match first = {.end = bytes.size};
+    for (const struct server_form *form = pattern->forms; form < pattern->forms + pattern->form_count;
+         form++) {
+        size_t start = 0;
+        if (after >= form->size) {
+            start = after - form->size + 1;
+        }
+
+        for (; start + form->size <= first.end; start++) {
+            const uint8_t *found = memmem(bytes.data + start, first.end - start, form->bytes, form->size);
+            if (!found) {
+                break;
+            }
+            start = (size_t)(found - bytes.data);
+            if (is_credible(pattern, bytes, start, start + form->size)) {
+                first = (struct server_match){form, start + form->size};
+            }
+        }
+    }
+    return first;
+}
