@@ -1,18 +1,133 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
 #include "sim/base/console.h"
 
-#include <sys/ioctl.h>
-#include <unistd.h>
+#include "sim/base/encoding.h"
+#include "sim/base/memory.h"
 
-int sim_console_columns(void)
+#include <limits.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+
+/* INT_MAX for a file or a pipe. */
+static int columns_of(FILE *out)
 {
     struct winsize size = {0};
-    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0 ||
-        size.ws_col > SIM_CONSOLE_COLUMNS_MAX) {
-        return SIM_CONSOLE_COLUMNS_MAX;
+    if (ioctl(fileno(out), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) {
+        return INT_MAX;
     }
     if (size.ws_col < SIM_CONSOLE_COLUMNS_MIN) {
         return SIM_CONSOLE_COLUMNS_MIN;
     }
     return size.ws_col;
+}
+
+int sim_console_columns(void)
+{
+    int columns = columns_of(stdout);
+    if (columns > SIM_CONSOLE_COLUMNS_MAX) {
+        return SIM_CONSOLE_COLUMNS_MAX;
+    }
+    return columns;
+}
+
+bool sim_console_is_terminal(void)
+{
+    return columns_of(stdout) != INT_MAX;
+}
+
+/* "2.052 s" stays on one line. */
+static bool precedes_unit(const char *blank)
+{
+    return blank[-1] >= '0' && blank[-1] <= '9' && strchr(" ,;)", blank[1 + strspn(blank + 1, "ms%")]);
+}
+
+/* The bytes of the next line, which has at most `room` characters. It does not end at a blank among the first `skipped`. */
+static size_t line_size(const char *text, int room, int skipped)
+{
+    size_t last_blank = 0;
+    size_t size = 0;
+    for (int column = 0; text[size] != '\0' && text[size] != '\n'; size++) {
+        if (text[size] == '\033') { /* A colour takes no room. */
+            column -= (int)strcspn(text + size, "m") + 1;
+        }
+        if (text[size] == ' ' && column > skipped && text[size - 1] != ' ' && !precedes_unit(text + size)) {
+            last_blank = size;
+        }
+        if (!sim_encoding_is_continuation(text[size]) && column++ == room) {
+            return last_blank > 0 ? last_blank : size;
+        }
+    }
+    return size;
+}
+
+static int print_wrapped(FILE *out, int indent, const char *text)
+{
+    int columns = columns_of(out ? out : stdout);
+    if (indent > columns - SIM_CONSOLE_COLUMNS_MIN / 3) {
+        indent = columns / 2;
+    }
+
+    int line_count = 0;
+    for (int margin = 0;; margin = indent) {
+        size_t size = line_size(text, columns - margin, indent - margin);
+        if (out) {
+            fprintf(out, "%*s%.*s\n", margin, "", (int)size, text);
+        }
+        line_count++;
+
+        text += size + strspn(text + size, " ");
+        if (*text == '\0') {
+            return line_count;
+        }
+        text += *text == '\n';
+    }
+}
+
+int sim_console_print(FILE *out, int indent, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    size_t capacity = (size_t)vsnprintf(NULL, 0, format, arguments) + 1;
+    va_end(arguments);
+
+    char *text = sim_allocate(capacity);
+    va_start(arguments, format);
+    (void)vsnprintf(text, capacity, format, arguments);
+    va_end(arguments);
+
+    int line_count = print_wrapped(out, indent, text);
+    free(text);
+    return line_count;
+}
+
+/* A row of a table continues under its second column, and prose under its start. */
+static int indent_of(const char *line)
+{
+    size_t margin = strspn(line, " ");
+    const char *gap = strstr(line + margin, "  ");
+    if (gap) {
+        return (int)(sim_encoding_length(line) - sim_encoding_length(gap + strspn(gap, " ")));
+    }
+    return (int)margin;
+}
+
+void sim_console_print_page(FILE *out, const char *text)
+{
+    char *copy = memcpy(sim_allocate(strlen(text) + 2), text, strlen(text));
+    for (char *line = copy; line < copy + strlen(text);) {
+        char *end = line + strcspn(line, "\n");
+        *end = '\0';
+
+        bool is_too_wide = sim_encoding_length(line) > (size_t)columns_of(out);
+        if (is_too_wide && indent_of(line) == 0 && !strchr(".:", end[-1]) && !strchr(" \n", end[1])) {
+            *end = ' ';
+            continue;
+        }
+        (void)print_wrapped(out, indent_of(line), line);
+        line = end + 1;
+    }
+    free(copy);
 }

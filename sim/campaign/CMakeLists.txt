@@ -60,7 +60,8 @@ faultline_sources(sim
     result.c
         run_options.c
         sharding.c
-    short_layout.c
+    short_failure.c
+        short_layout.c
         recoveries.c
         states.c
         statistics/expect.c
@@ -88,7 +89,10 @@ faultline_sources(sim
         timeline/ring.c
         timeline/row_kind.c
         timeline/subject.c
+        timeline/fact_text.c
+        timeline/screen.c
         timeline/timeline.c
+        timeline/trail_rows.c
         timeline/witness.c
         service_names.c
         turns.c

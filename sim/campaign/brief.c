@@ -200,7 +200,7 @@ static void print_remaining_claims(const struct claim_table *table)
         }
     }
     if (inapplicable > 0) {
-        fprintf(table->printer->out, "claims that do not apply to this system: %zu; the report says why\n",
+        fprintf(table->printer->out, "claims that do not apply to this system: %zu; -v says why\n",
                 inapplicable);
     }
 }
@@ -307,8 +307,10 @@ static void print_findings(FILE *out, const struct campaign *campaign)
     free(all);
 }
 
-static void print_limits(FILE *out, const struct campaign *campaign, bool has_room)
+static void print_limits(const struct campaign_printer *printer, const struct campaign *campaign,
+                         bool has_room)
 {
+    FILE *out = printer->out;
     size_t count = 0;
     size_t weakened = 0;
     uint64_t exits = 0;
@@ -318,13 +320,15 @@ static void print_limits(FILE *out, const struct campaign *campaign, bool has_ro
         exits += all[i].limit.kind == CHECK_LIMIT_EXIT ? all[i].limit.count : 0;
     }
     if (weakened > 0 || exits > 0) {
-        fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; the report lists them\n",
+        fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; -v lists them\n",
                 weakened, weakened == 1 ? "" : "s", exits, exits == 1 ? "" : "s");
     }
     /* Notes say which of the user's settings had no effect. The claims alone fill the screen. */
     for (size_t i = 0; i < count && has_room; i++) {
         if (all[i].limit.kind == CHECK_LIMIT_NOTE) {
-            (void)print_cut(out, all[i].limit.text, sim_console_columns() - fprintf(out, "  note: "));
+            (void)print_cut(out, all[i].limit.text,
+                            sim_console_columns() -
+                                fprintf(out, "  %s: ", printer->is_short ? "warning" : "note"));
             fputc('\n', out);
         }
     }
@@ -361,7 +365,9 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
     if (campaign_has_modes(campaign)) {
-        campaign_table_print(printer->out, campaign);
+        if (!printer->is_short || !campaign_table_print_missed(printer->out, campaign)) {
+            campaign_table_print(printer->out, campaign);
+        }
     } else {
         campaign_answer_print(printer->out, campaign);
         print_system(printer->out, campaign);
@@ -379,6 +385,6 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
         campaign_print_scenario(&in_full, campaign, &campaign->tallies[i]);
     }
     print_findings(printer->out, campaign);
-    print_limits(printer->out, campaign, claims.count == 0);
+    print_limits(printer, campaign, claims.count == 0);
     campaign_claims_release(&claims);
 }

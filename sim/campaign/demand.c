@@ -88,7 +88,7 @@ static void judge_arms(const struct campaign_tally *tally, struct campaign_deman
     while (tally->scenario->arms[count]) {
         count++;
     }
-    (void)snprintf(out->sentence, sizeof out->sentence, "arms: ");
+    out->plain_at = (size_t)snprintf(out->sentence, sizeof out->sentence, "arms: ");
     bool has_idle = append_idle(tally, true, "checkers not exercised: ", out->sentence, sizeof out->sentence);
     bool has_absent =
         append_idle(tally, false,
@@ -141,6 +141,7 @@ static void judge_shows(const struct campaign_tally *tally, struct campaign_dema
 
 void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct campaign_demand *out)
 {
+    out->plain_at = 0;
     assert(slot < campaign_demand_count(tally));
     *out = (struct campaign_demand){0};
     if (has_arms(tally)) {

@@ -2,10 +2,13 @@
 #include "sim/campaign/failure_text.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/console.h"
 #include "sim/base/text.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/remedies.h"
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/prose.h"
+#include "sim/check/verdict.h"
 #include "sim/script/unconfirmed.h"
 
 #include <string.h>
@@ -92,4 +95,49 @@ char *campaign_failure_line(const struct campaign_failure *failure)
     append(line, capacity, "; details: ", text.details);
     append(line, capacity, "; unconfirmed because ", text.doubt);
     return line;
+}
+
+int campaign_failure_text_print(FILE *out, const struct campaign_failure *failure,
+                                const struct campaign_failure_text *text)
+{
+    const char *checker = "";
+    const char *lead = "";
+    switch (failure->kind) {
+    case CAMPAIGN_VIOLATED:
+    case CAMPAIGN_SHOWN:
+        checker = check_info(failure->judge)->name;
+        lead = ": ";
+        break;
+    case CAMPAIGN_WRONG:
+        lead = sim_starts_with(text->rule, CHECK_INPUT_ERROR) ? "" : "script error: ";
+        break;
+    case CAMPAIGN_UNJUDGED:
+        lead = failure->finding ? CHECK_UNCONFIRMED : "not judged: ";
+        break;
+    case CAMPAIGN_PARTED:
+        lead = "not deterministic: ";
+        break;
+    }
+
+    int indent = strchr(text->rule, '\n') ? 0 : 2; /* A text of several lines has its own layout. */
+    int count = sim_console_print(out, indent, "%s%s%s", checker, lead, text->rule);
+    if (text->cause[0] != '\0') {
+        count += sim_console_print(out, indent, "likely cause: %s", text->cause);
+    }
+    if (text->details[0] != '\0') {
+        count += sim_console_print(out, indent, "details: %s", text->details);
+    }
+    return count;
+}
+
+void campaign_failure_print_remarks(FILE *out, const struct campaign_failure *failure,
+                                    const struct campaign_failure_text *text)
+{
+    if (failure->stacks) {
+        fprintf(out, "stacks at the end, in brief; replay --stacks prints them whole\n%s", failure->stacks);
+    }
+    if (text->doubt[0] != '\0') {
+        (void)sim_console_print(out, 0, "not judged: %s", text->doubt);
+    }
+    campaign_remedy_print(out, 0, failure->remedy);
 }

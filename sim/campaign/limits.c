@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/limits.h"
 
+#include "sim/base/affixes.h"
+#include "sim/base/console.h"
 #include "sim/base/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
@@ -141,7 +143,8 @@ static void print_list(FILE *out, const char *indent, const char *label, const s
 {
     for (size_t i = 0; i < count && i < PRINTED_MAX; i++) {
         char text[SCRIPT_TEXT_MAX];
-        fprintf(out, "%s%s\n", indent, labelled_text(&all[i], label, text));
+        (void)sim_console_print(out, (int)strlen(indent) + 2, "%s%s", indent,
+                                labelled_text(&all[i], label, text));
     }
     if (count > PRINTED_MAX) {
         fprintf(out, "%sand %zu more, which the HTML and JSON reports list\n", indent, count - PRINTED_MAX);
@@ -183,12 +186,69 @@ void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size
     free(all);
 }
 
+const char *campaign_missing_sync_of(const struct campaign_tally *tallies, size_t tally_count,
+                                     const struct campaign_limit *limit)
+{
+    const char *longest = NULL;
+    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            const struct check_evidence *sum = &tally->evidence[i].sum;
+            bool is_its_start = sum->kind == CHECK_EVIDENCE_MISSING_SYNC_NOTE &&
+                                sim_starts_with(limit->limit.text, sum->subject);
+            if (is_its_start && (!longest || strlen(sum->subject) > strlen(longest))) {
+                longest = sum->subject;
+            }
+        }
+    }
+    return longest;
+}
+
+/* Prints each missing sync once, without its callers, and takes them out of `all`. Beside a failure, whose timeline shows
+ * the one that matters, there is room only for the most frequent. Returns the number of limits that remain. */
+static size_t print_missing_syncs(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                                  struct campaign_limit *all, size_t count)
+{
+    struct campaign_limit *syncs = NULL;
+    size_t sync_count = 0;
+    size_t kept_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        const char *start = campaign_missing_sync_of(tallies, tally_count, &all[i]);
+        if (!start) {
+            all[kept_count++] = all[i];
+            continue;
+        }
+        all[i].limit.text[strlen(start)] = '\0';
+        if (slot_of(syncs, sync_count, &all[i].limit) == sync_count) {
+            merge(&syncs, &sync_count, all[i]);
+        }
+    }
+
+    bool has_failure = false;
+    for (size_t i = 0; i < tally_count; i++) {
+        has_failure |= tallies[i].violated > 0;
+    }
+    const struct campaign_limit *most = syncs;
+    for (size_t i = 0; i < sync_count; i++) {
+        if (syncs[i].runs >= most->runs) {
+            most = &syncs[i];
+        }
+    }
+    for (size_t i = 0; i < sync_count; i++) {
+        if (!has_failure || &syncs[i] == most) {
+            (void)sim_console_print(out, 2, "warning: %s (more with -v)", syncs[i].limit.text);
+        }
+    }
+    free(syncs);
+    return kept_count;
+}
+
 void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
                                  bool with_idle_faults)
 {
     size_t count = 0;
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
     count = print_further_findings(out, tallies, tally_count, all, count);
+    count = print_missing_syncs(out, tallies, tally_count, all, count);
     struct campaign_limit *notes = campaign_alloc((count + 1) * sizeof *notes);
     size_t note_count = 0;
     size_t exemption_count = 0;

@@ -27,4 +27,8 @@ void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies
 /* "examined: history 310 replies; lease nothing; ...", for each checker that ran. Returns `out`. */
 const char *campaign_examined_text(const struct campaign_tally *tally, char *out, size_t size);
 
+/* If the limit is the note of a missing sync, returns its text without the callers; otherwise NULL. */
+const char *campaign_missing_sync_of(const struct campaign_tally *tallies, size_t tally_count,
+                                     const struct campaign_limit *limit);
+
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/lock_table.h"
 
+#include "sim/base/console.h"
 #include "sim/base/text.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/names.h"
@@ -130,16 +131,20 @@ struct campaign_lock_row campaign_lock_row_of(const struct campaign_tally *tally
     return row;
 }
 
-static void print_row(FILE *out, size_t width, const struct campaign_lock_row *row)
+static void print_row(FILE *out, size_t width, const struct campaign_lock_row *row, bool is_narrow)
 {
-    fprintf(out, "%-*s", (int)width, row->fault);
+    char figures[CAMPAIGN_LOCK_FIGURES * (CAMPAIGN_LOCK_FIGURE_BYTES + 2)] = "";
     for (size_t column = 0; column < CAMPAIGN_LOCK_FIGURES; column++) {
-        fprintf(out, "  %*s", (int)strlen(campaign_lock_heading.figures[column]), row->figures[column]);
+        if (!is_narrow || (column != SEEDS && column != RESTARTS)) {
+            sim_text_append(figures, sizeof figures, "  %*s",
+                            (int)strlen(campaign_lock_heading.figures[column]), row->figures[column]);
+        }
     }
-    fprintf(out, "  %s\n", row->verdict);
+    (void)sim_console_print(out, (int)(width + strlen(figures) + 2), "%-*s%s  %s", (int)width, row->fault,
+                            figures, row->verdict);
 }
 
-void campaign_lock_table_print(FILE *out, const struct campaign *campaign)
+void campaign_lock_table_print(FILE *out, const struct campaign *campaign, bool is_narrow)
 {
     size_t width = 0;
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
@@ -152,12 +157,14 @@ void campaign_lock_table_print(FILE *out, const struct campaign *campaign)
         return;
     }
 
-    print_row(out, width, &campaign_lock_heading);
+    print_row(out, width, &campaign_lock_heading, is_narrow);
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
         if (campaign_is_lock_row(&campaign->tallies[slot])) {
             struct campaign_lock_row row = campaign_lock_row_of(&campaign->tallies[slot]);
-            print_row(out, width, &row);
+            print_row(out, width, &row, is_narrow);
         }
     }
-    fputc('\n', out);
+    if (!is_narrow) {
+        fputc('\n', out);
+    }
 }

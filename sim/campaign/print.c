@@ -22,6 +22,7 @@
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/recoveries.h"
 #include "sim/campaign/remedies.h"
+#include "sim/campaign/short_failure.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/states.h"
 #include "sim/campaign/statistics/point_values.h"
@@ -80,28 +81,6 @@ void campaign_print_verdict(const struct campaign_printer *printer, enum campaig
     campaign_print_verdict_in(printer, verdict, VERDICT_COLUMNS);
 }
 
-/* The lines that name what was broken and its likely cause, or why nothing was judged. */
-static void print_what(FILE *out, const struct campaign_failure *failure, const struct campaign_failure_text *text)
-{
-    switch (failure->kind) {
-    case CAMPAIGN_VIOLATED:
-    case CAMPAIGN_SHOWN:
-        fprintf(out, "%s: ", check_info(failure->judge)->name);
-        break;
-    case CAMPAIGN_WRONG:
-        fputs(strstr(text->rule, CHECK_INPUT_ERROR) == text->rule ? "" : "script error: ", out);
-        break;
-    case CAMPAIGN_UNJUDGED:
-        fputs(failure->finding ? CHECK_UNCONFIRMED : "not judged: ", out);
-        break;
-    case CAMPAIGN_PARTED:
-        fputs("not deterministic: ", out);
-        break;
-    }
-    fprintf(out, "%s\n", text->rule);
-    campaign_failure_text_print_cause(out, "", text);
-}
-
 /* `step` may be NULL. */
 static void print_step(FILE *out, const char *lead, const struct campaign_step *step)
 {
@@ -129,6 +108,11 @@ static void print_steps(const struct campaign_printer *printer, const struct cam
 void campaign_print_failure(const struct campaign_printer *printer, const struct campaign_plan_options *plan,
                             const struct campaign_tally *tally, const struct campaign_failure *failure)
 {
+    if (printer->is_short && !campaign_plan_is_native(plan)) {
+        campaign_short_print_failure(printer, plan, tally, failure);
+        return;
+    }
+
     FILE *out = printer->out;
     const char *on = printer->has_colour ? "\033[1m" : "";
     const char *off = printer->has_colour ? "\033[0m" : "";
@@ -136,34 +120,22 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
             exhaust_run_name(tally->scenario, failure->seed).text, off);
     struct campaign_failure_text text;
     campaign_failure_text(failure, &text);
-    print_what(out, failure, &text);
+    (void)campaign_failure_text_print(out, failure, &text);
     if (failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN || text.doubt[0] != '\0') {
         char when[32];
         campaign_text_time(failure->time_ns, when);
         fprintf(out, "at %s of %s time\n", when, campaign_time_kind(plan));
     }
-    size_t drawn_size = failure->drawn ? strlen(failure->drawn) : 0;
-    if (drawn_size > 0 && (!printer->is_short || strlen("with ") + drawn_size <= (size_t)sim_console_columns())) {
+    if (failure->drawn && failure->drawn[0] != '\0') {
         fprintf(out, "with %s\n", failure->drawn);
     }
     if (failure->event_count > 0) {
         campaign_events_print(failure->events, failure->event_count, failure->event_count, out);
     }
-    if (failure->stacks) {
-        fprintf(out, "stacks at the end, in brief; replay --stacks prints them whole\n%s", failure->stacks);
-    }
-    if (text.doubt[0] != '\0') {
-        fprintf(out, "not judged: %s\n", text.doubt);
-    }
-    campaign_remedy_print(out, 0, failure->remedy);
-
+    campaign_failure_print_remarks(out, failure, &text);
     struct campaign_steps steps = campaign_next_steps(plan, tally, failure);
     if (campaign_plan_is_native(plan)) {
         print_step(out, "a native run does not repeat; compare the simulation and further native runs with\n  ", steps.items);
-    } else if (printer->is_short && failure == printer->last) {
-        campaign_short_print_steps(printer, &steps);
-    } else if (printer->is_short) {
-        print_step(out, "replay it with\n  ", steps.items);
     } else {
         print_steps(printer, &steps);
     }
@@ -189,7 +161,6 @@ static void print_failures(const struct campaign_printer *printer, const struct 
                            const struct campaign_tally *tally)
 {
     bool is_loud = printer->volume == CAMPAIGN_LOUD;
-    bool has_only_rows = printer->is_short;
     for (size_t i = 0; i < tally->failure_count; i++) {
         bool is_expected = tally->failures[i].kind == CAMPAIGN_SHOWN;
         if ((!is_loud && is_expected) || !is_first_of_kind(tally, i, is_loud)) {
@@ -199,12 +170,13 @@ static void print_failures(const struct campaign_printer *printer, const struct 
             fprintf(printer->out, "              %s, as above, in %s\n", check_info(tally->failures[i].judge)->name,
                     exhaust_run_name(tally->scenario, tally->failures[i].seed).text);
         } else {
-            fprintf(printer->out, "\n");
+            if (!printer->is_short || i > 0) {
+                fprintf(printer->out, "\n");
+            }
             campaign_print_failure(printer, &campaign->options->plan, tally, &tally->failures[i]);
-            has_only_rows = false;
         }
     }
-    if (has_only_rows) {
+    if (printer->is_short) {
         return;
     }
     if (tally->failed_seed_count > 1 && tally->failed_seed_count > tally->shown) {
@@ -267,8 +239,9 @@ static void print_demands(const struct campaign_printer *printer, const struct c
     for (size_t i = 0; i < campaign_demand_count(tally); i++) {
         campaign_demand_get(tally, i, &demand);
         if (demand.state != CAMPAIGN_MET || printer->with_demands || printer->volume == CAMPAIGN_LOUD) {
-            fprintf(printer->out, "              %s: %s\n", campaign_demand_verdict(demand.state),
-                    demand.sentence);
+            const char *sentence = demand.sentence + (printer->is_short && demand.state == CAMPAIGN_OPEN ? demand.plain_at : 0);
+            (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_demand_verdict(demand.state),
+                                    sentence);
         }
     }
 }
@@ -398,7 +371,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         return;
     }
     if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
-        fprintf(out, "%s\n", tally->scenario->file);
+        fprintf(out, "%s\n", printer->is_short ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
         printer->file = tally->scenario->file;
     }
     /* Scripts read the verdicts of the full layout. */
@@ -409,7 +382,11 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         campaign_print_verdict(printer, verdict);
     }
     fprintf(out, "%s", tally->scenario->name);
-    print_counts(out, tally, printer->is_short);
+    /* One failure of a fuzzer's crash runs needs no map of their steps. */
+    bool is_one_failure = printer->is_short && tally->violated > 0 && !campaign->options->plan.exhaust;
+    if (!is_one_failure || !tally->scenario->exhaust) {
+        print_counts(out, tally, printer->is_short);
+    }
     bool is_one_row = tally->scenario->is_experiment && printer->volume != CAMPAIGN_LOUD;
     if (is_one_row) {
         print_point_values(out, tally);
@@ -429,7 +406,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     if (campaign_lacks_faults(tally)) {
         fprintf(out, "              %s\n", CAMPAIGN_NO_FAULT);
     }
-    if (tally->scenario->exhaust) {
+    if (tally->scenario->exhaust && !is_one_failure) {
         exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
     campaign_remedy_print(out, 14, campaign_remedy_of_scenario(tally));
@@ -441,7 +418,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !is_in_table && !(printer->is_short && has_failed_run)) {
         print_metrics(printer, tally);
     }
-    if (printer->volume != CAMPAIGN_QUIET) {
+    if (printer->volume != CAMPAIGN_QUIET && !is_one_failure) {
         campaign_recoveries_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD, printer->is_short);
     }
     bool is_fuzzing = sim_target_or_default(campaign->options->plan.target)->is_fuzzing;
@@ -587,7 +564,7 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
         print_unarmed(out, campaign, campaign_checkers_absent(checkers));
     }
     if (printer->volume != CAMPAIGN_QUIET) {
-        campaign_lock_table_print(out, campaign);
+        campaign_lock_table_print(out, campaign, printer->is_short && sim_console_columns() < SIM_CONSOLE_COLUMNS_MAX);
     }
     bool is_plain = printer->volume != CAMPAIGN_QUIET && !printer->is_brief;
     bool has_remarks = is_plain && printer->is_short;

@@ -20,7 +20,7 @@
 #include <string.h>
 
 /* A campaign with more scenarios lists only those that did not hold. */
-enum { LISTED_SCENARIOS_MAX = 6, COMMANDS_MAX = 3 };
+enum { LISTED_SCENARIOS_MAX = 6 };
 
 /* --- the first line --- */
 
@@ -92,6 +92,16 @@ static const char *method_of(const struct campaign_plan_options *options, const 
                : ", as written";
 }
 
+const char *campaign_short_path(const char *path)
+{
+    static const char beside_program[] = "/../scenarios/";
+    const char *found = path[0] == '/' ? strstr(path, beside_program) : NULL;
+    if (found) {
+        return found + strlen(beside_program);
+    }
+    return campaign_portable_path(path);
+}
+
 void campaign_short_print_subject(struct campaign_printer *printer,
                                   const struct campaign_plan_options *options,
                                   const struct campaign_plan *plan)
@@ -103,7 +113,7 @@ void campaign_short_print_subject(struct campaign_printer *printer,
 
     if (file_count == 1) {
         printer->file = plan->units[0].scenario->file;
-        fputs(options->compose ? options->compose : campaign_portable_path(printer->file), printer->out);
+        fputs(options->compose ? options->compose : campaign_short_path(printer->file), printer->out);
     } else {
         fprintf(printer->out, "%zu scenarios of %zu files", plan->unit_count, file_count);
     }
@@ -156,11 +166,23 @@ static bool repeats_previous_error(const struct campaign *campaign, const struct
            strcmp(tally[-1].failures[0].sentence, failure->sentence) == 0;
 }
 
+/* With --fail-fast, a lock check still completes its table, but the user has asked for one failure. */
+static bool wants_one_lock_failure(const struct campaign *campaign)
+{
+    return campaign->options->fail_fast && campaign->tally_count > 0 &&
+           campaign_is_lock_row(campaign->tallies);
+}
+
 /* The table of a lock check has each row's verdict, so only a new failure is shown before it. */
 static bool is_left_to_lock_table(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     if (!campaign_is_lock_row(tally)) {
         return false;
+    }
+    for (const struct campaign_tally *earlier = campaign->tallies; earlier < tally; earlier++) {
+        if (wants_one_lock_failure(campaign) && earlier->violated > 0 && tally->violated > 0) {
+            return true;
+        }
     }
 
     for (size_t i = 0; i < tally->failure_count; i++) {
@@ -201,31 +223,6 @@ bool campaign_short_is_repeated(const struct campaign *campaign, const struct ca
         }
     }
     return false;
-}
-
-/* --- commands --- */
-
-void campaign_short_print_steps(const struct campaign_printer *printer, const struct campaign_steps *steps)
-{
-    static const char *const purposes[CAMPAIGN_STEP_KIND_COUNT] = {[CAMPAIGN_STEP_REPLAY] = "replay it:",
-                                                                   [CAMPAIGN_STEP_EXPLAIN] =
-                                                                       "find its cause:",
-                                                                   [CAMPAIGN_STEP_SHRINK] = "reduce it:",
-                                                                   [CAMPAIGN_STEP_CONFIRM] =
-                                                                       "try real Linux:",
-                                                                   [CAMPAIGN_STEP_DEBUG] = "debug it:"};
-    size_t count = 0;
-    for (size_t i = 0; i < steps->count && count < COMMANDS_MAX; i++) {
-        enum campaign_step_kind kind = steps->items[i].kind;
-        bool is_running = (kind == CAMPAIGN_STEP_REPLAY && printer->is_replaying) ||
-                          (kind == CAMPAIGN_STEP_EXPLAIN && printer->is_explaining);
-        if (!is_running) {
-            fprintf(printer->out, "%-17s", purposes[kind]);
-            campaign_step_print(printer->out, &steps->items[i], true);
-            fputc('\n', printer->out);
-            count++;
-        }
-    }
 }
 
 /* --- remarks --- */
@@ -322,7 +319,8 @@ static bool needs_list_of_findings(const struct campaign *campaign)
     free(all);
 
     const struct campaign_plan_options *plan = &campaign->options->plan;
-    return count > 1 || is_catalogued || plan->known || plan->base_binaries[0];
+    return (count > 1 && !wants_one_lock_failure(campaign)) || is_catalogued || plan->known ||
+           plan->base_binaries[0];
 }
 
 void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign)

@@ -1,6 +1,6 @@
-/* The console's default layout, which aims at 10 lines for a pass and 30 for one failure.
+/* The console's default layout, which aims at 10 lines for a pass and 24 for one failure.
  *
- * Its first line says what was tested and how, and its last gives the verdict. A failure ends with at most three commands,
+ * Its first line says what was tested and how, and its last gives the verdict. A failure ends with at most four commands,
  * which call it `last`. Of the rest of the full layout, it keeps warnings, and exemptions that weakened a check.
  *
  * print.c lays out both. This module decides what the short one omits, and prints the lines that only it has. */
@@ -21,8 +21,8 @@ bool campaign_short_omits(const struct campaign_printer *printer, const struct c
 /* Has an earlier scenario shown a failure with the same signature? */
 bool campaign_short_is_repeated(const struct campaign *campaign, const struct campaign_tally *tally,
                                 const struct campaign_failure *failure);
-/* The steps of the failure that `last` stands for. */
-void campaign_short_print_steps(const struct campaign_printer *printer, const struct campaign_steps *steps);
+/* A shipped scenario's path without the folder of the installation. Commands accept that. */
+const char *campaign_short_path(const char *path);
 /* What precedes the summary line. */
 void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/origin.h"
 #include "reports/report.h"
+#include "sim/base/console.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/init_examples.h"
@@ -47,9 +48,9 @@ static void print_overview(void)
         if (cmd_all[i].task) {
             printf("\n%s:\n", cmd_all[i].task);
         }
-        printf("  %-9s %s\n", cmd_all[i].name, cmd_all[i].summary);
+        (void)sim_console_print(stdout, 12, "  %-9s %s", cmd_all[i].name, cmd_all[i].summary);
     }
-    printf("\n"
+    sim_console_print_page(stdout, "\n"
            "faultline COMMAND -h           the usual options of a command; --help has all\n"
            "faultline help manual|PAGE     the path of the manual, or of a page such as getting-started\n"
            "faultline help options         shared options, which help COMMAND --brief only names\n"
@@ -57,7 +58,8 @@ static void print_overview(void)
            "faultline help lua             type definitions for the Lua language server\n"
            "faultline help man             the manual page\n"
            "faultline help bash|zsh|fish   shell completion\n\n");
-    printf("A package has the README and a searchable manual, html/index.html, in PREFIX/share/doc/faultline.\n\n");
+    sim_console_print_page(stdout,
+        "A package has the README and a searchable manual, html/index.html, in PREFIX/share/doc/faultline.\n\n");
     printf("Exit status: 0 held; 1 violated; 2 invalid command line, file or script;\n");
     printf("3 not judged (simulator failure, timeout or incomplete campaign).\n");
 }
@@ -73,7 +75,7 @@ static void print_api(void)
             of = lines[i].of;
             printf("%s%s\n", i == 0 ? "" : "\n", of[0] == '\0' ? "globals" : of);
         }
-        printf("  %-44s %s\n", lines[i].written, lines[i].text);
+        (void)sim_console_print(stdout, 47, "  %-44s %s", lines[i].written, lines[i].text);
     }
 }
 
@@ -87,7 +89,7 @@ static void print_api_options(void)
             of = lines[i].of;
             printf("\noptions of %s\n", of);
         }
-        printf("  %-44s %s\n", lines[i].written, lines[i].text);
+        (void)sim_console_print(stdout, 47, "  %-44s %s", lines[i].written, lines[i].text);
     }
 }
 

@@ -39,6 +39,7 @@
 #include "sim/script/run/last_check.h"
 #include "sim/script/run/progress.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/trace/details.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -134,7 +135,8 @@ static void print_event(void *context, const struct sim_event *event)
 {
     struct loud *loud = context;
     char member[CAMPAIGN_NAME_MAX];
-    loud->count++;
+    sim_details_ask(&loud->sink, NULL);
+    loud->count += !sim_event_is_detail(event->kind);
     campaign_names_learn(&loud->names, event);
     campaign_names_machine(event->machine, member);
     campaign_service_names_learn(&loud->services, event);

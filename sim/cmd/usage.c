@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/usage.h"
 
+#include "sim/base/console.h"
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/text_stream.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { UNGROUPED_MAX = 8, OPTIONS_MAX = 256, LINE_WIDTH = 110, SUMMARY_WIDTH = 27 };
@@ -189,8 +192,9 @@ static void print_own(void *context, const char *heading, const struct campaign_
         printf("\n%s:\n", printer->heading);
         printer->heading = NULL;
     }
-    printf("  %s %s%*s %s\n", option->name, option->takes ? option->takes : "",
-           printer->width - width_of(option), "", option->help);
+    (void)sim_console_print(stdout, printer->width + 3, "  %s %s%*s %s", option->name,
+                            option->takes ? option->takes : "", printer->width - width_of(option), "",
+                            option->help);
 }
 
 static void name_shared(void *context, const char *heading, const struct campaign_option *option)
@@ -202,7 +206,8 @@ static void name_shared(void *context, const char *heading, const struct campaig
     }
     if (printer->column == 0) {
         printer->column = printf("Shared:%s", printer->has_all_targets ? " all target options," : "");
-    } else if (printer->column + (int)strlen(option->name) >= LINE_WIDTH) {
+    } else if (printer->column + (int)strlen(option->name) >=
+               (sim_console_is_terminal() ? sim_console_columns() : LINE_WIDTH)) {
         printer->column = printf("\n       ");
     }
     printer->column += printf(" %s", option->name);
@@ -237,19 +242,25 @@ void cmd_usage_print_shared(void)
     struct options shared = shared_options();
     printf("Options that several commands take.\n");
     print_options(&shared, &(struct options){0});
-    printf("\n%s", cmd_usage_values);
+    putchar('\n');
+    sim_console_print_page(stdout, cmd_usage_values);
 }
 
 static void print_summary(const struct options *options, const struct summary *summary)
 {
-    printf("\n%s%s", summary->text, summary->text[0] != '\0' ? "\n" : "");
+    putchar('\n');
+    if (summary->text[0] != '\0') {
+        sim_console_print_page(stdout, summary->text);
+        putchar('\n');
+    }
     uint32_t listed_count = 0;
     for (uint32_t i = 0; i < options->count; i++) {
         const struct campaign_option *option = options->items[i];
         listed_count += option->help != NULL;
         if (option->help && lists(summary->options, option->name)) {
-            printf("  %s %-*s %s\n", option->name, SUMMARY_WIDTH - (int)strlen(option->name) - 1,
-                   option->takes ? option->takes : "", option->help);
+            (void)sim_console_print(stdout, SUMMARY_WIDTH + 3, "  %s %-*s %s", option->name,
+                                    SUMMARY_WIDTH - (int)strlen(option->name) - 1,
+                                    option->takes ? option->takes : "", option->help);
         }
     }
     printf("\nfaultline %s --help lists all %u options.\n", summary->command, (unsigned)listed_count);
@@ -259,7 +270,7 @@ static void print_summary(const struct options *options, const struct summary *s
 static void print_help(const struct cmd *command, const struct summary *summary, const struct options *shared)
 {
     struct options options = options_of(command);
-    printf("usage: faultline %s %s\n", command->name, command->usage);
+    (void)sim_console_print(stdout, 2, "usage: faultline %s %s", command->name, command->usage);
     printf("example: faultline %s %s\n", command->name, command->example);
     if (summary) {
         print_summary(&options, summary);
@@ -267,7 +278,11 @@ static void print_help(const struct cmd *command, const struct summary *summary,
         print_options(&options, shared);
     }
     if (command->print_notes) {
-        command->print_notes(stdout);
+        struct campaign_text_stream stream;
+        command->print_notes(campaign_text_open(&stream));
+        char *notes = campaign_text_close(&stream);
+        sim_console_print_page(stdout, notes);
+        free(notes);
     }
 }
 

@@ -447,20 +447,37 @@ bool campaign_print_diagnosis(FILE *out, const struct campaign *campaign)
     return true;
 }
 
+static void print_verdict(FILE *out, const struct campaign *campaign, const struct campaign_answer *answer)
+{
+    int indent = answer->headline[0] != '\0' ? INDENT : 0;
+    print_lines(out, answer->headline, 0);
+    print_lines(out, answer->details, indent);
+    if (answer->is_missed && campaign->options->plan.cluster) {
+        fputs("Find out what would help with\n  ", out);
+        campaign_print_described_command(out, "sweep", &campaign->options->plan, NULL);
+        fputc('\n', out);
+    }
+}
+
+bool campaign_answer_print_missed(FILE *out, const struct campaign *campaign)
+{
+    struct campaign_answer answer;
+    campaign_answer_init(&answer, campaign);
+    bool is_missed = answer.is_missed;
+    if (is_missed) {
+        campaign_print_cluster(out, campaign, NULL);
+        print_verdict(out, campaign, &answer);
+    }
+    campaign_answer_release(&answer);
+    return is_missed;
+}
+
 void campaign_answer_print(FILE *out, const struct campaign *campaign)
 {
     struct campaign_answer answer;
     campaign_answer_init(&answer, campaign);
     campaign_print_cluster(out, campaign, answer.cluster);
-    int indent = answer.headline[0] != '\0' ? INDENT : 0;
-    print_lines(out, answer.headline, 0);
-    print_lines(out, answer.details, indent);
-
-    if (answer.is_missed && campaign->options->plan.cluster) {
-        fputs("Find out what would help with\n  ", out);
-        campaign_print_described_command(out, "sweep", &campaign->options->plan, NULL);
-        fputc('\n', out);
-    }
+    print_verdict(out, campaign, &answer);
     if (answer.headline[0] != '\0' || answer.details[0] != '\0') {
         fputc('\n', out);
     }

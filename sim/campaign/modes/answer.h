@@ -21,6 +21,8 @@ void campaign_answer_init(struct campaign_answer *answer, const struct campaign 
 void campaign_answer_release(struct campaign_answer *answer);
 /* For the console. Prints nothing for a campaign without --cluster. */
 void campaign_answer_print(FILE *out, const struct campaign *campaign);
+/* The same without the description, if an objective is missed. Returns whether one is. */
+bool campaign_answer_print_missed(FILE *out, const struct campaign *campaign);
 /* Prints one screen on a cluster with problems, which replaces all simulated figures. Returns false if there is none. */
 bool campaign_print_diagnosis(FILE *out, const struct campaign *campaign);
 /* Prints all problems or doubts, and `cluster`, each followed by an empty line. */

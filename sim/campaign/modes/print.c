@@ -20,6 +20,7 @@ struct block {
     enum campaign_column columns[CAMPAIGN_COLUMN_COUNT];
     int starts[CAMPAIGN_COLUMN_COUNT];
     size_t count;
+    int gutter;
 };
 
 static int width_of(const struct campaign_table *table, enum campaign_column column)
@@ -34,7 +35,7 @@ static int width_of(const struct campaign_table *table, enum campaign_column col
 }
 
 /* Takes as many columns from `*next` on as the console has room for. The titles get the room that the figures leave. */
-static struct block lay_out(const struct campaign_table *table, enum campaign_column *next)
+static struct block lay_out(const struct campaign_table *table, enum campaign_column *next, int gutter)
 {
     int line_width = sim_console_columns();
     int room = line_width;
@@ -42,7 +43,7 @@ static struct block lay_out(const struct campaign_table *table, enum campaign_co
         room -= TITLE_COLUMNS_MIN;
     }
 
-    struct block block = {.count = 0};
+    struct block block = {.gutter = gutter};
     int used = 0;
     for (; *next < CAMPAIGN_COLUMN_COUNT; ++*next) {
         /* A line has no room for all columns of a described cluster. The HTML report has this one too. */
@@ -51,12 +52,12 @@ static struct block lay_out(const struct campaign_table *table, enum campaign_co
             continue;
         }
 
-        int width = GUTTER + width_of(table, *next);
+        int width = gutter + width_of(table, *next);
         if (block.count > 0 && used + width > room) {
             break;
         }
         block.columns[block.count] = *next;
-        block.starts[block.count++] = used + GUTTER;
+        block.starts[block.count++] = used + gutter;
         used += width;
     }
 
@@ -71,12 +72,25 @@ static struct block lay_out(const struct campaign_table *table, enum campaign_co
     return block;
 }
 
+/* One table with narrow gutters reads better than two. */
+static int choose_gutter(const struct campaign_table *table)
+{
+    for (int gutter = GUTTER; gutter > 0; gutter--) {
+        enum campaign_column next = 0;
+        (void)lay_out(table, &next, gutter);
+        if (next == CAMPAIGN_COLUMN_COUNT) {
+            return gutter;
+        }
+    }
+    return GUTTER;
+}
+
 /* A title that is too long gets a line of its own. */
 static void print_row(FILE *out, const struct campaign_row *row, const struct block *block)
 {
     int indent = INDENT * row->is_indented;
     int used = indent + campaign_columns_of(row->title);
-    if (used + GUTTER > block->starts[0]) {
+    if (used + block->gutter > block->starts[0]) {
         campaign_print_wrapped(out, row->title, indent);
         used = 0;
     } else {
@@ -105,7 +119,6 @@ static void print_block(FILE *out, const struct campaign_table *table, struct bl
     for (size_t i = 0; i < table->row_count; i++) {
         print_row(out, &table->rows[i], &block);
     }
-    fputc('\n', out);
 }
 
 void campaign_table_print(FILE *out, const struct campaign *campaign)
@@ -121,12 +134,32 @@ void campaign_table_print(FILE *out, const struct campaign *campaign)
     campaign_print_wrapped(out, table.caption, 0);
     fputc('\n', out);
     for (enum campaign_column next = 0; next < CAMPAIGN_COLUMN_COUNT;) {
-        print_block(out, &table, lay_out(&table, &next));
+        print_block(out, &table, lay_out(&table, &next, choose_gutter(&table)));
+        fputc('\n', out);
     }
     for (size_t i = 0; i < table.note_count; i++) {
         campaign_print_wrapped(out, table.notes[i], 0);
     }
     campaign_table_release(&table);
+}
+
+bool campaign_table_print_missed(FILE *out, const struct campaign *campaign)
+{
+    if (sim_console_columns() == SIM_CONSOLE_COLUMNS_MAX || !campaign_answer_print_missed(out, campaign)) {
+        return false;
+    }
+
+    struct campaign_table table;
+    enum campaign_column first = 0;
+    campaign_table_init(&table, campaign);
+    print_block(out, &table, lay_out(&table, &first, GUTTER));
+    for (size_t i = table.first_doubt; i < table.note_count; i++) {
+        campaign_print_wrapped(out, table.notes[i], 0);
+    }
+    (void)sim_console_print(
+        out, 0, "Median (worst) of runs. --html FILE has the inputs, assumptions and all columns.");
+    campaign_table_release(&table);
+    return true;
 }
 
 void campaign_figures_print(FILE *out, int indent, const struct campaign_tally *tally)

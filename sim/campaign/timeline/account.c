@@ -7,6 +7,7 @@
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/moments.h"
 #include "sim/campaign/timeline/replies.h"
+#include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
 
@@ -114,6 +115,7 @@ static void pass_trigger(const struct campaign_kept *link, struct campaign_kept 
 static void collect_moments(const struct campaign_story *timeline, struct campaign_moments *moments)
 {
     campaign_witness_add_moments(timeline->witness, moments);
+    campaign_trail_add_moments(timeline->trail, moments);
     for (const struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count;
          kept++) {
         if (kept->is_landmark && kept->event.kind == SIM_EVENT_NOTE) {
@@ -132,6 +134,21 @@ static bool is_start_of(const struct campaign_kept *row, const struct sim_fault_
     bool is_other = kind == SIM_EVENT_RESTART || kind == SIM_EVENT_RESUME || kind == SIM_EVENT_DISK_LOST;
     return row->event.time_ns == period->from_ns && !is_other &&
            (row->event.machine == 0 || sim_machine_set_has(&period->machines, row->event.machine));
+}
+
+/* Several faults of messages may begin at one instant, and their rows name no machine. */
+static bool starts_later_period(const struct script_account *account, const struct campaign_kept *row,
+                                uint32_t slot)
+{
+    if (row->period || row->event.machine != 0 || account->periods[slot].event == row->event.number) {
+        return false;
+    }
+    while (++slot < account->period_count) {
+        if (account->periods[slot].event == row->event.number) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The number of the first event from that time on, as far as the rows show it. */
@@ -161,7 +178,7 @@ static size_t mark_bearings(const struct campaign_story *timeline, const struct 
         bool has_row = false;
         for (struct campaign_kept *row = rows; row < rows + count; row++) {
             has_row |= row->reason == CAMPAIGN_OF_FAULT && row->event.time_ns == period->from_ns;
-            if (is_start_of(row, period)) {
+            if (is_start_of(row, period) && !starts_later_period(timeline->account, row, slot)) {
                 row->period = period;
                 row->bearing = bearing;
             }

@@ -13,6 +13,7 @@
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
+#include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
 
 #include <assert.h>
@@ -42,6 +43,7 @@ struct row {
     uint64_t end_ns;             /* when, */
     const struct sim_event *end; /* and by which event, unless that is NULL. */
     bool is_suspect;
+    uint8_t rank; /* As in struct campaign_event. */
 };
 
 struct walk {
@@ -356,6 +358,31 @@ static void step_to_losses(struct walk *walk)
     }
 }
 
+/* Held messages act when they are released, which may be long after the fault began. Selects the latest release. */
+static void step_to_release(struct walk *walk)
+{
+    struct row *hold = NULL;
+    for (struct row *row = walk->rows; row < walk->rows + walk->count; row++) {
+        const struct sim_fault_span *period = row->kept->period;
+        bool is_released =
+            period && period->kind == SIM_KIND_MESSAGE_HOLD && period->to_ns <= walk->timeline->until_ns;
+        if (is_released && (!hold || period->to_ns >= hold->kept->period->to_ns)) {
+            hold = row;
+        }
+    }
+
+    for (struct row *row = hold; hold && row < walk->rows + walk->count; row++) {
+        bool is_release =
+            row->kept->event.kind == SIM_EVENT_FAULT && row->kept->event.time_ns == hold->kept->period->to_ns;
+        if (row == hold || is_release) {
+            lower_distance(row, 0);
+        }
+        if (is_release && row != hold) {
+            return;
+        }
+    }
+}
+
 /* Selects the latest operations. A server's state after one is often what is wrong. */
 static void step_to_operations(struct walk *walk)
 {
@@ -497,7 +524,7 @@ static size_t step_to_suspects(struct walk *walk)
                  {CAMPAIGN_REJECTED | CAMPAIGN_TRANSACTION, 1},
                  {CAMPAIGN_TRIGGERED, 2},
                  {CAMPAIGN_NAMED_WRITE, 2},
-                 {CAMPAIGN_LOST_DATA, 1},
+                 {CAMPAIGN_LOST_DATA, 2},
                  {CAMPAIGN_UNRESOLVED | CAMPAIGN_ON_KEY, 1},
                  {CAMPAIGN_DRIVER_ERROR, 3},
                  {CAMPAIGN_REJECTED, 1}};
@@ -632,7 +659,8 @@ static struct campaign_event event_of_row(struct row *row)
                                    .number = row->kept->event.number,
                                    .machine = row->kept->event.machine,
                                    .text = text,
-                                   .kind = campaign_row_kind_of_event(&kept->event)};
+                                   .kind = campaign_row_kind_of_event(&kept->event),
+                                   .rank = row->rank};
     name_machines(row, event.member);
     return event;
 }
@@ -700,8 +728,9 @@ static size_t split_rows(const struct walk *walk, size_t count, struct row *show
 
         for (uint32_t i = 0; i < known; i++) {
             if (i == 0 || is_interrupted(walk, count, row, row->parts[i - 1], row->parts[i])) {
-                shown[shown_count++] =
-                    (struct row){.kept = row->parts[i], .times = row->parts[i] == row->kept ? row->times : 1};
+                shown[shown_count++] = (struct row){.kept = row->parts[i],
+                                                    .times = row->parts[i] == row->kept ? row->times : 1,
+                                                    .rank = row->rank};
             }
             (void)add_machine(&shown[shown_count - 1], row->parts[i]);
         }
@@ -728,13 +757,59 @@ static size_t rank_rows(struct walk *walk, size_t wanted)
     return count;
 }
 
+/* On a small screen, the faults and leaders explain more than further calls, and those more than routine. */
+static uint32_t tier_of(const struct campaign_story *timeline, const struct row *row)
+{
+    const struct campaign_kept *kept = row->kept;
+    enum sim_event_kind kind = kept->event.kind;
+    bool is_routine = kind == SIM_EVENT_RESTART || kind == SIM_EVENT_WORLD ||
+                      (kind == SIM_EVENT_CONFIGURATION && kept->event.time_ns == 0);
+    bool is_delay = kept->period && kept->period->kind == SIM_KIND_LOCK_HOLD;
+    bool repeats_witness = kept == &timeline->heard && campaign_witness_rows_max(timeline->witness) > 0;
+    if (is_routine || repeats_witness || (is_delay && row->distance > DIRECT) ||
+        (kind == SIM_EVENT_APPLY && timeline->judge == CHECK_EXPECT)) {
+        return 3;
+    }
+
+    bool is_asserted = kept->is_landmark && kind == SIM_EVENT_RETURN;
+    bool is_fault = kept->reason == CAMPAIGN_OF_FAULT && !is_delay;
+    if (is_asserted || (is_fault && kept->bearing == CAMPAIGN_AT_WITNESS)) {
+        return 0;
+    }
+    bool is_beside_witness =
+        campaign_witness_span(timeline->witness).is_history && !is_fault && !is_leading(row);
+    return is_beside_witness || row->distance > DIRECT + 1 ? 2 : 1;
+}
+
+static void rank_for_screen(struct walk *walk, size_t count)
+{
+    uint8_t rank = CAMPAIGN_FIRST_RANK;
+    for (uint32_t tier = 0; tier <= 3; tier++) {
+        for (struct row *row = walk->rows; row < walk->rows + count; row++) {
+            if (tier_of(walk->timeline, row) == tier) {
+                row->rank = (uint8_t)(rank++ + (tier == 3 ? CAMPAIGN_CAUSE_ROWS : 0));
+            }
+        }
+    }
+}
+
+/* A trail shows the lost data that matters, and the delays at its moments. */
+static bool is_replaced_by_trail(const struct campaign_kept *kept)
+{
+    bool is_delay = kept->period && kept->period->kind == SIM_KIND_LOCK_HOLD;
+    return kept->event.kind == SIM_EVENT_DISK_LOST || (is_delay && kept->bearing != CAMPAIGN_AT_WITNESS);
+}
+
 size_t campaign_causes_find(const struct campaign_story *timeline, struct campaign_event *rows,
                             size_t capacity)
 {
     size_t all = timeline->kept_count + timeline->open_count;
     struct walk walk = {.timeline = timeline, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
+    bool has_trail = campaign_trail_has_loss(timeline->trail);
     for (size_t i = 0; i < timeline->kept_count; i++) {
-        add(&walk, &timeline->kept[i]);
+        if (!has_trail || !is_replaced_by_trail(&timeline->kept[i])) {
+            add(&walk, &timeline->kept[i]);
+        }
     }
     step_to_object(&walk);
     step_to_votes(&walk);
@@ -742,6 +817,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     step_to_faults(&walk);
     step_to_witness(&walk);
     step_to_losses(&walk);
+    step_to_release(&walk);
     step_to_calls(&walk);
     step_to_operations(&walk);
     step_to_the_rest(&walk);
@@ -767,6 +843,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     size_t chosen = rank_rows(&walk, CAMPAIGN_STORY_ROWS - 1 + step_to_suspects(&walk));
     capacity = chosen + CAMPAIGN_SPLIT_ROWS < capacity ? chosen + CAMPAIGN_SPLIT_ROWS : capacity;
     show_starts(&walk, chosen);
+    rank_for_screen(&walk, chosen);
     struct row *shown = campaign_alloc((chosen * MACHINES_MAX + 1) * sizeof *shown);
     size_t count = split_rows(&walk, chosen, shown);
     while (count > capacity) {
@@ -779,6 +856,9 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
         for (size_t later = i + 1; later < count; later++) {
             if (shown[i].end == &shown[later].kept->event) { /* It has a row of its own. */
                 shown[i].end_words = NULL;
+                if (shown[i].end->kind == SIM_EVENT_RESUME) { /* Without it, the pause would seem to last. */
+                    shown[later].rank = shown[i].rank;
+                }
             }
         }
         rows[i] = event_of_row(&shown[i]);

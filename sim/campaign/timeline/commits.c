@@ -227,13 +227,12 @@ bool campaign_commits_row(const struct campaign_story *timeline, struct campaign
                    checker == CHECK_STATE_MACHINE || checker == CHECK_PERSISTED;
     const struct commit *commit =
         is_loss && commits->named.event.number > 0 ? &commits->named : &commits->overwritten;
-    char text[TEXT_MAX] = "the write was acknowledged by the only member, without replication";
-    if (commit->event.number == 0 || (commit->last == 0 && timeline->standing->member_count > 1)) {
+    if (commit->event.number == 0 || commit->last == 0) {
         return false;
     }
-    if (commit->last > 0) {
-        describe(commit, commits->has_acks, text);
-    }
+
+    char text[TEXT_MAX];
+    describe(commit, commits->has_acks, text);
     *row = (struct campaign_event){.time_ns = commit->event.time_ns,
                                    .number = commit->event.number,
                                    .machine = commit->event.machine,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/ring.h"
 
+#include "sim/base/console.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -133,8 +134,8 @@ void campaign_events_print(const struct campaign_event *events, size_t count, si
     for (size_t i = first; i < count; i++) {
         char time[32];
         campaign_text_time(events[i].time_ns, time);
-        int indent = fprintf(out, "  %*.*ss  %-*s  ", 7 + (int)digits, (int)(strlen(time) - 10 + digits), time, width,
-                events[i].member);
-        campaign_names_print(events[i].text, indent, out);
+        (void)sim_console_print(out, 14 + (int)digits + width, "  %*.*ss  %-*s  %s", 7 + (int)digits,
+                                (int)(strlen(time) - 10 + digits), time, width, events[i].member,
+                                events[i].text);
     }
 }

@@ -11,8 +11,10 @@
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/replies.h"
+#include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
+#include "sim/trace/details.h"
 #include "sim/world/faults/text.h"
 
 #include <assert.h>
@@ -85,14 +87,14 @@ static void forget_older_half(struct campaign_story *timeline)
 }
 
 /* One row for what a power loss takes from a machine. It names each file, as far as there is room. */
-static void join_loss(struct campaign_kept *row, const char *path)
+static void join_loss(struct campaign_kept *row, const char *lead, const char *path)
 {
     char text[TEXT_MAX];
     if (!path || strstr(row->text, path) || strlen(row->text) + strlen(path) >= LOSS_SIZE) {
         row->more++;
         return;
     }
-    (void)snprintf(text, sizeof text, "%s, and data of %s", row->text, path);
+    (void)snprintf(text, sizeof text, "%s, and %s%s", row->text, lead, path);
     free(row->text);
     row->text = campaign_text_copy(text);
 }
@@ -104,8 +106,14 @@ static struct campaign_kept *add_row(struct campaign_story *timeline, enum campa
     const struct sim_recorder *recorder = timeline->sink.recorder;
     struct campaign_kept *last = timeline->kept_count > 0 ? &timeline->kept[timeline->kept_count - 1] : NULL;
     bool is_same = last && last->event.kind == event->kind && last->event.time_ns == event->time_ns;
-    if (is_same && event->kind == SIM_EVENT_DISK_LOST && last->event.machine == event->machine) {
-        join_loss(last, recorder ? recorder->words : NULL);
+    bool is_name = event->fields[2] == 0;
+    if (is_same && event->kind == SIM_EVENT_DISK_LOST && last->event.machine == event->machine &&
+        is_name == (last->event.fields[2] == 0)) {
+        if (is_name) {
+            join_loss(last, "", (const char *)event->text.data);
+        } else {
+            join_loss(last, "data of ", recorder ? recorder->words : NULL);
+        }
         free(take_text);
         return last;
     }
@@ -157,6 +165,18 @@ static void keep_fault(struct campaign_story *timeline, const struct sim_event *
         row->suspicion |= CAMPAIGN_TRIGGERED;
         row->trigger_member = recorder->triggering.member;
         row->trigger = row->trigger ? row->trigger : campaign_text_copy(recorder->triggering.point);
+    }
+}
+
+/* A lost name is ranked as lost bytes are, and so takes their kind. Its size is 0. */
+static void keep_lost_name(struct campaign_story *timeline, const struct sim_event *event)
+{
+    struct sim_event loss = *event;
+    loss.kind = SIM_EVENT_DISK_LOST;
+    struct campaign_kept *row = add_row(timeline, CAMPAIGN_OF_FAULT, &loss,
+                                        campaign_names_whole_text(&timeline->names, NULL, event, TEXT_MAX));
+    if (timeline->has_log && campaign_subject_has(&timeline->subject.machines, event->machine)) {
+        row->suspicion |= CAMPAIGN_LOST_DATA;
     }
 }
 
@@ -243,6 +263,8 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
         suspicion = campaign_call_suspicion(&timeline->subject, recorder->asked, recorder->answer,
                                             event->fields[2] != 0) |
                     campaign_call_add_source(timeline, event, text, sizeof text);
+    } else if (recorder->asked->kind == WIRE_KV && recorder->asked->op.kind == KV_RANGE) {
+        (void)campaign_call_add_source(timeline, event, text, sizeof text);
     }
     campaign_witness_learn_call(timeline->witness, recorder, event, text, source_at);
     if (may_be_asserted) {
@@ -378,16 +400,17 @@ static bool shows_log(const struct campaign_story *timeline)
     return timeline->judge == CHECK_ASSERTION || timeline->judge == CHECK_SURVIVAL;
 }
 
-/* Shows what a node of Maelstrom last heard from its peers. */
+/* Shows what a node of Maelstrom last heard from its peers, unless a trail chooses the messages. */
 static void keep_line(struct campaign_story *timeline, const struct sim_event *event)
 {
     enum { LINE_ROWS = 4 };
     bool is_between_nodes = event->machine <= SIM_MEMBERS_MAX && event->fields[0] <= SIM_MEMBERS_MAX;
     bool is_named = timeline->subject.machines.count == 0 ||
                     campaign_subject_has(&timeline->subject.machines, event->machine);
-    if (is_between_nodes && is_named && timeline->fatal_count == 0) {
+    bool has_witness = campaign_witness_span(timeline->witness).is_history;
+    if (is_between_nodes && is_named && timeline->fatal_count == 0 && !has_witness) {
         char text[TEXT_MAX];
-        campaign_names_text(&timeline->names, NULL, event, text, sizeof text);
+        campaign_names_text(&timeline->names, timeline->sink.recorder, event, text, sizeof text);
         add_log_row(timeline, event, text, shows_log(timeline) ? CAMPAIGN_LOG_ROWS : LINE_ROWS);
     }
 }
@@ -470,11 +493,19 @@ static void take(void *context, const struct sim_event *event)
 {
     struct campaign_story *timeline = context;
     const struct sim_recorder *recorder = timeline->sink.recorder;
+    sim_details_ask(&timeline->sink, timeline->trail);
     campaign_names_learn(&timeline->names, event);
     bool is_void = recorder && recorder->words && strcmp(recorder->words, SIM_DISK_UNCHANGED) == 0;
     if (event->time_ns > timeline->until_ns || is_void) {
         return;
     }
+    if (event->kind == SIM_EVENT_NAME_LOST) {
+        keep_lost_name(timeline, event);
+    }
+    if (sim_event_is_detail(event->kind)) {
+        return; /* The trail has the messages that matter. */
+    }
+
     timeline->has_roles |= event->kind == SIM_EVENT_ROLE;
     campaign_witness_learn(timeline->witness, event);
     campaign_commits_learn(timeline, event);
@@ -547,6 +578,7 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->commits = campaign_commits_new();
     timeline->calls = campaign_calls_new();
     timeline->witness = campaign_witness_new(failure->finding);
+    timeline->trail = campaign_trail_new(failure->finding);
     if (is_anomaly(failure->judge)) {
         return;
     }
@@ -583,6 +615,7 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->services);
     campaign_replies_free(timeline->replies);
     campaign_witness_free(timeline->witness);
+    campaign_trail_free(timeline->trail);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
 }
@@ -610,10 +643,10 @@ static size_t merge_commit(const struct campaign_story *timeline, struct campaig
 
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
-    struct campaign_event *events = campaign_alloc((CAMPAIGN_CAUSE_ROWS + CAMPAIGN_LOG_ROWS +
-                                                    campaign_witness_rows_max(timeline->witness) +
-                                                    CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + 2) *
-                                                   sizeof events[0]);
+    struct campaign_event *events = campaign_alloc(
+        (CAMPAIGN_CAUSE_ROWS + CAMPAIGN_LOG_ROWS + campaign_witness_rows_max(timeline->witness) +
+         CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + 2) *
+        sizeof events[0]);
     campaign_account_apply(timeline);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
@@ -624,6 +657,7 @@ struct campaign_event *campaign_story_take(struct campaign_story *timeline, size
         taken = campaign_account_merge_gap(&timeline->account->landmarks.write_gap, events, taken);
     }
     taken = campaign_account_merge_lapses(timeline, events, taken);
+    taken = campaign_trail_merge(timeline->trail, events, taken);
     if (taken > 0) {
         events[taken] = (struct campaign_event){.time_ns = timeline->until_ns,
                                                 .number = events[taken - 1].number,

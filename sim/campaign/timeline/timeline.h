@@ -76,6 +76,7 @@ struct campaign_story {
     struct campaign_witness *witness;
     bool has_roles; /* A member has shown its role. */
     struct campaign_replies *replies;
+    void *trail; /* A struct sim_trail, or NULL without a finding. */
 };
 
 /* `failure` is borrowed for the call. */

@@ -1,0 +1,341 @@
+/* The latest followed write is the one that the witness misses, so all its facts are shown. An older one matters only if
+ * it arrives or is stored after that.
+ *
+ * Facts share a row if they are close in time, and neither another row nor the acknowledgement lies between them. A row
+ * stands at its last fact. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/timeline/trail_rows.h"
+
+#include "sim/base/text.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/names.h"
+#include "sim/campaign/timeline/causes.h"
+#include "sim/campaign/timeline/fact_text.h"
+#include "sim/campaign/timeline/moments.h"
+#include "sim/check/finding/finding.h"
+#include "sim/trace/call_text.h"
+#include "sim/trace/details.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    CLOSE_NS = 50000000,
+    MEMBERS_PER_ROW = 4,
+    OLDER_ROWS_MAX = 2,
+    LATEST_ROWS_MAX = CAMPAIGN_TRAIL_ROWS - OLDER_ROWS_MAX - SIM_TRAIL_STALLS_MAX - 1
+};
+
+struct sim_trail *campaign_trail_new(const struct check_finding *finding)
+{
+    if (!finding) {
+        return NULL;
+    }
+
+    struct sim_trail *trail = campaign_alloc(sizeof *trail);
+    trail->finding = check_finding_copy(finding);
+    return trail;
+}
+
+void campaign_trail_free(struct sim_trail *trail)
+{
+    if (trail) {
+        check_finding_free(trail->finding);
+        free(trail);
+    }
+}
+
+/* `age` is 0 for the latest. Returns NULL if there is no such write. */
+static const struct sim_followed_write *write_of(const struct sim_trail *trail, uint32_t age)
+{
+    if (!trail || age >= trail->write_count) {
+        return NULL;
+    }
+    return &trail->writes[(trail->write_count - 1 - age) % SIM_TRAIL_WRITES_MAX];
+}
+
+static bool is_loss(const struct sim_fact *fact)
+{
+    return fact->kind == SIM_FACT_UNDELIVERED ||
+           (fact->kind >= SIM_FACT_SYNC_FAILED && fact->kind != SIM_FACT_SURVIVED);
+}
+
+static bool is_storing(const struct sim_fact *fact)
+{
+    return fact->kind == SIM_FACT_WRITTEN || fact->kind == SIM_FACT_SYNCED;
+}
+
+bool campaign_trail_has_loss(const struct sim_trail *trail)
+{
+    const struct sim_followed_write *write = write_of(trail, 0);
+    for (uint32_t slot = 0; write && write->abandoned_ns == 0 && slot < write->fact_count; slot++) {
+        if (is_loss(&write->facts[slot])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void campaign_trail_add_moments(const struct sim_trail *trail, struct campaign_moments *moments)
+{
+    const struct sim_followed_write *write = write_of(trail, 0);
+    for (uint32_t slot = 0; write && slot < write->fact_count; slot++) {
+        if (is_loss(&write->facts[slot]) || slot == 0) {
+            campaign_moments_add(moments, write->facts[slot].time_ns);
+        }
+    }
+}
+
+/* --- drafts --- */
+
+struct draft {
+    const struct sim_fact *receipt; /* Or NULL. It precedes `fact`, which then is about the disk. */
+    const struct sim_fact *fact;
+    uint64_t from_ns;
+    uint64_t members; /* A bit for each; 0 once it has joined another draft. */
+};
+
+struct drafts {
+    const struct sim_followed_write *write;
+    const struct campaign_event *rows; /* The timeline so far. */
+    size_t row_count;
+    struct draft items[SIM_TRAIL_FACTS_MAX];
+    size_t count;
+};
+
+static void put_draft(char text[CAMPAIGN_FACT_BYTES], const struct sim_followed_write *write,
+                      const struct draft *draft, bool is_plural)
+{
+    text[0] = '\0';
+    if (draft->receipt) {
+        campaign_clause_append(text, (struct campaign_clause){write, draft->receipt, is_plural, false});
+        sim_text_append(text, CAMPAIGN_FACT_BYTES, ", and ");
+    }
+    campaign_clause_append(text,
+                           (struct campaign_clause){write, draft->fact, is_plural, draft->receipt != NULL});
+}
+
+static bool are_adjacent(const struct drafts *drafts, const struct draft *earlier, const struct draft *later)
+{
+    for (const struct draft *between = earlier; between < later; between++) {
+        if (between->fact->kind == SIM_FACT_ACKNOWLEDGED) {
+            return false;
+        }
+    }
+    for (const struct campaign_event *row = drafts->rows; row < drafts->rows + drafts->row_count; row++) {
+        if (earlier->fact->time_ns < row->time_ns && row->time_ns <= later->fact->time_ns) {
+            return false;
+        }
+    }
+    return later->fact->time_ns - earlier->from_ns <= CLOSE_NS;
+}
+
+/* The latest draft before `draft` that has one of its members, or NULL. */
+static struct draft *previous_of(struct drafts *drafts, const struct draft *draft)
+{
+    for (size_t slot = (size_t)(draft - drafts->items); slot-- > 0;) {
+        if (drafts->items[slot].members & draft->members) {
+            return &drafts->items[slot];
+        }
+    }
+    return NULL;
+}
+
+/* A member's receipt, write and sync become one draft. */
+static void add_draft(struct drafts *drafts, const struct sim_fact *fact)
+{
+    struct draft *draft = &drafts->items[drafts->count++];
+    *draft =
+        (struct draft){.fact = fact, .from_ns = fact->time_ns, .members = UINT64_C(1) << (fact->member - 1)};
+    struct draft *previous = previous_of(drafts, draft);
+    if (!previous || !is_storing(fact) || !are_adjacent(drafts, previous, draft)) {
+        return;
+    }
+
+    if (previous->fact->kind == SIM_FACT_RECEIVED) {
+        draft->receipt = previous->fact;
+    } else if (previous->fact->kind == SIM_FACT_WRITTEN) {
+        draft->receipt = previous->receipt;
+    } else {
+        return;
+    }
+    draft->from_ns = previous->from_ns;
+    previous->members = 0;
+}
+
+static bool read_alike(const struct drafts *drafts, const struct draft *a, const struct draft *b)
+{
+    char texts[2][CAMPAIGN_FACT_BYTES];
+    put_draft(texts[0], drafts->write, a, false);
+    put_draft(texts[1], drafts->write, b, false);
+    return strcmp(texts[0], texts[1]) == 0;
+}
+
+/* A draft joins a later one of other members, unless it would pass one of its own members' drafts. */
+static void join_members(struct drafts *drafts)
+{
+    for (size_t slot = drafts->count; slot-- > 0;) {
+        struct draft *draft = &drafts->items[slot];
+        for (struct draft *later = draft + 1; draft->members != 0 && later < drafts->items + drafts->count;
+             later++) {
+            if (later->members & draft->members) {
+                break;
+            }
+
+            bool has_room = later->members != 0 && __builtin_popcountll(later->members) < MEMBERS_PER_ROW;
+            if (has_room && are_adjacent(drafts, draft, later) && read_alike(drafts, draft, later)) {
+                later->members |= draft->members;
+                draft->members = 0;
+            }
+        }
+    }
+}
+
+/* --- rows --- */
+
+struct table {
+    struct campaign_event *rows;
+    size_t count;
+};
+
+static bool is_later(const struct campaign_event *a, const struct campaign_event *b)
+{
+    return a->time_ns > b->time_ns || (a->time_ns == b->time_ns && a->number > b->number);
+}
+
+/* Values and paths are a program's bytes, so the text is printed as an event's is. */
+static struct campaign_event *insert(struct table *table, struct campaign_event row, const char *text)
+{
+    size_t slot = table->count++;
+    for (; slot > 0 && is_later(&table->rows[slot - 1], &row); slot--) {
+        table->rows[slot] = table->rows[slot - 1];
+    }
+
+    const struct sim_event event = {.kind = SIM_EVENT_LOG, .text = base_bytes_of(text)};
+    row.text = campaign_names_whole_text(&(struct campaign_names){0}, NULL, &event, CAMPAIGN_FACT_BYTES);
+    campaign_names_machine(row.machine, row.member);
+    table->rows[slot] = row;
+    return &table->rows[slot];
+}
+
+/* The acknowledgement, the losses and the member that exposed the violation come first. */
+static uint8_t rank_of(const struct sim_trail *trail, const struct draft *draft)
+{
+    uint32_t exposed = trail->finding->machine;
+    bool is_exposed = exposed > 0 && exposed <= SIM_MEMBERS_MAX && (draft->members >> (exposed - 1) & 1);
+    if (draft->fact->kind == SIM_FACT_ACKNOWLEDGED) {
+        return 0;
+    }
+    if (is_loss(draft->fact) || (is_exposed && (draft->receipt || !is_storing(draft->fact)))) {
+        return 1;
+    }
+    return CAMPAIGN_FIRST_RANK + 4;
+}
+
+static void add_facts(struct table *table, const struct sim_trail *trail, uint32_t age, size_t row_count_max)
+{
+    const struct sim_followed_write *write = write_of(trail, age);
+    struct drafts drafts = {.write = write, .rows = table->rows, .row_count = table->count};
+    for (const struct sim_fact *fact = write->facts; fact < write->facts + write->fact_count; fact++) {
+        bool is_return = fact->time_ns > write_of(trail, 0)->sent_ns &&
+                         (fact->kind == SIM_FACT_RECEIVED || fact->kind == SIM_FACT_WRITTEN);
+        bool is_unresolved = fact->kind == SIM_FACT_UNDELIVERED && write->abandoned_ns != 0;
+        if ((age == 0 || is_return) && !is_unresolved) {
+            add_draft(&drafts, fact);
+        }
+    }
+    join_members(&drafts);
+
+    size_t left_count = 0;
+    for (size_t slot = 0; slot < drafts.count; slot++) {
+        left_count += drafts.items[slot].members != 0;
+    }
+
+    /* A trail that is too long keeps its start and its end. */
+    size_t passed_count = 0;
+    for (const struct draft *draft = drafts.items; draft < drafts.items + drafts.count; draft++) {
+        if (draft->members == 0) {
+            continue;
+        }
+        passed_count++;
+        left_count--;
+        if (passed_count > row_count_max / 2 && left_count >= row_count_max / 2) {
+            continue;
+        }
+
+        char text[CAMPAIGN_FACT_BYTES];
+        put_draft(text, write, draft, __builtin_popcountll(draft->members) > 1);
+        const struct sim_fact *fact = draft->fact;
+        struct campaign_event *row = insert(table,
+                                            (struct campaign_event){.time_ns = fact->time_ns,
+                                                                    .number = fact->event,
+                                                                    .machine = fact->member,
+                                                                    .rank = rank_of(trail, draft)},
+                                            text);
+        row->member[0] = '\0';
+        for (uint64_t rest = draft->members; rest != 0; rest &= rest - 1) {
+            sim_text_append_item(row->member, sizeof row->member, " ", "m%d", __builtin_ctzll(rest) + 1);
+        }
+    }
+}
+
+static void add_limit(struct table *table, const struct sim_followed_write *write)
+{
+    char text[CAMPAIGN_FACT_BYTES] = "";
+    struct campaign_event row = {.time_ns = write->sent_ns,
+                                 .number = write->event,
+                                 .rank = CAMPAIGN_FIRST_RANK + 6};
+    if (!write->is_searchable && !write->is_delete) {
+        sim_text_append(text, sizeof text, "\"%s\" is too common to follow; write longer, unique values",
+                        write->value);
+    } else if (write->abandoned_ns != 0) {
+        row = (struct campaign_event){.time_ns = write->abandoned_ns};
+        sim_text_append(text, sizeof text, "\"%s\" is too common to follow from here on", write->value);
+    } else {
+        return;
+    }
+    (void)insert(table, row, text);
+}
+
+static void add_stall(struct table *table, const struct sim_stalled_connection *stall, uint64_t until_ns)
+{
+    char text[CAMPAIGN_FACT_BYTES] = "";
+    char peer[CAMPAIGN_NAME_MAX];
+    char span[SIM_SPAN_TEXT];
+    campaign_names_machine(stall->to, peer);
+    sim_span_text(until_ns - stall->sent_ns, span);
+    sim_text_append(text, sizeof text,
+                    "its TCP connection with %s (port %u) has not resumed: data sent here is undelivered %s "
+                    "later, when the link is not cut",
+                    peer, (unsigned)stall->port, span);
+    (void)insert(table,
+                 (struct campaign_event){.time_ns = stall->sent_ns,
+                                         .number = stall->event,
+                                         .machine = stall->from,
+                                         .rank = CAMPAIGN_FIRST_RANK + 4},
+                 text);
+}
+
+size_t campaign_trail_merge(const struct sim_trail *trail, struct campaign_event *rows, size_t count)
+{
+    struct table table = {rows, count};
+    if (write_of(trail, 0)) {
+        add_facts(&table, trail, 0, LATEST_ROWS_MAX);
+        add_limit(&table, write_of(trail, 0));
+    }
+    if (write_of(trail, 1) && write_of(trail, 1)->is_searchable) {
+        add_facts(&table, trail, 1, OLDER_ROWS_MAX);
+    }
+
+    /* A stalled connection can explain only why something did not happen. */
+    const uint64_t waiting = CHECK_BIT(EXPECT) | CHECK_BIT(PROGRESS) | CHECK_BIT(WATCH) | CHECK_BIT(STORE);
+    for (uint32_t slot = 0; trail && (waiting >> trail->finding->checker & 1) && slot < trail->stall_count;
+         slot++) {
+        add_stall(&table, &trail->stalls[slot], trail->finding->time_ns);
+    }
+
+    assert(table.count <= count + CAMPAIGN_TRAIL_ROWS);
+    return table.count;
+}
