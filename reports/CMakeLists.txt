@@ -6,7 +6,7 @@ faultline_library(reports
     USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SQLITE)
 
 # The pages have their style, their skeleton and their script in files of their own.
-set(scripts data spans state scene labels activity leases causes timeline pick map panel moment main)
+set(scripts data spans state axis scene labels activity leases causes timeline pick map panel source moment main)
 list(TRANSFORM scripts REPLACE ".+" "page/\\0.js")
 faultline_embed(faultline_reports report_page_script ${scripts})
 faultline_embed(faultline_reports report_page_style page/style.css page/activity.css)

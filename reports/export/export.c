@@ -7,6 +7,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/check/utf8.h"
+#include "sim/trace/details.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,9 @@ static void take(void *context, const struct sim_event *event)
 {
     struct report_export *export = context;
     campaign_names_learn(&export->names, event);
+    if (export->form == &report_form_shiviz || export->form == &report_form_csv) {
+        sim_details_ask(&export->sink, NULL);
+    }
     if (export->form->attempt && export->sink.recorder) {
         export->sink.recorder->attempt = export->form->attempt;
         export->sink.recorder->attempt_context = export->state;

@@ -6,6 +6,7 @@
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/trace/details.h"
 #include "sim/world/options.h"
 
 #include <inttypes.h>
@@ -16,6 +17,7 @@ enum { TEXT_MAX = 512 };
 
 /* The sender's vector clock when it sent a message. */
 struct sent {
+    uint64_t transfer; /* Its id, if the message is one. */
     uint64_t number;
     uint32_t *clock; /* NULL once delivered. */
     uint32_t size;
@@ -46,10 +48,11 @@ static void reserve(struct state *state, uint32_t machine, uint32_t size)
     }
 }
 
-static void keep_sent(struct state *state, const struct sim_event *event)
+static void keep_sent(struct state *state, const struct sim_event *event, uint64_t transfer)
 {
     uint32_t size = state->sizes[event->machine];
-    struct sent sent = {.number = event->number,
+    struct sent sent = {.transfer = transfer,
+                        .number = event->number,
                         .size = size,
                         .clock = campaign_alloc(size * sizeof(uint32_t))};
     memcpy(sent.clock, state->clocks[event->machine], size * sizeof(uint32_t));
@@ -57,8 +60,7 @@ static void keep_sent(struct state *state, const struct sim_event *event)
     state->sent[state->sent_count++] = sent;
 }
 
-/* Merges the sender's clock into the receiver's. */
-static void merge_clock(struct state *state, uint32_t machine, uint64_t number)
+static struct sent *find_message(const struct state *state, uint64_t number)
 {
     size_t low = 0;
     size_t high = state->sent_count;
@@ -70,10 +72,28 @@ static void merge_clock(struct state *state, uint32_t machine, uint64_t number)
             high = middle;
         }
     }
-    if (low == state->sent_count || state->sent[low].number != number || !state->sent[low].clock) {
+    if (low == state->sent_count || state->sent[low].number != number) {
+        return NULL;
+    }
+    return &state->sent[low];
+}
+
+static struct sent *find_transfer(const struct state *state, uint64_t id)
+{
+    for (size_t slot = state->sent_count; slot-- > 0;) {
+        if (state->sent[slot].transfer == id) {
+            return &state->sent[slot];
+        }
+    }
+    return NULL;
+}
+
+/* Merges the sender's clock into the receiver's. */
+static void merge_clock(struct state *state, uint32_t machine, struct sent *sent)
+{
+    if (!sent || !sent->clock) {
         return;
     }
-    struct sent *sent = &state->sent[low];
     reserve(state, machine, sent->size);
     for (uint32_t i = 0; i < sent->size; i++) {
         uint32_t *own = &state->clocks[machine][i];
@@ -104,11 +124,16 @@ static void put_event(void *context, const struct sim_event *event, const struct
     }
     reserve(state, machine, machine + 1);
     if (sent > 0 && (event->kind == SIM_EVENT_RECEIVE || event->kind == SIM_EVENT_RECEIVE_STREAM)) {
-        merge_clock(state, machine, sent);
+        merge_clock(state, machine, find_message(state, sent));
+    }
+    uint64_t transfer = sim_transfer_end_of(recorder).id;
+    if (transfer != 0 && sim_event_ends_transfer(event->kind)) {
+        merge_clock(state, machine, find_transfer(state, transfer));
     }
     state->clocks[machine][machine]++;
-    if (event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_SEND_STREAM) {
-        keep_sent(state, event);
+    if (event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_SEND_STREAM ||
+        sim_event_begins_transfer(event->kind)) {
+        keep_sent(state, event, transfer);
     }
     char name[CAMPAIGN_NAME_MAX];
     char text[TEXT_MAX];

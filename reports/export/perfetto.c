@@ -9,6 +9,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
+#include "sim/trace/details.h"
 #include "sim/trace/event_text.h"
 
 #include <assert.h>
@@ -431,20 +432,16 @@ static void put_instant(struct report_perfetto *perfetto, const struct sim_event
 }
 
 /* One end of a message, and of its arrow: at a send, or at a receive whose send is known. */
-static void tell_message(struct report_perfetto *perfetto, const struct sim_event *event, uint64_t sent)
+static void put_message(struct report_perfetto *perfetto, const struct sim_event *event, bool is_send,
+                        const char *what, uint64_t id)
 {
-    bool is_send = event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_SEND_STREAM;
-    bool is_raft = event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_RECEIVE;
     uint32_t pid = 0;
     uint32_t tid = tid_of(perfetto, event->machine, NETWORK, &pid);
-    const char *what = is_raft ? sim_message_text((enum raft_message_type)event->fields[1])
-                               : wire_kind_text((enum wire_kind)event->fields[1]);
     put_head(perfetto, 'X', event->time_ns, pid, tid);
     fputs(",\"dur\":0.001", perfetto->out);
     put_name(perfetto, what);
     put_what(perfetto, event);
     put_end(perfetto);
-    uint64_t id = is_send ? event->number : sent;
     if (id > 0) {
         put_head(perfetto, is_send ? 's' : 'f', event->time_ns, pid, tid);
         put_name(perfetto, what);
@@ -452,6 +449,24 @@ static void tell_message(struct report_perfetto *perfetto, const struct sim_even
                 is_send ? "" : ",\"bp\":\"e\"");
         put_end(perfetto);
     }
+}
+
+static void tell_message(struct report_perfetto *perfetto, const struct sim_event *event, uint64_t sent)
+{
+    bool is_send = event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_SEND_STREAM;
+    bool is_raft = event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_RECEIVE;
+    const char *what = is_raft ? sim_message_text((enum raft_message_type)event->fields[1])
+                               : wire_kind_text((enum wire_kind)event->fields[1]);
+    put_message(perfetto, event, is_send, what, is_send ? event->number : sent);
+}
+
+static void tell_transfer(struct report_perfetto *perfetto, const struct sim_event *event, uint64_t id)
+{
+    char room[SIM_CALL_TEXT];
+    char label[TEXT_MAX];
+    struct base_bytes text = sim_event_text(perfetto->sink.recorder, event, room);
+    (void)snprintf(label, sizeof label, "%.*s", (int)text.size, (const char *)text.data);
+    put_message(perfetto, event, sim_event_begins_transfer(event->kind), label, id);
 }
 
 /* The stage an event that happens at once belongs to. */
@@ -464,7 +479,7 @@ static enum thread thread_of(enum sim_event_kind kind)
         [SIM_EVENT_DISK_SYNC] = STORAGE, [SIM_EVENT_DISK_NAME] = STORAGE, [SIM_EVENT_DISK_DONE] = STORAGE,
         [SIM_EVENT_DISK_LOST] = STORAGE, [SIM_EVENT_PROMOTE] = LESSOR,    [SIM_EVENT_DEMOTE] = LESSOR,
         [SIM_EVENT_RENEW] = LESSOR,      [SIM_EVENT_EXPIRE] = LESSOR,     [SIM_EVENT_LOSE] = NETWORK,
-        [SIM_EVENT_RESET] = NETWORK,     [SIM_EVENT_REFUSE] = NETWORK,
+        [SIM_EVENT_RESET] = NETWORK,     [SIM_EVENT_REFUSE] = NETWORK,    [SIM_EVENT_NAME_LOST] = STORAGE,
     };
     return threads[kind]; /* MACHINE is 0. */
 }
@@ -493,6 +508,7 @@ static void take(void *context, const struct sim_event *event)
 {
     struct report_perfetto *perfetto = context;
     bool is_member = event->machine > 0 && event->machine <= SIM_MEMBERS_MAX;
+    sim_details_ask(&perfetto->sink, NULL);
     campaign_names_learn(&perfetto->names, event);
     uint64_t sent = report_flight_match(perfetto->flight, event);
     perfetto->time_ns = event->time_ns;
@@ -503,7 +519,10 @@ static void take(void *context, const struct sim_event *event)
         }
     }
     sent = sent < perfetto->first ? 0 : sent; /* An arrow needs both ends. */
-    if (is_message(event->kind)) {
+    uint64_t transfer = sim_transfer_end_of(perfetto->sink.recorder).id;
+    if (transfer != 0) {
+        tell_transfer(perfetto, event, transfer);
+    } else if (is_message(event->kind)) {
         tell_message(perfetto, event, sent);
     } else if (event->kind == SIM_EVENT_INVOKE) {
         tell_invoke(perfetto, event);

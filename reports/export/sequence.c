@@ -8,6 +8,7 @@
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/trace/details.h"
 #include "sim/trace/event_text.h"
 
 #include <ctype.h>
@@ -23,7 +24,8 @@ struct row {
     const char *arrow; /* NULL for a note over `from`, or over all machines if that is 0. */
     uint32_t from;
     uint32_t to;
-    uint32_t more; /* Links that changed at the same time. */
+    uint32_t more;     /* Links that changed at the same time. */
+    uint64_t transfer; /* Its id, if the row is one. */
     char text[TEXT_MAX];
 };
 
@@ -32,8 +34,10 @@ struct report_sequence {
     struct campaign_names names;
     uint32_t groups;
     uint64_t until_ns;
-    struct row rows[ROWS]; /* A ring buffer. */
-    uint64_t count;        /* Rows added so far. */
+    struct row rows[ROWS];      /* A ring buffer. */
+    uint64_t count;             /* Rows added so far. */
+    struct row transfers[ROWS]; /* A ring of their own, so that heartbeats displace no fault or call. */
+    uint64_t transfer_count;
 };
 
 static bool is_of_links(enum sim_event_kind kind)
@@ -45,7 +49,8 @@ static bool is_of_links(enum sim_event_kind kind)
 static bool is_shown(const struct report_sequence *sequence, const struct sim_event *event)
 {
     if (event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_WORLD ||
-        event->kind == SIM_EVENT_DISK_LOST || (event->kind == SIM_EVENT_VOTE && event->fields[1] == 0)) {
+        event->kind == SIM_EVENT_DISK_LOST || event->kind == SIM_EVENT_NAME_LOST ||
+        (event->kind == SIM_EVENT_VOTE && event->fields[1] == 0)) {
         return false;
     }
     if (event->kind == SIM_EVENT_RECEIVE) {
@@ -89,11 +94,41 @@ static void describe(const struct report_sequence *sequence, const struct sim_ev
     }
 }
 
+/* A transfer is drawn where it is sent, with a cross unless it arrives. Returns false for another event. */
+static bool take_transfer(struct report_sequence *sequence, const struct sim_event *event)
+{
+    const struct sim_transfer_end end = sim_transfer_end_of(sequence->sink.recorder);
+    if (end.id == 0 || event->machine > SIM_MEMBERS_MAX || event->fields[0] > SIM_MEMBERS_MAX) {
+        return false;
+    }
+
+    if (sim_event_begins_transfer(event->kind)) {
+        char room[SIM_CALL_TEXT];
+        struct base_bytes label = sim_event_text(sequence->sink.recorder, event, room);
+        struct row *row = &sequence->transfers[sequence->transfer_count++ % ROWS];
+        *row = (struct row){.time_ns = event->time_ns,
+                            .arrow = "-x",
+                            .from = event->machine,
+                            .to = (uint32_t)event->fields[0],
+                            .transfer = end.id};
+        (void)snprintf(row->text, TEXT_MAX, "%.*s", (int)label.size, (const char *)label.data);
+        return true;
+    }
+
+    for (struct row *row = sequence->transfers; row < sequence->transfers + ROWS; row++) {
+        if (row->transfer == end.id) {
+            row->arrow = "->>";
+        }
+    }
+    return true;
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct report_sequence *sequence = context;
     campaign_names_learn(&sequence->names, event);
-    if (event->time_ns > sequence->until_ns || !is_shown(sequence, event)) {
+    sim_details_ask(&sequence->sink, NULL);
+    if (event->time_ns > sequence->until_ns || take_transfer(sequence, event) || !is_shown(sequence, event)) {
         return;
     }
     struct row *last = sequence->count > 0 ? &sequence->rows[(sequence->count - 1) % ROWS] : NULL;
@@ -160,9 +195,10 @@ static void put_machine(FILE *out, uint32_t machine)
 static uint32_t next_machine(const struct report_sequence *sequence, uint32_t after)
 {
     uint32_t next = 0;
-    for (uint64_t i = 0; i < ROWS && i < sequence->count; i++) {
-        const uint32_t both[] = {sequence->rows[i].from, sequence->rows[i].to};
-        for (size_t side = 0; side < 2; side++) {
+    for (uint64_t i = 0; i < ROWS; i++) {
+        const uint32_t both[] = {sequence->rows[i].from, sequence->rows[i].to, sequence->transfers[i].from,
+                                 sequence->transfers[i].to};
+        for (size_t side = 0; side < 4; side++) {
             if (both[side] > after && (next == 0 || both[side] < next)) {
                 next = both[side];
             }
@@ -220,7 +256,18 @@ void report_sequence_print(const struct report_sequence *sequence, FILE *out)
     campaign_text_time(sequence->rows[begin % ROWS].time_ns, time);
     put_note_over(out, first, last);
     fprintf(out, "from %s on\n", time);
-    for (uint64_t i = begin; i < sequence->count; i++) {
-        put_row(&sequence->rows[i % ROWS], first, last, out);
+
+    uint64_t next = sequence->transfer_count > ROWS ? sequence->transfer_count - ROWS : 0;
+    for (uint64_t i = begin; i <= sequence->count; i++) {
+        uint64_t until_ns = i < sequence->count ? sequence->rows[i % ROWS].time_ns : UINT64_MAX;
+        for (; next < sequence->transfer_count && sequence->transfers[next % ROWS].time_ns < until_ns;
+             next++) {
+            if (i > begin) {
+                put_row(&sequence->transfers[next % ROWS], first, last, out);
+            }
+        }
+        if (i < sequence->count) {
+            put_row(&sequence->rows[i % ROWS], first, last, out);
+        }
     }
 }

@@ -19,6 +19,7 @@ faultline_sources(reports
         html_scenario.c
         html_steps.c
         page.c
+        page_source.c
         svg.c
     HEADERS
         divergence.h

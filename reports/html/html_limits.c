@@ -70,9 +70,18 @@ void report_html_limits(const struct campaign *campaign, FILE *out)
     }
     write_reached(campaign, out);
     write_known(campaign, out);
+
+    const char *syncs_heading = "<h2 id=\"syncs\">Missing syncs</h2>\n";
+    char text[SCRIPT_TEXT_MAX];
     for (size_t i = 0; i < count; i++) {
-        char text[SCRIPT_TEXT_MAX];
-        write_note(&heading, campaign_limit_text(&limits[i], text), out);
+        if (campaign_missing_sync_of(campaign->tallies, campaign->tally_count, &limits[i])) {
+            write_note(&syncs_heading, campaign_limit_text(&limits[i], text), out);
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!campaign_missing_sync_of(campaign->tallies, campaign->tally_count, &limits[i])) {
+            write_note(&heading, campaign_limit_text(&limits[i], text), out);
+        }
     }
     free(limits);
 }

@@ -2,7 +2,8 @@
  * a row of varints: ns since the one before; its kind times four, plus 1 when a text
  * follows, plus 2 when events between were left out; how many numbers it is on, then
  * only; its machine; its fields, a member's id as its machine's number where that is
- * known; of what ends a message, how many events ago it was sent, or 0; the text's
+ * known; of what ends a message, how many events ago it was sent, or 0; of either end of a
+ * transfer, twice its id, plus 1 if it is on the trail; the text's
  * size, and the text. That is the {text} of the kind's sentence in events.def. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/page.h"
@@ -14,6 +15,7 @@
 #include "reports/explanation.h"
 #include "reports/flight.h"
 #include "reports/html/fault_marks.h"
+#include "reports/html/page_source.h"
 #include "reports/origin.h"
 #include "reports/html/anomaly.h"
 #include "reports/html/page_text.h"
@@ -23,6 +25,8 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/trail_rows.h"
+#include "sim/trace/details.h"
 #include "sim/trace/event_text.h"
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/script/run/account.h"
@@ -46,6 +50,8 @@ struct report_page {
     struct sim_sink sink;
     struct campaign_names names;
     struct report_flight *flight;
+    struct sim_trail *trail; /* NULL without a finding. */
+    uint64_t details;        /* Seen so far. */
     uint64_t outline; /* Seen so far. */
     uint64_t number;  /* Of the event written last, */
     uint64_t time_ns; /* and its time. */
@@ -64,6 +70,11 @@ static bool is_outline(enum sim_event_kind kind)
 static void survey_take(void *context, const struct sim_event *event)
 {
     struct report_survey *survey = context;
+    sim_details_ask(&survey->sink, NULL);
+    if (sim_event_is_detail(event->kind)) {
+        survey->details++;
+        return;
+    }
     survey->events++;
     survey->outline += is_outline(event->kind);
 }
@@ -79,6 +90,13 @@ void report_survey_init(struct report_survey *survey)
 static uint64_t left_out(const struct report_survey *survey)
 {
     return survey->events > survey->events_max ? survey->events - survey->events_max : 0;
+}
+
+/* A detail has a label, so fewer of them fit. */
+static uint64_t details_left_out(const struct report_survey *survey)
+{
+    uint64_t most = survey->events_max / 4;
+    return survey->details > most ? survey->details - most : 0;
 }
 
 /* --- bytes --- */
@@ -158,6 +176,10 @@ static void put_event(struct report_page *page, const struct sim_event *event, u
     if (ends_message(event->kind)) {
         put_varint(page, sent > 0 ? event->number - sent : 0);
     }
+    if (sim_event_begins_transfer(event->kind) || sim_event_ends_transfer(event->kind)) {
+        const struct sim_transfer_end end = sim_transfer_end_of(page->sink.recorder);
+        put_varint(page, 2 * end.id + end.is_on_trail);
+    }
     if (has_text) {
         put_varint(page, text.size);
         for (size_t i = 0; i < text.size; i++) {
@@ -172,6 +194,15 @@ static void take(void *context, const struct sim_event *event)
 {
     struct report_page *page = context;
     const struct report_survey *survey = page->survey;
+    sim_details_ask(&page->sink, page->trail);
+    if (sim_event_is_detail(event->kind)) {
+        bool is_recent = ++page->details > details_left_out(survey);
+        if (is_recent || sim_transfer_end_of(page->sink.recorder).is_on_trail) {
+            put_event(page, event, 0);
+        }
+        return;
+    }
+
     campaign_names_learn(&page->names, event);
     uint64_t sent = report_flight_match(page->flight, event);
     bool outlines = is_outline(event->kind);
@@ -198,6 +229,12 @@ static json_t *kinds(void)
                                              sim_event_sentence((enum sim_event_kind)kind), "group",
                                              (int)campaign_group_of((enum sim_event_kind)kind), "ends",
                                              (int)ends_message((enum sim_event_kind)kind), "fields", fields));
+        json_t *added = json_array_get(all, (size_t)kind);
+        if (sim_event_begins_transfer((enum sim_event_kind)kind)) {
+            json_object_set_new(added, "transfer", json_string("begins"));
+        } else if (sim_event_ends_transfer((enum sim_event_kind)kind)) {
+            json_object_set_new(added, "transfer", json_string("ends"));
+        }
     }
     return all;
 }
@@ -369,6 +406,9 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "seed", json_string(seed));
     json_object_set_new(all, "replay", own_text(report_run_replay(run)));
     json_object_set_new(all, "failure", failure(run));
+    json_object_set_new(all, "source", report_page_source(run));
+    json_object_set_new(all, "wrong_replies", report_page_wrong_replies(run));
+    json_object_set_new(all, "details_left_out", json_integer((json_int_t)details_left_out(page->survey)));
     json_object_set_new(all, "drawn", drawn(run->outcome));
     json_object_set_new(all, "story", story(run->failure));
     json_object_set_new(all, "impairments", shades(page));
@@ -423,6 +463,7 @@ static struct report_page *page_new(const struct report_run *run, const struct r
     page->out = out;
     page->sink = (struct sim_sink){.context = page, .event = take};
     page->flight = report_flight_new();
+    page->trail = campaign_trail_new(run->failure ? run->failure->finding : NULL);
     return page;
 }
 
@@ -474,6 +515,7 @@ void report_page_end(struct report_page *page)
         fputs("</script>\n</body></html>\n", page->out);
     }
     report_flight_free(page->flight);
+    campaign_trail_free(page->trail);
     campaign_names_release(&page->names);
     free(page);
 }

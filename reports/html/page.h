@@ -23,6 +23,7 @@ struct report_survey {
     uint64_t outline;     /* Of them. */
     uint64_t events_max;  /* What the page may have: of all kinds, */
     uint64_t outline_max; /* and of those before, that outline the run. */
+    uint64_t details;     /* Not counted as events. */
 };
 
 void report_survey_init(struct report_survey *survey);

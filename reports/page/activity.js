@@ -54,7 +54,7 @@ function plotLegend() {
 
 /* Hovering redraws the lanes without changing the view, which must not cost a new plot. */
 function drawActivity() {
-  const wanted = `${view.from} ${view.to} ${size.width}`;
+  const wanted = `${view.from} ${view.to} ${size.width} ${axis.isByEvents}`;
   if (plot.style.display === "none" || wanted === plottedView) {
     return;
   }
@@ -75,5 +75,5 @@ function showActivity(isShown) {
   plot.parentElement.style.setProperty("--plot", `${isShown ? about.activity.height + PLOT_LEGEND : 0}px`);
 }
 
-/* Diagrams that an earlier release stored have no activity. */
-showActivity(Boolean(about.activity));
+/* Diagrams that an earlier release stored have no activity. A timeline needs the room. */
+showActivity(Boolean(about.activity) && !about.story);

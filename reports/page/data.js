@@ -38,6 +38,8 @@ function readEvents() {
   const field = [0, 1, 2].map(() => new Float64Array(room));
   const peer = new Int32Array(room).fill(-1);
   const noted = new Uint8Array(room);
+  const onTrail = new Uint8Array(room);
+  const sentAt = new Map(); /* The slots of sends: by event number, or by a transfer's id, which is greater. */
   const place = new Uint32Array(room);
   let at = 0;
   let count = 0;
@@ -73,12 +75,25 @@ function readEvents() {
         field[i][count] = value;
       }
     }
+    let sent;
     if (info.ends) {
-      const sent = count - varint();
-      if (sent < count && sent >= 0 && number[sent] === last - (count - sent)) {
-        peer[count] = sent;
-        peer[sent] = count;
+      sent = sentAt.get(last - varint());
+    } else if (info.transfer) {
+      const tag = varint();
+      const id = Math.floor(tag / 2);
+      onTrail[count] = tag % 2;
+      if (info.transfer === "ends") {
+        sent = sentAt.get(id);
+      } else if (id > 0) {
+        sentAt.set(id, count);
       }
+    } else if (info.group & (GROUPS.messages | GROUPS.streams)) {
+      sentAt.set(last, count);
+    }
+    if (sent !== undefined) {
+      peer[count] = sent;
+      peer[sent] = count;
+      onTrail[sent] |= onTrail[count];
     }
     noted[count] = head & 1;
     if (head & 1) {
@@ -87,7 +102,7 @@ function readEvents() {
     }
     count++;
   }
-  return { count, time, number, kind, machine, noted, place, peer, a: field[0], b: field[1], c: field[2] };
+  return { count, time, number, kind, machine, noted, place, peer, onTrail, a: field[0], b: field[1], c: field[2] };
 }
 
 /* --- words for an event --- */
@@ -187,7 +202,7 @@ function valuesOf(slot) {
     const value = from.exact();
     values[name] = { text: valueText(type, value), isThere: value !== 0n || (type >= TYPES.role && type <= TYPES.status) };
   }
-  if (info.ends) {
+  if (info.ends || info.transfer) {
     from.exact();
   }
   const text = data.noted[slot] ? from.text(Number(from.exact())) : "";

@@ -29,19 +29,24 @@ function refresh() {
   }
 }
 
-function look(from, to) {
-  const margin = runEnd * 0.02;
-  const span = Math.max(SPAN_MIN, Math.min(to - from, runEnd + 2 * margin));
-  const first = Math.max(-margin, Math.min(from, runEnd + margin - span));
-  view.from = first;
-  view.to = first + span;
+/* Both ends are places on the axis. */
+function lookAtPlaces(left, right) {
+  const [least, most] = [placeOf(-RUN_MARGIN), placeOf(runEnd + RUN_MARGIN)];
+  const span = Math.min(right - left, most - least);
+  const first = Math.max(least, Math.min(left, most - span));
+  view.from = timeAtPlace(first);
+  view.to = Math.max(timeAtPlace(first + span), view.from + SPAN_MIN);
   keepLink();
   refresh();
 }
 
+function look(from, to) {
+  lookAtPlaces(placeOf(from), placeOf(to));
+}
+
 function zoom(factor, x = (size.width + GUTTER) / 2) {
-  const time = timeOf(Math.max(GUTTER, x));
-  look(time - (time - view.from) * factor, time + (view.to - time) * factor);
+  const place = placeOf(timeOf(Math.max(GUTTER, x)));
+  lookAtPlaces(place - (place - placeOf(view.from)) * factor, place + (placeOf(view.to) - place) * factor);
 }
 
 function lookAtWhole() {
@@ -50,8 +55,8 @@ function lookAtWhole() {
 
 function lookAtTimeline() {
   const { from, to } = timelineSpan();
-  const margin = (to - from) * 0.05;
-  look(from - margin, to + margin);
+  const margin = (placeOf(to) - placeOf(from)) * 0.04;
+  lookAtPlaces(placeOf(from) - margin, placeOf(to) + margin);
 }
 
 function lookAtEnding() {
@@ -78,10 +83,9 @@ canvas.onpointermove = (event) => {
     const dy = event.clientY - drag.y;
     drag.isMoved ||= Math.hypot(dx, dy) > 4;
     if (drag.isMoved) {
-      const time = (dx * (drag.to - drag.from)) / (size.width - GUTTER);
       canvas.classList.add("dragging");
       view.scroll = drag.scroll - dy;
-      look(drag.from - time, drag.to - time);
+      move(-dx / (size.width - GUTTER), drag);
       showTip(null);
     }
     return;
@@ -126,8 +130,7 @@ canvas.addEventListener("wheel", (event) => {
     view.scroll += (event.deltaY || event.deltaX) * unit;
     refresh();
   } else if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) {
-    const time = (event.deltaX * unit * (view.to - view.from)) / (size.width - GUTTER);
-    look(view.from + time, view.to + time);
+    move((event.deltaX * unit) / (size.width - GUTTER));
   } else {
     zoom(Math.exp(Math.max(-240, Math.min(240, event.deltaY * unit)) * 0.0022), event.offsetX);
   }
@@ -154,9 +157,9 @@ const keys = {
   Escape: () => select(-1, false),
 };
 
-function move(part) {
-  const time = (view.to - view.from) * part;
-  look(view.from + time, view.to + time);
+function move(part, start = view) {
+  const [left, right] = [placeOf(start.from), placeOf(start.to)];
+  lookAtPlaces(left + (right - left) * part, right + (right - left) * part);
 }
 
 document.addEventListener("keydown", (event) => {
@@ -201,8 +204,13 @@ readPalette();
 sayVerdict();
 addFilters();
 if (about.activity) {
-  addChip(element("marks"), "plot", null, true, showActivity);
+  addChip(element("marks"), "plot", null, !about.story, showActivity);
 }
+if (about.story) {
+  document.body.classList.add("explained");
+  addChip(element("zoom"), "linear time", null, !axis.isByEvents, (isLinear) => { axis.isByEvents = !isLinear; });
+}
+saySource();
 sayDetail();
 setMoment(slotAt((about.failure?.time ?? runEnd) + 1) - 1);
 element("tab-story").hidden = !about.story;

@@ -61,6 +61,10 @@ function sayParted() {
 }
 
 function sayGap() {
+  if (about.details_left_out > 0) {
+    element("gap").hidden = false;
+    element("gap").textContent = "Early messages between members are left out. Use --until to see them.";
+  }
   if (about.left_out === 0) {
     return;
   }
@@ -113,7 +117,7 @@ function setShown(set, number, isOn) {
 }
 
 function addFilters() {
-  const clients = lanes.filter((lane) => !lane.isMember && !lane.isApp && lane.machine > 0);
+  const clients = lanes.filter((lane) => !lane.isMember && !lane.isApp && lane.machine > 0 && !unnamedClients.includes(lane));
   for (const lane of lanes.filter((one) => one.isMember || one.isApp)) {
     addChip(element("machines"), lane.name, null, true, (isOn) => { lane.isHidden = !isOn; });
   }
@@ -121,10 +125,18 @@ function addFilters() {
     addChip(element("machines"), `${clients.length} client${clients.length === 1 ? "" : "s"}`, null, true,
       (isOn) => clients.forEach((lane) => { lane.isHidden = !isOn; }));
   }
+  if (unnamedClients.length > 0) {
+    addChip(element("machines"), "other clients", null, false,
+      (isOn) => unnamedClients.forEach((lane) => { lane.isHidden = !isOn; }));
+  }
   if (lanes.includes(leaseLane)) {
     addChip(element("machines"), "leases", "leases", !leaseLane.isHidden, showLeases);
   }
+  const usedClasses = new Set(messageClass.filter((_, slot) => isSend[data.kind[slot]]));
   MESSAGES.forEach((name, number) => {
+    if (!usedClasses.has(number)) {
+      return;
+    }
     if (!isShownAtFirst(name)) {
       shown.messages.delete(number);
     }
@@ -220,17 +232,23 @@ function fillOther(list) {
 function fillStory(list) {
   list.replaceChildren();
   for (const [place, [time, number, member, text]] of about.story.entries()) {
-    const row = child(list, "li", "", "step");
+    const row = child(list, "li", "", timelineRows[place]?.isWrong ? "step wrong" : "step");
     child(row, "span", place < timelineRows.length ? place + 1 : "", place < timelineRows.length ? "badge" : "");
-    const slot = slotOfNumber(number);
+    const slot = slotOfRow(time, number);
     row.role = "option";
     if (slot >= 0 && !isStateRow(about.story[place])) {
       row.dataset.slot = slot;
     }
     child(row, "span", secondsText(time, 3), "when");
     child(row, "span", member);
-    child(row, "span", text, slot >= 0 ? classOf(slot) : "");
+    child(row, "span", text, slot >= 0 && data.time[slot] === time ? classOf(slot) : "");
   }
+}
+
+/* A row of a trail has the number of an earlier event, as do the details that follow that. */
+function slotOfRow(time, number) {
+  const slot = slotOfNumber(number);
+  return slot >= 0 && data.time[slot] < time ? slotAt(time + 1) - 1 : slot;
 }
 
 /* -1: the event was left out. */
@@ -248,8 +266,30 @@ function slotOfNumber(number) {
   return low < data.count && data.number[low] === number ? low : -1;
 }
 
+let searchedTexts = null; /* By slot; made for the first search. */
+
+function fillMatches(list, wanted) {
+  searchedTexts ??= Array.from({ length: data.count },
+    (_, slot) => `${machineName(data.machine[slot])} ${eventText(slot)}`.toLowerCase());
+  const slots = [...searchedTexts.keys()].filter((slot) => searchedTexts[slot].includes(wanted));
+
+  list.replaceChildren();
+  slots.slice(-ROWS_MAX).forEach((slot) => addRow(list, slot));
+  const scope = about.left_out > 0 || about.details_left_out > 0 ? "this page's part of the run" : "the whole run";
+  child(list, "li", `${slots.length} in ${scope}${slots.length > ROWS_MAX ? `; these are the last ${ROWS_MAX}` : ""}`, "rest");
+}
+
 function fillList() {
   const list = element("list");
+  const wanted = element("search").value.toLowerCase();
+  if (wanted !== "") {
+    fillMatches(list, wanted);
+    return;
+  }
+  if (listed === "source") {
+    fillSource(list);
+    return;
+  }
   if (listed === "causes") {
     fillCauses(list);
     return;
@@ -262,10 +302,8 @@ function fillList() {
     fillOther(list);
     return;
   }
-  const wanted = element("search").value.toLowerCase();
   const all = listed === "matters" ? slotsThatMatter() : slotsInView();
-  const slots = all.slice(0, ROWS_MAX)
-    .filter((slot) => `${machineName(data.machine[slot])} ${eventText(slot)}`.toLowerCase().includes(wanted));
+  const slots = all.slice(0, ROWS_MAX);
   list.replaceChildren();
   slots.forEach((slot) => addRow(list, slot));
   if (listed === "view" && all.length > ROWS_MAX) {
@@ -294,6 +332,8 @@ function markRow() {
 
 function setTab(name) {
   listed = name;
+  element("search").value = "";
+  element("tab-source").setAttribute("aria-selected", String(name === "source"));
   element("tab-causes").setAttribute("aria-selected", String(name === "causes"));
   element("tab-story").setAttribute("aria-selected", String(name === "story"));
   element("tab-other").setAttribute("aria-selected", String(name === "other"));
@@ -308,6 +348,7 @@ function sayDetail() {
   const detail = element("detail");
   const slot = focus.selected;
   detail.replaceChildren();
+  document.body.classList.toggle("selecting", slot >= 0);
   if (slot < 0) {
     child(detail, "p", "Click to select, drag to pan, scroll to zoom. " +
       "Keys: + − zoom, ← → pan, t timeline, 0 all, v end, ↑ ↓ list, comma and period step.", "soft help");

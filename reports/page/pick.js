@@ -54,7 +54,7 @@ function pickSpan(lane, time, y) {
   const during = (span) => `${timeText(span.from)} to ${timeText(span.to)}, ${spanText(span.to - span.from)}`;
   if (lane.calls.length > 0) {
     const row = Math.floor((y - (lane.top - view.scroll) - 7) / 10);
-    const slack = ((view.to - view.from) * 3) / size.width;
+    const slack = timeOf(xOf(time) + 3) - time;
     const call = lane.calls.findLast((one) => one.row === row && one.from - slack <= time && time <= one.to + slack);
     if (call) {
       return { slot: call.slot, title: callText(call), rest: during(call) };

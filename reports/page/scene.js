@@ -34,11 +34,13 @@ function readPalette() {
 /* --- where things are --- */
 
 function xOf(time) {
-  return GUTTER + ((time - view.from) * (size.width - GUTTER)) / (view.to - view.from);
+  const left = placeOf(view.from);
+  return GUTTER + ((placeOf(time) - left) * (size.width - GUTTER)) / (placeOf(view.to) - left);
 }
 
 function timeOf(x) {
-  return view.from + ((x - GUTTER) * (view.to - view.from)) / (size.width - GUTTER);
+  const left = placeOf(view.from);
+  return timeAtPlace(left + ((x - GUTTER) * (placeOf(view.to) - left)) / (size.width - GUTTER));
 }
 
 function middleOf(lane) {
@@ -53,6 +55,14 @@ function rankOf(lane) {
   return leadingLanes.has(lane) ? 1 : 2;
 }
 
+/* All lanes of a timeline should be in view, so they may be lower than usual. Null if that cannot help. */
+function fittedHeights(memberCount, others) {
+  const room = size.height - AXIS;
+  const member = Math.max(40, Math.min(170, (room - others) / Math.max(1, memberCount)));
+  const scale = Math.min(1, (room - member * memberCount) / Math.max(1, others));
+  return about.story && scale >= 0.5 ? { member, scale } : null;
+}
+
 function layOut() {
   laneList = lanes.filter((lane) => !lane.isHidden).sort((a, b) => rankOf(a) - rankOf(b));
   const members = laneList.filter((lane) => lane.isMember);
@@ -61,9 +71,10 @@ function layOut() {
   const others = laneList.reduce((sum, lane) => sum + (lane.isMember ? 0 : heightOf(lane)), 0);
   const left = size.height - AXIS - Math.min(others, (size.height - AXIS) / 3);
   const height = Math.max(76, Math.min(170, left / Math.max(1, members.length)));
+  const fitted = fittedHeights(members.length, others);
   let top = AXIS;
   for (const lane of laneList) {
-    lane.height = lane.isMember ? height : heightOf(lane);
+    lane.height = lane.isMember ? fitted?.member ?? height : heightOf(lane) * (fitted?.scale ?? 1);
     lane.top = top;
     top += lane.height;
   }
@@ -233,7 +244,7 @@ function messagesInView() {
 }
 
 function isShownMessage(slot) {
-  if (!shown.messages.has(messageClass[slot])) {
+  if (!shown.messages.has(messageClass[slot]) && !data.onTrail[slot]) {
     return false;
   }
   const from = laneByMachine[data.machine[slot]];
@@ -318,9 +329,41 @@ function drawLines(slots) {
   context.stroke();
 }
 
+/* A transfer's label takes the first free place along its arrow, in the longest form that fits. */
+function drawTransferLabel(slot, line) {
+  const font = "10.5px system-ui, sans-serif";
+  const colour = data.onTrail[slot] ? palette.ink : palette.soft;
+  for (const room of data.onTrail[slot] ? [420, 220, 120] : [140]) {
+    context.font = font;
+    const text = fitText(valuesOf(slot).text.text, room);
+    const width = context.measureText(text).width;
+    for (const part of [0.35, 0.5, 0.65, 0.25, 0.75, 0.15, 0.85]) {
+      const x = Math.max(GUTTER + 4, Math.min(size.width - width, line.x1 + (line.x2 - line.x1) * part - width / 2));
+      if (writeLabel(text, x, line.y1 + (line.y2 - line.y1) * part + 3, colour, font, palette.ground)) {
+        return;
+      }
+    }
+  }
+}
+
+function drawTrail(slots) {
+  context.strokeStyle = palette.data;
+  context.lineWidth = 2.2;
+  context.beginPath();
+  slots.filter((slot) => fate[slot] === FATE.arrives).forEach((slot) => strokeLine(lineOf(slot)));
+  context.stroke();
+  slots.forEach((slot) => drawTransferLabel(slot, lineOf(slot)));
+}
+
 function drawLabels(slots) {
   for (const slot of slots) {
     const line = lineOf(slot);
+    if (about.kinds[data.kind[slot]].transfer) {
+      if (!data.onTrail[slot] && MESSAGES[messageClass[slot]] === "data") {
+        drawTransferLabel(slot, line);
+      }
+      continue;
+    }
     if (Math.abs(line.x2 - line.x1) < 50) {
       continue; /* Too steep: names would lie on each other. */
     }
@@ -480,11 +523,10 @@ function axisStep(span, width) {
 }
 
 function drawAxis() {
-  const step = axisStep(view.to - view.from, size.width - GUTTER);
-  const digits = Math.max(0, 9 - Math.floor(Math.log10(step) + 1e-9));
+  const { times, digits } = axisTicks();
   context.fillStyle = palette.ground;
   context.fillRect(0, 0, size.width, AXIS);
-  for (let time = Math.ceil(view.from / step) * step; time <= view.to; time += step) {
+  for (const time of times) {
     const x = xOf(time);
     context.strokeStyle = palette.line;
     context.lineWidth = 1;
@@ -492,17 +534,17 @@ function drawAxis() {
     context.moveTo(x, AXIS - 6);
     context.lineTo(x, AXIS);
     context.stroke();
-    writeLabel(timeText(time, Math.min(9, digits)), x + 4, AXIS - 9, palette.soft);
+    writeLabel(timeText(time, digits), x + 4, AXIS - 9, palette.soft);
   }
 }
 
 function drawGrid() {
-  const step = axisStep(view.to - view.from, size.width - GUTTER);
+  const { times } = axisTicks();
   context.strokeStyle = palette.line;
   context.lineWidth = 1;
   context.globalAlpha = 0.6;
   context.beginPath();
-  for (let time = Math.ceil(view.from / step) * step; time <= view.to; time += step) {
+  for (const time of times) {
     const x = Math.round(xOf(time)) + 0.5;
     context.moveTo(x, AXIS);
     context.lineTo(x, size.height);
@@ -635,6 +677,7 @@ function draw() {
   laneList.forEach(drawImpairmentTexts);
   laneList.forEach(drawRoles);
   drawMarks();
+  drawTrail((messages ?? []).filter((slot) => data.onTrail[slot]));
   if (messages && messages.length < LABELS_MAX) {
     drawLabels(messages);
   }

@@ -3,7 +3,7 @@
  * under way; and what became of each message. Made once, from all events. */
 
 /* What a message is about, for its colour and for the filters. */
-const MESSAGES = ["append", "heartbeat", "election", "snapshot", "forward", "client"];
+const MESSAGES = ["append", "heartbeat", "election", "snapshot", "forward", "client", "data"];
 const MARKS = ["faults", "votes", "log", "applied", "leases", "snapshots", "disks", "output"];
 const CALL_ROWS = 8;
 const FATE = { arrives: 1, lost: 2, missing: 3, underWay: 4 };
@@ -26,9 +26,8 @@ const wireClasses = words.wires.map((name) =>
 
 /* The row of marks an event belongs to; -1: it is drawn otherwise. */
 const markOfKind = about.kinds.map((kind, number) => {
-  const drawnOtherwise = ["send", "receive", "send stream", "receive stream", "lose", "refuse frame", "invoke",
-    "return", "cut", "heal", "world", "reset", "role", "system calls"];
-  if (drawnOtherwise.includes(kind.text)) {
+  const drawnOtherwise = ["refuse frame", "invoke", "return", "cut", "heal", "world", "role"];
+  if (drawnOtherwise.includes(kind.text) || kind.group === GROUPS.messages || kind.group === GROUPS.streams) {
     return -1;
   }
   if (number === KIND.vote || number === KIND.configuration) {
@@ -59,15 +58,16 @@ const faultEvents = about.fault_events && new Set(about.fault_events);
 function isFault(slot) {
   const kind = data.kind[slot];
   if (faultEvents) {
-    return faultEvents.has(data.number[slot]);
+    return !about.kinds[kind].transfer && faultEvents.has(data.number[slot]);
   }
   const isOther = [KIND.world, KIND.note, KIND.restart, KIND.resume, KIND.heal, KIND.release].includes(kind);
   return about.kinds[kind].group === GROUPS.faults && !isOther;
 }
 
-const isSend = about.kinds.map((kind, number) => number === KIND.send || number === KIND["send stream"]);
+const isSend = about.kinds.map((kind, number) =>
+  number === KIND.send || number === KIND["send stream"] || kind.transfer === "begins");
 const isReceive = about.kinds.map((kind, number) =>
-  number === KIND.receive || number === KIND["receive stream"]);
+  number === KIND.receive || number === KIND["receive stream"] || kind.transfer === "ends");
 const runEnd = Math.max(about.end, data.count > 0 ? data.time[data.count - 1] : 0, 1);
 
 /* By event, for it is asked for all of them at each picture. */
@@ -76,6 +76,10 @@ for (let slot = 0; slot < data.count; slot++) {
   const kind = data.kind[slot];
   const isRaft = kind === KIND.send || kind === KIND.receive;
   messageClass[slot] = (isRaft ? messageClasses : wireClasses)[data.b[slot]] ?? 0;
+  if (about.kinds[kind].transfer) {
+    const isBetweenMembers = Math.max(data.machine[slot], data.a[slot]) <= about.members_max;
+    messageClass[slot] = MESSAGES.indexOf(isBetweenMembers ? "data" : "client");
+  }
 }
 
 /* --- lanes --- */

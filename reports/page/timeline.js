@@ -17,12 +17,23 @@ const timelineRows = (about.story ?? []).filter((row) => !isStateRow(row))
     const source = text.match(/ ← .*, from (m\d+)/)?.[1];
     return { time, number, text, place: place + 1, names: member.split(" "), source, caption: captionOf(text, source) };
   });
+for (const [client, time] of about.wrong_replies ?? []) {
+  const own = timelineRows.filter((one) => one.time >= time && one.names[0] === machineName(client));
+  const row = own.findLast((one) => one.time === own[0].time);
+  if (row) {
+    row.isWrong = true;
+  }
+}
 let badges = []; /* As last drawn. */
 
 /* Without long ids and a reply's details, for which the lanes have no room. */
 function captionOf(text, source) {
   const [call, answer] = text.split("\n")[0].replace(/ [0-9a-f]{12,}\b/g, "").split(" ← ");
-  return answer === undefined ? call : `${call} ← ${answer.split(/[,;]/)[0]}${source ? ` from ${source}` : ""}`;
+  if (answer === undefined) {
+    return data.onTrail.includes(1) ? call.replace(/ \{".*[}…] /, " {…} ") : call; /* The arrow has the body. */
+  }
+  const outcome = answer.match(/^ok, ("(?:[^"\\]|\\.)*"|not found|comparison \w+)/)?.[1] ?? answer.split(/[,;]/)[0];
+  return `${call} ← ${outcome}${source ? ` from ${source}` : ""}`;
 }
 
 function laneNamed(name) {
@@ -50,6 +61,11 @@ function findLeadingLanes() {
     (lane.machine > 0 && !lane.isMember && lane.isApp === concerned.isApp && timelineRows.some((row) => concernsLane(row, lane)))));
 }
 const leadingLanes = findLeadingLanes();
+
+/* Clients that the timeline does not name would push the others out of view. */
+const unnamedClients = lanes.filter((lane) => timelineRows.length > 0 && lane.machine > 0 && !lane.isMember && !lane.isApp &&
+  !lane.isLeases && !timelineRows.some((row) => concernsLane(row, lane)));
+unnamedClients.forEach((lane) => { lane.isHidden = true; });
 
 /* Badges that would overlap move apart, and stay in view. */
 function placeBadges(lane) {
@@ -81,9 +97,11 @@ function placeCaptions(own) {
   let free = GUTTER + 2;
   context.font = CAPTION_FONT;
   own.forEach((badge, place) => {
+    const next = own[place + 1];
+    const isYielding = next?.row.isWrong && next.x - badge.x < 2 * CAPTION_MIN + context.measureText(next.row.caption).width;
     const right = (own[place + 1] ? own[place + 1].x - BADGE : size.width) - badge.x - BADGE - 10;
     const left = badge.x - BADGE - free - 10;
-    const isRight = right >= Math.min(left, context.measureText(badge.row.caption).width + 12);
+    const isRight = !isYielding && right >= Math.min(left, context.measureText(badge.row.caption).width + 12);
     free = badge.x + BADGE;
     if ((isRight ? right : left) >= CAPTION_MIN) {
       const text = fitText(badge.row.caption, isRight ? right : left);
@@ -95,25 +113,34 @@ function placeCaptions(own) {
   });
 }
 
+/* The wrong reply must be readable, so in a crowded lane its caption stands above the badges. */
+function placeWrongCaption(badge) {
+  const text = fitText(badge.row.caption, size.width / 2);
+  const width = context.measureText(text).width;
+  badge.caption = { text, width, x: Math.max(GUTTER + 4, badge.x - width), rise: 2 * BADGE };
+}
+
 function placeTimeline() {
   const byLane = laneList.filter((lane) => badgeY(lane) >= AXIS + BADGE).map(placeBadges);
   badges = byLane.flat();
   badges.forEach((badge) => claimBox(badge.x - BADGE, badge.y - BADGE, 2 * BADGE, 2 * BADGE));
   byLane.forEach(placeCaptions);
+  badges.filter((badge) => badge.row.isWrong && badge.caption?.text !== badge.row.caption).forEach(placeWrongCaption);
 }
 
-function drawCaption({ caption, y }) {
+function drawCaption({ caption, row, y: middle }) {
   if (caption) {
+    const y = middle - (caption.rise ?? 0);
     context.fillStyle = palette.raised;
     context.fillRect(caption.x - 3, y - 8, caption.width + 6, 16);
-    write(caption.text, caption.x, y + 4, palette.ink, CAPTION_FONT);
+    write(caption.text, caption.x, y + 4, row.isWrong ? palette.bad : palette.ink, CAPTION_FONT);
   }
 }
 
 /* A line to the event's place on its lane, and an arrow from the member that answered a call. */
 function drawBadgeLines(badge) {
   const source = laneNamed(badge.row.source);
-  context.strokeStyle = context.fillStyle = palette.select;
+  context.strokeStyle = context.fillStyle = badge.row.isWrong ? palette.bad : palette.select;
   context.lineWidth = 1.5;
   context.beginPath();
   strokeLine({ x1: badge.x, y1: badge.y, x2: badge.at, y2: middleOf(badge.lane) - (badge.lane.isMember ? EDGE : 0) });
@@ -140,7 +167,7 @@ function drawTimeline() {
   badges.forEach(drawCaption);
   context.textAlign = "center";
   for (const badge of badges) {
-    context.fillStyle = palette.select;
+    context.fillStyle = badge.row.isWrong ? palette.bad : palette.select;
     context.beginPath();
     context.arc(badge.x, badge.y, BADGE, 0, 7);
     context.fill();
@@ -151,12 +178,12 @@ function drawTimeline() {
 
 function pickBadge(x, y) {
   const row = badges.find((badge) => Math.hypot(badge.x - x, badge.y - y) <= BADGE)?.row;
-  return row && { slot: slotOfNumber(row.number), title: `${row.place}. ${row.text.slice(0, 400)}`, rest: timeText(row.time) };
+  return row && { slot: slotOfRow(row.time, row.number), title: `${row.place}. ${row.text.slice(0, 400)}`, rest: timeText(row.time) };
 }
 
-/* From the first row to the violation. Rows at time 0 only describe the start. */
+/* From the first row to the violation. Rows at time 0 only describe the start, and would squeeze a linear axis. */
 function timelineSpan() {
-  const from = timelineRows.find((row) => row.time > 0)?.time;
+  const from = timelineRows.find((row) => row.time > 0 || axis.isByEvents)?.time;
   const to = about.failure?.time ?? runEnd;
   return from < to ? { from, to } : null;
 }
@@ -164,6 +191,10 @@ function timelineSpan() {
 /* Clients' messages matter if their calls do. Over many seconds, heartbeats only hide the rest. */
 function isShownAtFirst(messages) {
   const span = timelineSpan();
+  if (messages === "data") { /* The trail's messages are always shown. */
+    const count = messageClass.filter((number) => MESSAGES[number] === "data").length;
+    return count <= 4 * LABELS_MAX || !data.onTrail.includes(1);
+  }
   if (messages === "client") {
     return about.failure !== null && (timelineRows.some((row) => row.text.includes(" ← ")) || (about.relevant & GROUPS.calls) !== 0);
   }

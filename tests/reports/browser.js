@@ -139,6 +139,7 @@ async function useRun() {
   press("+");
   await wait(600);
   check("the address follows", location.hash !== link && location.hash.includes("event="));
+  [...document.querySelectorAll(".chip")].find((chip) => chip.textContent === "plot").click();
   press("0");
   await wait(50);
   checkPlot();

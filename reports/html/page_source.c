@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/html/page_source.h"
+
+#include "reports/text.h"
+#include "sim/base/affixes.h"
+#include "sim/base/encoding.h"
+#include "sim/base/environment.h"
+#include "sim/campaign/memory.h"
+#include "sim/check/finding/finding.h"
+#include "sim/script/run/account.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { CONTEXT_LINES = 150, LINE_BYTES = 400, PATH_BYTES = 4096, FILE_BYTES_MAX = 1 << 20 };
+
+static const struct check_finding *finding_of(const struct report_run *run)
+{
+    return run->failure ? run->failure->finding : NULL;
+}
+
+/* The line of the request that exposed the violation; 0 unless the scenario's own file has made it. */
+static uint32_t line_of_witness(const struct report_run *run)
+{
+    const struct check_finding *finding = finding_of(run);
+    if (!finding || finding->witness_count == 0 || !run->outcome->account) {
+        return 0;
+    }
+
+    const struct script_landmarks *landmarks = &run->outcome->account->landmarks;
+    for (uint32_t slot = landmarks->request_count; slot-- > 0;) {
+        const struct script_request *request = &landmarks->requests[slot];
+        if (request->client == finding->witness[0].client) {
+            bool is_exposing = request->sent_ns <= finding->witness[0].sent_ns;
+            return is_exposing && request->is_in_own_file ? request->line : 0;
+        }
+    }
+    return 0;
+}
+
+/* Returns UTF-8 with newlines, for free(); or NULL. */
+static char *read_script(const char *path)
+{
+    struct stat status;
+    bool is_script = sim_ends_with(path, ".lua") && stat(path, &status) == 0 && S_ISREG(status.st_mode);
+    FILE *file = is_script ? fopen(path, "rb") : NULL;
+    if (!file) {
+        return NULL;
+    }
+
+    char *text = campaign_alloc(FILE_BYTES_MAX + 1);
+    size_t size = fread(text, 1, FILE_BYTES_MAX, file);
+    (void)fclose(file);
+
+    if (sim_encoding_is_utf16(text, size)) {
+        char *converted = campaign_alloc(size / 2 * 3 + 1);
+        size = sim_encoding_from_utf16(converted, text, size);
+        free(text);
+        text = converted;
+    }
+    sim_encoding_fix_newlines(text, size);
+    return text;
+}
+
+static json_t *line_of(const char *at)
+{
+    char line[LINE_BYTES];
+    (void)snprintf(line, sizeof line, "%.*s", (int)strcspn(at, "\r\n"), at);
+    sim_environment_hide_in(line, sizeof line, SIM_HIDE_LONG);
+
+    char *clean = report_text_clean(line);
+    json_t *string = json_string(clean);
+    free(clean);
+    return string;
+}
+
+json_t *report_page_source(const struct report_run *run)
+{
+    char path[PATH_BYTES];
+    const struct check_finding *finding = finding_of(run);
+    const char *colon = finding && finding->location ? strrchr(finding->location, ':') : NULL;
+    long failing = line_of_witness(run);
+    if (colon && finding->checker == CHECK_EXPECT) {
+        (void)snprintf(path, sizeof path, "%.*s", (int)(colon - finding->location), finding->location);
+        failing = strtol(colon + 1, NULL, 10);
+    } else {
+        (void)snprintf(path, sizeof path, "%s", run->scenario->file);
+    }
+    char *text = read_script(path);
+    if (!text) {
+        return json_null();
+    }
+
+    long middle = failing > 0 ? failing : (long)run->scenario->line;
+    long first = middle > CONTEXT_LINES ? middle - CONTEXT_LINES : 1;
+    json_t *lines = json_array();
+    const char *at = text + sim_encoding_mark_size(text, strlen(text));
+    for (long number = 1; *at != '\0' && number <= middle + CONTEXT_LINES; number++) {
+        if (number >= first) {
+            json_array_append_new(lines, line_of(at));
+        }
+        at += strcspn(at, "\n");
+        at += *at == '\n';
+    }
+    free(text);
+    return json_pack("{so sI sI so}", "file", line_of(path), "first", (json_int_t)first, "failing",
+                     (json_int_t)failing, "lines", lines);
+}
+
+static void add_reply(json_t *replies, uint32_t client, uint64_t time_ns)
+{
+    json_array_append_new(replies, json_pack("[i,I]", (int)client, (json_int_t)time_ns));
+}
+
+json_t *report_page_wrong_replies(const struct report_run *run)
+{
+    json_t *replies = json_array();
+    const struct check_finding *finding = finding_of(run);
+    if (!finding) {
+        return replies;
+    }
+
+    if (finding->witness_count > 0 && finding->witness[0].returned_ns != 0) {
+        add_reply(replies, finding->witness[0].client, finding->witness[0].returned_ns);
+    }
+    const struct script_account *account = finding->checker == CHECK_EXPECT ? run->outcome->account : NULL;
+    for (uint32_t slot = 0; account && slot < account->landmarks.request_count; slot++) {
+        const struct script_request *request = &account->landmarks.requests[slot];
+        if (request->is_in_assertion) {
+            add_reply(replies, request->client, request->sent_ns + 1);
+        }
+    }
+    return replies;
+}
