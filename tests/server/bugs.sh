@@ -55,6 +55,7 @@ while read -r file names failed seeds; do
         # Failing seeds differ between builds of etcd.
         on_etcd 1 "$(symptom "$file")" "$@" --seeds $((20 * seeds / failed)) --fail-fast --json report.json
         is_named "$names"
+        case $file in 22516-*) has 'also broke a rule: progress: a healthy cluster keeps failing a request' ;; esac
         is_worded_as_released
         python3 "$here/../findings/recheck.py" report.json || fail "$file: the timeline lacks part of its witness"
     fi
