@@ -57,6 +57,7 @@ faultline_label(reports/plot campaign_series figures rendering sweep)
 faultline_label(reports/systems systems)
 
 # The slower tests of narrower subjects. A change there moves them to the front of CI's sample.
+faultline_label(sim/server/trail "trail_.*")
 faultline_label(scenarios/ci ci)
 faultline_label(scenarios/compose "compose_(campaigns|orders|rules)")
 faultline_label(scenarios/cores "cores_(adapters|etcd|libraft)")

@@ -1,0 +1,11 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# law.sh PROGRAM: see law.py.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
+[ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
+cp "$here/copier.py" .
+exits 0 env FAULTLINE_OUTPUT=full python3 -B "$here/law.py" "$faultline"
+finish

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: Apache-2.0
+"""terminal.py PROGRAM ARGUMENT...: runs the program as `faultline` on a terminal of 80 columns, and prints what remains."""
+import os
+import pty
+import re
+import subprocess
+import sys
+import termios
+
+outer, inner = pty.openpty()
+termios.tcsetwinsize(inner, (24, 80))
+environment = dict(os.environ, FAULTLINE_OUTPUT="short", PATH=os.path.dirname(sys.argv[1]) + ":" + os.environ["PATH"])
+process = subprocess.Popen(["faultline", *sys.argv[2:]], stdout=inner, stderr=inner, env=environment)
+os.close(inner)
+
+output = b""
+try:
+    while piece := os.read(outer, 4096):
+        output += piece
+except OSError:
+    pass
+
+for line in output.decode().split("\r\n")[:-1]:
+    line = re.sub(r"\x1b\[[0-9;]*[mK]", "", line.split("\r")[-1])
+    print(line if len(line) <= 80 else "TOO WIDE: " + line)
+sys.exit(process.wait())

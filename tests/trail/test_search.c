@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/environment.h"
+#include "sim/base/random.h"
+#include "sim/server/trail/label.h"
+#include "sim/server/trail/pattern.h"
+
+#include <criterion/criterion.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define BYTES(literal) ((struct base_bytes){(const uint8_t *)(literal), sizeof(literal) - 1})
+
+static const char *label_of(struct base_bytes message)
+{
+    static char label[SIM_LABEL_BYTES];
+    server_message_label(message, label);
+    return label;
+}
+
+static bool finds(const char *value, struct base_bytes bytes)
+{
+    struct server_pattern pattern;
+    server_pattern_init(&pattern, base_bytes_of(value));
+    return server_pattern_find(&pattern, bytes, 0).form != NULL;
+}
+
+Test(trail_search, a_label_is_the_readable_start)
+{
+    cr_expect_str_eq(label_of(BYTES("*1\r\n$4\r\nPING\r\n")), "*1 $4 PING");
+    cr_expect_str_eq(label_of(BYTES("\0\0\0\x0f{\"type\":\"vote\"}")), "{\"type\":\"vote\"}");
+    cr_expect_str_eq(label_of(BYTES("a readable start\033[2J")), "a readable start…");
+    cr_expect_str_eq(label_of(BYTES("ab\x01\x02")), "");
+    cr_expect_str_eq(label_of(BYTES("PUT /k HTTP/1.1\r\nAuthorization: Basic eDp5\r\n\r\nbody")),
+                     "PUT /k HTTP/1.1 body");
+}
+
+Test(trail_search, a_secret_is_masked_wherever_the_label_is_cut)
+{
+    sim_environment_add("TOKEN", "ZZZZZZZZ");
+    cr_expect_str_eq(label_of(BYTES("AUTH ZZZZZZZZ")), "AUTH ${TOKEN}");
+    for (size_t at = 0; at < 200; at++) {
+        uint8_t message[300];
+        memset(message, 'a', sizeof message);
+        memset(message + at, 'Z', 8);
+        cr_expect_null(strchr(label_of((struct base_bytes){message, sizeof message}), 'Z'));
+    }
+}
+
+Test(trail_search, a_value_is_found_in_each_encoding)
+{
+    cr_expect(finds("precious", BYTES("unpreciously")));
+    cr_expect(finds("precious", BYTES("70726563696f7573")));
+    cr_expect(finds("precious", BYTES("cHJlY2lvdXM=")));
+    cr_expect(finds("precious", BYTES("eHByZWNpb3Vz")));
+    cr_expect(finds("precious", BYTES("eHhwcmVjaW91cw==")));
+    cr_expect(finds("blue", BYTES("\"Ymx1ZQ==\"")));
+    cr_expect(finds("new", BYTES("\0\0\0\3new\0\0")));
+    cr_expect_not(finds("new", BYTES("renewal")));
+    cr_expect_not(finds("700001", BYTES("17000012")));
+}
+
+Test(trail_search, random_bytes_give_a_printable_label_and_no_short_match)
+{
+    struct sim_random random;
+    sim_random_init(&random, 1, 0, 0, SIM_FOR_WORLD);
+    uint32_t rounds = getenv("FAULTLINE_DEEP") ? 1000000 : 5000;
+    uint32_t match_count = 0;
+    for (uint32_t round = 0; round < rounds; round++) {
+        uint8_t bytes[400];
+        size_t size = sim_random_between(&random, 64, sizeof bytes);
+        for (size_t at = 0; at < size; at++) {
+            bytes[at] = (uint8_t)sim_random_below(&random, 256);
+        }
+        memset(bytes + 30, 'n', 3);
+        match_count += finds("nnn", (struct base_bytes){bytes, size});
+
+        static const char *const pieces[] = {"HTTP/1.1", "\r\n", "\r\n\r\n", " ", "word"};
+        size_t text_size = sim_random_below(&random, size - 8);
+        for (size_t at = 0; at < text_size;) {
+            struct base_bytes piece = base_bytes_of(pieces[sim_random_below(&random, 5)]);
+            memcpy(bytes + at, piece.data, piece.size);
+            at += piece.size;
+        }
+        const char *rest = label_of((struct base_bytes){bytes, size});
+        while (*rest >= ' ' && *rest <= '~') {
+            rest++;
+        }
+        if (*rest != '\0') {
+            cr_assert_str_eq(rest, "…");
+        }
+    }
+    cr_expect_leq(match_count, rounds / 10000);
+}
