@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Regenerate run-page.png, the picture in findings.md. Needs chromium.
 # For the picture in applications.md, run it after that page's fuzz command, with PICTURE=application-page.png and `last`.
+# For the one in drivers.md, use PICTURE=messages-page.png after the replay of rejoin.lua.
 # usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
 # Run it from the source directory. The default run is a failure of etcd, which must have been downloaded.
 set -eu
