@@ -1,13 +1,17 @@
 #!/usr/bin/perl
 # SPDX-License-Identifier: Apache-2.0
-# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers, functions and fields under INCLUDE that it lacks.
+# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers, functions and types under INCLUDE that it lacks,
+# and the fields of the documented headers and their includes.
+# declarations.pl unlisted LIST INCLUDE: print "NAME<tab>HEADER" for each function and type under INCLUDE that LIST lacks.
 # declarations.pl calls LIST FOLDER: write a C file for each listed header that calls its functions and reads its fields.
 #
-# LIST has each header once, and below it its functions and fields (as STRUCTURE.FIELD), indented. Each line ends with its first release.
+# LIST has each header once, and below it its functions, types and fields (as STRUCTURE.FIELD), indented. Each line ends with its first release.
 use strict;
 use warnings;
 use Cwd qw(abs_path);
 use File::Temp;
+
+my @documented = qw(core.h core/library.h);
 
 # Returns { header => { '' => its first release, declaration => its first release } }.
 sub read_list {
@@ -38,19 +42,63 @@ sub fields_of {
     return @fields;
 }
 
+# The named types that the header itself defines, such as "struct sim_disk" or "typedef raft_term".
+sub types_of {
+    my ($header) = @_;
+    open(my $in, '<', $header) or die "$header: $!\n";
+    my $text = do { local $/; <$in> } =~ s{/\*.*?\*/}{}gsr;
+    my @tags = $text =~ /\b((?:struct|union|enum) \w+)\s*\{/g;
+
+    $text =~ s/extern "C" \{//;
+    1 while $text =~ s/\{[^{}]*\}//g;
+    my @aliases = map { /^[^(]*\(\*(\w+)/ || /(\w+)\s*(?:[(\[]|$)/ ? "typedef $1" : () } $text =~ /\btypedef\s([^;]*);/g;
+    return (@tags, @aliases);
+}
+
+sub lua_flags { return split(' ', `pkg-config --silence-errors --cflags lua5.4 || pkg-config --cflags lua`) }
+
+sub function_name { return $_[0] =~ /(\w+) \((?!\*)/ ? $1 : () }
+
+# A released name may move to another header, or change its parameters, as long as `calls` compiles.
+sub unlisted {
+    my ($list, $include) = @_;
+    my %is_released = map { $_ => 1 } map { ($_, function_name($_)) } map { keys %$_ } values %{ read_list($list) };
+    chdir($include) or die "$include: $!\n";
+    my @headers = sort split(' ', `find * -name '*.h'`);
+
+    my %header_of;
+    for my $header (@headers) {
+        $header_of{$_} = $header for types_of($header);
+    }
+    my $aux = File::Temp->new;
+    system('gcc', '-fsyntax-only', '-I.', lua_flags(), '-aux-info', "$aux", (map { ('-include', $_) } @headers), '-xc', '/dev/null') == 0
+        or die "the installed headers do not compile together\n";
+    open(my $in, '<', "$aux") or die "$aux: $!\n";
+    while (<$in>) {
+        my ($header, $declaration) = m{^/\* (?:\./)+(\S+\.h):\S+ \*/ (.*)} or next;
+        $header_of{ function_name($declaration) } = $header;
+    }
+    print "$_\t$header_of{$_}\n" for grep { !$is_released{$_} } sort keys %header_of;
+}
+
 sub record {
     my ($path, $release, $include) = @_;
     my $headers = read_list($path);
     $path = abs_path($path);
     my $aux = File::Temp->new;
-    my @flags = split(' ', `pkg-config --silence-errors --cflags lua5.4 || pkg-config --cflags lua`);
+    my @flags = lua_flags();
     chdir($include) or die "$include: $!\n";
+    my %keeps_fields = map { $_ => 1 } split(' ', `gcc -MM -I. -xc @documented`);
+    $? == 0 or die "cannot list the includes of @documented\n";
     for my $header (sort split(' ', `find * -name '*.h' -o -name '*.def'`)) {
         $headers->{$header}{''} //= $release;
         next if $header =~ /\.def$/;
         # No program can have used a header that does not compile as installed.
         system('gcc', '-fsyntax-only', '-I.', @flags, '-aux-info', "$aux", '-xc', $header) == 0 or next;
-        $headers->{$header}{$_} //= $release for fields_of($header, @flags);
+        $headers->{$header}{$_} //= $release for types_of($header);
+        if ($keeps_fields{$header}) {
+            $headers->{$header}{$_} //= $release for fields_of($header, @flags);
+        }
         open(my $in, '<', "$aux") or die "$aux: $!\n";
         while (<$in>) {
             my ($declaration, $names) = m{^/\* (?:\./)?\Q$header\E:\S+ \*/ \w+ (.*?);(?: /\* \((.*?)\))?} or next;
@@ -67,9 +115,11 @@ sub record {
     close($out) or die "$path: $!\n";
 }
 
-# A function that reads the field, or one with the released signature that forwards its arguments and returns the result.
+# A use of the type, a function that reads the field, or one with the released signature that forwards its arguments and returns the result.
 sub call {
     my ($declaration, $number) = @_;
+    return "typedef $1 type_$number;\n" if $declaration =~ /^typedef (\w+)$/;
+    return "typedef char type_$number\[sizeof($declaration)];\n" if $declaration =~ /^(struct|union|enum) \w+$/;
     return "void read_$number(struct $1 *whole) { (void)whole->$2; }\n" if $declaration =~ /^(\w+)\.(\w+)$/;
     my ($result, $name, $list) = $declaration =~ /^(.*?)(\w+) \((.*)\)$/ or die "cannot parse: $declaration\n";
     my @types = grep { !/^ ?(void|\.\.\.)$/ } $list =~ /((?:[^,(]|\([^)]*\))+)/g;
@@ -92,6 +142,6 @@ sub calls {
     print "$number released declarations\n";
 }
 
-my $command = { record => \&record, calls => \&calls }->{ shift // '' }
-    or die "usage: declarations.pl record LIST COMMIT INCLUDE | calls LIST FOLDER\n";
+my $command = { record => \&record, unlisted => \&unlisted, calls => \&calls }->{ shift // '' }
+    or die "usage: declarations.pl record LIST COMMIT INCLUDE | unlisted LIST INCLUDE | calls LIST FOLDER\n";
 $command->(@ARGV);

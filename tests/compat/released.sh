@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # released.sh BUILD CC: every header of each release is still installed, and a call of each of its
-# functions compiles and links, as does a use of each field. At a release, record its headers with declarations.pl.
+# functions compiles and links, as does a use of each type and field. No header, function or type is installed by
+# accident. At a release, record its headers with declarations.pl.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
@@ -18,6 +19,36 @@ if find . -name '*.h' -printf '%P\n' | grep -vxFf "$work/allowed"; then
     abort "these headers are installed, but neither released nor listed in tests/compat/public_headers.txt"
 fi
 
+# Writes the new functions and types of the headers here to $work/out, except those that are meant for users.
+find_unlisted() {
+    perl "$here/declarations.pl" unlisted "$here/releases.txt" . >"$work/new"
+    awk -F '\t' 'NR == FNR { listed[$0]; next } !($1 in listed)' "$here/public_headers.txt" "$work/new" >"$work/out"
+}
+
+test_case "a new function or type is installed only on purpose"
+find_unlisted
+if grep . "$work/out"; then
+    abort "move these to a header that is not installed, or list those for users in tests/compat/public_headers.txt"
+fi
+
+test_case "each kind of new declaration is noticed"
+cp sim/disk/disk.h "$work/disk.h"
+cat >>sim/disk/disk.h <<END
+#ifndef PLANTED
+#define PLANTED
+struct opaque *new_function(void (*callback)(int));
+static inline int new_inline(void) { return 0; }
+struct new_struct { enum new_enum { NEW } field; };
+typedef struct { int field; } new_alias;
+typedef void (*new_pointer)(int);
+#endif
+END
+find_unlisted
+is "the new names" 'enum new_enum,new_function,new_inline,struct new_struct,typedef new_alias,typedef new_pointer' \
+    "$(cut -f 1 "$work/out" | paste -sd ,)"
+mv "$work/disk.h" sim/disk/disk.h
+
+test_case "released declarations compile and link"
 mkdir "$work/calls"
 cd "$work/calls"
 perl "$here/declarations.pl" calls "$here/releases.txt" .
