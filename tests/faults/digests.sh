@@ -25,6 +25,7 @@ record() {
 test_case "the fuzzers of cores"
 record core 30 fuzz "$swarm/everything.lua"
 record core/beyond 5 fuzz "$swarm/beyond.lua"
+record core/walk 30 fuzz "$swarm/walk.lua"
 for kind in crash power_off stop pause slow skew isolate partition cut delay late lag storm client move disk_stall \
     membership move_leader defrag compact; do
     record "core/$kind" 1 fuzz "$swarm/everything.lua" --faults $kind
@@ -45,6 +46,11 @@ for kinds in crash,power_off,crash_all,blackout,stop,pause,slow,skew,disk_stall,
     isolate,partition,cut,delay,late,lag,loss,storm,reset,client; do
     record "driver/${kinds%%,*}" 2 fuzz --server driver.lua --faults $kinds --param members=3 --param duration=15
 done
+
+test_case "the template of a start command"
+sed 's|start = function.*"fixed" } end|start = "./fixed {id} <others,{name}:80>", files = { conf = "{count}" }|' driver.lua >short.lua
+has 'start = "' short.lua
+record template/start 2 fuzz --server short.lua --faults crash,power_off --param members=3 --param duration=8
 
 test_case "--faults for applications"
 echo 'scenario "a" { run = function(c) c:app { "fixed" } c:app { "fixed" } sleep(10*s) end }' >apps.lua
@@ -67,6 +73,26 @@ if [ "${REWRITE:-}" = 1 ] || grep -qF "$build" "$records"; then
     record "etcd/$build" 1 fuzz --server etcd --server-binary "$etcd" --param members=3 --param features=none \
         --param workloads=registers --param ending=none --param duration=20 \
         --faults sick_host,move_leader,compact,defrag,snapshot,disk_full,disk_error,dns,update_member,membership
+
+    test_case "etcd with data and a YAML file"
+    steps='expect(c:client():put("a b", "c")) c[1]:power_off() c[1]:restart() c:await_healthy() c:client():get("a b")'
+    echo "scenario 'd' { data = 1*MiB, cluster = { members = 1 },
+      run = function(c) c:await_healthy() $steps end }" >data.lua
+    printf '%s\n' 'max-txn-ops: 256' 'auto-compaction-retention: "8"' >etcd.yaml
+    record "etcd-data/$build" 1 run data.lua --server etcd --server-binary "$etcd" --server-config etcd.yaml
+    has ' 1 held'
+
+    test_case "the templates of requests, on etcd's v2 API"
+    # Without an image, a driver's server would see the host's /usr.
+    install -D "$etcd" v2/usr/bin/etcd
+    ldd "$etcd" | grep -o '/[^ ]*' | xargs -I LIBRARY install -D LIBRARY v2LIBRARY
+    cat >v2.lua <<'END'
+return { start = "etcd --enable-v2 --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://{name}:2379",
+  put = "PUT :2379/v2/keys/{key} value={value}", get = "GET :2379/v2/keys/{key}?quorum=true", cluster = { members = 1 } }
+END
+    write_case "c:await_healthy() $steps"
+    record "etcd-template/$build" 1 run case.lua --server v2.lua --image v2
+    has ' 1 held'
 else
     unrecorded=$build
 fi
