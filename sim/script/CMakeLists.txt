@@ -81,6 +81,7 @@ faultline_sources(sim
         faults/messages.c
         file.c
         handle.c
+        internal_error.c
         json.c
         log_tail.c
         measure/measure.c

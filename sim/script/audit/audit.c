@@ -6,6 +6,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/internal_error.h"
 #include "sim/script/measure/measure.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
@@ -293,7 +294,8 @@ static int add_note(lua_State *lua)
 
 int script_audit_load(lua_State *lua)
 {
-    static const luaL_Reg natives[] = {{"check_options", check_options},
+    static const luaL_Reg natives[] = {{"assert", script_internal_assert},
+                                       {"check_options", check_options},
                                        {"commit_lag", commit_lag},
                                        {"count_audit", count_audit},
                                        {"count_step", count_step},

@@ -6,6 +6,7 @@
 -- therefore does not fail here. A cluster without a leader is left to the final checks, which know its excuses.
 local _, native, operations, _, steps = ...
 local now, offers, sleep = native.now, native.offers, native.sleep
+local assert = native.assert
 
 local PATIENCE_ELECTIONS, PATIENCE_MIN = 30, 30 -- Servers have timers that do not scale with their elections.
 local PROGRESS_PER_ATTEMPT = 4 -- A member may append and apply two entries for one request.
@@ -74,6 +75,7 @@ end
 ---@return any result
 ---@return any problem of the last attempt
 function audit:await(attempt, within, longest_pause)
+  assert(self.patience >= PATIENCE_MIN, "a member gets its whole time to recover")
   local deadline, pause = now() + (within or self.patience), self.election / 50
   local may_extend = not within
   while true do
@@ -131,6 +133,9 @@ end
 ---@param other? faultline.member whose copy differs from that of `m`
 ---@param key? string at which it does
 function audit:fail(m, rule, problem, other, key)
+  assert(self.is_wanted[self.step], "only a requested step blames a member")
+  assert(self.checks_progress, "only a system that guarantees progress is audited")
+  assert((other == nil) == (key == nil) and other ~= m, "a difference has two members and a key")
   local members, fault = self:subjects(), self:find_fault()
   if fault then abandon(("%s and later steps, because of the fault %s"):format(self.step, fault)) end
   if self:has_lost_any(members) then abandon(self.step .. " and later steps, because a member exited or left") end
@@ -158,6 +163,7 @@ end
 ---@param m faultline.member
 ---@param operation audit.operation
 function audit:serve(m, operation)
+  assert(m and operation, "a request has a member and an operation that the target offers")
   local is_served, problem
   for _ = 1, audit.EXTENSIONS_MAX do
     local before, attempts = self.may_have_backlog and self:total_progress(), 0
@@ -235,11 +241,14 @@ end
 
 ---@param step audit.step
 function audit:perform(step)
+  assert(#self.voters > self.voter_count // 2, "a step begins with a quorum")
+  assert(#self.servers > 0 and #self.servers <= #self.voters, "some of the voters serve clients")
   self.step = step.name
   native.note("audit step " .. step.name)
 
   local need = step.run(self)
   assert(not self.outage and not self.slowdown, "a step ends its own faults")
+  assert(not need or step.may_lack, "only a step with may_lack finds a lack while it runs")
   if need then
     self.lack = { step = step.name, need = need }
   else
@@ -277,6 +286,7 @@ end
 ---@return boolean
 ---@return string? reason
 function audit:conclude()
+  assert(self.has_completed_step or self.lack or self.is_partial or self.is_too_small, "each step has an outcome")
   if self.are_steps_named and self.lack then native.refuse_assertion(self.lack.step, self.lack.need) end
   local lacks_named_step = self.are_steps_named and (self.lack or self.is_too_small)
   local is_complete = self.has_completed_step and not self.is_partial and not lacks_named_step

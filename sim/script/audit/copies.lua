@@ -2,6 +2,7 @@
 -- Compares the members' own copies of a server's store. The members are read one after another, and a client may write
 -- in between. A difference therefore counts only if the next reading shows the same values again.
 local _, native = ...
+local assert = native.assert
 
 local ETCD_KEYS_MAX = 100
 local SUMMARY = "" -- No key is empty.
@@ -41,6 +42,7 @@ local function show(value) return value and '"' .. value:sub(1, 40):gsub("[^ -~]
 local function describe(difference, copies)
   local key, m, other = difference.key, difference.member, difference.other
   local subject, value, other_value = "the store", copies[m][key], copies[other][key]
+  assert(value ~= other_value, "a reported difference has two values")
   if key ~= SUMMARY then subject, value, other_value = "key " .. show(key), show(value), show(other_value) end
   return ("%s has %s on %s, but %s on %s"):format(subject, value, m.name, other_value, other.name)
 end
@@ -70,6 +72,7 @@ end
 
 ---@type fun(audit: audit)
 return function(audit)
+  assert(audit.checks_store and #audit.servers > 1, "copies are compared only if several must agree")
   local copies, earlier, differences, gaps
   audit:await(function()
     local members = {}
@@ -82,6 +85,7 @@ return function(audit)
         table.insert(gaps, ('the copy of %s, because reading it failed with "%s"'):format(m.name, err.code))
       end
     end
+    assert(#members + #gaps == #audit.servers, "each copy is either compared or reported as a gap")
     differences = find_differences(members, copies)
     return #differences == 0 and #gaps == 0
   end, nil, audit.patience)

@@ -4,6 +4,7 @@
 -- Transfers and changes use the original methods, because `explain` lets those of `c` fail in order to omit them.
 local cluster, native, operations, compare_copies = ...
 local now, offers, sleep = native.now, native.offers, native.sleep
+local assert = native.assert
 
 local IDLE_ELECTIONS = 2.5 -- Longer than any follower waits for a heartbeat.
 local HARMLESS_DELAYS_PER_ELECTION = 20 -- audit.c takes such a delay for no fault.
@@ -70,6 +71,7 @@ local function await_position(audit, m, position_of, nudge)
   if audit:await(has_caught_up, audit.election / 2) then return end
 
   local is_done, detail
+  assert(not audit.slowdown and not audit.outage, "a member catches up without another fault of the audit")
   audit.slowdown = slow_links(audit, m)
   for _ = 1, audit.EXTENSIONS_MAX do
     local before = position_of(m)
@@ -136,6 +138,7 @@ end
 ---@param audit audit
 ---@param voters faultline.member[]
 local function keep_leader(audit, voters)
+  assert(audit.has_one_leader and #voters > 0, "only voters with a single leader must keep it")
   local latest = voters[1]
   local is_kept = audit:await(function()
     local leader = audit:find_leader(voters)
@@ -214,6 +217,7 @@ function minority.lacks(audit) return not offers("failover") and "the guarantee 
 ---@param audit audit
 ---@param victims faultline.member[]
 local function survive(audit, victims)
+  assert(#victims > 0 and not audit.outage, "an outage has a victim, and follows the end of the last one")
   local is_out, names, faults = {}, {}, {}
   for i, m in ipairs(victims) do is_out[m], names[i] = true, m.name end
   local servers = without(audit.servers, is_out)
@@ -250,6 +254,7 @@ function minority.run(audit)
   local voters, is_victim, size = audit.voters, {}, count_spare_voters(audit)
   if audit.has_driver then size = math.min(size, 1) end -- A driver does not say which of its members vote.
 
+  assert(#voters - size > audit.voter_count // 2, "a quorum survives each outage")
   for _, m in ipairs(audit.victims or voters) do is_victim[m] = true end
   if #without(voters, is_victim) == #voters then audit:skip("minority, because no victim is a running voter") end
   for place, m in ipairs(voters) do
@@ -275,6 +280,7 @@ function membership.suits(audit) return #audit.voters >= math.max(audit.voter_co
 
 ---@param audit audit
 function membership.run(audit)
+  assert(#audit.voters >= 3, "the membership changes only with three voters or more")
   local c, added, err = audit.c, nil, nil
   local function fail(rule) audit:fail(audit:find_leader(audit.voters) or audit.voters[1], rule, err) end
 

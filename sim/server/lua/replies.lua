@@ -3,6 +3,7 @@
 -- that neither has.
 local shared = ...
 local native, check, learned, quote = shared.native, shared.check, shared.learned, shared.network.quote
+local assert = native.assert
 local template, shapes = shared.load("template"), shared.load("shapes")
 local replies = {}
 
@@ -46,6 +47,7 @@ end
 ---Returns nil unless the reply may be of that kind. The trial boot takes only what it has learned.
 ---@type fun(kind: string, reply: driver.reply): driver.match?
 function replies.match(kind, reply)
+  assert(learned[kind], "each kind of reply has a list of shapes")
   if reply.is_redirect or find_declared("refused", reply) then return nil end
   local match = find_declared(kind, reply) or find_closest(learned[kind], reply)
   if not match or match.distance == shapes.SAME then return match end

@@ -3,6 +3,7 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/base/nearest.h"
+#include "sim/script/internal_error.h"
 #include "sim/script/json.h"
 #include "sim/script/value.h"
 
@@ -147,7 +148,8 @@ static int sha256(lua_State *lua)
 
 static int load(lua_State *lua)
 {
-    static const luaL_Reg common[] = {{"locate_error", locate_error},
+    static const luaL_Reg common[] = {{"assert", script_internal_assert},
+                                      {"locate_error", locate_error},
                                       {"place", place},
                                       {"describe", describe},
                                       {"nearest", nearest},

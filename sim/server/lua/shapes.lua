@@ -5,6 +5,7 @@
 -- The trial boot's keys and values are words that no server uses, so they become slots. So do numbers, and a shape
 -- remembers which of them never changed: such a number may be all that tells a success from an error.
 local native = (...).native
+local assert = native.assert
 local shapes = { KEY_PREFIX = "faultlinekey", VALUE_PREFIX = "faultlinevalue" }
 
 local KEY, VALUE, OTHER_VALUE, NUMBER = "\1", "\2", "\3", "\4"
@@ -44,6 +45,7 @@ local function is_zero(number) return number:find("^0[0.]*$") ~= nil end
 
 ---@type fun(known: string, number: string): integer
 local function distance_of(known, number)
+  assert(known and number, "a number is compared with its counterpart")
   if known == number or known == ANY then return shapes.SAME end
   if known == NOT_ZERO and not is_zero(number) then return shapes.SAME end
   if known == NOT_ZERO or is_zero(known) then return shapes.ZERO end
@@ -90,7 +92,7 @@ function shapes.add(list, shape)
   local known = shapes.find_like(list, shape)
   if not known then return table.insert(list, shape) end
 
-  assert(#known.numbers == #shape.numbers)
+  assert(#known.numbers == #shape.numbers, "shapes with one skeleton have equally many numbers")
   for slot, number in ipairs(shape.numbers) do
     local distance = distance_of(known.numbers[slot], number)
     if distance == shapes.NEAR then known.numbers[slot] = NOT_ZERO end
@@ -175,6 +177,7 @@ function shapes.match(shape, reply)
   local parts, captures = parts_of(shape), {}
   if shape.status ~= reply.status or not capture(parts, 1, reply.text, 1, captures, 0) then return nil end
 
+  assert(#captures == #parts - 1, "a match fills each slot")
   local match = { shape = shape, echoes = {}, numbers = {}, distance = shapes.SAME }
   for i, text in ipairs(captures) do
     if parts[i].slot == NUMBER then
@@ -187,6 +190,7 @@ function shapes.match(shape, reply)
       if parts[i].slot == VALUE then match.value = decoded else table.insert(match.echoes, decoded) end
     end
   end
+  assert(#match.numbers == #shape.numbers, "a match has each number of its shape")
   return match
 end
 

@@ -8,6 +8,7 @@
 -- Each placeholder of a request has a place, which is fixed at parsing and decides how its value is escaped.
 local shared = ...
 local native, check = shared.native, shared.check
+local assert = native.assert
 local template = {}
 
 local MEMBER_NAMES = { "id", "index", "name", "address", "count" }
@@ -87,7 +88,7 @@ function template.parse(what, text, ...)
     if not part then part, after = read_placeholder(what, text, at, names) end
     if not part then part, after = read_list(what, text, at) end
     if not part then part, after = text:match("^(.[^{<\\]*)()", at) end
-    assert(after > at)
+    assert(after > at, "the parser of templates advances")
     parts[#parts + 1], at = part, after
   end
   return parts
@@ -108,7 +109,9 @@ function escapes.json_string(value) return native.json_encode(tostring(value)):s
 -- Line protocols have no common escape, so the server stores this form. No word can be empty.
 function escapes.word(value)
   if value == "" then return "%" end
-  return (tostring(value):gsub("[^%w._/-]", percent))
+  local word = tostring(value):gsub("[^%w._/-]", percent)
+  assert(not word:find("%G"), "an escaped value is one word")
+  return word
 end
 
 ---@type fun(word: string): string
@@ -175,6 +178,7 @@ function template.split(what, text)
       if not piece then piece, after = text:match("^\\(.?)()", at) end
       if not piece then piece, after = text:match("^([^%s'\"\\]+)()", at) end
       check.that(piece, what, text:sub(at), "a closing quote")
+      assert(after > at, "the parser of commands advances")
       word, at = word .. piece, after
     end
     if bare ~= "\\" then table.insert(words, word) end -- A line's continuation is no word.
@@ -197,6 +201,7 @@ local function put_in_place(parts, place, places)
         local _, quote_count = before:gsub("\\.", ""):gsub('"', "")
         part.place = quote_count % 2 == 1 and "json_string" or "json_value"
       end
+      assert(escapes[part.place], "each place has an escape")
       places[part.name] = part.place
     end
   end

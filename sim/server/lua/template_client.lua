@@ -11,6 +11,7 @@
 -- one status for both "not the leader" and "leadership lost".
 local shared = ...
 local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
+local assert = native.assert
 local template, shapes, learned = shared.load("template"), shared.load("shapes"), shared.learned
 local replies, transport = shared.load("replies"), shared.load("template_transport")
 local client = {}
@@ -51,6 +52,7 @@ end
 
 ---@type fun(match: driver.match): string
 local function value_in(match)
+  assert(match.value, "a value comes from a shape with a slot for it")
   local is_word = not is_written[match.value]
   if requests.put then is_word = requests.put.places.value == "word" end
   if is_word then return template.unescape_word(match.value) end
@@ -81,6 +83,7 @@ end
 ---@type fun(name: string, m: table, key: string, value: string?): driver.reply
 local function send(name, m, key, value)
   local request, task = requests[name], tasks.current(name)
+  assert(request, "only an operation with a template is sent")
   if not key_numbers[key] then key_count, key_numbers[key] = key_count + 1, key_count + 1 end
   replies.note_sent(key)
   serial = serial + 1
@@ -143,6 +146,8 @@ end
 local function write(name, m, key, value)
   local reply = send(name, m, key, value)
   local match = replies.match(client.KINDS[name][1], reply)
+  assert(not match or match.distance < shapes.OPPOSITE, "a 0 in place of a constant acknowledges no write")
+  assert(not (match and reply.is_redirect), "a redirect acknowledges no write")
   if match and match.distance == shapes.NEAR then note_doubt(name, reply, key) end
   if match and match.distance <= shapes.NEAR then return true end
 
@@ -175,6 +180,7 @@ end
 ---@type fun(name: string, m: table, key: string): boolean
 local function confirms_absence(name, m, key)
   local found, absent = table.unpack(client.KINDS[name])
+  assert(name == "get" and values_of[key], "only the absence of a written key needs confirming")
   native.note("an absent key looks like a failure, so it counted only if the member served other requests around it")
   client.note_write(WITNESS_KEY, "x")
   return perform("put", m, WITNESS_KEY, "x") == true
@@ -229,6 +235,7 @@ function client.install(driver)
       first = first or requests[name]
     end
   end
+  assert(first, "the client of templates has a request")
   replies.declare(driver.replies, first.method ~= nil)
 
   local what = check.at("headers")

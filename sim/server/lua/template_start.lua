@@ -5,6 +5,7 @@
 -- decided once, when the driver is opened, and runs get it as `learned.paths`.
 local shared = ...
 local native, check, learned = shared.native, shared.check, shared.learned
+local assert = native.assert
 local template = shared.load("template")
 local start = {}
 
@@ -18,6 +19,7 @@ local environment, files = {}, {}
 
 ---@type fun(m: table, is_joining: boolean): string[], table<string, string>
 local function words_of(m, is_joining)
+  assert(join or not is_joining, "a member joins only by the template `join`")
   local text = template.fill(command, m, { join = is_joining and template.fill(join, m) or "" })
   local words, variables = template.split(check.at("start"), text), {}
   while words[1] and words[1]:find("^[%a_][%w_]*=") do
@@ -89,6 +91,7 @@ local function mount_file(path)
 
   local place = place_for(folder, inside)
   if code_extension(path) then native.add_code(folder, code_extension(path), place) end
+  assert(place ~= "/app" or owners[inside] == folder, "a name in /app has one host folder")
   learned.paths[path] = place .. "/" .. inside
   native.add_mount(learned.paths[path], path)
 end

@@ -4,6 +4,7 @@
 -- Each request has its own connection, so that the rest of one reply can never pass for the next.
 local shared = ...
 local native, tasks, network, learned = shared.native, shared.tasks, shared.network, shared.learned
+local assert = native.assert
 local transport = {}
 
 -- For a server that neither ends its lines nor closes. The longer pause outlasts three retransmissions.
@@ -91,8 +92,9 @@ end
 ---@return string body
 ---@return boolean is_redirect
 function transport.send_http(method, place, options, rules)
-  local response
+  local asked, response = place.id, nil
   for _ = 0, REDIRECTS_MAX do
+    assert(not rules.stays or place.id == asked, "a request for one member reaches no other")
     tasks.current("http").performer = place.id
     response = network.http(method, ("http://m%d:%d%s"):format(place.id, place.port, place.path), options)
     local location = IS_REDIRECT[response.status] and response.headers.location
