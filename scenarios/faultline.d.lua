@@ -62,7 +62,7 @@
 ---@field data? faultline.size|string|fun(p: table): faultline.size|string `data = nil`: what the cluster holds at the start: a size, or a file of `etcdctl snapshot save`
 ---@field tolerance? "exceeded"|"lossy" `tolerance = nil`: "exceeded": faults exceed the cluster's tolerance, so liveness is not checked; "lossy": synced data may be lost
 ---@field strict? boolean `strict = false`: like --strict: likely mistakes are errors, and only `intends` and `tolerance` waive a check
----@field intends? string[] `intends = {}`: outcomes that are no mistake: "no_quorum", "refused_start", "several_clusters", "failed_requests", "idle_fault", "idle_trigger", "skipped_assertion", "ignored_option"
+---@field intends? string[] `intends = {}`: outcomes that are no mistake: "no_quorum", "refused_start", "several_clusters", "failed_requests", "idle_fault", "idle_trigger", "skipped_assertion", "ignored_option", "expired_wait"
 ---@field checks? table<string, boolean> `checks = {}`: checkers to disable: { lease = false }
 ---@field arms? string[] `arms = {}`: checkers and faults that some run must exercise
 ---@field shows? string[] `shows = {}`: checkers expected to report a violation; the campaign fails if no run does
@@ -266,6 +266,19 @@
 ---@field every? faultline.delay `every = uniform(1, 10)`: interval between faults
 ---@field during? faultline.duration `during =`: total duration; required
 ---@field heal_after? faultline.delay `heal_after = uniform(0.1, 5)`: duration of each fault
+
+---@class faultline.regression_options
+---@field scenario? integer `scenario = 1`: its place in the file
+---@field point? table `point = nil`: an experiment's grid point
+---@field seeds? integer `seeds = nil`: replaces the scenario's
+---@field data? string `data = nil`: replaces the scenario's
+---@field params? table<string, string> `params = {}`: defaults for --param
+---@field faults? string `faults = nil`: the default for --faults
+---@field draws? integer `draws = nil`: the seed of the script's random choices
+---@field keep? integer[] `keep = nil`: the random faults to inject, counted from 1; nil: all
+---@field inject? table[] `inject = nil`: faults of --exhaust, each {fault=, on=, at=, nth=, part=}; `part` counts explored parts
+---@field recovery? string `recovery = nil`: what follows those faults in a replay line, such as "wipe"
+---@field modules? table `modules = {}`: functions that replace required files
 
 ---@class faultline.lock_check_options
 ---@field acquired? string `acquired = "^became leader"`: Lua pattern of the line that a copy prints when it gets the lock
@@ -1531,6 +1544,13 @@ function param_used(name, value, cond) end
 ---`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels), method=, undo=, fuzzers=, inject=}; inject(m), if present, returns the function that undoes the fault
 ---@return table<string, table>
 function fault_kinds() end
+
+---`random_fault()`: for a fuzzer of your own: call it before a fault on which no assertion relies, and skip the fault if it returns false
+function random_fault() end
+
+---`regression{seeds=, draws=, keep=, inject=}`: written by shrink: run one scenario of this file with the inputs of a failure
+---@param options? faultline.regression_options
+function regression(options) end
 
 ---`requested_faults()`: for a fuzzer of your own: return the value of --faults, or nil
 ---@return string?

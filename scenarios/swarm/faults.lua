@@ -429,6 +429,7 @@ local function inflict(swarm, m, is_midway, wanted, duration)
     length = math.min(length, 10 * swarm.world.cluster.election)
   end
   if needs_victim[kind] and not (m and m.alive and not m.paused) then return end
+  if not random_fault() then return end
   local function act()
     local undo = kinds[kind](swarm, m, length)
     if undo then

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
+#include "sim/base/random_pin.h"
 
 #include "sim/base/pcg.h"
 
 #include <assert.h>
+#include <stddef.h>
 
 enum { PPM_ALL = 1000000 };
 
@@ -38,19 +40,29 @@ void sim_random_branch(uint64_t seed, const struct sim_random *except)
 
 /* Applied first, so that a run can be branched wherever it has diverged from its boot. */
 static _Thread_local uint64_t divergence_key;
+static _Thread_local uint64_t pinned_key;
+static _Thread_local const struct sim_random *pinned;
 
 void sim_random_diverge(uint64_t seed)
 {
     divergence_key = mix(mix(seed));
+    sim_random_pin(NULL, 0);
+}
+
+void sim_random_pin(const struct sim_random *random, uint64_t seed)
+{
+    pinned = random;
+    pinned_key = mix(mix(seed));
 }
 
 static uint64_t next(struct sim_random *random)
 {
     uint64_t draw = sim_pcg_next(random->state);
-    if ((divergence_key | branch_key) == 0) {
+    if ((divergence_key | branch_key | pinned_key) == 0) {
         return draw;
     }
-    draw = divergence_key == 0 ? draw : mix(draw ^ divergence_key);
+    uint64_t key = random == pinned ? pinned_key : divergence_key;
+    draw = key == 0 ? draw : mix(draw ^ key);
     return branch_key == 0 || random == unbranched ? draw : mix(draw ^ branch_key);
 }
 

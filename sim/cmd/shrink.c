@@ -3,6 +3,7 @@
 #include "sim/campaign/next_steps.h"
 #include "sim/shrink/shrink.h"
 #include "reports/write_error.h"
+#include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
@@ -21,8 +22,6 @@
 #include "sim/cmd/recorded.h"
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/comparison/recording.h"
-#include "sim/shrink/omissions.h"
-#include "sim/shrink/pins.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -89,9 +88,6 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
     if (real_ns > 0) {
         print_effort(out, shrink->run_count, real_ns, limit_ns, shrink->is_late);
     }
-    if (shrink->lacks_control) {
-        fputs("; the expectation held in no run with fewer faults, so each action that may be its set-up was kept", out);
-    }
 }
 
 static void print_lost(const char *prefix, uint64_t count, FILE *out)
@@ -122,6 +118,9 @@ static void print_comment(const char *text, FILE *out)
 /* Says whether the result is a regression test, in lines with this prefix. */
 static void print_rate(const char *prefix, const struct campaign_shrink *shrink, uint64_t seed, FILE *out)
 {
+    if (shrink->note) {
+        fprintf(out, "%s%s\n", prefix, shrink->note);
+    }
     if (shrink->seeds_tried == 0) {
         fprintf(out, "%sNo other seed was tried, for lack of time", prefix);
     } else {
@@ -138,9 +137,6 @@ static void print_rate(const char *prefix, const struct campaign_shrink *shrink,
     if (shrink->seeds_needed > 0) {
         fprintf(out, ".\n%sA plain run has %" PRIu64 " seed%s, and meets the failure with 99%% probability.\n", prefix,
                 shrink->seeds_needed, shrink->seeds_needed == 1 ? "" : "s");
-        if (shrink->lacks_control && shrink->seeds_breaking == shrink->seeds_tried) {
-            fprintf(out, "%sThe assertion was never seen to hold, so check this test on a fixed build.\n", prefix);
-        }
     } else if (shrink->seeds_breaking > 0) {
         fprintf(out, ".\n%sThis is no regression test: its own waits or calls fail on too many seeds to show a fix.\n", prefix);
     } else {
@@ -158,7 +154,7 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
     char text[1024];
     (void)snprintf(text, sizeof text, "Violates \"%s\", which checks that %s.", judge->name, judge->promise);
     print_comment(text, out);
-    const char *place = shrink->checker == CHECK_EXPECT ? strstr(shrink->sentence, ": ") : NULL;
+    const char *place = sim_after_prefix(shrink->sentence, "shrunk.lua:") ? strstr(shrink->sentence, ": ") : NULL;
     print_comment(place ? place + 2 : shrink->sentence, out);
     fprintf(out, "--\n");
     (void)snprintf(text, sizeof text, "Shrunk from %.300s, \"%.300s\", seed %" PRIu64 ":", scenario->file,
@@ -174,7 +170,8 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
     campaign_command_add_format(&run, OPTION_SEED, "%" PRIu64, shrinking->plan.options.seed_first);
     campaign_command_add_target(&run, &shrinking->plan.options);
     campaign_command_remove(&run, OPTION_BASE_BINARY); /* The shrunk scenario observes nothing, */
-    campaign_command_remove(&run, OPTION_FAULTS);      /* and draws no fault. */
+    campaign_command_remove(&run, OPTION_FAULTS);      /* and has its faults in its text. */
+    campaign_command_remove(&run, OPTION_EXHAUST);
     if (shrink->seeds_needed > 0) { /* A regression test is meant for other builds. */
         campaign_command_remove(&run, OPTION_SERVER_BUILD);
     }
@@ -219,7 +216,7 @@ static int explain(const struct shrinking *shrinking, const struct script_scenar
     case CAMPAIGN_SHRINK_UNTOLD:
         fprintf(stderr,
                 "faultline shrink: \"%s\", seed %" PRIu64
-                " violates \"%s\", but its recorded schedule does not reproduce that: %s\n",
+                " violates \"%s\", but %s\n",
                 scenario->name, shrinking->plan.options.seed_first, check_info(shrink->violation.judge)->name,
                 shrink->why);
         return CMD_UNJUDGED;
@@ -227,78 +224,6 @@ static int explain(const struct shrinking *shrinking, const struct script_scenar
         break;
     }
     return CMD_VIOLATED;
-}
-
-/* No schedule tells it, but perhaps a smaller world does. */
-static void print_smaller(const struct shrinking *shrinking, const struct campaign_shrink_options *options,
-                          const struct campaign_shrink *shrink)
-{
-    struct campaign_pins pins;
-    uint64_t began_ns = campaign_real_ns();
-    campaign_pins_init(&pins, options, shrink->violation.judge, shrink->violation.sentence);
-    if (pins.count > options->param_count) {
-        struct campaign_plan_options plan = shrinking->plan.options;
-        plan.params = pins.params;
-        plan.param_count = pins.count;
-        fprintf(stderr, "The original scenario also fails with simpler parameters:\n  ");
-        campaign_print_replay(stderr, &plan, options->scenario, options->seed);
-        fprintf(stderr, "\n%" PRIu64 " events → %" PRIu64, pins.events_before, pins.events_after);
-        print_effort(stderr, pins.run_count, campaign_real_ns() - began_ns, options->limit_ns, pins.is_late);
-        fputc('\n', stderr);
-    }
-    print_lost("faultline shrink: warning: ", pins.lost_count, stderr);
-    campaign_pins_release(&pins);
-}
-
-static void print_omissions(const struct shrinking *shrinking, const struct campaign_shrink_options *options,
-                            const struct campaign_omissions *omissions)
-{
-    const struct script_faults *faults = &omissions->faults;
-    fprintf(stderr, "The seed's own run also fails with %" PRIu32 " of its %" PRIu32 " fault%s:\n",
-            omissions->kept_count, faults->count, faults->count == 1 ? "" : "s");
-    for (uint32_t slot = 0; slot < faults->count; slot++) {
-        const struct script_fault *fault = &faults->items[slot];
-        if (!fault->is_omitted) {
-            fprintf(stderr, "%4" PRIu32 "  %s (%s:%" PRIu32 ")\n", slot + 1, fault->text, fault->file, fault->line);
-        }
-    }
-
-    const char *lead = " --without ";
-    fputs("replay it with\n  ", stderr);
-    campaign_print_replay(stderr, &shrinking->plan.options, options->scenario, options->seed);
-    for (uint32_t slot = 0; slot < faults->count; slot++) {
-        if (faults->items[slot].is_omitted) {
-            fprintf(stderr, "%s%" PRIu32, lead, slot + 1);
-            lead = ",";
-        }
-    }
-    fputc('\n', stderr);
-}
-
-/* Returns false if no fault can be removed. */
-static bool print_fewer_faults(const struct shrinking *shrinking, const struct campaign_shrink_options *options,
-                               const struct campaign_shrink *shrink, uint64_t began_ns)
-{
-    struct campaign_omissions omissions;
-    campaign_omissions_init(&omissions, options, began_ns + options->limit_ns);
-    clear_progress();
-    bool has_removed = omissions.kept_count < omissions.faults.count;
-    if (has_removed) {
-        print_omissions(shrinking, options, &omissions);
-        if (omissions.kept_count == 0 && shrink->violation.judge == CHECK_EXPECT) {
-            fputs("So either the failure needs no fault, or its assertion expects the effect of one.\n", stderr);
-        }
-    }
-    if (omissions.faults.count > 0) {
-        fprintf(stderr, "%" PRIu32 " fault%s → %" PRIu32, omissions.faults.count,
-                omissions.faults.count == 1 ? "" : "s", omissions.kept_count);
-        print_effort(stderr, omissions.run_count, campaign_real_ns() - began_ns, options->limit_ns,
-                     omissions.is_late || shrink->is_late);
-        fputc('\n', stderr);
-    }
-    print_lost("faultline shrink: warning: ", omissions.lost_count, stderr);
-    campaign_omissions_release(&omissions);
-    return has_removed;
 }
 
 static int shrink_unit(const struct shrinking *shrinking, const struct campaign_unit *unit)
@@ -322,10 +247,6 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
     uint64_t real_ns = campaign_real_ns() - began_ns;
     clear_progress();
     int status = explain(shrinking, unit->scenario, &shrink);
-    if (shrink.end == CAMPAIGN_SHRINK_UNTOLD && !print_fewer_faults(shrinking, &options, &shrink, began_ns)) {
-        options.limit_ns = shrinking->plan.shrink_ns; /* This search starts its time again. */
-        print_smaller(shrinking, &options, &shrink);
-    }
     if (shrink.end == CAMPAIGN_SHRUNK) {
         status = write_scenario(shrinking, unit->scenario, &shrink) ? status : CMD_UNJUDGED;
         print_figures(&shrink, real_ns, options.limit_ns, stderr);
@@ -432,10 +353,9 @@ static int shrink(struct shrinking *shrinking)
 }
 
 static const char notes[] =
-    "Writes a short scenario that has the same failure on many seeds; statistics go to standard error.\n"
-    "Exit status: 1 scenario written; 0 the seed holds; 2 invalid input; 3 the recorded schedule\n"
-    "does not reproduce the failure (a replay with fewer faults or simpler parameters is printed, if any fails),\n"
-    "or the failure is a missed bound, or a difference without steps.\n";
+    "Writes a scenario that has the same failure on many seeds; statistics go to standard error.\n"
+    "Exit status: 1 scenario written; 0 the seed holds; 2 invalid input; 3 the failure does not\n"
+    "repeat, or is a missed bound, or a difference without steps.\n";
 
 void cmd_shrink_notes(FILE *out)
 {
@@ -452,6 +372,9 @@ int cmd_shrink(struct cmd_line *line)
     shrinking->avoids_checkpoints = cmd_has(line, OPTION_NO_CHECKPOINTS);
     shrinking->jobs = (uint32_t)campaign_command_number(&line->command, OPTION_JOBS, campaign_cpu_count());
     shrinking->limit_ns = campaign_command_duration(&line->command, OPTION_TIME, UINT64_C(60000000000));
+    if (cmd_has(line, OPTION_SCENARIO)) {
+        shrinking->plan.options.kind = CAMPAIGN_BOTH; /* The name may be that of an experiment's point. */
+    }
     if (!cmd_plan_read(&shrinking->plan, &line->command, NULL)) {
         status = CMD_WRONG;
     } else if (line->word_count == 0) {

@@ -3,7 +3,7 @@
 include(${CMAKE_CURRENT_LIST_DIR}/moved_headers.cmake)
 faultline_sources(sim SOURCES sim/compat/v0_1.c HEADERS sim/compat/v0_1.h sim/compat/v0_2.h)
 faultline_sources(sim SOURCES sim/compat/shrink/reduce.c sim/compat/shrink/schedule.c sim/compat/shrink/setup.c
-    sim/compat/shrink/trial.c)
+    sim/compat/shrink/pins.c sim/compat/shrink/trial.c)
 
 # faultline_append_include(header included): only the installed copy gets the include, so code in this
 # tree cannot depend on the old interface.

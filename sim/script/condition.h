@@ -12,7 +12,5 @@ void script_check_condition(struct lua_State *lua, int index, const char *call);
 bool script_may_be_caught(struct lua_State *lua);
 /* Lua's assert, which is its upvalue, as an assertion of the scenario. */
 int script_call_assert(struct lua_State *lua);
-/* native.is_assertion(): would a failed assert end the run here? */
-int script_call_is_assertion(struct lua_State *lua);
 
 #endif

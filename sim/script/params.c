@@ -6,6 +6,7 @@
 #include "sim/script/description/description.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
+#include "sim/script/regression/regression.h"
 #include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
@@ -63,7 +64,7 @@ static const char *translate(lua_State *lua, const char *name, const char *map, 
     return found;
 }
 
-/* The last --param under either name of the parameter, or NULL. */
+/* The last --param under either name of the parameter, or else a regression test's, or NULL. */
 static const struct script_param *find_given(lua_State *lua, const char *name)
 {
     const struct script_state *state = script_state_of(lua);
@@ -73,7 +74,8 @@ static const struct script_param *find_given(lua_State *lua, const char *name)
             return &state->params[i];
         }
     }
-    return NULL;
+    const struct script_param *pinned = script_regression_param(lua, name);
+    return pinned ? pinned : script_regression_param(lua, alias);
 }
 
 /* Pushes the number in a text such as "5", "0.5" or "150ms". */

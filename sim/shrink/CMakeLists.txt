@@ -3,8 +3,6 @@ faultline_sources(sim
     SOURCES
         host.c
         identity.c
-        omissions.c
-        pins.c
         shrink.c
     HEADERS
         pins.h
@@ -15,7 +13,7 @@ faultline_sources(sim
         trial.h
 )
 
-foreach(name amplification control loads plan printer recording removals result roles search selection simplifications
+foreach(name amplification kept loads plan printer recording removals result roles search selection simplifications
         trials)
     faultline_embed(faultline_sim shrink_${name}_text ${name}.lua)
 endforeach()

@@ -1,6 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Edits that may make the best plan fail on more seeds. Each stays only if it does.
-local control = require "control"
 local host = require "host"
 local plans = require "plan"
 local roles = require "roles"
@@ -89,7 +88,6 @@ function amplification.edit_steps()
     for _, style in ipairs(roles.STYLES) do
       if trials.spent < stop then try(roles.rewrite(selection.best.plan, selection.best.failing[1], style)) end
     end
-    if control.is_required(before.plan) then return end -- Any other edit could make the assertion wrong.
 
     try(with(selection.best.plan, { tail = plans.round_up(2 * selection.best.plan.tail + SECOND, 1) }))
     for _, edits_of in ipairs { targets, longer_waits, other_timing } do try_each_step(edits_of, stop) end
@@ -101,7 +99,7 @@ function amplification.repeat_steps()
   local plan = selection.best.plan
   local obstacles = plans.ids_where(plan, function(step)
     local is_stall = step.method == "disk" and #step.args[1].keys == 1 and plans.field(step.args[1], "stall")
-    return step.is_demand or not (REPEATABLE[step.method] or is_stall) or (step.method == "restart" and step.args[1])
+    return not (REPEATABLE[step.method] or is_stall) or (step.method == "restart" and step.args[1])
   end)
   if obstacles[1] or plan.members == 0 or #plan.steps == 0 then return end
 

@@ -16,6 +16,7 @@
 
 #include <assert.h>
 #include <lauxlib.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -46,16 +47,16 @@ static int add_traceback(lua_State *lua)
     return 1;
 }
 
-void campaign_shrink_call(lua_State *lua, int argument_count, int result_count)
+bool campaign_shrink_call(struct campaign_shrink_host *host, lua_State *lua, int argument_count)
 {
     int handler = lua_gettop(lua) - argument_count;
     lua_pushcfunction(lua, add_traceback);
     lua_insert(lua, handler);
-    if (lua_pcall(lua, argument_count, result_count, handler) != LUA_OK) {
-        (void)fprintf(stderr, "%s\n", lua_tostring(lua, -1));
-        abort();
+    if (lua_pcall(lua, argument_count, 1, handler) != LUA_OK && host->error[0] == '\0') {
+        (void)snprintf(host->error, sizeof host->error, "%s", lua_tostring(lua, -1));
     }
     lua_remove(lua, handler);
+    return host->error[0] == '\0';
 }
 
 static struct campaign_shrink_host *host_of(lua_State *lua)
@@ -108,7 +109,7 @@ static uint64_t choose_task(void *context, uint64_t *until_ns)
 }
 
 /* The caller releases the tape and the outcome. */
-static void run_trial(struct trial *trial, bool wants_loads, struct script_outcome *outcome)
+static void run_trial(struct trial *trial, enum script_tape_content content, struct script_outcome *outcome)
 {
     static struct script_worlds *worlds; /* The worker reuses them. */
     const struct script_observer observer = {trial, look_at_leader, ignore_end};
@@ -120,7 +121,7 @@ static void run_trial(struct trial *trial, bool wants_loads, struct script_outco
                                                .at_branch_point = choose_task,
                                                .context = trial};
     script_tape_init(&trial->tape);
-    trial->tape.content = wants_loads ? SCRIPT_TAPE_MARKS_AND_LOADS : SCRIPT_TAPE_MARKS;
+    trial->tape.content = content;
     *outcome = (struct script_outcome){.verdict = SCRIPT_WRONG};
 
     struct script_file *file =
@@ -196,8 +197,10 @@ static void add_outcome(struct base_buffer *events, const struct campaign_shrink
 /* --- host.run --- */
 
 enum { PREPARE = 2, TAKE = 3 };
+enum { INTERNAL_ERROR = 2 };
 
-/* The result is empty if the task needs no run. Otherwise, its first byte says whether the run was lost. */
+/* The result is empty if the task needs no run. Otherwise, its first byte says whether the run was lost, or is
+ * INTERNAL_ERROR. */
 static void work(void *context, uint64_t task, struct base_buffer *result)
 {
     const struct batch *batch = context;
@@ -206,7 +209,11 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     lua_pushvalue(lua, PREPARE);
     lua_pushinteger(lua, (lua_Integer)task);
     lua_pushinteger(lua, shares_prefixes(batch->host) ? (lua_Integer)campaign_sharing_tasks_left() : 1);
-    campaign_shrink_call(lua, 2, 1);
+    if (!campaign_shrink_call(batch->host, lua, 2)) {
+        base_put_u8(result, INTERNAL_ERROR);
+        memcpy(base_buffer_extend(result, SCRIPT_TEXT_MAX), batch->host->error, SCRIPT_TEXT_MAX);
+        return;
+    }
     int request = lua_gettop(lua);
     if (lua_isnil(lua, request)) {
         return;
@@ -225,7 +232,12 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     }
 
     struct script_outcome outcome;
-    run_trial(&trial, lua_getfield(lua, request, "wants_loads") != LUA_TNIL, &outcome);
+    static const char *const contents[] = {[SCRIPT_TAPE_CALLS] = "calls",
+                                           [SCRIPT_TAPE_MARKS] = "marks",
+                                           [SCRIPT_TAPE_MARKS_AND_LOADS] = "loads",
+                                           NULL};
+    (void)lua_getfield(lua, request, "tape");
+    run_trial(&trial, (enum script_tape_content)luaL_checkoption(lua, -1, "marks", contents), &outcome);
     add_outcome(&trial.tape.events, batch->host, &outcome);
     base_put_u8(result, is_lost(&outcome));
     memcpy(base_buffer_extend(result, trial.tape.events.size), trial.tape.events.data,
@@ -238,7 +250,8 @@ static void count_run(const struct campaign_shrink_host *host)
 {
     host->shrink->run_count++;
     if (host->options->progress) {
-        host->options->progress(host->options->context, &host->size, host->shrink->run_count);
+        host->options->progress(host->options->context, host->size.acts ? &host->size : NULL,
+                                host->shrink->run_count);
     }
 }
 
@@ -246,6 +259,10 @@ static bool take_result(void *context, uint64_t task, struct base_bytes result)
 {
     struct batch *batch = context;
     lua_State *lua = batch->lua;
+    if (result.size > 0 && result.data[0] == INTERNAL_ERROR) {
+        memcpy(batch->host->error, result.data + 1, SCRIPT_TEXT_MAX);
+        return false;
+    }
     if (result.size > 0) {
         count_run(batch->host);
         batch->host->shrink->lost_count += result.data[0];
@@ -255,8 +272,7 @@ static bool take_result(void *context, uint64_t task, struct base_bytes result)
     lua_pushvalue(lua, TAKE);
     lua_pushinteger(lua, (lua_Integer)task);
     script_events_push(lua, result);
-    campaign_shrink_call(lua, 2, 1);
-    batch->is_decided = lua_toboolean(lua, -1);
+    batch->is_decided = !campaign_shrink_call(batch->host, lua, 2) || lua_toboolean(lua, -1);
     lua_pop(lua, 1);
     return !batch->is_decided;
 }
@@ -308,6 +324,9 @@ static int call_run(lua_State *lua)
     if (count > 0 && (is_late(host) || campaign_pool_run(&pool) < count) && !batch.is_decided) {
         host->shrink->is_late = true;
     }
+    if (host->error[0] != '\0') {
+        return luaL_error(lua, "%s", host->error);
+    }
     return 0;
 }
 
@@ -325,7 +344,7 @@ static void run_seed(void *context, void *text_index, uint32_t number, uint32_t 
     struct script_outcome outcome;
     assert(count == 1);
 
-    run_trial(&trial, false, &outcome);
+    run_trial(&trial, SCRIPT_TAPE_MARKS, &outcome);
     out->recurrence =
         campaign_recurrence_of(outcome.verdict,
                                campaign_is_same_failure(batch->host->shrink->finding, &outcome));
@@ -439,6 +458,64 @@ static void push_undo_methods(lua_State *lua)
     }
 }
 
+/* Moves the value on top of the stack to the end of the list below it, as { name =, value = }. */
+static void append_named(lua_State *lua, const char *name)
+{
+    lua_newtable(lua);
+    lua_insert(lua, -2);
+    lua_setfield(lua, -2, "value");
+    script_field_text(lua, "name", name);
+    lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+}
+
+static void push_point(lua_State *lua, const struct script_scenario *scenario)
+{
+    lua_newtable(lua);
+    for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
+        const struct script_value *value = script_point_value(scenario, scenario->point, axis);
+        if (value->is_boolean) {
+            lua_pushboolean(lua, strcmp(value->text, "true") == 0);
+        } else if (isnan(value->number)) {
+            (void)lua_pushstring(lua, value->text);
+        } else {
+            lua_pushnumber(lua, value->number);
+        }
+        append_named(lua, value->name);
+    }
+}
+
+/* The original scenario, and what the command line has given it. */
+static void push_script(lua_State *lua, const struct campaign_shrink_options *options)
+{
+    struct script_text text;
+    (void)script_text_of(options->file, 0, &text);
+    lua_newtable(lua);
+    script_field_bytes(lua, "text", text.bytes);
+    script_field_integer(lua, "number", options->scenario->number + 1);
+    script_field_text(lua, "faults", script_file_target(options->file)->faults);
+    script_field_text(lua, "trial", script_file_target(options->file)->trial);
+    if (options->scenario->is_experiment) {
+        push_point(lua, options->scenario);
+        lua_setfield(lua, -2, "point");
+    }
+
+    lua_newtable(lua);
+    for (uint32_t place = 1; script_text_of(options->file, place, &text) && text.module; place++) {
+        if (text.module[0] != '(') { /* A description has a name that `require` refuses. */
+            (void)lua_pushlstring(lua, (const char *)text.bytes.data, text.bytes.size);
+            append_named(lua, text.module);
+        }
+    }
+    lua_setfield(lua, -2, "modules");
+
+    lua_newtable(lua);
+    for (uint32_t slot = 0; slot < options->param_count; slot++) {
+        (void)lua_pushstring(lua, options->params[slot].value);
+        append_named(lua, options->params[slot].name);
+    }
+    lua_setfield(lua, -2, "params");
+}
+
 void campaign_shrink_host_push(lua_State *lua, struct campaign_shrink_host *host)
 {
     static const luaL_Reg functions[] = {{"run", call_run},
@@ -457,7 +534,8 @@ void campaign_shrink_host_push(lua_State *lua, struct campaign_shrink_host *host
     script_field_integer(lua, "members_max", SIM_MEMBERS_MAX);
     script_field_flag(lua, "is_costly",
                       sim_target_can(host->target, SIM_CAN_PROCESSES) || host->options->has_process_core);
-    script_field_flag(lua, "is_expectation", host->shrink->finding->checker == CHECK_EXPECT);
+    push_script(lua, host->options);
+    lua_setfield(lua, -2, "script");
     push_undo_methods(lua);
     lua_setfield(lua, -2, "undo_methods");
 }

@@ -15,11 +15,12 @@ struct campaign_shrink_host {
     uint64_t stop_ns;              /* No trial of the current phase begins later, */
     bool ignores_time;             /* unless this is set. */
     struct campaign_schedule size; /* For the progress: one empty act for each action of the best plan. */
+    char error[SCRIPT_TEXT_MAX];   /* The first error of the search itself, which ends it; or "". */
 };
 
 /* Pushes the module. `host` must outlive the state. */
 void campaign_shrink_host_push(lua_State *lua, struct campaign_shrink_host *host);
-/* Like lua_call. An error is a bug of ours, and aborts with a traceback. */
-void campaign_shrink_call(lua_State *lua, int argument_count, int result_count);
+/* Like lua_call with one result. An error is a bug of ours: it sets `host->error`, and this returns false. */
+bool campaign_shrink_call(struct campaign_shrink_host *host, lua_State *lua, int argument_count);
 
 #endif

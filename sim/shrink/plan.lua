@@ -16,11 +16,6 @@
 ---@field is_fault? boolean
 ---@field undo? string the method that ends the fault
 ---@field repairs? integer[] the faults that it ends
----@field replaces? integer the previous step that changed the same setting
----@field is_demand? boolean the assertion or wait that failed, or a callback with assertions
----@field is_setup? boolean a request of the task whose assertion failed
----@field is_dispensable? boolean it may go even so, if the control still holds
----@field is_asserted? boolean that assertion reads its result
 ---@field has_failed? boolean in the recorded run
 ---@field leader? integer an election's winner,
 ---@field previous? integer the leader before,
@@ -29,12 +24,12 @@
 
 ---@class shrink.plan
 ---@field options tape.node a table
+---@field recorded_options tape.node
 ---@field steps shrink.step[]
 ---@field tail integer nanoseconds from the last step to the end
 ---@field members integer initial ones, with learners
 ---@field is_exact? boolean
 ---@field took table<integer, integer> how long each step took in a failing run
----@field must_hang? boolean that is the failure
 ---@field rounds? integer
 
 local plans = { US = 1000, MS = 1000000, SECOND = 1000000000 }
@@ -46,8 +41,8 @@ function plans.set_of(words)
   return set
 end
 
+plans.DECLARATIONS = { "checks", "tolerance", "intends", "limit" }
 plans.KEYED = plans.set_of "put get delete txn transact append read_log add read_set enqueue dequeue"
-plans.READS = plans.set_of "get range ttl leases alarms members status elected read_log read_set lock_sites"
 
 ---@generic T: table
 ---@param original T
@@ -138,14 +133,14 @@ end
 ---@type fun(step: shrink.step, change: shrink.change): shrink.step
 function plans.map_values(step, change)
   local object, args = plans.map(step.object, change), map_list(step.args, change)
-  local values, point = map_list(step.values, change), step.point
+  local point = step.point
   if point then
     local member, peer = plans.map(point.member, change), plans.map(point.peer, change)
     if member ~= point.member or peer ~= point.peer then point = with(point, { member = member, peer = peer }) end
   end
 
-  if object == step.object and args == step.args and values == step.values and point == step.point then return step end
-  return with(step, { object = object, args = args, values = values, point = point })
+  if object == step.object and args == step.args and point == step.point then return step end
+  return with(step, { object = object, args = args, point = point })
 end
 
 ---@type fun(step: shrink.step, numbers: table<integer, integer>): shrink.step
@@ -176,9 +171,39 @@ end
 function plans.is_passive(step) return step.form == "call" and (step.method == "client" or step.method == "lease") end
 
 ---@type fun(step: shrink.step): boolean
-function plans.is_wait(step) return step.leader ~= nil or step.is_wait or step.method == "await_healthy" end
+function plans.is_wait(step) return step.leader ~= nil or step.method == "await_healthy" end
+
+---Such a step does no harm, but tells the checkers what is legal, or makes it so.
+---@type fun(step: shrink.step): boolean
+function plans.is_declaration(step)
+  return step.method == "may_exit" or (step.method == "disk" and plans.field(step.args[1], "flush") == true)
+end
 
 -- --- plans ---
+
+---Asserts what each edit must preserve.
+---@type fun(plan: shrink.plan)
+function plans.check(plan)
+  assert(math.type(plan.tail) == "integer" and plan.tail >= 0, "the tail is a duration")
+  assert(plans.voters(plan) >= math.min(1, plan.members), "a cluster has a voter")
+
+  local is_step = {}
+  for _, step in ipairs(plan.steps) do
+    assert(not is_step[step.id], "each step has its own id")
+    assert(math.type(step.delay) == "integer" and step.delay >= 0, "steps are in order of time")
+    assert(not (plan.is_exact and step.leader), "an exact plan has no election")
+    is_step[step.id] = true
+  end
+  for _, step in ipairs(plan.steps) do
+    for _, result in ipairs(plans.references(step).results) do
+      assert(is_step[result.action], "each result has its step")
+    end
+  end
+
+  for _, key in ipairs(plans.DECLARATIONS) do
+    assert(plans.field(plan.options, key) == plans.field(plan.recorded_options, key), "declarations never change")
+  end
+end
 
 ---@type fun(plan: shrink.plan): integer
 function plans.action_count(plan)

@@ -12,9 +12,9 @@ local printer = {}
 local LOCALS_MAX = 150 -- Lua allows 200. A larger plan uses globals.
 local DURATIONS = plans.set_of [[during election every freeze heartbeat hold jump latency reconnect stall thread_delay
   timeout timer within]]
-local TAKES_DATA = plans.set_of "app exec http invoke on"
-local REPORTS_DEADLINE = plans.set_of "lock elect next add_member remove_member change_members"
-local NOUNS = { put = "revision", delete = "revision", get = "value", leases = "ids", next = "event" }
+local TAKES_DATA = plans.set_of "app exec http invoke"
+local REPORTS_DEADLINE = plans.set_of "lock elect add_member remove_member change_members"
+local NOUNS = { put = "revision", delete = "revision", get = "value", leases = "ids" }
 
 local TRIAL_PRELUDE = [[local function try(step, fn)
       mark__("began", step)
@@ -125,19 +125,11 @@ function Page:name(node)
   return self.members[node.id] and use(self.members[node.id]) or format("c[%d]", node.id)
 end
 
----A result gets the name under which an assertion reads it. No other variable may hide one of the script's.
+---No variable may hide one of the script's.
 function Page:choose_names()
   local is_taken, totals, counts = {}, {}, {}
   for _, step in ipairs(self.plan.steps) do
     if step.form == "assignment" then is_taken[step.method] = true end
-  end
-  for _, step in ipairs(self.plan.steps) do
-    for i, value in ipairs(step.is_demand and step.values or {}) do
-      local name = step.names[i]
-      if plans.is(value, "result") and #value.path == 0 and not is_taken[name] and not self.is_builtin[name] then
-        self:result(value.action, value.slot).noun = name
-      end
-    end
   end
 
   for _, variable in ipairs(self.variables) do
@@ -203,14 +195,15 @@ end
 
 ---@param step shrink.step
 ---@return string? condition that the requests which the step depends on have succeeded
----@return boolean is_racy one of them may still be in flight
+---@return boolean is_racy one of them may still be in flight, or may fail on a fixed build
 function Page:precondition(step)
   local names, is_listed, is_racy = {}, {}, false
-  for _, result in ipairs(step.is_demand and {} or plans.references(step).results) do
+  for _, result in ipairs(plans.references(step).results) do
     local origin, name = self.by_id[result.action], use(self:result(result.action, result.slot))
     if not is_listed[name] and (origin.method ~= "client" or origin.point or step.point) then
       names[#names + 1], is_listed[name] = name, true
       is_racy = is_racy or (origin.waits and not origin.blocks) or self.is_guarded[origin.id]
+        or (origin.waits and self.follows_fault[origin.id])
     end
   end
   return names[1] and concat(names, " and "), is_racy
@@ -218,11 +211,6 @@ end
 
 ---@type fun(self: shrink.page, step: shrink.step, statement: string): string
 function Page:traced(step, statement)
-  if step.is_demand then -- Inside pcall, `assert` would not count as an assertion.
-    if self.slots[step.id] then statement = self:targets(step.id) .. " = " .. statement end
-    return format('mark__("began", %d) %s mark__("ended", %d)', step.id, statement, step.id)
-  end
-
   if self.slots[step.id] then
     statement = format("%s = %s return %s", self:targets(step.id), statement, self:result(step.id, 1).name)
   elseif step.form == "call" then
@@ -242,7 +230,8 @@ function Page:guarded(step, statement)
   elseif REPORTS_DEADLINE[step.method] and plans.field(step.args[#step.args], "within") then
     statement = "local _ = " .. statement
   end
-  if self.guards.refused[step.id] then
+  local may_follow_exit = step.method == "restart" and not step.repairs -- On a fixed build, the member still runs.
+  if self.guards.refused[step.id] or may_follow_exit then
     statement, self.is_guarded[step.id] = format("pcall(function() %s end)", statement), true
   end
 
@@ -268,25 +257,20 @@ function Page:at_point(step, statement)
   return format("%s, function(%s) %s end)", lua_text.point(step.point, self.name_of), only and "m" or "", statement)
 end
 
----The step that has made the client, also of a lease or watch; or 0.
----@type fun(self: shrink.page, step: shrink.step): integer
+---The step that has made the client, also of a lease or watch.
+---@type fun(self: shrink.page, step: shrink.step): integer|false
 function Page:client_of(step)
   while plans.is(step.object, "result") do step = self.by_id[step.object.action] end
-  return step.method == "client" and step.id or 0
+  return step.method == "client" and step.id
 end
 
----@type fun(self: shrink.page, step: shrink.step, is_last: boolean)
-function Page:action(step, is_last)
+---@type fun(self: shrink.page, step: shrink.step)
+function Page:action(step)
   for _, result in ipairs(plans.references(step).results) do self:declare(result.action) end
   local is_spawned = step.waits and (not step.blocks or self.paused[self:client_of(step)] ~= nil)
   local has_options = step.form == "call" and not TAKES_DATA[step.method]
   local shown = self.guards and has_options and plans.map_values(step, with_units) or step
-  local statement, declaration = lua_text.action(shown, self.name_of)
-  if declaration and is_last and not is_spawned and not step.point then
-    self:add("%s", declaration)
-  elseif declaration then
-    statement = format("do %s; %s end", declaration, statement)
-  end
+  local statement = lua_text.action(shown, self.name_of)
 
   statement = self.guards and self:guarded(step, statement) or self:traced(step, statement)
   if step.lag then statement = format("sleep(%s) %s", duration_text(step.lag), statement) end
@@ -300,7 +284,7 @@ function Page:action(step, is_last)
   self:declare(step.id)
   self:add("%s", statement)
 
-  if (step.method == "pause" or step.method == "resume") and self:client_of(step) > 0 then
+  if (step.method == "pause" or step.method == "resume") and self:client_of(step) then
     self.paused[step.object.action] = step.method == "pause" and step.object or nil
   end
   if next(plans.references(step).members) then self.has_named_member = true end
@@ -318,13 +302,13 @@ function Page:steps()
     if step.leader then
       self:election(step, i > 1 and steps[i - 1].method == "await_healthy" and steps[i - 1].blocks and step.delay == 0)
     else
-      self:action(step, i == #steps and self.plan.tail == 0)
+      self:action(step)
     end
   end
   self:sleep(self.plan.tail)
 
   -- The requests of a paused client never time out, so a run without the failure would never end.
-  for _, step in ipairs(self.plan.must_hang and {} or steps) do
+  for _, step in ipairs(steps) do
     if self.paused[step.id] then self:add("pcall(function() %s:resume() end)", self:name(self.paused[step.id])) end
   end
 end
@@ -367,10 +351,12 @@ end
 ---@return string[] lines of the function `run`
 function printer.lines(plan, guards)
   local page = setmetatable({ plan = plan, guards = guards, variables = {}, by_id = {}, slots = {} }, Page)
-  local variable_count = plan.members
+  local variable_count, has_fault = plan.members, false
+  page.follows_fault = {}
   function page.name_of(node) return page:name(node) end
   for _, step in ipairs(plan.steps) do
-    page.by_id[step.id] = step
+    has_fault = has_fault or step.is_fault
+    page.by_id[step.id], page.follows_fault[step.id] = step, has_fault
     if step.leader then variable_count = variable_count + plan.members end
     if plan.rounds and step.noun == "load" then page.slots[step.id] = 1 end
     for _, result in ipairs(plans.references(step).results) do

@@ -1,6 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The passes that remove steps, clients and members from the best plan.
-local control = require "control"
 local host = require "host"
 local plans = require "plan"
 local selection = require "selection"
@@ -19,12 +18,11 @@ local function without(plan, is_chosen)
     local awaits_start = step.method == "await_healthy" and not has_awaited_start and (host.is_costly or plan.is_exact)
     has_awaited_start = has_awaited_start or awaits_start
     local is_fixed = awaits_start or step.method == "end_boot" or (step.leader and not step.previous)
-    is_kept[step.id] = is_fixed or not is_chosen(step) or (host.is_expectation and control.is_setup(step, is_kept))
+    is_kept[step.id] = is_fixed or not is_chosen(step) or plans.is_declaration(step)
   end
 
   local reduced = plans.remove(plan, function(step) return not is_kept[step.id] end)
-  local is_whole = #plans.ids_where(reduced, control.is_essential) == #plans.ids_where(plan, control.is_essential)
-  return is_whole and #reduced.steps < #plan.steps and reduced or nil
+  return #reduced.steps < #plan.steps and reduced or nil
 end
 
 ---@param group_of fun(step: shrink.step, plan: shrink.plan): any returns nil for a step that is to stay
@@ -101,23 +99,8 @@ end
 function removals.dependent_steps()
   remove_groups(function(step, plan)
     local is_candidate = step.repairs or step.previous or (plan.is_exact and plans.is_passive(step))
-    return is_candidate and not (step.previous and host.is_expectation) and step.id or nil
+    return is_candidate and step.id or nil
   end)
-end
-
----A read, or a pause or hold that ends at once, changes nothing, and so is no set-up.
-function removals.void_steps()
-  local steps, is_void = selection.best.plan.steps, {}
-  for i, step in ipairs(steps) do
-    local repair = steps[i + 1]
-    local is_undone = repair and repair.repairs and repair.repairs[1] == step.id and repair.delay == 0
-    local is_suspension = (step.method == "pause" or step.method == "hold") and not step.point
-    is_void[step.id] = plans.READS[step.method] or (is_undone and is_suspension and not repair.point)
-  end
-  for _, step in ipairs(steps) do
-    for _, result in ipairs(plans.references(step).results) do is_void[result.action] = false end
-  end
-  remove_groups(function(step) return is_void[step.id] and step.id or nil end, 8)
 end
 
 ---The plan from a moment of its run on, with the loads, faults and objects that were there by then.
@@ -220,9 +203,7 @@ local function without_member(plan, id)
   return with(plan, { members = plan.members - 1, options = plans.with_field(plan.options, "cluster", cluster) })
 end
 
----With fewer members, a fault could take the quorum that an assertion relies on.
 function removals.members()
-  if control.is_required(selection.best.plan) then return end
   repeat
     local plan, candidates = selection.best.plan, {}
     for id = plan.members, 1, -1 do

@@ -1,8 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Prints the best plan, confirms that this very text fails on the original seed, and measures it on unused seeds.
-local control = require "control"
 local host = require "host"
-local lua_text = require "lua_text"
 local plans = require "plan"
 local printer = require "printer"
 local selection = require "selection"
@@ -11,7 +9,7 @@ local trials = require "trials"
 local result = {}
 
 local SURE_ATTEMPTS = 6
-local UNUSED_SEEDS = 100000 -- This far beyond the original one.
+local OF_MESSAGES = plans.set_of "campaign drop duplicate hold"
 
 ---@type shrink.guards
 local guards = { refused = {}, skipped = {}, late = {} }
@@ -27,8 +25,30 @@ local function learn_guards(plan, seeds)
   return score
 end
 
+---Only the bug may cause an election, reach a point, or give a fault something to hit. A fixed build must hold without.
+---@type fun(plan: shrink.plan): shrink.plan
+local function with_intents(plan)
+  local is_needed, has_acted = {}, false
+  for _, step in ipairs(plan.steps) do
+    if has_acted and (plans.is_wait(step) or step.method == "await_converged") then is_needed.expired_wait = true end
+    if step.point or (step.method == "inject" and OF_MESSAGES[step.args[1]]) then is_needed.idle_trigger = true end
+    if step.is_fault then is_needed.idle_fault = true end
+    has_acted = has_acted or not plans.is_wait(step)
+  end
+
+  local names = { table.unpack((plans.field(plan.options, "intends") or plans.list()).items) }
+  for _, name in ipairs(names) do is_needed[name] = nil end
+  for _, name in ipairs { "expired_wait", "idle_fault", "idle_trigger" } do
+    if is_needed[name] then table.insert(names, name) end
+  end
+  local intents = names[1] and plans.list(table.unpack(names))
+  return plans.with(plan, { options = plans.with_field(plan.options, "intends", intents) })
+end
+
 ---@type fun(plan: shrink.plan): string
-local function text_of(plan) return printer.scenario(plan, printer.lines(plan, guards), "shrunk: " .. host.name) end
+local function text_of(plan)
+  return printer.scenario(with_intents(plan), printer.lines(plan, guards), "shrunk: " .. host.name)
+end
 
 ---The search may have lost the original seed. A short wait before the first action gives that seed other timings.
 ---@type fun(plan: shrink.plan): shrink.plan?
@@ -58,21 +78,16 @@ local function confirm(plan)
   if not plan then return nil end
   host.ignore_time(true)
   learn_guards(plan, { host.seed })
-  local run = trials.run_text(text_of(plan), host.seed)
-  host.ignore_time(false)
-  return run and run.fails and run or nil
+  return (trials.confirm(text_of(plan)))
 end
 
 ---Guards change no run that could do without them, so the seeds that reveal the need for one still count as unused.
 ---@type fun(plan: shrink.plan, cost: integer): integer
 local function measure(plan, cost)
-  local per_boot = plans.field(plan.options, "seeds_per_boot") or 1
-  local count = cost > 20000 and 20 or 100
-  if host.is_costly then count = 10 end
-  local seeds = {}
-  for i = 1, count do seeds[i] = (host.seed & 0xffffffff) + UNUSED_SEEDS + i * per_boot end
-
-  local text, without = text_of(plan), control.without_causes(plan)
+  local seeds, per_boot = trials.unused_seeds(plan, cost)
+  local count, text = #seeds, text_of(plan)
+  local function is_fault(step) return step.is_fault end
+  local without = plans.ids_where(plan, is_fault)[1] and plans.remove(plan, is_fault)
   local control_text = without and printer.scenario(without, printer.lines(without))
   local needed, failing_otherwise = host.measure(seeds, text, control_text, math.max(3, count // 5))
   local broken = learn_guards(plan, failing_otherwise).broken
@@ -98,10 +113,7 @@ function result.write(report)
     plan = plans.with(plan, { options = plans.with_field(plan.options, "seeds", report.seeds) })
   end
 
-  report.text, report.lines, report.options = text_of(plan), printer.lines(plan, guards), {}
-  for i, key in ipairs(plan.options.keys) do report.options[key] = lua_text.value(plan.options.items[i]) end
-  report.actions, report.members = plans.action_count(plan), plan.members
-  report.time, report.checker, report.sentence = run.time, run.checker, run.sentence
+  report.text, report.lines, report.plan, report.run = text_of(plan), printer.lines(plan, guards), plan, run
 end
 
 return result

@@ -14,14 +14,13 @@ local roles = {}
 ---@class shrink.style
 ---@field keeps_clients? boolean across elections, although their members may have other roles on other seeds
 ---@field keeps_numbers? boolean of members
----@field skips_waits? boolean the script's own
 ---@field is_sequential? boolean each call that succeeded blocks
 ---@field points? "rearm"|"untie" set a callback just before its moment, or replace it by that moment
 
 ---@type shrink.style[] in order of preference
 roles.STYLES = {
-  {}, { keeps_clients = true, skips_waits = true }, { points = "untie" }, { points = "rearm" },
-  { is_sequential = true }, { keeps_numbers = true, skips_waits = true },
+  {}, { keeps_clients = true }, { points = "untie" }, { points = "rearm" },
+  { is_sequential = true }, { keeps_numbers = true },
 }
 
 local DEPOSES = plans.set_of "move_leader remove_member change_members restore force_new_cluster"
@@ -117,7 +116,7 @@ local function elections_of(entries, run, new_id)
   return elections
 end
 
--- --- clients and waits ---
+-- --- clients ---
 
 ---Creates each client just before its first use, when its members have their names. An election renames all members but
 ---the deposed leader, so their clients are created again.
@@ -148,27 +147,13 @@ local function place_clients(entries, style, new_id)
   return placed
 end
 
----A wait of the script whose end started an action stands before that action again.
----@type fun(entries: shrink.entry[]): shrink.entry[]
-local function restore_waits(entries)
-  local restored = {}
-  for _, entry in ipairs(entries) do
-    if entry.after and not entry.point then
-      local wait = { time = entry.time, fired = entry.time, ended = entry.time, is_wait = true, is_own = entry.is_own }
-      table.insert(restored, with(entry.after, wait))
-    end
-    table.insert(restored, entry)
-  end
-  return restored
-end
-
 -- --- the plan ---
 
 ---@type fun(entries: shrink.entry[], place: integer, style: shrink.style): boolean
 local function should_block(entries, place, style)
   local entry = entries[place]
   if not entry.waits or entry.point then return false end
-  if entry.leader or entry.is_wait then return true end
+  if entry.leader then return true end
   if entry.ended and not entry.has_failed and style.is_sequential then return true end
 
   for i = place + 1, #entries do
@@ -190,14 +175,13 @@ local function sequence(entries, run, style)
   for place, entry in ipairs(entries) do
     local blocks = should_block(entries, place, style)
     local is_spawned = entry.waits and not blocks and not entry.point
-    local names_event = entry.is_wait or (entry.leader and (entry.cause or not entry.previous))
+    local names_event = entry.leader and (entry.cause or not entry.previous)
     local delay = entry.time - time
     if names_event or delay < INSTANT then delay = 0 end
     if delay == 0 and has_spawned and entry.is_fault then delay = plans.US end -- The request must start first.
 
     local lag = entry.lag and plans.round_up(entry.lag, 2)
-    steps[place] = with(entry, { delay = plans.round_up(delay - delay // 1000, 2), blocks = blocks, lag = lag,
-      after = false })
+    steps[place] = with(entry, { delay = plans.round_up(delay - delay // 1000, 2), blocks = blocks, lag = lag })
     local ended = blocks and (entry.ended or run.time) or entry.time
     took[entry.id] = math.max(0, ended - (names_event and time or entry.time))
     time, has_spawned = math.max(time, ended), is_spawned
@@ -218,7 +202,6 @@ function roles.plan_of(plan, entries, run, style)
   for i, entry in ipairs(entries) do
     moved[i] = entry.point and style.points and move_point(entry, entries, style) or entry
   end
-  if not style.skips_waits then moved = restore_waits(moved) end
 
   local all = style.keeps_numbers and {} or elections_of(moved, run, new_id)
   table.move(moved, 1, #moved, #all + 1, all)

@@ -1,9 +1,10 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The order of the search. README.md gives the reasons.
 local amplification = require "amplification"
-local control = require "control"
 local host = require "host"
+local kept = require "kept"
 local loads = require "loads"
+local lua_text = require "lua_text"
 local plans = require "plan"
 local recording = require "recording"
 local removals = require "removals"
@@ -30,7 +31,7 @@ local function best_of(candidates, seeds)
   local best
   for _, plan in ipairs(candidates) do
     local score = selection.score(plan, seeds, merit(best) // 2 + 1)
-    if merit(score) > merit(best) and selection.is_valid(score) then best = score end
+    if merit(score) > merit(best) then best = score end
     if merit(best) >= (host.is_costly and #seeds or 2 * #seeds) then break end
   end
   return best
@@ -107,9 +108,8 @@ end
 
 local function remove_coarsely()
   local passes = { removals.unrelated }
-  if not host.is_expectation then -- On a server, one trial of the whole run can cost more than all trials of its end.
-    table.insert(passes, host.is_costly and 1 or 2, skip_beginning)
-  end
+  -- On a server, one trial of the whole run can cost more than all trials of its end.
+  table.insert(passes, host.is_costly and 1 or 2, skip_beginning)
   for _, pass in ipairs(passes) do
     if action_count() > LONG_PLAN then pass() end
   end
@@ -196,27 +196,23 @@ end
 ---@return table see read_result in shrink.c
 return function(events)
   local summary = events[#events]
-  local plan, gap, lacks_demand = recording.read(events)
+  local plan = recording.read(events, summary)
   local report = { recorded = #plan.steps }
   trials.slack = summary.slack + 2 * math.max(0, summary.time - summary.end_time)
 
-  host.allow_time(1 / 3) -- The rest is for removing faults from the original script instead.
-  if not lacks_demand and reproduce(plan) then
-    host.allow_time(0.6)
-    if host.is_expectation then generalize(action_count() > LONG_PLAN and 2 or #roles.STYLES) end
-    report.lacks_control = host.is_expectation and not control.find_causes() and control.is_required(plan)
-    if report.lacks_control and control.asserts_recorded_flag(plan) then
-      report.why = "an assertion depends on a value computed by the script"
-      return report
-    elseif report.lacks_control then
-      run_pass(removals.void_steps)
-      generalize(#roles.STYLES)
-    else
-      reduce()
-    end
+  host.allow_time(1 / 3) -- The rest is for keeping the script instead.
+  local may_rewrite = not (summary.is_expectation or host.script.trial)
+  if may_rewrite and reproduce(plan) then
+    reduce()
     result.write(report)
   end
+  if not report.text then kept.write(report, plan, events) end
+  if not report.text then return report end
 
-  report.why = gap or "the failure depends on more than the script's recorded actions"
+  local options, run = report.plan.options, report.run
+  report.options = {}
+  for i, key in ipairs(options.keys) do report.options[key] = lua_text.value(options.items[i]) end
+  report.actions, report.members = plans.action_count(report.plan), report.plan.members
+  report.time, report.checker, report.sentence = run.time, run.checker, run.sentence
   return report
 end

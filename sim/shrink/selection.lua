@@ -21,27 +21,13 @@ local selection = {}
 selection.best = nil
 ---@type shrink.plan the latest best plan that failed on the original seed
 selection.fallback = nil
----@type fun(score: shrink.score): boolean see control.lua
-selection.is_valid = function() return true end
 
 local SHORT_PLAN = 12
 
----The original seed, and the first ones of a plain run.
----@type fun(count: integer): integer[]
-local function first_seeds(count)
-  local seeds = { host.seed }
-  for seed = 1, count do
-    if #seeds < count and seed ~= host.seed then table.insert(seeds, seed) end
-  end
-  return seeds
-end
-
 ---@type fun(): integer[]
 function selection.affordable_seeds()
-  local cost = selection.best.runs[1].cost
-  if host.is_costly then return first_seeds(plans.action_count(selection.best.plan) > 5 * SHORT_PLAN and 2 or 4) end
-  if cost > 40000 then return first_seeds(4) end
-  return first_seeds(cost > 8000 and 10 or 24)
+  local is_long = plans.action_count(selection.best.plan) > 5 * SHORT_PLAN
+  return trials.affordable_seeds(selection.best.runs[1].cost, is_long and 2 or 4)
 end
 
 ---Gives up once `wanted` failures are out of reach.
@@ -70,6 +56,7 @@ end
 ---@type fun(plan: shrink.plan, runs: shrink.run[]): shrink.plan
 local function without_idle_steps(plan, runs)
   local steps, tail, is_idle, took = {}, plan.tail, {}, {}
+  local whole, is_left = plans.with(plan, { took = took }), {}
   for _, step in ipairs(plan.steps) do
     local id, is_reached = step.id, false
     is_idle[id] = true
@@ -84,11 +71,18 @@ local function without_idle_steps(plan, runs)
       tail = step.delay + (plan.is_exact and 1 or 0)
       break
     end
-    table.insert(steps, step)
+    steps[#steps + 1], is_left[id] = step, true
   end
 
   plan = plans.with(plan, { steps = steps, tail = tail, took = took })
-  return plan.is_exact and plans.remove(plan, function(step) return is_idle[step.id] end) or plan
+  if plan.is_exact then return plans.remove(plan, function(step) return is_idle[step.id] end) end
+
+  for _, step in ipairs(steps) do -- A callback may use the result of a step that was cut off.
+    for _, result in ipairs(plans.references(step).results) do
+      if not is_left[result.action] then return whole end
+    end
+  end
+  return plan
 end
 
 ---@type fun(score: shrink.score)
@@ -108,7 +102,7 @@ end
 ---@type fun(count: integer)
 function selection.widen(count)
   if count <= #selection.best.seeds then return end
-  local score = selection.score(selection.best.plan, first_seeds(count), 0)
+  local score = selection.score(selection.best.plan, trials.first_seeds(count), 0)
   if #score.runs == count and #score.failing > 0 then selection.adopt(score) end
 end
 
@@ -127,7 +121,7 @@ function selection.accept(plan, wanted)
   if not plan then return false end
   local best = selection.best
   local score = selection.score(plan, best.seeds, wanted)
-  if #score.failing < wanted or score.broken > best.broken or not selection.is_valid(score) then return false end
+  if #score.failing < wanted or score.broken > best.broken then return false end
 
   score.peak = math.max(score.peak, best.peak)
   selection.adopt(score)

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/shrink/shrink.h"
 
+#include "sim/campaign/failure_rate.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/check/signature.h"
@@ -17,7 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-extern const unsigned char shrink_amplification_text[], shrink_control_text[], shrink_loads_text[],
+extern const unsigned char shrink_amplification_text[], shrink_kept_text[], shrink_loads_text[],
     shrink_plan_text[], shrink_printer_text[], shrink_recording_text[], shrink_removals_text[],
     shrink_result_text[], shrink_roles_text[], shrink_search_text[], shrink_selection_text[],
     shrink_simplifications_text[], shrink_trials_text[];
@@ -32,7 +33,7 @@ static const struct {
                {"printer", shrink_printer_text},
                {"trials", shrink_trials_text},
                {"selection", shrink_selection_text},
-               {"control", shrink_control_text},
+               {"kept", shrink_kept_text},
                {"roles", shrink_roles_text},
                {"loads", shrink_loads_text},
                {"removals", shrink_removals_text},
@@ -55,7 +56,7 @@ static lua_State *open_search(struct campaign_shrink_host *host)
         const char *text = (const char *)modules[slot].text;
         int status = luaL_loadbufferx(lua, text, strlen(text), modules[slot].name, "t");
         assert(status == LUA_OK);
-        campaign_shrink_call(lua, 0, 1);
+        (void)campaign_shrink_call(host, lua, 0);
         lua_setfield(lua, -2, modules[slot].name);
     }
     (void)lua_getfield(lua, -1, "search");
@@ -116,7 +117,7 @@ static void read_result(lua_State *lua, const struct script_tape *tape, struct c
     shrink->text = text_field(lua, "text", shrink);
     if (!shrink->text) {
         shrink->end = CAMPAIGN_SHRINK_UNTOLD;
-        (void)snprintf(shrink->why, sizeof shrink->why, "%s", text_field(lua, "why", shrink));
+        (void)snprintf(shrink->why, sizeof shrink->why, "not even a copy of its script has that failure");
         return;
     }
 
@@ -126,14 +127,14 @@ static void read_result(lua_State *lua, const struct script_tape *tape, struct c
     shrink->checker = (enum check_judge)number_field(lua, "checker");
     shrink->seeds_needed = number_field(lua, "seeds");
     (void)snprintf(shrink->sentence, sizeof shrink->sentence, "%s", text_field(lua, "sentence", shrink));
+    shrink->note = text_field(lua, "note", shrink);
     read_schedule(lua, tape, shrink);
-    (void)lua_getfield(lua, -1, "lacks_control");
-    shrink->lacks_control = lua_toboolean(lua, -1);
 }
 
 /* --- the failing run --- */
 
-static void record(struct campaign_shrink *shrink, const struct campaign_shrink_options *options,
+/* Returns the estimated cost of the run. */
+static uint64_t record(struct campaign_shrink *shrink, const struct campaign_shrink_options *options,
                    struct script_tape *tape)
 {
     static const enum campaign_shrink_end ends[] = {[SCRIPT_HELD] = CAMPAIGN_SHRINK_HELD,
@@ -163,11 +164,13 @@ static void record(struct campaign_shrink *shrink, const struct campaign_shrink_
     shrink->finding = script_outcome_finding(&outcome);
     shrink->before = (struct campaign_shrink_figures){.members = tape->members, .time_ns = outcome.violation.time_ns};
     memcpy(shrink->why, outcome.error, sizeof shrink->why);
+    uint64_t cost_us = campaign_rerun_cost_us(script_file_target(options->file), outcome.time_ns, outcome.events);
     script_outcome_release(&outcome);
     script_worlds_free(worlds);
+    return cost_us;
 }
 
-static void add_summary(struct script_tape *tape, const struct campaign_shrink_host *host)
+static void add_summary(struct script_tape *tape, const struct campaign_shrink_host *host, uint64_t cost_us)
 {
     /* How long a checker may take after the script's end. A deployment's supervisor waits out probes and back-off. */
     int64_t slack_s = host->target->deployment ? 3660 : 60;
@@ -175,16 +178,15 @@ static void add_summary(struct script_tape *tape, const struct campaign_shrink_h
     script_event_begin(events, "summary");
     script_event_integer(events, "members", tape->members);
     script_event_integer(events, "act_count", tape->act_count);
-    script_event_integer(events, "failed_task", tape->failed_task > 0 ? (int64_t)tape->failed_task : -1);
+    script_event_integer(events, "cost", (int64_t)cost_us);
     script_event_integer(events, "end_time", (int64_t)tape->end_ns);
     script_event_integer(events, "time", (int64_t)host->shrink->before.time_ns);
     script_event_integer(events, "slack", slack_s * 1000000000);
     script_event_flag(events, "is_expectation", host->shrink->finding->checker == CHECK_EXPECT);
-    script_event_flag(events, "is_hang", host->shrink->finding->is_hang);
     script_event_end(events);
 }
 
-static void search(struct campaign_shrink_host host, struct script_tape *tape)
+static void search(struct campaign_shrink_host host, struct script_tape *tape, uint64_t cost_us)
 {
     /* Candidates have another name and file, but must pass the same known findings. */
     struct sim_target target = *script_file_target(host.options->file);
@@ -195,14 +197,21 @@ static void search(struct campaign_shrink_host host, struct script_tape *tape)
         known.scenario = host.options->scenario->name;
         known.file = host.options->scenario->file;
         target.checks.known = &known;
+    }
+    if (target.checks.known || target.faults || target.trial) {
+        target.faults = target.trial = NULL; /* A result has its faults in its text. */
         host.target = &target;
     }
 
-    add_summary(tape, &host);
+    add_summary(tape, &host, cost_us);
     lua_State *lua = open_search(&host);
     script_events_push(lua, base_buffer_view(&tape->events));
-    campaign_shrink_call(lua, 1, 1);
-    read_result(lua, tape, host.shrink);
+    if (campaign_shrink_call(&host, lua, 1)) {
+        read_result(lua, tape, host.shrink);
+    } else {
+        host.shrink->end = CAMPAIGN_SHRINK_UNJUDGED;
+        (void)snprintf(host.shrink->why, sizeof host.shrink->why, "internal error, a bug in Faultline: %.900s", host.error);
+    }
     lua_close(lua);
     free(host.size.acts);
 }
@@ -215,9 +224,9 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     base_arena_init(&shrink->texts, &campaign_memory);
     script_tape_init(&tape);
 
-    record(shrink, options, &tape);
+    uint64_t cost_us = record(shrink, options, &tape);
     if (shrink->end == CAMPAIGN_SHRUNK) {
-        search(host, &tape);
+        search(host, &tape, cost_us);
     }
     script_tape_release(&tape);
 }

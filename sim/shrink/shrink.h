@@ -19,7 +19,7 @@ struct campaign_shrink_options {
     uint64_t seed;
     uint32_t jobs;
     uint64_t limit_ns; /* Of real time. */
-    /* Called after each trial; may be NULL. `schedule` has the size of the best so far, or is NULL if the seed's own faults are removed. */
+    /* Called after each trial; may be NULL. `schedule` has the size of the best so far, or is NULL if the script is kept. */
     void (*progress)(void *context, const struct campaign_schedule *schedule, uint64_t runs);
     void *context;
     bool avoids_checkpoints;
@@ -31,7 +31,7 @@ enum campaign_shrink_end {
     CAMPAIGN_SHRINK_HELD,     /* The seed breaks nothing. */
     CAMPAIGN_SHRINK_WRONG,    /* The script is at fault: `why`. */
     CAMPAIGN_SHRINK_UNJUDGED, /* The run was not judged: `why`. */
-    CAMPAIGN_SHRINK_UNTOLD    /* Its schedule alone does not break the promise: `why`. */
+    CAMPAIGN_SHRINK_UNTOLD    /* No scenario has the same failure: `why`. */
 };
 
 struct campaign_shrink_figures {
@@ -55,12 +55,13 @@ struct campaign_shrink {
     struct base_arena texts;
     uint64_t lost_count; /* Trials without a verdict. */
     struct check_finding *finding; /* The record of `violation`. */
-    bool lacks_control; /* An expectation fails without the faults too, so its actions were kept. */
+    bool lacks_control; /* Always false. */
     enum check_judge checker; /* Of `sentence`. A catalogued bug may have changed its symptom. */
     const char *text;      /* The scenario. `schedule` has its lines, but not its `seeds` or `sites`. */
     uint64_t seeds_needed; /* To meet the failure with 99 % probability; 0 if it is no regression test. */
     size_t seeds_failing_otherwise;
     size_t controls_failing, controls_tried; /* Of other seeds, without the scenario's faults. */
+    const char *note; /* If `text` keeps the original script, a sentence that says how; or NULL. */
 };
 
 void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_shrink_options *options);

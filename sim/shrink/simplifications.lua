@@ -1,6 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The passes that simplify the best plan's options, arguments and waits.
-local control = require "control"
 local host = require "host"
 local plans = require "plan"
 local selection = require "selection"
@@ -8,16 +7,17 @@ local is, with, with_field = plans.is, plans.with, plans.with_field
 
 local simplifications = {}
 
--- Without its rate, a load makes all the calls it can. The others say what a correct system must do, or name victims.
-local FIXED = plans.set_of [[members learners checks tolerance seeds_per_boot sites rate on to type where times
-  endpoints within intends]]
+-- Without its rate, a load makes all the calls it can. The others say what a correct system must do, what it may rely
+-- on, or how far a fault reaches.
+local FIXED = plans.set_of([[members learners seeds_per_boot sites rate on to type where times endpoints within args
+  binary memory ordered_names file only process ]] .. table.concat(plans.DECLARATIONS, " "))
 local OPTIONS, TAIL = -1, -2 -- These stand beside the ids of steps.
 local LONG_TEXT = 24
 
 ---With another command line or environment, an application would fail for another reason.
 ---@type fun(step: shrink.step): boolean
 local function is_editable(step)
-  return not (step.is_demand or step.is_setup or step.is_wait or step.method == "app" or step.method == "exec")
+  return not (plans.is_declaration(step) or step.method == "app" or step.method == "exec")
 end
 
 -- --- fields ---
@@ -35,7 +35,7 @@ local function filter_fields(value, path, keeps)
       local filtered = is_nested and filter_fields(field, path .. "." .. key, keeps) or field
       if is_nested and #filtered.items == 0 or not is_nested and not keeps(path .. "." .. key) then filtered = nil end
       if filtered ~= field then value = with_field(value, key, filtered) end
-    elseif key == "learners" and field == 0 then
+    elseif (key == "learners" and field == 0) or (key == "ordered_names" and not field) then
       value = with_field(value, key, nil)
     end
   end
@@ -114,13 +114,22 @@ local function change_values(change)
   ---@type fun(step: shrink.step): shrink.step
   local function changed(step) return is_editable(step) and plans.map_values(step, change) or step end
 
+  ---@type fun(options: tape.node): tape.node
+  local function changed_options(options)
+    for i, key in ipairs(options.keys) do
+      local value = plans.map(options.items[i], change)
+      if not FIXED[key] and value ~= options.items[i] then options = with_field(options, key, value) end
+    end
+    return options
+  end
+
   selection.minimize(function(plan)
     local ids = plans.ids_where(plan, function(step) return changed(step) ~= step end)
-    if plans.map(plan.options, change) ~= plan.options then table.insert(ids, OPTIONS) end
+    if changed_options(plan.options) ~= plan.options then table.insert(ids, OPTIONS) end
     return ids
   end, function(plan, is_chosen)
     local edited = plans.map_steps(plan, function(step) return is_chosen[step.id] and changed(step) end)
-    return is_chosen[OPTIONS] and with(edited or plan, { options = plans.map(plan.options, change) }) or edited
+    return is_chosen[OPTIONS] and with(edited or plan, { options = changed_options(plan.options) }) or edited
   end)
 end
 
@@ -152,19 +161,15 @@ local function change_delays(change, parts_max)
   end, parts_max)
 end
 
----A correct system may need all the time that the script gave it before its assertion.
----@type fun(): boolean
-local function may_shorten() return not control.is_required(selection.best.plan) end
-
 ---Long waits make every trial expensive.
 function simplifications.long_waits()
-  for _, most in ipairs(may_shorten() and { 2 * plans.SECOND, 10 * plans.SECOND } or {}) do
+  for _, most in ipairs { 2 * plans.SECOND, 10 * plans.SECOND } do
     change_delays(function(delay) return delay > 2 * most and most or delay end, 4)
   end
 end
 
 function simplifications.needless_waits()
-  if may_shorten() then change_delays(function() return 0 end) end
+  change_delays(function() return 0 end)
 end
 
 ---The last wait needs only half as long again as the slowest failure.
@@ -191,8 +196,7 @@ function simplifications.round_waits()
   for _, step in ipairs(selection.best.plan.steps) do old[step.id] = step.delay end
 
   change_delays(function(delay, id)
-    local is_authors = host.is_expectation and delay == plans.round_up(delay, 1)
-    return delay == old[id] and not is_authors and round_number(delay + delay // 4) or delay
+    return delay == old[id] and round_number(delay + delay // 4) or delay
   end)
   for digits = 1, 3 do change_delays(function(delay) return plans.round_up(delay, digits) end) end
 end

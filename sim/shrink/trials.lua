@@ -29,6 +29,7 @@ local remembered = {}
 ---@type fun(plan: shrink.plan): {lines: string[], text: string, runs: table<integer, shrink.run>}
 local function script_of(plan)
   if not printed[plan] then
+    plans.check(plan)
     local lines = printer.lines(plan)
     local text = printer.scenario(plan, lines)
     printed[plan] = { lines = lines, text = text, runs = remembered[text] or {} }
@@ -44,23 +45,6 @@ local function time_limit(plan)
     time = time + step.delay + (step.blocks and 2 * (plan.took[step.id] or plans.SECOND) or 0)
   end
   return (time + trials.slack) * (plan.rounds or 1)
-end
-
----An assertion also fails if a request before it has failed, or has not returned yet.
----@type fun(plan: shrink.plan, run: shrink.run): boolean
-local function has_same_reason(plan, run)
-  local has_demand, is_in_demand = false, false
-  for _, step in ipairs(plan.steps) do
-    local has_failed = run.failed[step.id] ~= nil
-    if step.is_demand and step.waits then
-      has_demand, is_in_demand = true, is_in_demand or (run.began[step.id] and not run.ended[step.id])
-    elseif step.is_asserted and not (run.ended[step.id] and has_failed == (step.has_failed or false)) then
-      return false
-    elseif step.is_setup and has_failed and not step.has_failed then
-      return false
-    end
-  end
-  return is_in_demand or not has_demand
 end
 
 ---@type fun(plan: shrink.plan, run: shrink.run): boolean
@@ -97,7 +81,6 @@ local function read_run(plan, seed, events)
   end
 
   run.seed = seed
-  if run.fails and not has_same_reason(plan, run) then run.fails, run.is_broken = false, true end
   if not run.fails and hangs(plan, run) then run.is_broken = true end
   trials.spent = trials.spent + run.cost
   return run
@@ -171,28 +154,64 @@ function trials.run(count, trial, take)
   end)
 end
 
----Runs a script that no other trial shares. Returns nil if the time is up.
----@type fun(plan: shrink.plan, request: table): shrink.run?
-local function run_alone(plan, request)
-  local run
-  host.run(1, function() return request end, function(_, events) run = read_run(plan, request.seed, events) end)
+---Returns nil if the time is up.
+---@type fun(plan: shrink.plan, seed: integer): shrink.run?
+function trials.run_with_requests(plan, seed)
+  local request, run = { text = script_of(plan).text, seed = seed, limits = { time_limit(plan) }, tape = "loads" }, nil
+  host.run(1, function() return request end, function(_, events) run = read_run(plan, seed, events) end)
   return run
 end
 
----@type fun(plan: shrink.plan, seed: integer): shrink.run?
-function trials.run_with_requests(plan, seed)
-  local text = script_of(plan).text
-  return run_alone(plan, { text = text, seed = seed, limits = { time_limit(plan) }, wants_loads = true })
+---@type fun(text: string, seeds: integer[], take: fun(run: shrink.run, number: integer): boolean?)
+function trials.run_text(text, seeds, take)
+  host.run(#seeds, function(task) return { text = text, seed = seeds[task + 1], limits = { 0 } } end,
+    function(task, events) return take(events[#events] or { is_lost = true }, task + 1) end)
 end
 
----@type fun(text: string, seed: integer): shrink.run?
-function trials.run_text(text, seed) return run_alone({ steps = {} }, { text = text, seed = seed, limits = { 0 } }) end
+---Runs the original seed, even if the time is up. If it has the failure, returns the run and its tape.
+---@type fun(text: string): shrink.run?, table[]?
+function trials.confirm(text)
+  local request, tape = { text = text, seed = host.seed, limits = { 0 }, tape = "calls" }, {}
+  host.ignore_time(true)
+  host.run(1, function() return request end, function(_, events) tape = events end)
+  host.ignore_time(false)
+  if tape[1] and tape[#tape].fails then return tape[#tape], tape end
+end
 
 ---Lets a plan use the runs of one that differs only in steps that those runs never performed.
 ---@type fun(plan: shrink.plan, runs: shrink.run[])
 function trials.inherit(plan, runs)
   local own = script_of(plan).runs
   for _, run in ipairs(runs) do own[run.seed] = own[run.seed] or run end
+end
+
+-- --- seeds ---
+
+---The original seed, and the first ones of a plain run.
+---@type fun(count: integer): integer[]
+function trials.first_seeds(count)
+  local seeds = { host.seed }
+  for seed = 1, count do
+    if #seeds < count and seed ~= host.seed then table.insert(seeds, seed) end
+  end
+  return seeds
+end
+
+---@type fun(cost: integer, count_on_server: integer): integer[]
+function trials.affordable_seeds(cost, count_on_server)
+  if host.is_costly then return trials.first_seeds(count_on_server) end
+  if cost > 40000 then return trials.first_seeds(4) end
+  return trials.first_seeds(cost > 8000 and 10 or 24)
+end
+
+---Returns seeds far beyond the original one, each of another boot, and how many seeds share a boot.
+---@type fun(plan: shrink.plan, cost: integer): integer[], integer
+function trials.unused_seeds(plan, cost)
+  local seeds, per_boot = {}, plans.field(plan.options, "seeds_per_boot") or 1
+  local count = cost > 20000 and 20 or 100
+  if host.is_costly then count = 10 end
+  for i = 1, count do seeds[i] = (host.seed & 0xffffffff) + 100000 + i * per_boot end
+  return seeds, per_boot
 end
 
 return trials

@@ -87,6 +87,7 @@ faultline_sources(sim
         start.c
         roster.c
         steps/inject.c
+        steps/points.c
         steps/record.c
         steps/recovery.c
         steps/service.c

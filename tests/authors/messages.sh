@@ -27,7 +27,7 @@ core 3 'needs the field term of a message' case.lua --seeds 1
 build -I"$root/tests/cores/contract1" "$root/tests/cores/fixed_leader.c"
 core 3 'lacks FL_UNORDERED; the nearest fault is c:hold' case.lua --seeds 1
 
-test_case "timelines, explain and shrink tell the cause from a bystander"
+test_case "timelines and explain tell the cause from a bystander"
 cat >behind.lua <<'END'
 scenario "behind" { run = function(c)
   c:await_converged()
@@ -40,11 +40,6 @@ end }
 END
 gives 1 'drop of some messages to m' replay behind.lua --seed 1
 gives 1 'drop of some messages to m.*(line 5): 0 of' explain behind.lua --seed 1 --jobs 1
-gives 1 '' shrink behind.lua --seed 1 --jobs 1 -o small.lua
-has '"drop"' small.lua
-has 'entries > 0' small.lua
-lacks '"duplicate"' small.lua
-gives 1 'eventually' run small.lua --seed 2
 
 test_case "a checker's finding shrinks although a predicate reads a variable"
 cat >stale.lua <<'END'
@@ -60,4 +55,5 @@ end }
 END
 gives 1 'A plain run has' shrink stale.lua --seed 1 --jobs 1 --time 10min -o small.lua
 has 'term >= term' small.lua
+lacks '^regression' small.lua
 finish

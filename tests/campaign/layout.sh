@@ -50,7 +50,7 @@ gives 1 '^scenario "first", seed 1' replay last
 is "the commands" "explain last,shrink last" "$(commands)"
 gives 1 'Which faults were needed' explain last --runs 2
 is "the commands" "replay last,shrink last" "$(commands)"
-gives 3 'also fails with 0 of its 1 fault' shrink last --jobs 1
+gives 1 'already is the regression test' shrink last --jobs 1
 
 test_case "a run that differs from the last failure is not called that"
 gives 1 ' replay fails.lua --seed 2' replay last --seed 2

@@ -41,36 +41,9 @@ shrunk() {
     cmp "$work/first.lua" "$work/small.lua" || complain "found other bytes with other processes: $*"
 }
 
-# The scenario's own demand: the crash stays, for without it there is nothing to wait for.
-shrunk expect 4 2 broken.lua
-grep -q 'crash()' "$work/small.lua" || complain "found no crash, expected what the demand is about"
-# What was waited for before need not be written down.
-shrunk expect 1 2 keyed.lua
 # A cluster survives one disk that lies: two of them and a write stay.
 shrunk persisted 1 3 lies.lua --scenario "three disks lie"
 shrunk persisted 2 3 lies.lua --scenario "three disks lie" --param rate=10
-
-# The request's error is the assertion's second argument.
-shrunk expect 1 3 refused.lua
-grep -q 'isolate' "$work/small.lua" || complain "found no isolation, expected the cause of the timeout"
-
-# Without a schedule, faults are removed from the seed's own run.
-status 3 shrink tallied.lua --seed 1
-grep -q 'also fails with 2 of its 9 faults' "$work/said" || complain "found no fewer faults: $(cat "$work/said")"
-grep -q -- '--without 1,2,4,5,6,8,9$' "$work/said" || complain "found others, expected the pauses: $(cat "$work/said")"
-line=$(sed -n 's/^  .*faultline.\{0,1\} replay /replay /p' "$work/said")
-eval "status 1 $line"
-grep -q 'a write succeeds' "$work/said" || complain "found another failure without those faults"
-eval "status 0 $line,3"
-
-# What no schedule tells is told by a smaller world.
-status 3 shrink counted.lua --seed 1
-grep -q 'its recorded schedule does not' "$work/said" || complain "found no reason, expected why there is no schedule"
-grep -q -- '--param members=1 --param writes=1$' "$work/said" || complain "found no smaller world: $(cat "$work/said")"
-line=$(sed -n 's/^  .*faultline.\{0,1\} replay /replay /p' "$work/said")
-eval "status 1 $line"
-status 3 shrink counted.lua --seed 1 --param writes=1 --param members=1
-! grep -q 'simpler parameters' "$work/said" || complain "found a smaller world, expected none"
 
 # What stands on its own goes to standard output as well.
 "$program" shrink broken.lua --seed 4 2>/dev/null | grep -v '^--' >"$work/out.lua" || true

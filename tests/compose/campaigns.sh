@@ -61,7 +61,6 @@ gives 0 '^known findings' fuzz project/compose.yaml "$@" --seeds 2 --jobs 1 --kn
 gives 1 'command main/serial_driver_fail on tester' explain project/compose.yaml "$@" --seed 1 --jobs 1
 gives 1 'actions →' shrink project/compose.yaml "$@" --seed 1 -o small.lua
 has serial_driver_fail small.lua
-! grep anytime_idle small.lua || fail "shrink kept a needless command"
 gives 1 "$failure" run small.lua --compose project/compose.yaml --images images --env STATUS=4
 
 # Shards add up to the whole. A variable from the environment does not keep a campaign from resuming.

@@ -85,12 +85,9 @@ runs 2 '"during".*expected one of the options on' "$start c:inject('pause', { on
 runs 2 'the option on or to is required' "$start c:inject('late', { latency = 0.1 })"
 runs 2 'case.lua:1: .*the same machine twice' "$start c:inject('cut', { on = m, to = m })"
 
-test_case "explain and shrink tell overlapping faults apart"
+test_case "explain tells overlapping faults apart"
 cp "$root/tests/faults/overlap.lua" .
 ends_saying 1 '(line 8): 0 of' explain overlap.lua --seed 1 --jobs 1
-ends 1 shrink overlap.lua --seed 1 --jobs 1 -o small.lua
-is "faults left" 1 "$(grep -c ':inject(\|:undo(' small.lua)"
-ends 1 run small.lua --seed 1
 
 test_case "the fuzzer of cores has exactly the faults that the table gives it"
 cp -r "$root/scenarios/swarm" .
@@ -124,33 +121,4 @@ is "faults in the timeline" "link timer traffic" \
 is "marked events" 4 "$(sqlite3 marked.db "SELECT json_array_length(json, '\$.fault_events') FROM activity")"
 is "faults on the run page" "$(sqlite3 marked.db "SELECT json_extract(json, '\$.fault_events') FROM activity")" \
     "$(grep -o '"fault_events":[^]]*]' run.html | cut -d: -f2)"
-
-test_case "shrinking keeps an expectation's set-up and its cause, and drops the rest"
-cat >behind.lua <<'END'
-scenario "the follower catches up" { run = function(c)
-  c:await_healthy()
-  local f = c:followers()[1]
-  f:clock { jump = 5 }
-  c:isolate(f)
-  c:client { endpoints = c:leader() }:put("k", "v")
-  eventually(function() return f.revision == 2 end)
-end }
-END
-ends 1 shrink behind.lua --seed 1 --jobs 1 -o small.lua
-has ':put(' small.lua
-! grep -q ':clock' small.lua || fail "expected the clock's jump to go"
-grep -v ':isolate(' small.lua >control.lua
-ends 0 run control.lua --seed 1
-
-test_case "a fault that is an expectation's set-up stays"
-cat >refused.lua <<'END'
-scenario "an isolated leader steps down at once" { run = function(c)
-  local leader = c:await_leader()
-  c:isolate(leader)
-  sleep(100*ms)
-  expect(leader.role ~= "leader")
-end }
-END
-ends_saying 1 'may be its set-up' shrink refused.lua --seed 1 --jobs 1 -o small.lua
-has ':isolate(' small.lua
 finish

@@ -7,17 +7,13 @@ set -eu
 unset CI FAULTLINE_OUTPUT
 gives 0 'bootstrap.lua, follower.lua' init --example failures
 
-test_case "a bootstrap without a wipe names the clusters, and shrinks to the same wait"
+test_case "a bootstrap without a wipe names the clusters"
 sed '/member:wipe/d' bootstrap.lua >unwiped.lua
 gives 1 'now there is no leader; the members have 3 different cluster ids (m1, m2, m3)$' run unwiped.lua --seed 1
-gives 1 'actions' shrink last --jobs 1 -o small.lua
-is "the number of waits" 1 "$(grep -v '^--' small.lua | grep -c await_healthy)"
 
-test_case "one wrong token leaves a member out, and the shrunk scenario writes once"
+test_case "one wrong token leaves a member out"
 sed 's/, \[3\] = { token = "other" }//' bootstrap.lua >typo.lua
 gives 1 'the members have 2 different cluster ids (m1 m3, m2)$' run typo.lua --seed 1
-gives 1 'actions' shrink last --jobs 1 -o small.lua
-is "the number of puts" 1 "$(grep -v '^--' small.lua | grep -c ':put(')"
 
 test_case "the ids of the first attempt are forgotten after the wipe"
 sed 's/get("color") == nil/get("color") == "blue"/' bootstrap.lua >wiped.lua

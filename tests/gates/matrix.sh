@@ -88,7 +88,7 @@ file pair | run INPUT --seeds 1 --jobs 1 --verify'
 # A native run takes real time, so only the first command has one by default.
 [ "${FAULTLINE_DEEP:-}" != 1 ] || commands=$(echo "$commands" | sed s/LIVE/live/)
 
-# expect_verdict MODE ARGUMENT…: `shrink` may also say that it found the failure, but could not write it as a scenario.
+# expect_verdict MODE ARGUMENT…
 expect_verdict() {
     wanted=$([ "$1" = sound ] && echo 0 || echo 1)
     shift
@@ -97,7 +97,6 @@ expect_verdict() {
         "$faultline" "$@" >out 2>&1 || status=$?
         [ "$kind $status" = "live 3" ] || break # The host may have been too busy for a verdict.
     done
-    [ "$1 $wanted $status" != "shrink 1 3" ] || ! grep -q 'violates .*does not reproduce' out || return 0
     is "faultline $*" "$wanted" "$status"
 }
 

@@ -29,6 +29,13 @@ is "signatures" 2 "$(wc -l <known.txt)"
 write_check '2 deaf'
 checks 0 'known: loss not noticed' --filter 'holder is' --known known.txt --seeds 3
 
+test_case "shrink keeps the row that failed, which holds once the program is fixed"
+checks 1 'loss not noticed' --scenario 'the holder is cut off'
+gives 1 '^10 of 10 other seeds' shrink last --jobs 1 -o small.lua
+on_store 1 'loss not noticed' run small.lua --jobs 1
+sed -i "s/'deaf'/'exits'/" small.lua
+on_store 0 '^1 scenario: 1 held' run small.lua --jobs 1
+
 test_case "an accepted stale action and a restart are counted"
 write_check '2 exits' 'accept = "needs fencing"'
 checks 0 '^the holder is paused .* 1 action  *1  held; 1 stale action accepted$' --faults none --verify

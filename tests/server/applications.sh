@@ -136,16 +136,8 @@ gives 0 'a2 .*tick 1 ' trace gap.trace --member a2
 for file in gap.json gap.shiviz; do has '"a2' "$file"; done
 with_app 1 '\(pause\|crash\|power-off\) of a[12]' explain gap.lua --seed "$seed" --faults all --jobs 1 --runs 6
 with_app 1 'actions' shrink gap.lua --seed "$seed" --faults all --jobs 1 -o small.lua
-[ "$(grep -c 'app[12]:\(crash\|power_off\|pause\)' small.lua)" = 1 ] || fail "expected one fault in small.lua"
-! grep -q 'm[0-9]:' small.lua || fail "expected no fault on a member in small.lua"
-with_app 1 'it ticks on' run small.lua --seed "$seed" --faults all
-
-# shrink copies a callback with the functions that it can reach, up to a limit.
-write_case 'local reached = {}
-for i = 1, param("count", 1) do reached[i] = function() return i end end
-c:app { "app", "tick" }:on("^tick", function() expect(#reached == 0) end) sleep(1*s)'
-with_app 1 'actions' shrink case.lua --seed 1 --param count=499 --jobs 1 -o small.lua
-with_app 3 'a callback that needs more than 500 functions' shrink case.lua --seed 1 --param count=500 --jobs 1
+has '^  keep = { [0-9]* },$' small.lua
+with_app 1 'it ticks on' run small.lua --seed "$seed"
 
 # The faults' earlier names give the same run.
 write_case 'c:app { "app", "tick" } sleep(20*s)'

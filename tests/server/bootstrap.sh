@@ -24,12 +24,10 @@ bootstraps 'a new token without the service' 2 'case.lua:1: c:bootstrap: the dis
     'c:bootstrap { discovery = "t", only = {} } c:discovery():crash() c:bootstrap { discovery = "u" }'
 bootstraps 'members that wait for ever' 3 'not judged' 'c:bootstrap { discovery = "t", only = { 1 } }'
 
-# The steps that c:bootstrap takes by itself must not appear in a shrunk scenario.
 bootstraps 'a failure to shrink' 1 'violated' \
     'c:bootstrap { discovery = "t", size = false, only = { 1 } } c:discovery():pause() c:discovery():resume()
     sleep(1) expect(c[1].exit == nil)'
 on_etcd 1 'actions' shrink case.lua --seed 1 --jobs 1 -o small.lua
 has 'c:bootstrap' small.lua
-! grep -q 'c:http\|pause' small.lua || fail "the shrunk scenario has needless calls: $(cat small.lua)"
 on_etcd 1 'violated' run small.lua --seeds 1 --jobs 1
 finish

@@ -47,11 +47,9 @@ test_case "a lasting hold outlives a restart, beside a plain one and a share of 
 on 1 'an increment was lost' run cases.lua --scenario lasting --param site=after-read
 on 0 '^faults injected: [0-9]* .*lock_hold' run cases.lua --scenario lasting --param site=after-write --verify
 
-test_case "explain and shrink name the line"
+test_case "explain names the line"
 line=racy/server.go:$(grep -n after-read racy/server.go | cut -d : -f 1)
 on 1 "s  needed .*hold of m1 at $line" explain cases.lua --scenario several --seed 1 --jobs 1
-on 1 'action' shrink cases.lua --scenario several --seed 1 --jobs 1 -o small.lua
-is "the holds that are left" "$line" "$(grep -o 'racy/server.go:[0-9]*", ' small.lua | cut -d '"' -f 1)"
 
 test_case "the fuzzer finds the race, and passes the program without it"
 set -- fuzz --faults lock_hold --param members=1 --param duration=8 --param workloads=inserts --seeds 4 --jobs 1

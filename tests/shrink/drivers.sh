@@ -22,6 +22,7 @@ return { {
 END
 write_case 'c:await_healthy()
     if requested_faults() then c[1]:pause() sleep(10*ms) c[1]:resume() end
+    c[1]:may_exit()
     local cli = c:client()
     cli:put("lost", "v")
     for i = 1, 100 do cli:put("k" .. i % 5, i) cli:get("k" .. i % 3) end
@@ -32,8 +33,9 @@ write_case 'c:await_healthy()
 test_case "the same entry counts as the same failure"
 set -- --server driver.lua --seed 1 --jobs 1 --faults pause
 gives 1 '^history: .*known bug #1' run case.lua "$@"
-gives 1 '^20. actions → 3,.*; [1-5][0-9] runs' shrink case.lua "$@" -o small.lua
+gives 1 '^20. actions → 4,.*; [1-5][0-9] runs' shrink case.lua "$@" -o small.lua
 has '^-- Violates "durability"' small.lua
+has ':may_exit()' small.lua
 gives 1 '^durability: .*known bug #1' run small.lua --server driver.lua --jobs 1
 
 test_case "the command in the header passes once the bug is fixed"

@@ -1,15 +1,18 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# origins.sh PROGRAM: a shrunk scenario names roles and replies, fails on other seeds, and says if it does not.
+# origins.sh PROGRAM: a shrunk scenario names roles and replies, and fails on other seeds, but not on a fixed build.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../helpers.sh"
 
-# shrinks PATTERN BODY [OPTIONS]: into small.lua, whose code is also in `code`.
+# shrinks TIME BODY [OPTIONS]: the body precedes a stale read. The code of the result is in `code`.
 shrinks() {
-    echo "scenario 'case' { ${3:-} run = function(c) $2 end }" >case.lua
-    gives 1 "$1" shrink case.lua --seed 1 --jobs 1 -o small.lua
+    echo "scenario 'case' { cluster = { read = 'lease' }, ${3:-} run = function(c) c:await_healthy() $2
+        local old = c:leader() c:isolate(old) old:stall { timer = 10*s }
+        c:client { endpoints = c:await_leader { other_than = old } }:put('k', 'new')
+        c:client { endpoints = old }:get('k') end }" >case.lua
+    gives 1 'actions →' shrink case.lua --seed 1 --jobs 1 --time "$1" -o small.lua
     grep -v '^--' small.lua >code
 }
 
@@ -25,90 +28,34 @@ gives 1 '([1-3] seeds\?, [1-3] violated' run small.lua
 sed 's/read = "lease"//' small.lua >fixed.lua
 gives 0 '1 held' run fixed.lua --seeds 20 --jobs 1
 
-for spelling in stored inline; do
-    test_case "an assertion on a reply: $spelling"
-    gives 1 '^100 of 100 other' shrink "$here/../findings/stored-read.lua" --scenario $spelling --seed 1 --jobs 1 -o small.lua
-    gives 1 'found .* = "day"' run small.lua
-    sed 's/endpoints = leader1/endpoints = leader2/' small.lua >fixed.lua
-    gives 0 '1 held' run fixed.lua --seeds 10 --jobs 1
-done
-
-test_case "a stored nil, a record and an error are replies too"
-stale='c:await_healthy() local old = c:followers()[1] local cli = c:client { endpoints = old, timeout = 1*s }
-    c:isolate(old) c:client { endpoints = c:leader() }:put("k", "v") sleep(100*ms)'
-for assertion in 'expect(value)' 'expect(record and record.version == 1)'; do
-    shrinks '^100 of 100 other.* 0 of 20' "$stale
-        local value, record = cli:get('k', { serializable = true })
-        $assertion"
-    has 'local value.* = cli.:get' code
-done
-shrinks '^100 of 100 other.* 0 of 20' "$stale
-    local ok, err = cli:put('k', 'w')
-    expect(ok, err)"
-has 'local ok, [a-z]* = cli.:put' code
-
-test_case "a constant that equals an earlier reply stays a constant"
-shrinks 'other seeds' "c:client():put('k', 'v') local first = c:client():get('k')
-    local wanted = 'v'
-    $stale
-    expect(cli:get('k') == wanted)"
-has 'local .*wanted = .*"v"$' code
-
-test_case "a flag that the script has computed gives no test that could never hold"
-echo 'scenario "flag" { run = function(c) c:await_healthy() local m = c[1]
-    local is_found = m.term > 100
-    expect(is_found or not m.alive) end }' >flag.lua
-gives 3 'computed by the script' shrink flag.lua --seed 1 --jobs 1
-
-test_case "the result keeps the scenario's intents, and says if its assertion never held"
-shrinks 'never seen to hold' 'c:await_healthy() expect(c[1].term > 100)' 'intends = { "idle_fault" },'
-has 'intends = { "idle_fault" }' code
-
 test_case "ids and revisions come from their replies"
-shrinks '^100 of 100 other' 'c:await_healthy()
-    local cli = c:client()
+shrinks 1us 'local cli = c:client()
     local lease = cli:grant(60)
     local revision = cli:put("owner/" .. lease.id, "v", { lease = lease.id })
     cli:put("k", "w")
     cli:compact(revision)
-    local value = cli:get("k", { rev = revision + 5 })
-    expect(value)'
-has 'cli:put("owner/" .. lease.id, "v", { lease = lease.id })' code
-has 'cli:compact(revision1)' code
+    cli:get("k", { rev = revision + 5 })'
+has ':put("owner/" .. lease.id, "v", { lease = lease.id })' code
+has ':compact(revision1)' code
 has 'rev = revision2 + 4' code
 
-test_case "an event of a watch, and a wait of the script"
-shrinks '^100 of 100 other' 'c:await_healthy()
-    local cli, follower = c:client { endpoints = c:leader() }, c:followers()[1]
-    local watch = cli:watch("k")
-    c:isolate(follower)
-    eventually(function() return not follower.leader end)
-    cli:put("k", "v")
-    local event = watch:next()
-    expect(event.value == "w")'
-has 'local event = watch:next()' code
-has 'eventually(function() return not follower.leader end)' code
+test_case "declarations and sites stay, but the script's waits go"
+shrinks 10min 'eventually(function() return c[1].applied > 0 and now() > 3 end)' \
+    'intends = { "no_quorum" }, limit = 1234.5, checks = { watch = false }, sites = { east = 2, west = 1 },'
+for option in '"no_quorum"' 'limit = 1234.5' 'watch = false' 'east = 2'; do has "$option" code; done
+lacks eventually code
 
-test_case "a revision that only a watch has shown does not lose its request"
-shrinks 'other seeds' 'c:await_healthy()
-    local cli = c:client()
-    local watch = cli:watch("k0")
-    c:load { keys = 1, rate = 10, mix = { put = 1 } }
-    spawn(function() watch:next() cli:compact(watch:next().mod_revision) end)
-    sleep(1*s)
-    expect(cli:get("k0", { rev = 2 }))'
-has ':compact(3)' code
+test_case "a build that has no such election holds, and the report says where the script ended"
+sed 's/read = "lease"//; /:isolate\|:stall/d' small.lua >fixed.lua
+gives 0 'the script ended at fixed.lua:[0-9]*, where a wait timed out' run fixed.lua --jobs 1
 
-test_case "seeds follows the rate"
-shrinks '^[1-4][0-9] of 100 other' 'c:await_healthy() expect(c:leader().id ~= 2)'
-has '^  seeds = [12][0-9],$' code
-
-test_case "a result that is tied to its seed says so"
-shrinks '^This is no regression test: it is tied to seed 1, so passing on another build shows nothing' \
-    'c:await_healthy() expect(c:seed() ~= 1)'
-has '^-- This is no regression test' small.lua
-lacks 'seeds =' code
-gives 1 violated run small.lua --seed 1
+test_case "that intent excuses neither an assertion nor a checker's finding"
+runs 1 '^expect: ' 'expect(now() < 0)' 'intends = { "expired_wait" },'
+runs 1 '^expect: ' 'c:await_leader() always(function() return now() < 1 end, { during = 2 })' 'intends = { "expired_wait" },'
+runs 1 '^expect: ' 'c:await_leader { other_than = c:await_leader() }'
+runs 1 '^durability: ' 'c:await_healthy() c:client():put("k", "v")
+    for _, m in ipairs(c:members()) do m:crash() m:wipe() end
+    c:bootstrap { token = "second" } c:await_leader { within = 1*ms }' 'intends = { "expired_wait" },'
 
 test_case "a result ends on a fixed build, although its run ended with a paused client and a held lock"
 runs 1 '^history: ' 'local old = c:await_leader()
@@ -125,6 +72,23 @@ sed 's/read = "lease"//' small.lua >fixed.lua
 has ':pause()' fixed.lua
 gives 0 '1 held' run fixed.lua --seed 1
 
-test_case "sites stay"
-shrinks '^100 of 100 other' 'c:await_healthy() expect(c[1].site == nil)' 'sites = { east = 2, west = 1 },'
+test_case "the script is kept if the recording lacks a fault, whose predicate reaches too many functions"
+runs 1 '^history: ' 'local old, reached = c:await_leader(), {}
+    for i = 1, 500 do reached[i] = function() return i end end
+    sleep(1) old:stall { timer = 10*s }
+    c:inject("drop", { to = old, where = function() return #reached > 0 end })
+    c:client { endpoints = c:await_leader { other_than = old } }:put("k", "v")
+    c:client { endpoints = old }:get("k")' 'cluster = { read = "lease" },'
+gives 1 '^The script already is the regression test' shrink last --jobs 1 --time 10min
+
+test_case "each edit must leave a consistent plan"
+sed 's/__mode = "k"//' "$here/../../sim/shrink/plan.lua" >plan.lua # Scenarios have no weak tables.
+runs 0 '1 held' 'local plans = require "plan"
+    local step = { id = 1, delay = 0, args = {} }
+    local plan = { steps = { step }, tail = 0, members = 1 }
+    plans.check(plan)
+    for _, edit in ipairs { { steps = { step, step } }, { tail = -1 }, { options = plans.with_field(nil, "limit", 1) },
+        { steps = { plans.with(step, { object = plans.result(2) }) } } } do
+      expect(not pcall(plans.check, plans.with(plan, edit)))
+    end'
 finish

@@ -226,7 +226,7 @@ local function run_lane(project, lane, draw, window)
     end
     local others = {}
     for i = 2, #candidates do others[i - 1] = candidates[i].app end
-    if not must_stop() and #candidates >= (kind.exclusion == "network" and 2 or 1) then
+    if not must_stop() and #candidates >= (kind.exclusion == "network" and 2 or 1) and random_fault() then
       kind.inject { c = project.c, project = project, victim = candidates[1], others = others, share = share,
         length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now()), wait = wait,
         candidates = candidates }

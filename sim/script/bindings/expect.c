@@ -154,13 +154,6 @@ bool script_may_be_caught(lua_State *lua)
     return run && lua != run->state->lua && !script_run_is_task(run, lua);
 }
 
-int script_call_is_assertion(lua_State *lua)
-{
-    const struct script_run *run = script_state_of(lua)->run;
-    lua_pushboolean(lua, run && !script_may_be_caught(lua));
-    return 1;
-}
-
 int script_call_assert(lua_State *lua)
 {
     struct script_run *run = script_state_of(lua)->run;

@@ -13,6 +13,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
+#include "sim/script/regression/regression.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -344,6 +345,16 @@ static int call_requested_faults(lua_State *lua)
 static int call_shuffle(lua_State *lua)
 {
     return script_call_shuffle(lua);
+}
+
+static int call_random_fault(lua_State *lua)
+{
+    return script_call_random_fault(lua);
+}
+
+static int call_regression(lua_State *lua)
+{
+    return script_call_regression(lua);
 }
 
 static int call_lock_check(lua_State *lua)

@@ -419,6 +419,14 @@ end
 
 -- Each takes the cluster, the duration and a function that lists the candidates, and may return a fault to undo.
 local faults = {}
+local random_fault = random_fault
+
+---A fault that a regression test leaves out has made its draws, so the later ones stay the same.
+---@type fun(c: faultline.cluster, kind: string, options: table): table|false
+local function inject(c, kind, options)
+  if random_fault() then return c:inject(kind, options) end
+  return { undo = function() end }
+end
 
 local function victim(pool)
   local live = {}
@@ -432,7 +440,7 @@ end
 setmetatable(faults, { __index = function(_, name)
   return function(c, _, pool)
     local m = victim(pool)
-    return m and c:inject(name, { on = m })
+    return m and inject(c, name, { on = m })
   end
 end })
 
@@ -444,12 +452,12 @@ function faults.partition(c, _, pool)
     local side = i <= size and left or right
     side[#side + 1] = m
   end
-  return c:inject("partition", { on = left, to = right })
+  return inject(c, "partition", { on = left, to = right })
 end
 
 function faults.delay(c, _, pool)
   local order = shuffle(pool())
-  return order[2] and c:inject("delay", { on = order[1], to = order[2] })
+  return order[2] and inject(c, "delay", { on = order[1], to = order[2] })
 end
 
 -- One at a time, for two that have moved do not find each other; and the others are told
@@ -458,7 +466,7 @@ local is_moving = false
 
 function faults.move(c, _, pool)
   local m = victim(pool)
-  if native.is_member(m) and #c:members() > 1 and not is_moving then
+  if native.is_member(m) and #c:members() > 1 and not is_moving and random_fault() then
     is_moving = true
     m:move()
     spawn(function()
@@ -474,37 +482,40 @@ end
 
 function faults.isolate(c, _, pool)
   local all = pool()
-  return all[1] and c:inject("isolate", { on = choose(all) })
+  return all[1] and inject(c, "isolate", { on = choose(all) })
 end
 
 function faults.cut(c, _, pool)
   local order = shuffle(pool())
-  return order[2] and c:inject("cut", { on = order[1], to = order[2] })
+  return order[2] and inject(c, "cut", { on = order[1], to = order[2] })
 end
 
 function faults.stall(_, length, pool)
   local m = victim(pool)
-  if m and offers "internals" then m:stall { timer = length } end
+  if m and offers "internals" and random_fault() then m:stall { timer = length } end
 end
 
 function faults.disk_stall(_, length, pool)
   local m = victim(pool)
-  if m then m:disk { stall = length } end
+  if m and random_fault() then m:disk { stall = length } end
 end
 
 function faults.slow(c, _, pool)
   local m = victim(pool)
-  return m and c:inject("slow", { on = m, factor = random(2, 100) })
+  return m and inject(c, "slow", { on = m, factor = random(2, 100) })
 end
 
 function faults.skew(_, _, pool)
   local all = pool()
-  if all[1] then choose(all):clock { jump = random(-10.0, 10.0) } end
+  if not all[1] then return end
+  local m, jump = choose(all), random(-10.0, 10.0)
+  if random_fault() then m:clock { jump = jump } end
 end
 
 -- One more member, one fewer, or a learner that becomes a voter: between three and
 -- seven voters, as long as the world lets it.
 function faults.membership(c)
+  if not random_fault() then return end
   local voters, learners = c:followers(), {}
   for _, m in ipairs(c:members()) do
     if m.role == "learner" then learners[#learners + 1] = m end

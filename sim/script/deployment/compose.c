@@ -210,7 +210,7 @@ static int waive(lua_State *lua)
 static int get_faults(lua_State *lua)
 {
     script_input_count(script_state_of(lua)->run, CHECK_EVIDENCE_USED_FAULTS, "", true);
-    script_fuzz_push_list(lua, script_target(lua)->faults);
+    script_fuzz_push_list(lua, script_fuzz_list(lua));
     return 1;
 }
 

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+enum { ASSIGNED_MAX = 16 };
+
 static struct base_bytes line_at(const struct script_place *place)
 {
     struct base_bytes rest = base_buffer_view(&place->source->text);
@@ -18,7 +20,7 @@ static struct base_bytes line_at(const struct script_place *place)
     }
 }
 
-size_t script_assigned_at(const struct script_place *place, struct script_assigned out[SCRIPT_ASSIGNED_MAX])
+static size_t assigned_at(const struct script_place *place, struct base_bytes out[ASSIGNED_MAX])
 {
     struct script_scanner scanner;
     size_t count = 0;
@@ -35,8 +37,8 @@ size_t script_assigned_at(const struct script_place *place, struct script_assign
         if (!is_comma && !(is_name && follows_comma)) {
             listed = 0;
         }
-        if (is_name && count + listed < SCRIPT_ASSIGNED_MAX) {
-            out[count + listed] = (struct script_assigned){token.text, listed + 1};
+        if (is_name && count + listed < ASSIGNED_MAX) {
+            out[count + listed] = token.text;
             listed++;
         }
         follows_comma = is_comma;
@@ -46,14 +48,14 @@ size_t script_assigned_at(const struct script_place *place, struct script_assign
 
 bool script_reads_assigned(struct base_bytes expression, const struct script_place *place)
 {
-    struct script_assigned assigned[SCRIPT_ASSIGNED_MAX];
-    size_t count = script_assigned_at(place, assigned);
+    struct base_bytes assigned[ASSIGNED_MAX];
+    size_t count = assigned_at(place, assigned);
     struct script_scanner scanner;
     script_scanner_init(&scanner, expression);
 
     for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
         for (size_t slot = 0; slot < count && token.kind == SCRIPT_TOKEN_NAME; slot++) {
-            if (base_bytes_equal(token.text, assigned[slot].name)) {
+            if (base_bytes_equal(token.text, assigned[slot])) {
                 return true;
             }
         }

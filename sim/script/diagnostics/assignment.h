@@ -5,16 +5,7 @@
 
 #include "sim/script/state.h"
 
-enum { SCRIPT_ASSIGNED_MAX = 16 };
-
-struct script_assigned {
-    struct base_bytes name; /* Borrowed from the source. */
-    uint32_t position;      /* In its list, from 1. */
-};
-
-/* For `local value, err = cli:get(k)`, these are value and err. Returns their number. */
-size_t script_assigned_at(const struct script_place *place, struct script_assigned out[SCRIPT_ASSIGNED_MAX]);
-/* Does the expression name one of those variables? */
+/* For the line `local value, err = cli:get(k)`: does the expression name value or err? */
 bool script_reads_assigned(struct base_bytes expression, const struct script_place *place);
 
 #endif

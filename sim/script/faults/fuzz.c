@@ -22,6 +22,16 @@ enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's ru
 /* Their addresses are keys of the registry. */
 static const char fuzzer_key;
 static const char was_requested_key;
+static const char injectors_key;
+static const char list_key;
+
+const char *script_fuzz_list(lua_State *lua)
+{
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &list_key);
+    const char *list = lua_tostring(lua, -1);
+    lua_pop(lua, 1);
+    return list;
+}
 
 bool script_fuzz_is_list(const char *list)
 {
@@ -63,7 +73,7 @@ int script_call_requested_faults(lua_State *lua)
 {
     lua_pushboolean(lua, true); /* A file's top level has no run to count it in yet. */
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &was_requested_key);
-    script_fuzz_push_list(lua, script_target(lua)->faults);
+    script_fuzz_push_list(lua, script_fuzz_list(lua));
     return 1;
 }
 
@@ -103,21 +113,25 @@ static int count_long_fault(lua_State *lua)
     return 0;
 }
 
-void script_fuzz_open(lua_State *lua)
+void script_fuzz_request(lua_State *lua, const char *list)
 {
     static const luaL_Reg native[] = {{"count_long_fault", count_long_fault},
                                       {"is_running", is_running},
                                       {NULL, NULL}};
-    const char *list = script_target(lua)->faults;
-    if (!list || strcmp(list, "none") == 0) {
-        lua_pop(lua, 1);
+    if (!list || script_fuzz_list(lua)) {
         return;
     }
+    (void)lua_pushstring(lua, list);
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &list_key);
+    if (strcmp(list, "none") == 0) {
+        return;
+    }
+
     if (luaL_loadbufferx(lua, (const char *)script_fuzz_text, script_fuzz_text_size, "=fuzz", "t") !=
         LUA_OK) {
         (void)lua_error(lua);
     }
-    lua_insert(lua, -2);
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &injectors_key);
     if (strcmp(list, "all") == 0) {
         script_fault_push_defaults(lua, SIM_BY_APPLICATIONS);
     } else {
@@ -127,6 +141,12 @@ void script_fuzz_open(lua_State *lua)
     luaL_setfuncs(lua, native, 0);
     lua_call(lua, 3, 1);
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &fuzzer_key);
+}
+
+void script_fuzz_open(lua_State *lua)
+{
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &injectors_key);
+    script_fuzz_request(lua, script_target(lua)->faults);
 }
 
 /* Returns false, and pushes nothing, without --faults. */
@@ -158,11 +178,11 @@ void script_fuzz_add(lua_State *lua, sim_machine_number app)
     if (script_scenario_is_lock_row(run->scenario)) {
         return; /* Added faults would disturb the aimed ones. */
     }
-    if (!target->faults) {
+    if (!script_fuzz_list(lua)) {
         script_input_wanted(lua, CHECK_EVIDENCE_WANTS_FAULTS, "");
         check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_FUZZABLE, "", 1);
     }
-    if (!target->faults && target->is_fuzzing) {
+    if (!script_fuzz_list(lua) && target->is_fuzzing) {
         check_fact_missing(
             sim_world_check(run->world), CHECK_FACT_INPUTS,
             "an application was not fuzzed, because the first seed started none; pass --faults all or none");

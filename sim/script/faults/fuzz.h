@@ -18,6 +18,10 @@ void script_fuzz_count_inputs(const struct script_run *run, const char *list);
 
 /* Takes the prelude's table of faults from the top of the stack. */
 void script_fuzz_open(struct lua_State *lua);
+/* Acts like that argument, unless the state has one already. Accepts NULL. */
+void script_fuzz_request(struct lua_State *lua, const char *list);
+/* Returns the state's argument, or NULL. */
+const char *script_fuzz_list(struct lua_State *lua);
 /* The cluster is at index 1. */
 void script_fuzz_add(struct lua_State *lua, sim_machine_number app);
 /* The current task is about to let this much time pass. */

@@ -3,7 +3,7 @@
 -- faults and its final checks were written for a healthy system, and would otherwise raise false alarms.
 local faults, list, native = ...
 local choose, ipairs, now, random, sleep, spawn = choose, ipairs, now, random, sleep, spawn
-local min, move, shuffle = math.min, table.move, shuffle
+local min, move, random_fault, shuffle = math.min, table.move, random_fault, shuffle
 
 local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
@@ -33,13 +33,15 @@ local own_faults = {}
 function own_faults.loss(_, _, pool)
   local order, percent = shuffle(pool()), random(5, 50)
   if not order[2] then return nil end
+  if not random_fault() then return { undo = function() end } end
   return c:inject("loss", { on = order[1], to = order[2], loss = percent / 100 })
 end
 
 ---@param pool fun(): table[]
 function own_faults.reset(_, _, pool)
   local all = pool()
-  if all[1] then c:reset(choose(all)) end
+  local victim = all[1] and choose(all)
+  if victim and random_fault() then c:reset(victim) end
 end
 
 local longest_so_far = 0

@@ -174,7 +174,7 @@ static struct script_fault identify(lua_State *lua, struct script_intercept *int
     return fault;
 }
 
-static bool is_omitted(const struct script_intercept *intercept, const struct script_fault *fault)
+bool script_intercept_omits(const struct script_intercept *intercept, const struct script_fault *fault)
 {
     const struct script_fault *original = find(intercept->variation.faults, fault);
     return original && original->is_omitted;
@@ -264,7 +264,7 @@ static int call_original(lua_State *lua, lua_KContext context, lua_KFunction the
     return then(lua, lua_pcallk(lua, insert_original(lua), LUA_MULTRET, 0, context, then), context);
 }
 
-static void record_fault(const struct script_intercept *intercept, const struct script_fault *fault)
+void script_intercept_record(const struct script_intercept *intercept, const struct script_fault *fault)
 {
     struct script_faults *record = intercept->variation.record;
     if (record && fault->text[0] != '\0' && !find(record, fault)) {
@@ -287,7 +287,7 @@ static int end_fault(lua_State *lua, int status, lua_KContext context)
     if (status == LUA_OK) { /* During a wait, other tasks may have begun amounts. */
         append_amounts(world, injection->serial, injection->fault.text);
     }
-    record_fault(lua_touserdata(lua, lua_upvalueindex(2)), &injection->fault);
+    script_intercept_record(lua_touserdata(lua, lua_upvalueindex(2)), &injection->fault);
     return results;
 }
 
@@ -297,7 +297,7 @@ static int call_fault(lua_State *lua)
     const struct method *method = &intercept->methods[lua_tointeger(lua, lua_upvalueindex(3))];
     struct script_run *run = script_run_check(lua, method->name);
     struct script_fault fault = identify(lua, intercept, run, method);
-    if (is_omitted(intercept, &fault) || is_new_fault(lua, intercept, method, &fault)) {
+    if (script_intercept_omits(intercept, &fault) || is_new_fault(lua, intercept, method, &fault)) {
         lua_settop(lua, 1);
         return strcmp(method->name, "restart") == 0 ? call_original(lua, 0, end_call) : 0;
     }
@@ -317,12 +317,12 @@ bool script_intercept_admits(lua_State *lua, struct script_intercept *intercept,
 {
     struct script_fault fault =
         identify(lua, intercept, script_run_check(lua, method), &(struct method){.name = method});
-    if (is_omitted(intercept, &fault) || is_new(intercept, &fault)) {
+    if (script_intercept_omits(intercept, &fault) || is_new(intercept, &fault)) {
         return false;
     }
 
     (void)snprintf(fault.text, sizeof fault.text, "%s", text);
-    record_fault(intercept, &fault);
+    script_intercept_record(intercept, &fault);
     return true;
 }
 
@@ -334,7 +334,8 @@ static int call_operation(lua_State *lua)
     if (strcmp(method->name, "compact") == 0) {
         fault.nth = 1; /* A workload compacts too often to test each call. */
     }
-    if (is_omitted(intercept, &fault) || (is_new(intercept, &fault) && !keeps_call_of(intercept, method))) {
+    if (script_intercept_omits(intercept, &fault) ||
+        (is_new(intercept, &fault) && !keeps_call_of(intercept, method))) {
         lua_pushboolean(lua, false);
         lua_pushliteral(lua, "skipped");
         return 2;
@@ -447,7 +448,7 @@ void script_intercept_options(struct script_intercept *intercept, const struct s
                                      .method = rates[i].name};
         (void)snprintf(fault.text, sizeof fault.text, "background %s of %g%%", rates[i].name,
                        (double)*rates[i].ppm / 10000);
-        if (is_omitted(intercept, &fault)) {
+        if (script_intercept_omits(intercept, &fault)) {
             *rates[i].ppm = 0;
         } else if (intercept->variation.record && *rates[i].ppm > 0) {
             (void)add(intercept->variation.record, &fault);

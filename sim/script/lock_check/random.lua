@@ -3,6 +3,7 @@
 -- They come one at a time, because flaws.lua tells from the faults which copy is wrong.
 local native, _, _, verdict, copies = ...
 local choose, fault_kinds, offers, random, sleep = choose, fault_kinds, offers, random, sleep
+local random_fault = random_fault
 
 local FAULT_COUNT, DRAWS_MAX = 6, 100
 local SHORTEST, LONGEST_PERIODS = 0.05, 2
@@ -69,7 +70,7 @@ return function(run)
     if not kind then native.give_up("no machine can take the random faults") end
 
     local length = SHORTEST + random() * LONGEST_PERIODS * run.period
-    local repair = (INJECTORS[kind] or copies.take_down)(run, kind, victim, length)
+    local repair = random_fault() and (INJECTORS[kind] or copies.take_down)(run, kind, victim, length)
     if repair or kind == "disk_stall" then sleep(length) end
     if repair then repair() end
 

@@ -77,7 +77,8 @@ bool script_is_fuzzer(const struct script_run *run)
 /* Are all faults the scenario's own, rather than a fuzzer's or those of --exhaust? */
 static bool has_own_faults(const struct script_run *run, const struct sim_target *target)
 {
-    return !script_is_fuzzer(run) && !target->is_fuzzing && !target->faults && !run->is_trial;
+    return !script_is_fuzzer(run) && !target->is_fuzzing && !script_fuzz_list(run->state->lua) &&
+           !run->is_trial;
 }
 
 static void count_injector(lua_State *lua, const char *call, bool has_injected)

@@ -367,6 +367,7 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     script_recording_begin(&run);
     run_trapped(&setup, out);
     script_recording_end(&run);
+    script_trial_record(&run);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
         script_catalogue_identify(setup.evidence, out->finding);
         check_finding_render(out->finding, &out->violation);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/shared_boot.h"
 
+#include "sim/base/random_pin.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/regression/regression.h"
 #include "sim/script/search.h"
 
 #include <stdio.h>
@@ -19,6 +21,12 @@ int script_cluster_end_boot(lua_State *lua)
     run->has_ended_boot = true;
     uint64_t seed = options->at_boot_end ? options->at_boot_end(options->context) : options->seed;
     sim_random_diverge(seed == script_boot_seed(run->scenario, seed) ? 0 : seed);
+
+    const struct script_regression *regression = script_regression_of(lua);
+    if (regression->pins_draws) {
+        seed = regression->draws_seed;
+        sim_random_pin(&run->state->random, seed == script_boot_seed(run->scenario, seed) ? 0 : seed);
+    }
     script_search_set_seed(lua, seed, 1);
     return 0;
 }

@@ -277,9 +277,6 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
         check_finding_free(run->failed_expectation);
         run->failed_expectation = NULL;
     }
-    if (run && run->current && run->state->tape) {
-        run->state->tape->failed_task = run->current->number;
-    }
     script_reliance_failed(lua, SCRIPT_FAILED_WAIT);
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
@@ -330,7 +327,7 @@ bool script_run_is_violated(const struct script_run *run)
 static bool take_failure(struct script_run *run, struct script_stop *stop)
 {
     const struct script_state *state = run->state;
-    if (script_trial_end_script(run)) {
+    if (script_trial_end_script(run) || script_end_after_wait(run)) {
         return true;
     }
     if (state->is_doomed && state->doom == SCRIPT_VIOLATED) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/trial_run.h"
 
+#include "sim/base/affixes.h"
 #include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/finding/others.h"
@@ -8,27 +9,77 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/diagnostics/anchor.h"
+#include "sim/script/faults/intercept.h"
+#include "sim/script/regression/regression.h"
+#include "sim/script/tape/events.h"
+#include "sim/script/tape/tape.h"
 #include "sim/target/target.h"
+#include "sim/world/ending/evidence/intent.h"
 #include "sim/world/programs/processes.h"
 #include "sim/world/steps/steps.h"
 
 #include <assert.h>
 #include <stdio.h>
 
+static struct script_fault fault_of(const struct script_run *run, uint32_t level)
+{
+    return (struct script_fault){.file = run->start.source->path,
+                                 .line = run->start.line,
+                                 .method = "exhaust",
+                                 .nth = level + 1};
+}
+
+static void record_step(void *events, const char *name, bool is_hit)
+{
+    script_event_begin(events, "step");
+    script_event_bytes(events, "name", base_bytes_of(name));
+    script_event_flag(events, "is_hit", is_hit);
+    script_event_end(events);
+}
+
 void script_trial_begin(struct script_run *run, const struct sim_target *target)
 {
+    const struct script_regression *regression = script_regression_of(run->state->lua);
     const char *text = run->options->trial ? run->options->trial : target->trial;
-    if (text) {
-        struct sim_trial trial;
-        bool is_valid = sim_trial_parse(&trial, text);
-        assert(is_valid);
-        run->is_trial = true;
+    if (!text && !regression->has_trial) {
+        return;
+    }
 
-        struct sim_step_log *log = run->options->step_log;
-        bool is_sample = log && log->is_sample;
-        sim_steps_begin(run->world, &trial, log); /* This clears the log. */
-        if (is_sample) {
-            log->is_sample = true;
+    struct sim_trial trial = regression->trial;
+    bool is_valid = !text || sim_trial_parse(&trial, text);
+    assert(is_valid);
+    run->is_trial = true;
+    for (uint32_t level = 0; run->intercept && level < trial.fault_count; level++) {
+        const struct script_fault fault = fault_of(run, level);
+        if (script_intercept_omits(run->intercept, &fault)) {
+            trial.fault_count = level; /* A second fault interrupts the recovery from the first. */
+        }
+    }
+
+    struct sim_step_log *log = run->options->step_log;
+    bool is_sample = log && log->is_sample;
+    sim_steps_begin(run->world, &trial, log); /* This clears the log. */
+    if (is_sample) {
+        log->is_sample = true;
+    }
+
+    struct script_tape *tape = run->options->tape;
+    if (!text) {
+        sim_steps_aim(run->world, regression->points);
+    } else if (tape && tape->content == SCRIPT_TAPE_CALLS) {
+        sim_steps_listen(run->world, record_step, &tape->events);
+    }
+}
+
+void script_trial_record(const struct script_run *run)
+{
+    for (uint32_t level = 0; run->is_trial && run->intercept && level < SIM_TRIAL_LEVELS; level++) {
+        const struct sim_step_injection *injection = sim_steps_injection(run->world, level);
+        if (injection) {
+            struct script_fault fault = fault_of(run, level);
+            fault.time_ns = injection->time_ns;
+            (void)snprintf(fault.text, sizeof fault.text, "%s", injection->text);
+            script_intercept_record(run->intercept, &fault);
         }
     }
 }
@@ -68,6 +119,29 @@ void script_end_after_known(struct script_run *run)
     forget_script(run);
 }
 
+bool script_end_after_wait(struct script_run *run)
+{
+    bool is_wait = run->state->is_doomed && run->state->doom == SCRIPT_VIOLATED && !run->failed_expectation;
+    if (!is_wait || run->is_failure_final || !sim_intends(run->world, SIM_INTENT_EXPIRED_WAIT)) {
+        return false;
+    }
+
+    for (const struct script_task *task = run->tasks; task; task = task->next) {
+        struct script_place place;
+        bool has_expired = task->wait.is_late && sim_after_prefix(task->wait.what, "c:await_");
+        if (lua_status(task->thread) > LUA_YIELD && has_expired && !task->is_supervisor &&
+            script_where(task->thread, &place, NULL)) {
+            check_limit(sim_world_check(run->world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+                        "the script ended at %s:%u, where a wait timed out", place.source->path,
+                        (unsigned)place.line);
+            abandon_tasks(run, true);
+            forget_script(run);
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_failure_accepted(const struct script_run *run)
 {
     struct check_finding *finding = check_finding_copy(run->failed_expectation);
@@ -86,7 +160,8 @@ static void note_early_end(struct script_run *run, const struct script_place *pl
     sim_steps_note_early_end(run->world);
     check_evidence_count(check, CHECK_EVIDENCE_TRIAL_ENDED_EARLY, "", 1);
     bool is_sample = run->options->step_log && run->options->step_log->is_sample;
-    if (!is_sample && run->failed_expectation && run->refusal_count == run->refusals_before_fault &&
+    bool is_unprepared = is_sample || script_regression_of(run->state->lua)->has_trial;
+    if (!is_unprepared && run->failed_expectation && run->refusal_count == run->refusals_before_fault &&
         (check_plan_of(check).running & CHECK_BIT(EXPECT)) && !is_failure_accepted(run)) {
         check_fact_missing(
             check, CHECK_FACT_OPERATIONS,

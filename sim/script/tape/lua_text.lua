@@ -21,13 +21,10 @@ local huge, ipairs = math.huge, ipairs
 ---@field literal? number|string what the result was in the recorded run
 
 ---@class tape.action
----@field form "call"|"assertion"|"assignment"|"hold"
+---@field form "call"|"assignment"|"hold"
 ---@field object? tape.value
 ---@field method string of an assignment, the variable
 ---@field args tape.value[]
----@field expression? string of an assertion, as its author wrote it,
----@field names? string[] with its variables
----@field values? tape.value[]
 
 ---@alias tape.namer fun(node: tape.node): string
 
@@ -112,26 +109,9 @@ function text.value(value, name_of)
   return format("(function(%s) return %s end)(%s)", concat(value.keys, ", "), value.text, concat(parts, ", "))
 end
 
----@type fun(action: tape.action, name_of: tape.namer): string, string?
-local function assertion_text(action, name_of)
-  local names, values = {}, {}
-  for i, value in ipairs(texts_of(action.values, name_of)) do
-    if value ~= action.names[i] then names[#names + 1], values[#values + 1] = action.names[i], value end
-  end
-
-  local rest = #action.args > 0 and ", " .. concat(texts_of(action.args, name_of), ", ") or ""
-  local statement = action.method .. "(" .. action.expression .. rest .. ")"
-  if #names == 0 then return statement end
-  return statement, "local " .. concat(names, ", ") .. " = " .. concat(values, ", ")
-end
-
----@param action tape.action
----@param name_of tape.namer
----@return string statement
----@return string? declaration of the variables that an assertion reads
+---@type fun(action: tape.action, name_of: tape.namer): string
 function text.action(action, name_of)
   if action.form == "hold" then return 'note("hold")' end
-  if action.form == "assertion" then return assertion_text(action, name_of) end
 
   local args = texts_of(action.args, name_of)
   if action.form == "assignment" then return action.method .. " = " .. args[1] end

@@ -2,12 +2,11 @@
 -- Turns a running script's values into data (lua_text.lua), and remembers which reply each came from.
 --
 -- Objects and tables are known by their identity, and ids by their value, which is unique. A revision is a small
--- number, so it is recognized only where the API takes one. Other plain values have an origin only in an assertion, and
--- only if the line of the request has stored them in the variable that the assertion reads.
+-- number, so it is recognized only where the API takes one.
 local native = ...
 local globals = native.globals
 local format, math_type, unpack = string.format, math.type, table.unpack
-local ipairs, pairs, pcall, rawequal, rawget, type = ipairs, pairs, pcall, rawequal, rawget, type
+local ipairs, pairs, pcall, rawget, type = ipairs, pairs, pcall, rawget, type
 
 local DEPTH_MAX, REPLY_DEPTH_MAX, REPLY_ITEMS_MAX, ID_DIGITS_MIN, REVISION_DISTANCE_MAX = 20, 3, 32, 10, 100
 local FUNCTION_COUNT_MAX = 500 -- Copies of copies multiply, so a callback that reaches a large program never ends.
@@ -20,17 +19,12 @@ local origins = {}
 
 ---@type table<any, tape.node>
 local objects = {}
----@type table<table, tape.node> Scripts change such tables and pass them on, so only assertions refer to them.
-local replies = {}
 ---@type table<string, tape.node> by their text
 local ids = {}
 ---@type table<integer, tape.node>
 local revisions = {}
 ---@type table<string, tape.node>
 local endpoints = {}
----@type table<any, table<string, {value: any, node: tape.node}>> by task and name
-local variables = {}
-local any_task = {}
 
 ---@type fun(node: tape.node, key: string|integer|nil, literal: any): tape.node
 local function part_of(node, key, literal)
@@ -78,22 +72,11 @@ local function noun_of(method, value)
   return type(value) == "userdata" and native.kind(value) or nil
 end
 
----@type fun(task: thread, name: string, stored: table)
-local function store(task, name, stored)
-  variables[task] = variables[task] or {}
-  local older = variables[task][name]
-  if older and type(older.value) == "table" then replies[older.value] = nil end -- Long runs must not keep them all.
-
-  variables[task][name], any_task[name] = stored, stored
-  if type(stored.value) == "table" then replies[stored.value] = stored.node end
-end
-
 ---@param action integer
 ---@param method string
----@param task thread
 ---@param results any[]
 ---@return string? noun for the object that the call has made
-function origins.learn(action, method, task, results)
+function origins.learn(action, method, results)
   ---@type fun(slot: integer): tape.node
   local function result(slot) return { kind = "result", action = action, slot = slot, path = {} } end
 
@@ -101,16 +84,11 @@ function origins.learn(action, method, task, results)
   if noun then objects[results[1]] = result(1) end
   if method == "grant" and noun then learn_id(results[1].id, result(1), "id") end
   if RETURNS_REVISION[method] then learn_revision(results[1], result(1)) end
-  for slot = 1, method == "next" and 0 or 2 do -- A watch only repeats the revisions of writes.
+  for slot = 1, 2 do
     if type(results[slot]) == "table" then learn_table(results[slot], result(slot), method == "leases") end
   end
-
-  for name, slot in pairs(native.assigned()) do store(task, name, { value = results[slot], node = result(slot) }) end
   return noun
 end
-
----@type fun(object: any): boolean
-function origins.is_known(object) return objects[object] ~= nil end
 
 ---For an object that exists in every run.
 ---@type fun(object: any, code: string)
@@ -238,15 +216,6 @@ function origins.describe(x, depth)
   if math_type(written) == "integer" then return { kind = "member", id = written } end
   if written then return { kind = "code", text = written } end
   return refuse("found a " .. kind .. " that cannot be serialized")
-end
-
----The reply that an assertion's variable still holds, if any.
----@type fun(task: thread, name: string, value: any): tape.node?
-function origins.stored_reply(task, name, value)
-  if type(value) == "userdata" then return nil end
-  local stored = variables[task] and variables[task][name] or any_task[name]
-  if stored and rawequal(stored.value, value) then return stored.node end
-  return replies[value]
 end
 
 return origins

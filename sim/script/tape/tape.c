@@ -2,13 +2,10 @@
 #include "sim/script/tape/tape.h"
 
 #include "sim/script/bindings/client.h"
-#include "sim/script/condition.h"
 #include "sim/script/dist.h"
+#include "sim/script/faults/fuzz.h"
 #include "sim/script/faults/kinds.h"
 #include "sim/script/bindings/prelude.h"
-#include "sim/script/diagnostics/assignment.h"
-#include "sim/script/diagnostics/source.h"
-#include "sim/script/needs.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/tape/marks.h"
 #include "sim/script/tape/tape_function.h"
@@ -115,9 +112,7 @@ static int take_act(lua_State *lua)
     struct script_act *act = add_act(tape);
     act->time_ns = time_ns;
     act->text = copy_text(luaL_checkstring(lua, 1));
-    bool is_invariant = strcmp(mode, "invariant") == 0;
-    act->waits = strcmp(mode, "act") != 0 && !is_invariant;
-    act->is_demand = strcmp(mode, "demand") == 0 || is_invariant;
+    act->waits = strcmp(mode, "call") == 0;
     act->task = run->current ? run->current->number : 0;
     act->is_polled = lua_toboolean(lua, 4) != 0;
     act->is_fault = lua_toboolean(lua, 5) != 0;
@@ -145,26 +140,6 @@ static int take_event(lua_State *lua)
 {
     script_event_add_table(&tape_of(lua)->events, lua);
     return 0;
-}
-
-/* native.assigned(): the variables that the calling lines of the script assign, each with its position. */
-static int assigned(lua_State *lua)
-{
-    lua_Debug frame;
-    lua_newtable(lua);
-    for (int level = 0; lua_getstack(lua, level, &frame) == 1; level++) {
-        (void)lua_getinfo(lua, "Sl", &frame);
-        const struct script_place place = {script_source_named(script_state_of(lua)->sources, frame.source),
-                                           (uint32_t)frame.currentline};
-        struct script_assigned names[SCRIPT_ASSIGNED_MAX];
-        size_t count = place.source ? script_assigned_at(&place, names) : 0;
-        for (size_t slot = 0; slot < count; slot++) {
-            (void)lua_pushlstring(lua, (const char *)names[slot].name.data, names[slot].name.size);
-            lua_pushinteger(lua, names[slot].position);
-            lua_rawset(lua, -3);
-        }
-    }
-    return 1;
 }
 
 /* native.mark(): a place for acts that are still to come; void itself. */
@@ -265,65 +240,6 @@ static int written(lua_State *lua)
     return 1;
 }
 
-/* --- native.quote --- */
-
-static bool is_name(const struct script_token *token, const struct script_token *before,
-                    const struct script_token *next)
-{
-    bool is_field = script_token_is(before, ".") || script_token_is(before, ":");
-    bool is_key = script_token_is(next, "=");
-    return token->kind == SCRIPT_TOKEN_NAME && !is_field && !is_key && !script_token_is_keyword(token);
-}
-
-/* native.quote(call): the first argument of the call that the script is at, on one
- * line, and a table of the values that the names in it have where they stand, each in a list. */
-static int quote(lua_State *lua)
-{
-    struct script_place place;
-    lua_Debug record;
-    struct base_bytes expression;
-    struct script_scanner scanner;
-    struct script_token before = {.kind = SCRIPT_TOKEN_END};
-    const char *call = luaL_checkstring(lua, 1);
-    luaL_Buffer text;
-    lua_settop(lua, 1);
-    lua_newtable(lua);
-    if (!script_where(lua, &place, &record) ||
-        !script_argument(base_buffer_view(&place.source->text), place.line, call, &expression)) {
-        lua_pushliteral(lua, "");
-        lua_pushvalue(lua, 2);
-        return 2;
-    }
-    luaL_buffinit(lua, &text);
-    script_scanner_init(&scanner, expression);
-    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;) {
-        struct script_token next = script_scan(&scanner);
-        if (before.kind != SCRIPT_TOKEN_END && token.start > before.end) {
-            luaL_addchar(&text, ' ');
-        }
-        luaL_addlstring(&text, (const char *)expression.data + token.start, token.end - token.start);
-        before = token;
-        token = next;
-    }
-    luaL_pushresult(&text);
-    before.kind = SCRIPT_TOKEN_END;
-    script_scanner_init(&scanner, expression);
-    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;) {
-        struct script_token next = script_scan(&scanner);
-        if (is_name(&token, &before, &next)) {
-            (void)lua_pushlstring(lua, (const char *)token.text.data, token.text.size);
-            lua_newtable(lua);
-            script_push_named(lua, &record, lua_tostring(lua, -2));
-            lua_rawseti(lua, -2, 1);
-            lua_rawset(lua, 2);
-        }
-        before = token;
-        token = next;
-    }
-    lua_pushvalue(lua, 2);
-    return 2;
-}
-
 /* --- opening --- */
 
 static void add_fault(void *context, const struct script_class *class, const char *method)
@@ -352,6 +268,12 @@ static int is_supervisor(lua_State *lua)
     return 1;
 }
 
+static int is_fuzzing(lua_State *lua)
+{
+    lua_pushboolean(lua, script_fuzz_list(lua) != NULL);
+    return 1;
+}
+
 /* Pushes the result of a module, which gets the value at `argument`. */
 static void push_module(lua_State *lua, const unsigned char *text, int argument)
 {
@@ -365,12 +287,11 @@ static void push_module(lua_State *lua, const unsigned char *text, int argument)
 static int open_tape(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"act", take_act},       {"mark", take_mark}, {"name", take_name},
-                                      {"is_assertion", script_call_is_assertion},
                                       {"void", take_void},     {"fail", take_fail}, {"option", take_option},
-                                      {"kind", kind_of},       {"quote", quote},    {"written", written},
+                                      {"kind", kind_of},       {"written", written},
                                       {"members", members_of}, {"source", script_tape_function},
                                       {"is_supervisor", is_supervisor}, {"event", take_event},
-                                      {"assigned", assigned}, {NULL, NULL}};
+                                      {"is_fuzzing", is_fuzzing}, {NULL, NULL}};
     if (luaL_loadbufferx(lua, (const char *)script_tape_text, script_tape_text_size, "=tape", "t") !=
         LUA_OK) {
         return lua_error(lua);
@@ -391,8 +312,6 @@ static int open_tape(lua_State *lua)
     lua_newtable(lua);
     script_fault_each_method(add_fault, lua);
     lua_setfield(lua, -2, "faults");
-    lua_pushboolean(lua, script_target(lua)->faults != NULL);
-    lua_setfield(lua, -2, "is_fuzzing");
     lua_pushglobaltable(lua);
     lua_setfield(lua, -2, "globals");
     int natives = lua_gettop(lua);

@@ -4,13 +4,12 @@
 local native, lua_text, origins = ...
 local globals, describe = native.globals, origins.describe
 local error, format, insert, running = error, string.format, table.insert, coroutine.running
-local ipairs, next, pairs, pcall, rawget, select, type = ipairs, next, pairs, pcall, rawget, select, type
+local ipairs, next, pairs, pcall, select, type = ipairs, next, pairs, pcall, select, type
 local now, tointeger = globals.now, math.tointeger
 
 local is_deployment = globals.deployment() ~= nil
 local doing = {} -- Coroutines in the middle of a call that is taken down.
 local polling = {} -- Coroutines in a poll: eventually, always.
-local watching = {} -- Coroutines that run a callback of a:on.
 local point ---@type tape.point? of the callback of `at` that is running; `place` is its mark
 local spawned_at = {} -- Coroutines that such a callback spawned: its point, and the time at which it fired.
 local injected_at = {} -- Faults of c:inject that such a callback injected: its point.
@@ -28,12 +27,11 @@ local function literal_name(node)
 end
 
 ---@param action tape.action
----@param mode "act"|"call"|"query"|"demand"|"invariant"
+---@param mode "act"|"call"
 ---@return integer act
 local function record(action, mode)
-  local text, declaration = lua_text.action(action, literal_name)
+  local text = lua_text.action(action, literal_name)
   local place = action.point and { action.point.place, lua_text.point(action.point, literal_name) }
-  if declaration then text = declaration .. "; " .. text end
   if action.lag then text = format("sleep(%.9f*s); %s", action.lag / 1e9, text) end
   if place and action.point.only then text = format("if m.id == %d then %s end", action.point.only, text) end
 
@@ -56,7 +54,7 @@ local function cancel(act)
   update(act, { is_void = true })
 end
 
-function origins.assign(name, value) record({ form = "assignment", method = name, args = { value } }, "invariant") end
+function origins.assign(name, value) record({ form = "assignment", method = name, args = { value } }, "act") end
 
 ---@type fun(...: any): tape.value[]
 local function describe_all(...)
@@ -68,9 +66,6 @@ end
 
 -- --- calls ---
 
----@type table? the action that returned last, with its `thread` and `ended_at`
-local latest_call
-
 local function finish(task, action, is_good, ...)
   doing[task] = nil
   if not is_good then
@@ -78,15 +73,13 @@ local function finish(task, action, is_good, ...)
     error((...), 0)
   end
 
-  latest_call, action.thread, action.ended_at = action, task, now()
-  local noun = action.mode ~= "demand" and origins.learn(action.id, action.method, task, { ... }) or nil
-  if action.mode == "demand" or action.mode == "query" then native.void(action.id) end
+  local noun = origins.learn(action.id, action.method, { ... })
   if noun and noun ~= "added" then
     counts[noun] = (counts[noun] or 0) + 1
     names[action.id] = noun .. counts[noun]
     native.name(action.id, names[action.id])
   end
-  update(action.id, { has_ended = true, ended_at = now(), has_failed = (...) == false, noun = noun })
+  update(action.id, { ended_at = now(), has_failed = (...) == false, noun = noun })
   return ...
 end
 
@@ -111,22 +104,22 @@ local function is_timed_by_point(self, action)
   return not (makes_object or uses_result { action.object } or uses_result(action.args))
 end
 
--- mode: "act" answers at once, "call" waits, "demand" waits and does nothing, "query" matters only for its result.
+-- mode: "act" answers at once, "call" waits.
 local function take_down(methods, method, mode, is_fault)
   local original = methods[method]
   methods[method] = function(self, ...)
     local task = running()
     if doing[task] or (is_deployment and native.is_supervisor()) then return original(self, ...) end
     local action = { form = "call", object = describe(self), method = method, args = describe_all(...), point = point,
-      is_polled = polling[task], is_fault = is_fault, is_instant = mode == "act", names_event = method == "await" }
+      is_polled = polling[task], is_fault = is_fault, is_instant = mode == "act" }
     if method == "compact" then action.args[1] = origins.describe_revision((...)) end
     -- The faults of --faults are recorded, so the shrunk scenario must not get them a second time.
-    if method == "app" and native.is_fuzzing and type((...)) == "table" and (...).fuzz == nil then
+    if method == "app" and native.is_fuzzing() and type((...)) == "table" and (...).fuzz == nil then
       insert(action.args[1].keys, "fuzz")
       insert(action.args[1].items, false)
     end
 
-    local origin = not point and mode ~= "demand" and spawned_at[task]
+    local origin = not point and spawned_at[task]
     local is_delayed = origin and is_timed_by_point(self, action)
     if is_delayed then
       action.point = origin.point
@@ -146,12 +139,10 @@ local modes = {
     act = "bootstrap start client load app service kill_commands end_boot",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       audit move_leader backup restore force_new_cluster exec http]],
-    demand = "await_leader await_applied",
   },
   member = {
     act = "image may_exit lock_sites",
     call = "defrag",
-    demand = "await",
   },
   client = {
     act = "lease",
@@ -159,9 +150,9 @@ local modes = {
       status leases alarms disarm add_user remove_user set_password add_role remove_role grant_role revoke_role
       grant_permission revoke_permission transact append read_log add read_set enqueue dequeue invoke]],
   },
-  app = { act = "image", call = "command health", demand = "await" },
+  app = { act = "image", call = "command health" },
   lease = { act = "auto", call = "ttl keepalive revoke" },
-  watch = { act = "progress cancel", query = "next" },
+  watch = { act = "progress cancel" },
   load = { act = "stop" },
   backup = { act = "truncate flip copy" },
 }
@@ -216,23 +207,6 @@ if is_deployment then
   end
 end
 
--- An invariant keeps its own state, so the whole callback is recorded and not the expectation that fails.
-for _, class in ipairs { native.classes.app, native.classes.member } do
-  local original_on = class.on
-  function class.on(machine, pattern, fn)
-    if type(fn) ~= "function" then return original_on(machine, pattern, fn) end
-    original_on(machine, pattern, function(...)
-      local task = running()
-      watching[task] = true
-      fn(...)
-      watching[task] = nil
-    end)
-    if watching[running()] then return end
-    local args = { pattern, describe(fn, 0) }
-    record({ form = "call", object = describe(machine), method = "on", args = args }, "invariant")
-  end
-end
-
 -- --- points ---
 
 local original_at = globals.at
@@ -273,107 +247,36 @@ function globals.spawn(fn, ...)
   end, ...)
 end
 
--- --- demands ---
+-- --- polls and random choices ---
 
--- Of a module or another large table, an assertion may read only a few fields.
----@type fun(expression: string, name: string, value: any): any
-local function used_part(expression, name, value)
-  if type(value) ~= "table" or origins.is_known(value) then return value end
-  local part = {}
-  for dot, field in expression:gmatch("%f[%w_]" .. name .. "%f[^%w_](%.?)([%w_]*)") do
-    if dot == "" or field == "" then return value end
-    part[field] = value[field]
-  end
-  return part
-end
-
--- An object, or a field of one in a list, as in followers[1].term, has its present value in each run.
----@type fun(expression: string, name: string, value: any): boolean
-local function asks_world(expression, name, value)
-  if type(value) ~= "table" then return type(value) == "userdata" end
-  if expression:find("%f[%w_]" .. name .. ":count%(") then return origins.is_known(value) end
-  return type(rawget(value, 1)) == "userdata" and expression:find("%f[%w_]" .. name .. "%b[][.:]") ~= nil
-end
-
--- The expression as its author wrote it, the names in it bound to what they are now, or to the replies that they hold.
--- One in which nothing of the world is asked, its clock aside, would fail for ever.
-local function quote(call, ...)
-  local expression, bound = native.quote(call)
-  local action = { form = "assertion", method = call, expression = expression, names = {}, values = {}, args = {} }
-  local is_live, has_own_value = false, false
-  for name, holder in pairs(bound) do
-    local value = holder[1]
-    local reply = origins.stored_reply(running(), name, value)
-    is_live = is_live or reply or asks_world(expression, name, value)
-    if reply or globals[name] ~= value then
-      has_own_value = has_own_value or not (reply or type(value) == "userdata")
-      insert(action.names, name)
-      insert(action.values, reply or describe(used_part(expression, name, value)))
-    end
-  end
-  if not is_live then native.fail "an assertion depends on a value computed by the script" end
-  action.names_event = call == "eventually" and not has_own_value
-
-  -- In expect(cli:put(k, v)), the request's error follows. The recorded call returns its own.
-  local is_error = (call == "expect" or call == "assert") and type((...)) == "table"
-  action.args = is_error and { origins.stored_reply(running(), "", (...)) } or describe_all(...)
-  return action
-end
-
--- The demand makes its own requests. A second attempt would go to another member, or write twice.
----@type fun(assertion: tape.action): boolean
-local function repeats_latest_call(assertion)
-  if not (latest_call and latest_call.thread == running() and latest_call.ended_at == now()) then return false end
-  for _, value in ipairs(assertion.values) do
-    if type(value) == "table" and value.action == latest_call.id then return false end
-  end
-  return assertion.expression:find(":" .. latest_call.method .. "%f[%W]") ~= nil
-end
-
-for _, call in ipairs { "expect", "assert" } do
-  local original = globals[call]
-  globals[call] = function(cond, ...)
-    if not cond and not watching[running()] and (call == "expect" or native.is_assertion()) then
-      local assertion = quote(call, ...)
-      local act = record(assertion, "demand")
-      local request = repeats_latest_call(assertion) and latest_call
-      if request then cancel(request.id) end
-      update(act, { has_just_failed = true, time = request and not request.point and request.time or nil })
-    end
-    return original(cond, ...)
-  end
-end
-
-local function come_true(act, task, outer, ...)
+local function end_poll(task, outer, ...)
   polling[task] = outer
-  native.void(act)
-  update(act, { has_ended = true, ended_at = now() })
   return ...
 end
 
-local function take_down_poll(call, original)
-  return function(fn, ...)
-    if type(fn) ~= "function" or watching[running()] then return original(fn, ...) end
-    local act, task = record(quote(call, ...), "demand"), running()
-    local outer = polling[task]
+for _, call in ipairs { "eventually", "always" } do
+  local original = globals[call]
+  globals[call] = function(...)
+    local task, outer = running(), polling[running()]
     polling[task] = true
-    return come_true(act, task, outer, original(fn, ...))
+    return end_poll(task, outer, original(...))
   end
 end
-globals.eventually = take_down_poll("eventually", globals.eventually)
-globals.always = take_down_poll("always", globals.always)
 
-local original_claim = globals.claim
-
--- What the system does not claim is no demand of the shrunk scenario.
-function globals.claim(id, ...)
-  local task = running()
-  local before = watching[task]
-  watching[task] = before or not original_claim(id)
-  local has_passed = original_claim(id, ...)
-  watching[task] = before
-  return has_passed
+---@type fun(owner: table, name: string, event: string)
+local function report_first_call(owner, name, event)
+  local original, is_reported = owner[name], false
+  owner[name] = function(...)
+    if not is_reported then native.event { event = event } end
+    is_reported = true
+    return original(...)
+  end
 end
+
+for name in ("random choose choose_evenly shuffle"):gmatch "%S+" do report_first_call(globals, name, "draw") end
+report_first_call(math, "random", "draw")
+report_first_call(cluster, "workload", "draw")
+report_first_call(cluster, "nemesis", "nemesis")
 
 -- --- the world that is asked for ---
 

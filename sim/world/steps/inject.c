@@ -21,14 +21,19 @@ enum { CERTAIN_PPM = 1000000 };
 
 #define FULL_NS STEPS_SECOND
 
+bool steps_is_in_series(const struct sim_trial_fault *fault, const struct sim_step *step)
+{
+    bool is_same_kind = (fault->kind == SIM_STEP_RESET) == (step->kind == SIM_STEP_TRANSFER);
+    return is_same_kind && strcmp(fault->machine, step->machine) == 0;
+}
+
 const struct sim_trial_fault *steps_fault_at(const struct sim_steps *steps, const struct sim_step *step)
 {
     if (steps->injected_count == steps->trial.fault_count || steps->phase == STEPS_INJECTED) {
         return NULL;
     }
     const struct sim_trial_fault *fault = &steps->trial.faults[steps->injected_count];
-    bool is_same_series = (fault->kind == SIM_STEP_RESET) == (step->kind == SIM_STEP_TRANSFER);
-    if (is_same_series && fault->step == step->number && strcmp(fault->machine, step->machine) == 0) {
+    if (fault->step == step->number && steps_is_in_series(fault, step)) {
         return fault;
     }
     return NULL;
@@ -115,10 +120,20 @@ static void announce(struct sim_machine *machine, const struct sim_trial_fault *
     if (sim_step_fault_kills(fault->kind)) {
         when = fault->is_before ? "before" : "after";
     }
+    char what[SIM_STEP_NAME_BYTES] = "the end of the explored part";
+    if (step->kind != SIM_STEP_END) {
+        (void)snprintf(what, sizeof what, "%s %s", step->call, step->subject);
+    }
+
+    struct sim_steps *steps = machine->world->steps;
+    struct sim_step_injection *injection = &steps->injections[steps->injected_count - 1];
+    injection->time_ns = machine->world->now_ns;
+    (void)snprintf(injection->text, sizeof injection->text, "%.12s of %s %s step %" PRIu32 " (%.110s)",
+                   sim_step_fault_name(fault->kind), step->machine, when, step->number, what);
+
     char text[400];
-    (void)snprintf(text, sizeof text, "%s %s step %" PRIu32 ": %s %s", sim_step_fault_name(fault->kind), when,
-                   step->number, step->kind == SIM_STEP_END ? "the end" : step->call,
-                   step->kind == SIM_STEP_END ? "of the explored part" : step->subject);
+    (void)snprintf(text, sizeof text, "%s %s step %" PRIu32 ": %s", sim_step_fault_name(fault->kind), when,
+                   step->number, what);
     sim_emit_text(machine->world, SIM_EVENT_FAULT, machine->number, NULL, base_bytes_of(text));
 }
 

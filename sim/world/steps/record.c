@@ -156,10 +156,11 @@ static uint32_t on_request(void *context, struct sim_disk *disk, const struct si
     request->step.can_fail = disk == machine->disk || sim_disk_has_carrier(disk) || !change->is_sync;
     request->step.page_count = change->page_count;
     steps_of(machine)->needs_end |= steps_of(machine)->is_explored;
-    const struct sim_trial_fault *fault = steps_fault_at(steps, &request->step);
-    if (fault || request->is_listed) {
+    if (steps->needs_names || request->is_listed || steps_fault_at(steps, &request->step)) {
         describe(request, disk, change);
     }
+    steps_name(steps, &request->step);
+    const struct sim_trial_fault *fault = steps_fault_at(steps, &request->step);
     if (fault && !sim_step_fault_kills(fault->kind)) {
         steps_inject(machine, disk, &request->step);
     }
@@ -247,6 +248,7 @@ void sim_steps_note_output(struct sim_machine *machine, sim_machine_number peer,
     if (is_listed(machine) || is_listed(receiver)) {
         list(steps->log, &step);
     }
+    steps_name(steps, &step);
     if (steps_fault_at(steps, &step)) {
         steps->reset_peer = receiver;
         steps_inject(machine, NULL, &step);
@@ -269,6 +271,7 @@ void steps_end_part(struct sim_steps *steps, enum sim_role role)
                 take_states(machine, step.before);
                 list(steps->log, &step);
             }
+            steps_name(steps, &step);
             const struct sim_trial_fault *fault = steps_fault_at(steps, &step);
             if (fault && fault->kind == SIM_STEP_STOP) {
                 steps_inject(machine, NULL, &step);

@@ -152,6 +152,12 @@ void sim_steps_conclude(struct sim_world *world)
     }
     if (steps->injected_count < steps->trial.fault_count) {
         const struct sim_trial_fault *fault = &steps->trial.faults[steps->injected_count];
+        if (fault->step == 0) {
+            check_fact_missing(world->check, CHECK_FACT_INPUTS,
+                               "regression: %s never reached the step \"%s\"", fault->machine,
+                               steps->points[steps->injected_count].name);
+            return;
+        }
         check_fact_missing(world->check, CHECK_FACT_INPUTS,
                            "--exhaust: the run never reached step %" PRIu32 " of %s", fault->step,
                            fault->machine);

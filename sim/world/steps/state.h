@@ -4,7 +4,7 @@
 #define SIM_WORLD_STEPS_STATE_H
 
 #include "sim/world/inside.h"
-#include "sim/world/steps/steps.h"
+#include "sim/world/steps/points.h"
 
 #define STEPS_MILLISECOND UINT64_C(1000000)
 #define STEPS_SECOND UINT64_C(1000000000)
@@ -63,8 +63,15 @@ struct sim_steps {
     uint32_t transfer_capacity;
     bool has_marked_part;
 
+    /* points.c; a fault's step is 0 until the counts of its point have run down. */
+    bool needs_names;
+    struct sim_step_point points[SIM_TRIAL_LEVELS];
+    sim_step_listener listener;
+    void *listener_context;
+
     /* inject.c */
     uint32_t injected_count;
+    struct sim_step_injection injections[SIM_TRIAL_LEVELS];
     struct sim_machine *victim;
     struct sim_machine *reset_peer;
     struct sim_machine *faulty;     /* Its disk returns errors now; or NULL. */
@@ -99,7 +106,13 @@ struct sim_machine *steps_next_machine(const struct sim_steps *steps, struct sim
 /* Takes the last step of the explored machines of a role. It may inject a fault. */
 void steps_end_part(struct sim_steps *steps, enum sim_role role);
 
+/* points.c */
+/* Call once for each step, before steps_fault_at. */
+void steps_name(struct sim_steps *steps, const struct sim_step *step);
+
 /* inject.c */
+/* Does the fault's number count steps like this one? */
+bool steps_is_in_series(const struct sim_trial_fault *fault, const struct sim_step *step);
 /* The trial's next fault, if it is at this step; otherwise NULL. */
 const struct sim_trial_fault *steps_fault_at(const struct sim_steps *steps, const struct sim_step *step);
 /* Begins that fault, perhaps in the middle of the machine's work. `disk` is the one that changes, or NULL. */

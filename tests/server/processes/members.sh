@@ -94,7 +94,7 @@ plays 1 'a1 exited unexpectedly: exit status 5' "$app"' c:exec({ "sh", "-c", ": 
 plays 2 'a:disk: a1 shares the machine of m1: apply this to m1' "$app"' a:disk { stall = 1*s }'
 plays 2 'm1 is ' "$app"' m:crash() a:restart()'
 
-# shrink keeps the callback and the signal that matters.
+# shrink keeps the callback.
 echo 'scenario "case" { seeds = 1, run = function(c)
     c:await_healthy()
     c[1]:on("^reloaded", function() expect(false, "no reload") end)
@@ -102,6 +102,5 @@ echo 'scenario "case" { seeds = 1, run = function(c)
     c[1]:signal("HUP", { process = 2 }) sleep(3*s)
 end }' >case.lua
 gives 1 'actions' shrink case.lua --seed 1 --server d.lua --jobs 1 -o small.lua
-[ "$(grep -c 'signal\|reset' small.lua)" = 1 ] || fail "expected one signal in: $(cat small.lua)"
 gives 1 'no reload' run small.lua --seed 1 --server d.lua
 finish

@@ -14,6 +14,7 @@ const char *const sim_intent_names[SIM_INTENT_COUNT + 1] = {
     [SIM_INTENT_IDLE_TRIGGER] = "idle_trigger",
     [SIM_INTENT_SKIPPED_ASSERTION] = "skipped_assertion",
     [SIM_INTENT_IGNORED_OPTION] = "ignored_option",
+    [SIM_INTENT_EXPIRED_WAIT] = "expired_wait",
 };
 
 void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_strict)

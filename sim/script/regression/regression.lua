@@ -1,0 +1,50 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Narrows the rest of a file to one scenario. A few seeds with equal choices cannot meet what the original demands of
+-- a whole campaign, so those demands go: `sometimes`, `arms`, statistics, and that each fault and trigger is used.
+local given, globals = ...
+local declare, require_file = globals.scenario, globals.require
+local ipairs, pairs, type, unpack = ipairs, pairs, type, table.unpack
+
+local CAMPAIGN_OPTIONS = { "arms", "expect", "shows", "figure", "grid", "source", "trials" }
+
+---@type fun(original: table): table
+local function narrow(original)
+  local options = {}
+  for key, value in pairs(original) do
+    options[key] = value
+    if given.point and type(value) == "function" then
+      options[key] = function() return value(given.point) end
+    end
+  end
+  if given.point then options.run = function(c) return original.run(c, given.point) end end
+
+  for _, key in ipairs(CAMPAIGN_OPTIONS) do options[key] = nil end
+  options.intends = { "idle_fault", "idle_trigger", "skipped_assertion", unpack(original.intends or {}) }
+  options.seeds, options.data = given.seeds or options.seeds, given.data or options.data
+  return options
+end
+
+local count = 0
+
+---@type fun(name: string, options: table?): function?
+local function maybe_declare(name, options)
+  if options == nil then
+    return function(later) maybe_declare(name, later) end
+  end
+
+  count = count + 1
+  if count == (given.scenario or 1) then declare("shrunk: " .. name, narrow(options)) end
+end
+
+local modules, loaded = given.modules or {}, {}
+
+---@type fun(name: string): any
+function globals.require(name)
+  if not modules[name] then return require_file(name) end
+  if loaded[name] == nil then loaded[name] = modules[name]() or true end
+  return loaded[name]
+end
+
+globals.scenario, globals.experiment = maybe_declare, maybe_declare
+function globals.sometimes() end
+function globals.param_used() end

@@ -1,0 +1,63 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# law.sh BUILD COMPILER [MUTANT|FLAW…]: what shrink writes fails on the flawed build, and holds on the sound one.
+# FAULTLINE_DEEP=1 draws more mutants and flaws, in an order that $KEY chooses. Searches begin at the seed $FIRST.
+set -eu
+# shellcheck source=tests/use_bash.sh
+. "$(dirname "$0")/../use_bash.sh"
+root=$(cd "$(dirname "$0")/../.." && pwd)
+build=$(realpath -e "$1") compiler=$2
+shift 2
+chosen=$*
+set -- "$build/faultline"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+# shellcheck source=tests/server/raft/common.sh
+. "$root/tests/server/raft/common.sh"
+[ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
+build_raft "$compiler"
+ln -s "$root/scenarios" "$root/tests" .
+seeds=${FIRST:-1}..$((${FIRST:-1} + 299))
+
+# draw COUNT: that many lines of the input.
+draw() { while read -r line; do echo "$(echo "${KEY:-}$line" | md5sum) $line"; done | sort | awk -v n="$1" 'NR <= n { print $3 }'; }
+
+# obeys_law SOUND-ARGUMENT…: for the last failure.
+obeys_law() {
+    gives 1 'other seeds also fail' shrink last --jobs 1 --time 10min -o small.lua
+    echo "$case_name: $(sed -n 's/^-- Violates \("[^"]*"\).*/\1/p' small.lua) $(grep ' → \|other seeds' out | tr '\n' ' ')"
+    eval "gives 1 violated $(sed -n 's/^--   faultline //p' small.lua)"
+    command_gives 0 '1 held' "$build/faultline" run small.lua --jobs 1 "$@"
+}
+
+mutate() {
+    sh "$root/tests/mutants/build.sh" "$build" "$root"/tests/mutants/*/"$1.mutant" mutant
+    faultline=$work/mutant/faultline
+}
+
+if [ -z "$chosen" ]; then
+    test_case "the call with the bug stays"
+    mutate forced-alone
+    gives 1 '^expect: ' run tests/shrink/cases/forced.lua --seed 1
+    obeys_law --seeds 10
+    chosen='N84 forgets-log'
+fi
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    chosen="$chosen $(awk '$3 == "quick" { print $1 }' "$root/tests/mutants/detections.txt" | draw 10)
+        $(printf '%s\n' unanimous dies-on-gap early-reply elects-once any-log no-sync commits-alone local-reads | draw 3)"
+fi
+
+for name in $chosen; do
+    test_case "$name"
+    if grep -q "^$name " "$root/tests/mutants/detections.txt"; then
+        mutate "$name"
+        finds=$(sed -n 's/ --seeds\? [0-9.]*//; s/^finds: //p' "$root"/tests/mutants/*/"$name.mutant")
+        eval "gives 1 violated run $finds --seeds $seeds --fail-fast --jobs 1"
+        obeys_law --seeds 20
+    else
+        faultline=$build/faultline
+        gives 1 violated run failures.lua --server driver.lua --server-args "flaw=$name" --seed "${FIRST:-1}" --fail-fast --jobs 1
+        obeys_law --server driver.lua --seeds 5
+    fi
+done
+finish
