@@ -75,5 +75,5 @@ function showActivity(isShown) {
   plot.parentElement.style.setProperty("--plot", `${isShown ? about.activity.height + PLOT_LEGEND : 0}px`);
 }
 
-/* Diagrams that an earlier release stored have no activity. A timeline needs the room. */
-showActivity(Boolean(about.activity) && !about.story);
+/* Diagrams that an earlier release stored have no activity. */
+showActivity(Boolean(about.activity));

@@ -204,7 +204,10 @@ readPalette();
 sayVerdict();
 addFilters();
 if (about.activity) {
-  addChip(element("marks"), "plot", null, !about.story, showActivity);
+  /* A timeline needs the room, but only the plot shows which application held a lock. */
+  const isPlotted = !about.story || [...leadingLanes].some((lane) => lane.isApp);
+  showActivity(isPlotted);
+  addChip(element("marks"), "plot", null, isPlotted, showActivity);
 }
 if (about.story) {
   document.body.classList.add("explained");

@@ -9,7 +9,7 @@
 struct campaign_failed_run {
     const struct campaign_unit *unit;
     const struct script_run_options *options;
-    uint64_t budget_ns; /* Of CPU time, for one run. */
+    uint64_t budget_ns; /* The CPU time of one run. */
     struct script_worlds **worlds;
     struct script_outcome *outcome;
 };

@@ -370,6 +370,10 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     if (printer->is_short && campaign_short_omits(printer, campaign, tally)) {
         return;
     }
+    if (printer->is_short && campaign_is_lock_row(tally) && tally->violated > 0) {
+        print_failures(printer, campaign, tally); /* The table has the verdict. */
+        return;
+    }
     if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
         fprintf(out, "%s\n", printer->is_short ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
         printer->file = tally->scenario->file;

@@ -15,9 +15,9 @@ enum {
     INDENT = 2,
     COMMANDS_MAX = 3, /* Besides the one that draws the page. */
     /* The lines around a failure. */
-    CAMPAIGN_LINES = 3, /* The subject, the scenario's verdict, and the summary. */
-    SERVER_LINES = 3,   /* What the first boot has learned, the fuzzer's file, and a warning. */
-    LOCK_TABLE_LINES = 8
+    CAMPAIGN_LINES = 3,  /* The subject, the scenario's verdict, and the summary. */
+    SERVER_LINES = 3,    /* What the first boot has learned, the fuzzer's file, and a warning. */
+    LOCK_TABLE_LINES = 7 /* Beyond the scenario's verdict, which is one of its rows. */
 };
 
 static int lines_around(const struct campaign_printer *printer, const struct campaign_tally *tally)

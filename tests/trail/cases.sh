@@ -38,26 +38,27 @@ is "reports of the failure" 1 "$(grep -c 'acknowledged write lost' out)"
 has 'Missing syncs</h2>' report.html
 gives 1 'm1  *name lost  *disk lost the name /data/' replay last -v
 
-# loses PATTERN BODY: the example's member serves "k" wrongly after BODY, in which `put` writes.
+cp "$here/copier.py" .
+echo 'return { start = "./copier.py tcp synced", put = ":7000 SET {key} {value}", get = ":7000 GET {key}",
+  cluster = { members = 1 } }' >copier.lua
+# loses PATTERN BODY: the member forgets "k" after BODY, in which `put` writes.
 loses() {
     echo "scenario 'lost' { run = function(c) c:await_healthy()
       local function put(key, value) expect(c:client():put(key, value)) end
-      $2 c:client():get('k') end }" >lost.lua
-    gives 1 "$1" run lost.lua --server driver.lua --seed 1 --jobs 1
+      $2 put('forget', '1') c:client():get('k') end }" >lost.lua
+    gives 1 "$1" run lost.lua --server copier.lua --seed 1 --jobs 1
 }
-emptied="c:exec({ 'python3', '-ISc', 'open(\"/data/k\", \"w\").write(\"other\")' }, { on = c[1] })"
 
 test_case "a truncation is blamed only if it takes the last copy"
-loses 'm1  *truncates /data/k, its last copy found of "precious"' "put('k', 'precious') $emptied"
-loses 'answers the read without "precious", which is in its /data/kept' "put('k', 'precious')
-    c:exec({ 'python3', '-ISc', 'import os; open(\"/data/kept\", \"w\").write(open(\"/data/k\").read()); os.sync()' }, { on = c[1] }) $emptied"
+loses 'm1  *truncates /data/state, its last copy found of "precious"' "put('k', 'precious')"
+loses 'answers the read without "precious", which is in its /data/kept' "put('k', 'precious') put('backup', '1')"
 lacks 'last copy'
 
 test_case "a value that another write has is not followed"
-loses '"precious" is too common to follow; ' "put('j', 'precious') put('k', 'precious') $emptied"
+loses '"precious" is too common to follow; ' "put('j', 'precious') put('k', 'precious')"
 lacks 'syncs "precious"'
-loses '"precious" is too common to follow from here on' "put('k', 'precious') put('j', 'more precious') $emptied"
-lacks 'last copy\|/data/j'
+loses '"precious" is too common to follow from here on' "put('k', 'precious') put('j', 'semiprecious')"
+lacks 'last copy'
 
 test_case "a hold of messages has its start and its release"
 sed 's/always(.*/expect(false)/' old-votes.lua >held.lua

@@ -55,6 +55,11 @@ def copy_to(peer):
 
 def serve(client):
     verb, key, *words = client.makefile("rb").readline().split()
+    if key == b"backup":
+        os.link(path, folder + "/kept")
+        os.remove(path)
+    elif key == b"forget":
+        store(b"")
     if key != b"k":
         others.update({key: words[0]} if words else {})
     elif words:

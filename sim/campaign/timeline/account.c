@@ -3,6 +3,7 @@
 #include "sim/campaign/timeline/account.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/moments.h"
@@ -490,14 +491,20 @@ char *campaign_account_state(const struct campaign_story *timeline, const struct
 
 /* --- the gap in writes, and leases --- */
 
-/* The row is no event, so it has no number. */
-static size_t insert(struct campaign_event *rows, size_t count, uint64_t time_ns, uint32_t machine,
-                     const char *text)
+static size_t slot_after(const struct campaign_event *rows, size_t count, uint64_t time_ns)
 {
     size_t slot = 0;
     while (slot < count && rows[slot].time_ns <= time_ns) {
         slot++;
     }
+    return slot;
+}
+
+/* The row is no event, so it has no number. */
+static size_t insert(struct campaign_event *rows, size_t count, uint64_t time_ns, uint32_t machine,
+                     const char *text)
+{
+    size_t slot = slot_after(rows, count, time_ns);
     memmove(rows + slot + 1, rows + slot, (count - slot) * sizeof *rows);
     rows[slot] = (struct campaign_event){.time_ns = time_ns,
                                          .machine = machine,
@@ -541,6 +548,8 @@ size_t campaign_account_merge_lapses(const struct campaign_story *timeline, stru
                        "last renewal of lease %" PRIx64 ": m%" PRIu32 " acknowledges a TTL of %s",
                        (uint64_t)lease->id, lease->member, ttl);
         count = insert(rows, count, lease->acknowledged_ns, lapse->app, text);
+        rows[slot_after(rows, count, lease->acknowledged_ns) - 1].rank = CAMPAIGN_FIRST_RANK + 1;
+
         (void)snprintf(text, sizeof text, "the TTL of lease %" PRIx64 " runs out", (uint64_t)lease->id);
         count = insert(rows, count, lease->acknowledged_ns + lease->ttl_ns, lapse->app, text);
     }

@@ -793,11 +793,17 @@ static void rank_for_screen(struct walk *walk, size_t count)
     }
 }
 
-/* A trail shows the lost data that matters, and the delays at its moments. */
-static bool is_replaced_by_trail(const struct campaign_kept *kept)
+/* A trail shows which members there are. If it shows a loss, other lost data and other delays do not matter. */
+static bool is_replaced_by_trail(const struct sim_trail *trail, const struct campaign_kept *kept)
 {
+    if (kept->event.kind == SIM_EVENT_CONFIGURATION && kept->event.time_ns == 0) {
+        return trail && trail->write_count > 0;
+    }
+
     bool is_delay = kept->period && kept->period->kind == SIM_KIND_LOCK_HOLD;
-    return kept->event.kind == SIM_EVENT_DISK_LOST || (is_delay && kept->bearing != CAMPAIGN_AT_WITNESS);
+    bool is_other =
+        kept->event.kind == SIM_EVENT_DISK_LOST || (is_delay && kept->bearing != CAMPAIGN_AT_WITNESS);
+    return is_other && campaign_trail_has_loss(trail);
 }
 
 size_t campaign_causes_find(const struct campaign_story *timeline, struct campaign_event *rows,
@@ -805,9 +811,8 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
 {
     size_t all = timeline->kept_count + timeline->open_count;
     struct walk walk = {.timeline = timeline, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
-    bool has_trail = campaign_trail_has_loss(timeline->trail);
     for (size_t i = 0; i < timeline->kept_count; i++) {
-        if (!has_trail || !is_replaced_by_trail(&timeline->kept[i])) {
+        if (!is_replaced_by_trail(timeline->trail, &timeline->kept[i])) {
             add(&walk, &timeline->kept[i]);
         }
     }

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { KEPT_RANK = CAMPAIGN_FIRST_RANK + 1, SECOND_NS = 1000000000, MILLISECOND_NS = 1000000 };
+enum { SECOND_NS = 1000000000, MILLISECOND_NS = 1000000 };
 
 struct screen {
     const struct campaign_event *rows;
@@ -54,7 +54,7 @@ static int print_rows(FILE *out, const struct screen *screen)
 static bool omit_one(struct screen *screen)
 {
     size_t worst = screen->count;
-    uint8_t worst_rank = KEPT_RANK;
+    uint8_t worst_rank = CAMPAIGN_FIRST_RANK;
     for (size_t slot = 0; slot < screen->count; slot++) {
         if (!screen->is_omitted[slot] && screen->rows[slot].rank > worst_rank) {
             worst = slot;

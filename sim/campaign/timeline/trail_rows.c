@@ -14,7 +14,6 @@
 #include "sim/campaign/timeline/moments.h"
 #include "sim/check/finding/finding.h"
 #include "sim/trace/call_text.h"
-#include "sim/trace/details.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -234,15 +233,28 @@ static uint8_t rank_of(const struct sim_trail *trail, const struct draft *draft)
     return CAMPAIGN_FIRST_RANK + 4;
 }
 
+/* Has an older value come back between the latest write and the wrong read? Their own messages quote it anyway. */
+static bool is_return(const struct sim_trail *trail, const struct sim_fact *fact)
+{
+    const struct sim_followed_write *latest = write_of(trail, 0);
+    uint64_t from_ns = latest->sent_ns;
+    for (uint32_t slot = 0; slot < latest->fact_count; slot++) {
+        if (latest->facts[slot].kind == SIM_FACT_ACKNOWLEDGED) {
+            from_ns = latest->facts[slot].time_ns;
+        }
+    }
+
+    bool is_between = from_ns < fact->time_ns && fact->time_ns < trail->finding->witness[0].sent_ns;
+    return is_between && (fact->kind == SIM_FACT_RECEIVED || fact->kind == SIM_FACT_WRITTEN);
+}
+
 static void add_facts(struct table *table, const struct sim_trail *trail, uint32_t age, size_t row_count_max)
 {
     const struct sim_followed_write *write = write_of(trail, age);
     struct drafts drafts = {.write = write, .rows = table->rows, .row_count = table->count};
     for (const struct sim_fact *fact = write->facts; fact < write->facts + write->fact_count; fact++) {
-        bool is_return = fact->time_ns > write_of(trail, 0)->sent_ns &&
-                         (fact->kind == SIM_FACT_RECEIVED || fact->kind == SIM_FACT_WRITTEN);
         bool is_unresolved = fact->kind == SIM_FACT_UNDELIVERED && write->abandoned_ns != 0;
-        if ((age == 0 || is_return) && !is_unresolved) {
+        if ((age == 0 || is_return(trail, fact)) && !is_unresolved) {
             add_draft(&drafts, fact);
         }
     }
