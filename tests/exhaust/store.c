@@ -142,6 +142,9 @@ int main(int argc, char **argv)
 {
     flaw = argc > 1 ? argv[1] : "";
     must(chdir(has_flaw("elsewhere") ? "/tmp" : "/data"));
+    if (has_flaw("in-memory")) {
+        must(chdir("/dev/shm"));
+    }
     if (has_flaw("abandons-write") || has_flaw("rewrites-at-stop") || has_flaw("stops-slowly")) {
         must(sigaction(SIGTERM, &(struct sigaction){.sa_handler = note_stop}, NULL));
     } else if (has_flaw("ignores-stop")) {

@@ -37,7 +37,9 @@ needs rewrites crash,power_off crash,twice
 explores 1 early-reply crash
 is "a reply before the first change opens the window" "fsync rename" "$(steps 'w[0]["from"]["call"] + " " + w[0]["to"]["call"]')"
 
-explores 3 elsewhere crash
+explores 0 elsewhere crash
+has '[1-9][0-9]* steps survived'
+explores 3 in-memory crash
 has 'found no step'
 
 # A documented wipe is the remedy for a failed bootstrap, and for nothing else.
