@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Regenerate run-page.png, the picture in findings.md. Needs chromium.
+# Regenerate run-page.png, the picture in the README and findings.md. Needs chromium.
 # For the picture in applications.md, run it after that page's fuzz command, with PICTURE=application-page.png and `last`.
 # For the one in drivers.md, use PICTURE=messages-page.png after the replay of rejoin.lua.
 # usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
@@ -19,5 +19,5 @@ trap 'rm -rf "$work"' EXIT
 set --
 [ "$(id -u)" != 0 ] || set -- --no-sandbox
 chromium --headless "$@" --disable-gpu --disable-background-networking --hide-scrollbars --log-level=3 \
-    --user-data-dir="$work/profile" --window-size="${SIZE:-1400,800}" --virtual-time-budget=2000 \
+    --user-data-dir="$work/profile" --window-size="${SIZE:-1440,800}" --virtual-time-budget=2000 \
     --screenshot="$here/${PICTURE:-run-page.png}" "file://$work/run.html"
