@@ -127,7 +127,7 @@ static bool is_ours(struct member *member, uint64_t connection, const struct wir
     return false;
 }
 
-/* Such a leader may be about to apply its own removal, and a client waits for that reply. */
+/* A stopping leader may be about to apply its own removal, and a client waits for that reply. */
 static bool is_leader_with_backlog(const struct member *member)
 {
     if (member->config.engine || member->role != RAFT_LEADER) {

@@ -26,7 +26,7 @@ struct cmd_job {
     const char *build;    /* A shell command to run then, or NULL. */
     struct cmd_job_step {
         const char *name;         /* Also of its reports. */
-        const char *nightly_name; /* Of its repetition on fresh seeds, or NULL. */
+        const char *nightly_name; /* Names its repetition on fresh seeds, or NULL. */
         const char *seeds;        /* The option for a change, or "". */
         char arguments[CMD_JOB_COMMAND_BYTES];
     } steps[CMD_JOB_STEPS_MAX];

@@ -41,7 +41,7 @@ bool sim_disk_spares_file(const struct sim_disk *disk, disk_file file);
 bool sim_disk_stores_on_root(const struct sim_disk *carrier);
 /* Whether they do, and this name there is that of a program's own file, or is one that has just been given up. */
 bool sim_disk_has_data_on_root(const struct sim_disk *carrier, const char *name);
-/* That root volume, or else the disk itself. */
+/* Returns that root volume, or else the disk itself. */
 struct sim_disk *sim_disk_store(struct sim_disk *disk);
 /* Whether the name in this slot is neither installed nor spared. */
 bool sim_disk_is_data(const struct sim_disk *disk, uint32_t slot);

@@ -174,7 +174,7 @@ static void finish_journalled(struct sim_disk *disk, const struct disk_operation
     } else {
         const char *directory = is_file ? NULL : sim_disk_name(disk, operation->inode + 1);
         if (!is_file && operation->inode == DISK_NO_SLOT && operation->directory != DISK_NO_SLOT) {
-            directory = disk->directories[operation->directory].text; /* Of an image or a mount. */
+            directory = disk->directories[operation->directory].text; /* An image or a mount has it. */
         }
         sim_disk_names_commit_own(disk, operation->inode, directory, operation->journal_end);
     }

@@ -71,7 +71,7 @@ struct sim_stalled_connection {
     uint64_t event;
     uint32_t from;
     uint32_t to;
-    uint16_t port; /* Of the end that accepted it. */
+    uint16_t port; /* The listening port. */
 };
 
 struct check_finding;

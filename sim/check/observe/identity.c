@@ -121,7 +121,7 @@ void check_forced(struct check *check, uint64_t now, uint32_t number)
     cluster->founders = (struct check_electorate){.count = 1}; /* It is the only voter. */
     cluster->founders.voters[0] = member->identity;
     for (uint32_t slot = 0; slot < 2;
-         slot++) { /* It may have loaded its configuration from a snapshot already. */
+         slot++) { /* The member may have its configuration from a snapshot already. */
         struct check_electorate *half = &member->halves[slot];
         for (uint32_t i = 0; i < half->count; i++) {
             half->voters[i] = check_identity_of(cluster, half->voters[i]->id);

@@ -18,7 +18,7 @@ struct check_epoch {
     uint32_t machine; /* Who was first to have it, */
     uint64_t time_ns; /* and when. */
     struct raft_conf_state state;
-    raft_term term; /* Of that entry. */
+    raft_term term; /* The entry's term. */
 };
 
 /* Of one cluster. */

@@ -92,7 +92,7 @@ function figures.record_gaps(probe, members, from, to, is_recovered)
   for _, m in ipairs(members) do
     longest = math.max(longest, client_gap(probe, m, math.max(from, probe.started[m]), to, is_recovered))
   end
-  if longest == 0 and probe.samples[true] then longest = probe.figures.write_gap end -- That stops every writer.
+  if longest == 0 and probe.samples[true] then longest = probe.figures.write_gap end -- The gap stops each writer.
   if longest == 0 then native.check_resolution("client_gap", 2 * probe.interval) end
   probes.record(probe, "client_gap", longest)
 end

@@ -9,7 +9,7 @@ local shapes, replies, report = shared.load("shapes"), shared.load("replies"), s
 local requests = { TIMEOUT = 5, LAG_MAX = 3 }
 
 local SAMPLE_COUNT = 5
-local VAGUENESS = { line = 1, close = 2, silence = 3 } -- Of the ends of replies.
+local VAGUENESS = { line = 1, close = 2, silence = 3 } -- Ranks the ends of replies.
 
 local word_count = 0
 ---@type driver.reply[] those that hold no value

@@ -65,7 +65,7 @@ struct server_followed {
     struct server_pattern value;
     uint64_t key_hash;
     uint64_t value_hash;
-    uint32_t client; /* Of the latest attempt. */
+    uint32_t client; /* The sender of the latest attempt. */
     uint64_t request;
     bool is_conditional;
     bool is_encoded; /* The patterns are those that a driver has sent in place of the key and the value. */

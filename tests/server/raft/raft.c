@@ -17,7 +17,7 @@
 #include <string.h>
 
 enum { SLOT_COUNT = 1 << 16, ENTRY_BYTES_MAX = 3 * WORD_BYTES + 50 };
-enum { PATIENCE_ELECTIONS = 3 }; /* Of the flaws that stop waiting. */
+enum { PATIENCE_ELECTIONS = 3 }; /* Some flaws stop waiting then. */
 
 struct message {
     const char *type;
@@ -170,7 +170,7 @@ static void advance_commit(void)
         }
         if (copies >= needed) {
             commit_up_to(index);
-            if (option_is("followers", "forward")) { /* They answer their clients when they apply. */
+            if (option_is("followers", "forward")) { /* Followers answer when they apply. */
                 broadcast();
             }
         }

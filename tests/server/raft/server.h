@@ -24,7 +24,7 @@ enum outcome { STORED, FOUND, ABSENT, MISMATCH, NOT_LEADER, TIMED_OUT };
 
 /* Reads go through the log too. Keys and values have no white space. */
 struct entry {
-    uint64_t id; /* Of the client's request; 0 for none. */
+    uint64_t id; /* Identifies the client's request; 0 for none. */
     int term;
     enum operation operation;
     char key[WORD_BYTES], value[WORD_BYTES], expected[WORD_BYTES];
@@ -41,7 +41,7 @@ struct raft {
     int leader, commit, applied;
     unsigned votes; /* As bits; 0 unless it is a candidate. */
     int next[MEMBERS_MAX + 1], match[MEMBERS_MAX + 1];
-    int64_t due_ms; /* Of the next election or heartbeat. */
+    int64_t due_ms; /* The time of the next election or heartbeat. */
     bool has_restarted;
 };
 
