@@ -4,7 +4,9 @@
 
 #include "sim/campaign/run_options.h"
 #include "sim/script/comparison/comparison.h"
+#include "sim/server/etcd/release.h"
 #include "sim/server/host/cache.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 
 #include <jansson.h>
@@ -113,7 +115,7 @@ static const char *find_missing(const struct campaign_plan_options *options)
 {
     for (uint32_t slot = 0; slot < SERVER_BINARIES_MAX && options->base_binaries[slot]; slot++) {
         const char *path = options->base_binaries[slot] + name_size(options->base_binaries[slot]);
-        if (!options->image && !server_is_release(path) && access(path, F_OK) != 0) {
+        if (!options->image && !etcd_is_release(path) && access(path, F_OK) != 0) {
             return path;
         }
     }
@@ -141,11 +143,12 @@ bool cmd_base_build_open(struct cmd_plan *plan, const char *command)
     }
 
     struct server_options server = cmd_server_options(&plan->options);
-    server.name = server_is_release(server.name) ? "etcd" : server.name;
+    server.name = etcd_is_release(server.name) ? "etcd" : server.name;
     server.binaries = binaries;
     server.binary_count = list_binaries(&plan->options, binaries);
     char error[SERVER_ERROR_MAX] = "found too many binaries, together with those of --server-binary";
-    struct sim_target *base = server.binary_count <= SERVER_BINARIES_MAX ? server_open(&server, error) : NULL;
+    struct sim_target *base =
+        server.binary_count <= SERVER_BINARIES_MAX ? server_open(&driver_products, &server, error) : NULL;
     if (!base) {
         fprintf(stderr, "faultline %s: --base-binary: %s\n", command, error);
         return false;

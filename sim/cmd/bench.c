@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
 #include "sim/base/nearest.h"
-#include "sim/bench/history.h"
 #include "sim/bench/activity.h"
 #include "sim/bench/checkers.h"
+#include "sim/bench/history.h"
 #include "sim/bench/raft.h"
 #include "sim/bench/recovery.h"
 #include "sim/bench/world.h"
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/cmd/bench_compare.h"
 #include "sim/cmd/bench_description.h"
 #include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 
 #include <fcntl.h>
@@ -320,7 +321,7 @@ static struct sim_target *open_etcd(const struct printer *printer)
     const struct server_options options = {
         .name = "etcd", .binaries = &printer->server_binary, .binary_count = printer->server_binary != NULL};
     char error[SERVER_ERROR_MAX];
-    struct sim_target *target = server_open(&options, error);
+    struct sim_target *target = server_open(&driver_products, &options, error);
     if (!target) {
         fprintf(stderr, "faultline bench: server: %s\n", error);
         exit(CMD_WRONG);

@@ -6,7 +6,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/cmd/plan.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/server/host/cache.h"
+#include "sim/server/etcd/release.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -121,7 +121,7 @@ void cmd_find_words(struct cmd_line *arguments)
 const char *cmd_find_catalogue(const char *server)
 {
     static char path[2 * CMD_FOLDER_MAX];
-    if (strcmp(server, "etcd") == 0 || server_is_release(server)) {
+    if (strcmp(server, "etcd") == 0 || etcd_is_release(server)) {
         (void)snprintf(path, sizeof path, "%s", cmd_find_scenarios("servers/etcd/" SCRIPT_CATALOGUE_FILE));
     } else {
         const char *driver = cmd_find_driver(server);

@@ -12,7 +12,7 @@
 #include "sim/cmd/workflow.h"
 #include "sim/script/define.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/server/host/cache.h"
+#include "sim/server/etcd/release.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -107,7 +107,7 @@ static void add_embedded(struct init *init, const char *path, const char *from)
 /* A pull request or a deployment brings its own binaries, which a chosen release would conflict with. */
 static const char *server_of_change(const struct init *init)
 {
-    return server_is_release(init->server) ? "etcd" : init->server;
+    return etcd_is_release(init->server) ? "etcd" : init->server;
 }
 
 static const char *workflow_path(const struct init *init)

@@ -9,6 +9,7 @@
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/file_kind.h"
 #include "sim/script/description/evidence.h"
+#include "sim/server/etcd/config/core.h"
 #include "sim/server/server.h"
 
 #include <jansson.h>
@@ -138,9 +139,9 @@ static void take_evidence(const json_t *evidence, bool has_pages, json_t *option
 static bool print_settings(FILE *out, const struct sim_cluster_files *files, const json_t *evidence)
 {
     const char *configuration = files->configuration;
-    struct server_core_config config = {.options = "{\"election\": 1, \"heartbeat\": 0.1}"};
+    struct etcd_core_config config = {.options = "{\"election\": 1, \"heartbeat\": 0.1}"};
     char error[SERVER_ERROR_MAX];
-    if (configuration && !server_configure_core(configuration, &config, error)) {
+    if (configuration && !etcd_configure_core(configuration, &config, error)) {
         cmd_cluster_files_name_option(configuration, error);
         fprintf(stderr, "faultline init: %s\n", error);
         return false;

@@ -13,6 +13,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"
 #include "sim/cmd/server_hints.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/machine/arguments.h"
 #include "sim/server/server.h"
 
@@ -186,7 +187,7 @@ static void print_summary(const struct suite *suite)
 
 void cmd_print_trial(const struct sim_target *target, FILE *out)
 {
-    const char *report = server_trial_report(target);
+    const char *report = driver_trial_report(target);
     if (report && report[0] != '\0') {
         fprintf(out, "learned in the first boot:\n%s", report);
     }
@@ -195,7 +196,7 @@ void cmd_print_trial(const struct sim_target *target, FILE *out)
 void cmd_print_trial_briefly(const struct sim_target *target, FILE *out)
 {
     char text[SCRIPT_TEXT_MAX * 4] = "";
-    for (const char *at = server_trial_report(target); at && *at != '\0';) {
+    for (const char *at = driver_trial_report(target); at && *at != '\0';) {
         size_t gap = strspn(at, " \n");
         size_t size = strcspn(at + gap, " \n");
         if (size > 0) {

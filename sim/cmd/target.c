@@ -20,7 +20,9 @@
 #include "sim/guest/load.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/server/host/cache.h"
+#include "sim/server/etcd/config/core.h"
+#include "sim/server/etcd/release.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 #include "sim/world/plant/kinds.h"
 
@@ -72,7 +74,7 @@ static const struct sim_target *open_core(const struct campaign_plan_options *op
 const char *cmd_find_driver(const char *server)
 {
     static char path[CMD_FOLDER_MAX];
-    if (strcmp(server, "etcd") == 0 || strcmp(server, SERVER_NONE) == 0 || server_is_release(server)) {
+    if (strcmp(server, "etcd") == 0 || strcmp(server, SERVER_NONE) == 0 || etcd_is_release(server)) {
         return server;
     }
     bool is_path = strpbrk(server, "./") != NULL;
@@ -175,7 +177,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
                 command, options->server);
         return NULL;
     }
-    struct sim_target *target = server_open(&server, why);
+    struct sim_target *target = server_open(&driver_products, &server, why);
     if (!target) {
         cmd_cluster_files_name_option(options->server_config, why);
         fprintf(stderr, "faultline %s: %s%s\n", command,
@@ -335,9 +337,9 @@ static bool select_trial(struct cmd_plan *plan, const char *command)
 
 static bool configure_core(struct cmd_plan *plan, const char *command)
 {
-    static struct server_core_config config; /* Lives as long as the target. */
+    static struct etcd_core_config config; /* Lives as long as the target. */
     char error[SERVER_ERROR_MAX];
-    if (!server_configure_core(plan->options.server_config, &config, error)) {
+    if (!etcd_configure_core(plan->options.server_config, &config, error)) {
         cmd_cluster_files_name_option(plan->options.server_config, error);
         fprintf(stderr, "faultline %s: %s\n", command, error);
         if (plan->options.cluster) {

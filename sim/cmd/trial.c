@@ -6,6 +6,7 @@
 #include "sim/cmd/compose.h"
 #include "sim/cmd/plan.h"
 #include "sim/script/run/inputs.h"
+#include "sim/server/lua/drivers.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -59,7 +60,7 @@ void cmd_trial_run(const struct campaign_plan_options *options, struct cmd_trial
 
     char why[SERVER_ERROR_MAX] = "--server: found no such driver";
     struct server_options server = cmd_server_options(plan);
-    struct sim_target *target = server.name ? server_open(&server, why) : NULL;
+    struct sim_target *target = server.name ? server_open(&driver_products, &server, why) : NULL;
     if (!target) {
         (void)snprintf(out->error, sizeof out->error, "%.1000s", why);
         return;

@@ -8,7 +8,8 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/find.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/server/host/cache.h"
+#include "sim/server/etcd/release.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 
 #include <assert.h>
@@ -56,7 +57,7 @@ static void write_download(FILE *out, const char *indent, const char *server)
         fprintf(out, "%sapt-get -qq update\n", indent);
     }
     bool is_from_conda = strcmp(server, "postgres12") == 0;
-    if (server_is_release(server) || is_from_conda) {
+    if (etcd_is_release(server) || is_from_conda) {
         fprintf(out, "%sapt-get -qq -y install --no-install-recommends curl ca-certificates >/dev/null\n",
                 indent);
     }
@@ -167,7 +168,8 @@ static bool has_one_member(const char *server)
     }
 
     char error[SERVER_ERROR_MAX];
-    struct sim_target *target = server_open(&(struct server_options){.name = server}, error);
+    struct sim_target *target =
+        server_open(&driver_products, &(struct server_options){.name = server}, error);
     if (!target) {
         return false;
     }

@@ -91,6 +91,7 @@ add_library(faultline_server STATIC
     etcd/protobuf.c
     etcd/rafthttp.c
     etcd/recognise.c
+    etcd/release.c
     etcd/renewals.c
     etcd/reply.c
     etcd/request.c
@@ -136,6 +137,7 @@ add_library(faultline_server STATIC
     lua/messages.c
     lua/natives.c
     lua/open.c
+    lua/products.c
     lua/requests.c
     lua/sandbox.c
     lua/terms.c

@@ -8,6 +8,7 @@
 #include "sim/target/target.h"
 #include "sim/world/programs/exit_messages.h"
 
+struct base_arena;
 struct linux_file_event;
 struct server;
 struct server_binary;
@@ -15,6 +16,7 @@ struct server_exit_words;
 struct server_flow;
 struct server_node;
 struct server_settings;
+struct sim_app_options;
 
 /* One client connection. A driver's own session type starts with this. */
 struct server_session {
@@ -59,6 +61,9 @@ struct server_driver {
     void (*inspect)(struct server_binary *binary);
     /* Builds a member's command line, or halts the run. `before` runs to completion first. */
     void (*command)(struct server_node *node, struct server_command *before, struct server_command *server);
+    /* A driver with `command` needs these two, which run before the server starts. The second may move flags into a file. */
+    void (*prepare)(struct server_node *node, const struct server_command *command);
+    void (*write_config)(const struct server_node *node, struct server_command *command);
     /* Replaces `command` and `started`: the driver calls server_launch, now or later. */
     void (*start)(struct server_node *node);
     /* Completes the environment of a tool that a scenario runs. */
@@ -104,6 +109,9 @@ struct server_driver {
     bool (*is_data_file)(const char *name);
     /* Where client libraries reach a member; without it, its host name. */
     void (*endpoint)(struct sim_world *world, uint32_t member, char out[64]);
+    /* Needed with SIM_CAN_DISCOVERY; see struct sim_app_host. */
+    uint32_t (*discovery)(const struct sim_world *world, struct base_arena *arena,
+                          struct sim_app_options *out);
     void (*end_run)(struct sim_world *world); /* After every machine has been freed. */
     void (*free)(struct server *server);
     /* Do these arguments make a member continue from its data as a cluster of its own? */
@@ -119,6 +127,20 @@ struct server_driver {
     bool (*take_packet)(struct server_node *node, struct base_bytes packet);
 };
 
-extern const struct server_driver etcd_driver;
+/* What the target needs to know about all products, whichever driver it has. `error` has SERVER_ERROR_MAX bytes. */
+struct server_products {
+    /* Sets the driver, the binaries and the name. The target frees the driver after a failure too. */
+    bool (*open)(struct server *server, char *error);
+    /* Applies or refuses --server-config, once all programs are known. */
+    bool (*configure)(struct server *server, char *error);
+    /* Does the word name a release that `faultline server --get` fetches? */
+    bool (*is_release)(const char *word);
+    /* Finds the binary of such a release, or explains how to get it. `path` has SERVER_PATH_MAX bytes. */
+    bool (*find_release)(const char *release, char *path, char *error);
+    /* The name of the shipped driver for this program, or NULL. */
+    const char *(*driver_for)(struct server_node *node, const struct linux_execution *execution);
+    /* The variable from which the product's usual image takes a password, or NULL. */
+    const char *(*password_variable)(const char *product);
+};
 
 #endif

@@ -8,9 +8,6 @@
 #include "sim/server/apps/apps.h"
 #include "sim/server/apps/workspace.h"
 #include "sim/server/containers/services.h"
-#include "sim/server/etcd/config/config.h"
-#include "sim/server/etcd/etcd.h"
-#include "sim/server/host/cache.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
@@ -23,7 +20,6 @@
 #include "sim/server/others.h"
 #include "sim/server/syncs/syncs.h"
 #include "sim/server/trail/trail.h"
-#include "sim/target/guarded.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -138,7 +134,6 @@ static void close_target(struct sim_target *target)
     server_functions_free(server);
     server_lock_sites_free(server);
     server_go_functions_free(server);
-    etcd_config_close(server);
     server_arguments_release(&server->optional_calls);
     server_arguments_release(&server->learned_calls);
     server_binaries_release(&server->binaries);
@@ -165,6 +160,7 @@ static bool check_options(const struct server_options *options, char error[SERVE
 static bool prepare_host(struct server *server, char error[SERVER_ERROR_MAX])
 {
     const struct server_options *options = &server->options;
+    server->binaries.products = server->products;
     server->binaries.inputs = &server->inputs;
     server_inputs_set_fact(&server->inputs, "Faultline's version or commit",
                            base_hash_bytes(0, base_bytes_of(options->faultline ? options->faultline : "")));
@@ -178,35 +174,11 @@ static bool prepare_host(struct server *server, char error[SERVER_ERROR_MAX])
     return true;
 }
 
-static bool open_etcd(struct server *server, char error[SERVER_ERROR_MAX])
-{
-    char name[sizeof server->name];
-    server->driver = &etcd_driver;
-    server->target.perform = sim_guarded_perform;
-    server->target.rules = SIM_GUARDED_RULES;
-    if (!server_members_find(server, etcd_driver.recognise, NULL, error) ||
-        (server->members && !server_members_use_image(server, error))) {
-        return false;
-    }
-    const struct server_options from_image = {.name = etcd_driver.name};
-    if (!server_binaries_init(&server->binaries, server->driver,
-                              server->members ? &from_image : &server->options, error)) {
-        return false;
-    }
-    etcd_apply_version_defaults(server);
-    (void)snprintf(name, sizeof name, "etcd %s", server->binaries.initial->version);
-    memcpy(server->name, name, sizeof name);
-    return true;
-}
-
 static bool open_system(struct server *server, char error[SERVER_ERROR_MAX])
 {
     const struct server_options *options = &server->options;
-    if (strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name)) {
-        return open_etcd(server, error);
-    }
     if (strcmp(options->name, SERVER_NONE) != 0) {
-        return server_open_lua_driver(server, error);
+        return server->products->open(server, error);
     }
     server->driver = &server_no_driver;
     server->target.start = NULL;
@@ -217,12 +189,14 @@ static bool open_system(struct server *server, char error[SERVER_ERROR_MAX])
     return options->binary_count == 0 && options->arguments[0] == '\0' && !options->image;
 }
 
-struct sim_target *server_open(const struct server_options *options, char error[SERVER_ERROR_MAX])
+struct sim_target *server_open(const struct server_products *products, const struct server_options *options,
+                               char error[SERVER_ERROR_MAX])
 {
     if (!check_options(options, error)) {
         return NULL;
     }
     struct server *server = sim_allocate(sizeof *server);
+    server->products = products;
     server->options = *options;
     server->options.arguments = options->arguments ? options->arguments : "";
     server->target = (struct sim_target){
@@ -263,7 +237,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         server_project_describe(server);
     }
     server_identity_add_root(&server->binaries);
-    if (!etcd_config_open(server, error)) {
+    if (!products->configure(server, error)) {
         close_target(&server->target);
         return NULL;
     }

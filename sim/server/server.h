@@ -7,6 +7,7 @@
 
 struct json_t;
 struct server_inputs;
+struct server_products;
 
 /* As a name: no members, only applications. */
 #define SERVER_NONE "none"
@@ -42,7 +43,8 @@ struct server_options {
 };
 
 /* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */
-struct sim_target *server_open(const struct server_options *options, char error[SERVER_ERROR_MAX]);
+struct sim_target *server_open(const struct server_products *products, const struct server_options *options,
+                               char error[SERVER_ERROR_MAX]);
 /* A short form of sim_target.identity, one word in a shell: "3.5.16+1f2e3d4c5b6a". */
 const char *server_build(const struct sim_target *target);
 /* What the last run took from its host. */
@@ -51,19 +53,6 @@ const struct server_inputs *server_inputs_of(const struct sim_target *target);
 bool server_has_test_commands(const struct sim_target *target);
 /* The host CPU time that server processes have used in all finished runs. */
 uint64_t server_cpu_ns(const struct sim_target *target);
-
-/* What a core takes from the file of --server-config. */
-struct server_core_config {
-    char options[2048]; /* For sim_target.cluster_defaults. */
-    uint32_t members;
-    char unapplied[1024]; /* Lists of settings with their lines; either may be empty. */
-    char invalid[1024];
-};
-
-bool server_configure_core(const char *path, struct server_core_config *out, char error[SERVER_ERROR_MAX]);
-
-/* What a driver's trial boot has learned, as lines for people; NULL if it had none. */
-const char *server_trial_report(const struct sim_target *target);
 
 enum server_attempt_outcome {
     SERVER_ATTEMPT_SUCCEEDED,

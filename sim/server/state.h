@@ -27,6 +27,7 @@ struct server {
     char native_name[256];
     struct sim_target target;
     char name[96];
+    const struct server_products *products;
     const struct server_driver *driver;
     struct server_binaries binaries;
     struct server_programs *programs; /* Of applications. */
@@ -35,7 +36,6 @@ struct server {
     struct server_survey *survey;     /* NULL except in the trial boot that finds them. */
     void *driver_state;
     struct server_options options;
-    struct etcd_config *config;             /* NULL without --server-config. */
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
     struct server_arguments learned_calls; /* Further ones, despite which members served in the trial boot. */
     const struct server_observer *observer; /* May be NULL. */
@@ -58,7 +58,7 @@ struct server_run {
     struct server_others *others; /* NULL until there is one. */
     uint64_t observed_count;      /* Their requests that were decoded. */
     bool was_ready;               /* Any member, ever. */
-    bool has_installed_data;      /* See etcd/initial_data.h. */
+    bool has_installed_data;      /* The scenario's `data`, on any member. */
     bool has_log_without_data;
     struct server_exit_ledger exits;
     struct server_services *services; /* NULL until needed. */
@@ -160,9 +160,6 @@ struct server_node {
     raft_term *terms; /* By log index; 0 is unknown. */
     uint32_t term_count, term_capacity;
 };
-
-/* lua/open.c: sets the driver, the binaries and the name. Free the driver after a failure too. */
-bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX]);
 
 /* addresses.c */
 uint32_t server_address(uint32_t machine, uint32_t move_count);

@@ -9,6 +9,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/campaign.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 #include "tests/calibration/figure.h"
 #include "tests/calibration/samples.h"
@@ -256,7 +257,7 @@ int main(int argc, char **argv)
         } else if (strcmp(argv[i], "--server-binary") == 0) {
             const char *binary = argv[i + 1];
             const struct server_options etcd = {.name = "etcd", .binaries = &binary, .binary_count = 1};
-            options.plan.target = server_open(&etcd, error);
+            options.plan.target = server_open(&driver_products, &etcd, error);
             if (!options.plan.target) {
                 fprintf(stderr, "calibrate: %s\n", error);
                 return 2;

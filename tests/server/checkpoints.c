@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/explain/branches.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 #include "sim/target/target.h"
 
@@ -45,7 +46,7 @@ int main(int count, char **words)
                                            .binary_count = 1,
                                            .programs = (const char *[]){count > 5 ? words[3] : NULL},
                                            .program_count = 1};
-    struct sim_target *target = options.name ? server_open(&options, error) : NULL;
+    struct sim_target *target = options.name ? server_open(&driver_products, &options, error) : NULL;
     struct script_file *file = target ? script_open_for(target, words[4], NULL, 0, error) : NULL;
     bool is_good = file != NULL;
     if (!file) {

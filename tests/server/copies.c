@@ -4,6 +4,7 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/campaign.h"
 #include "sim/check/signature.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 #include "sim/shrink/shrink.h"
 #include "sim/target/target.h"
@@ -111,7 +112,7 @@ int main(int count, char **words)
     const struct server_options options = {.name = count > 3 ? words[1] : NULL,
                                            .binaries = (const char *[]){count > 3 ? words[2] : NULL},
                                            .binary_count = 1};
-    struct sim_target *target = options.name ? server_open(&options, error) : NULL;
+    struct sim_target *target = options.name ? server_open(&driver_products, &options, error) : NULL;
     copy_count =
         mmap(NULL, 2 * sizeof *copy_count, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (!target || copy_count == MAP_FAILED) {

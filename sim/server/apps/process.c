@@ -6,7 +6,6 @@
 #include "sim/check/evidence.h"
 #include "sim/linux/control.h"
 #include "sim/server/containers/services.h"
-#include "sim/server/etcd/discovery.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/others.h"
@@ -253,6 +252,13 @@ static void endpoint(struct sim_world *world, sim_machine_number member, char ou
     }
 }
 
+static uint32_t describe_discovery(const struct sim_world *world, struct base_arena *arena,
+                                   struct sim_app_options *out)
+{
+    const struct server *server = world->target->context;
+    return server->driver->discovery(world, arena, out);
+}
+
 const struct sim_app_host server_app_host = {.check = check,
                                              .start = start,
                                              .signal = send_signal,
@@ -260,6 +266,6 @@ const struct sim_app_host server_app_host = {.check = check,
                                              .address = address_of,
                                              .endpoint = endpoint,
                                              .request = server_http_request,
-                                             .discovery = etcd_discovery_service,
+                                             .discovery = describe_discovery,
                                              .services = &server_service_host,
                                              .processes = &server_process_host};

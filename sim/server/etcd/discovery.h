@@ -5,7 +5,7 @@
 
 #include "sim/server/state.h"
 
-/* The `discovery` of struct sim_app_host. */
+/* The `discovery` of struct server_driver. */
 uint32_t etcd_discovery_service(const struct sim_world *world, struct base_arena *arena,
                                 struct sim_app_options *out);
 /* Adds the flags for what c:bootstrap has told this member, if any. */

@@ -1,8 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/server/etcd/config/config.h"
+#include "sim/server/etcd/discovery.h"
 #include "sim/server/etcd/exit_messages.h"
+#include "sim/server/etcd/initial_data.h"
+#include "sim/server/etcd/retention.h"
 #include "sim/server/etcd/rules.h"
+#include "sim/server/members/members.h"
+#include "sim/target/guarded.h"
 
 #include <stdio.h>
 
@@ -63,6 +69,12 @@ static void conclude(struct sim_world *world)
     }
 }
 
+static void prepare(struct server_node *node, const struct server_command *command)
+{
+    etcd_declare_retention(node, command);
+    etcd_install_data(node, command);
+}
+
 static const char *const tools[] = {"etcdctl", "etcdutl", NULL};
 
 const struct server_driver etcd_driver = {
@@ -83,6 +95,10 @@ const struct server_driver etcd_driver = {
     .member_size = sizeof(struct etcd_member),
     .inspect = etcd_inspect,
     .command = etcd_command,
+    .prepare = prepare,
+    .write_config = etcd_config_write_file,
+    .discovery = etcd_discovery_service,
+    .free = etcd_config_close,
     .tool = etcd_tool,
     .keeps_data = etcd_keeps_data,
     .observe = etcd_observe,
@@ -110,3 +126,24 @@ const struct server_driver etcd_driver = {
     .tool_output = etcd_see_tool_line,
     .take_restored = etcd_take_restored,
 };
+
+bool etcd_open(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    char name[sizeof server->name];
+    server->driver = &etcd_driver;
+    server->target.perform = sim_guarded_perform;
+    server->target.rules = SIM_GUARDED_RULES;
+    if (!server_members_find(server, etcd_driver.recognise, NULL, error) ||
+        (server->members && !server_members_use_image(server, error))) {
+        return false;
+    }
+    const struct server_options from_image = {.name = etcd_driver.name};
+    if (!server_binaries_init(&server->binaries, server->driver,
+                              server->members ? &from_image : &server->options, error)) {
+        return false;
+    }
+    etcd_apply_version_defaults(server);
+    (void)snprintf(name, sizeof name, "etcd %s", server->binaries.initial->version);
+    memcpy(server->name, name, sizeof name);
+    return true;
+}

@@ -170,4 +170,9 @@ struct member_backup_info etcd_read_database(struct base_bytes file);
 void etcd_see_tool_line(struct server_node *node, struct base_bytes line);
 int64_t etcd_take_restored(struct server_node *node, const struct server_command *command);
 
+/* etcd.c */
+extern const struct server_driver etcd_driver;
+/* The `open` of struct server_products, for etcd. */
+bool etcd_open(struct server *server, char error[SERVER_ERROR_MAX]);
+
 #endif

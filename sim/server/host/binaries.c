@@ -94,8 +94,8 @@ bool server_binaries_add(struct server_binaries *binaries, const struct server_d
                          const char *name, const char *path, char error[SERVER_ERROR_MAX])
 {
     char release[SERVER_PATH_MAX];
-    if (server_is_release(path) && access(path, F_OK) != 0) {
-        if (!server_find_release(path, release, error)) {
+    if (binaries->products->is_release(path) && access(path, F_OK) != 0) {
+        if (!binaries->products->find_release(path, release, error)) {
             return false;
         }
         path = release;
@@ -285,7 +285,7 @@ bool server_binaries_init(struct server_binaries *binaries, const struct server_
             return false;
         }
     }
-    if ((server_is_release(options->name) &&
+    if ((binaries->products->is_release(options->name) &&
          !server_binaries_add(binaries, driver, driver->program, options->name, error)) ||
         !choose_initial(binaries, driver, error)) {
         return false;

@@ -27,6 +27,7 @@ struct server_binary {
 };
 
 struct server_binaries {
+    const struct server_products *products; /* Needed to add a binary. */
     struct server_binary items[SERVER_PROGRAMS_MAX];
     uint32_t count;
     const struct server_binary *initial; /* What members run unless a scenario names another. */
@@ -41,7 +42,7 @@ struct server_binaries {
     char build[64 * (SERVER_BINARIES_MAX + 2)];
 };
 
-/* `binaries` is zeroed. Release it after a failure too. */
+/* `binaries` has no items yet. Release it after a failure too. */
 bool server_binaries_init(struct server_binaries *binaries, const struct server_driver *driver,
                           const struct server_options *options, char error[SERVER_ERROR_MAX]);
 void server_binaries_release(struct server_binaries *binaries);

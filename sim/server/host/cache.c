@@ -158,19 +158,3 @@ bool server_cache_has_program(const char *path)
     const char *name = strrchr(path, '/');
     return name && server_cache_path("programs/", name + 1, copy) && strcmp(copy, path) == 0;
 }
-
-bool server_is_release(const char *word)
-{
-    return strncmp(word, "etcd@", strlen("etcd@")) == 0 && !strchr(word, '/');
-}
-
-bool server_find_release(const char *release, char out[SERVER_PATH_MAX], char error[SERVER_ERROR_MAX])
-{
-    if (server_find_unpacked(release, "usr/bin/etcd", out)) {
-        return true;
-    }
-    (void)snprintf(error, SERVER_ERROR_MAX,
-                   "found no %.100s in the cache. Download it with: faultline server --get %.100s", release,
-                   release);
-    return false;
-}

@@ -21,9 +21,5 @@ void server_cache_prune(const char *part, uint32_t count_max);
 bool server_cache_program(struct base_bytes bytes, char out[SERVER_PATH_MAX]);
 /* Is this the path of such a copy? */
 bool server_cache_has_program(const char *path);
-/* Does the word have the form "etcd@VERSION"? */
-bool server_is_release(const char *word);
-/* Finds the server binary of such a release, or explains how to get it. */
-bool server_find_release(const char *release, char out[SERVER_PATH_MAX], char error[SERVER_ERROR_MAX]);
 
 #endif

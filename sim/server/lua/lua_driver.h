@@ -286,4 +286,7 @@ int driver_http_parser(lua_State *lua);
  * { status, headers } if the response is complete, or nil, the wrong line and what was expected. */
 int driver_http_feed(lua_State *lua);
 
+/* open.c: the `open` of struct server_products, for a driver in Lua. */
+bool driver_open_file(struct server *server, char error[SERVER_ERROR_MAX]);
+
 #endif

@@ -300,7 +300,7 @@ static void free_file(struct server *server)
     free(file);
 }
 
-bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
+bool driver_open_file(struct server *server, char error[SERVER_ERROR_MAX])
 {
     static const luaL_Reg natives[] = {{"begin", begin},
                                        {"declare", declare},

@@ -4,6 +4,7 @@
 
 #include "sim/base/budget.h"
 #include "sim/base/memory.h"
+#include "sim/server/lua/drivers.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -260,7 +261,7 @@ bool driver_learn(struct server *server, char *error)
     return is_good;
 }
 
-const char *server_trial_report(const struct sim_target *target)
+const char *driver_trial_report(const struct sim_target *target)
 {
     if (!target->hooks) {
         return NULL;

@@ -11,9 +11,6 @@
 #include "sim/server/state.h"
 
 #include "core/base/hash.h"
-#include "sim/server/etcd/config/config.h"
-#include "sim/server/etcd/initial_data.h"
-#include "sim/server/etcd/retention.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
@@ -63,12 +60,12 @@ static uint64_t hash_command(const struct server_command *command)
 
 static void spawn_server(struct server_node *node)
 {
-    etcd_declare_retention(node, &node->next);
-    etcd_install_data(node, &node->next);
+    const struct server_driver *driver = node->server->driver;
+    driver->prepare(node, &node->next);
     node->command_hash = hash_command(&node->next);
-    etcd_config_write_file(node, &node->next);
+    driver->write_config(node, &node->next);
     node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});
-    node->server->driver->started(node);
+    driver->started(node);
 }
 
 /* A later flag overrides an earlier one, so the most specific come last. */

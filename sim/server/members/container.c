@@ -164,35 +164,11 @@ static void see_in_member(struct server_node *node, const struct linux_execution
     }
 }
 
-/* The shipped driver for this program, or NULL. */
-static const char *driver_for(struct server_node *node, const struct linux_execution *execution)
-{
-    static const char *const known[][2] = {{"redis-server", "redis"},
-                                           {"valkey-server", "valkey"},
-                                           {"nats-server", "nats"},
-                                           {"postgres", "postgres"},
-                                           {"mariadbd", "mariadb"}};
-    const char *slash = strrchr(execution->arguments[0], '/');
-    for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
-        if (strcmp(slash ? slash + 1 : execution->arguments[0], known[i][0]) == 0) {
-            return known[i][1];
-        }
-    }
-    for (const char *const *word = execution->arguments; *word; word++) {
-        if (strcmp(*word, "org.apache.zookeeper.server.quorum.QuorumPeerMain") == 0) {
-            return "zookeeper";
-        }
-    }
-    struct server_settings settings;
-    server_settings_init(&settings);
-    return etcd_driver.recognise(NULL, node, execution, &settings) ? etcd_driver.name : NULL;
-}
-
 static void see_in_other(struct server_node *node, const struct server_service *service,
                          const struct linux_execution *execution)
 {
     const struct server_driver *driver = node->server->driver;
-    const char *name = driver_for(node, execution);
+    const char *name = node->server->products->driver_for(node, execution);
     if (!name || service->spec->role == DEPLOYMENT_APPLICATION ||
         service->options.exits.final == SIM_FINAL_COMPLETED) {
         return;

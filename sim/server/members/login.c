@@ -87,19 +87,6 @@ static bool take_password(struct server_members *members, const char *source)
     return slot < members->count;
 }
 
-/* These servers accept a login that they do not need, so a variable without effect does no harm. */
-static void take_usual(struct server_members *members, const char *product)
-{
-    static const char *const usual[][2] = {{"etcd", "ETCD_ROOT_PASSWORD"},
-                                           {"redis", "REDIS_PASSWORD"},
-                                           {"valkey", "VALKEY_PASSWORD"}};
-    for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++) {
-        if (strcmp(usual[i][0], product) == 0) {
-            (void)take_password(members, usual[i][1]);
-        }
-    }
-}
-
 bool server_members_find_login(const struct server *server, char error[SERVER_ERROR_MAX])
 {
     struct server_members *members = server->members;
@@ -118,8 +105,9 @@ bool server_members_find_login(const struct server *server, char error[SERVER_ER
             "%s: no member has such a variable or file; expected the place of the password, not its text",
             option ? "--login" : "x-faultline.client.password_file");
     }
-    if (!source && !declared(members, "password") && !declared(members, "cert")) {
-        take_usual(members, server->driver->name);
+    const char *usual = server->products->password_variable(server->driver->name);
+    if (usual && !source && !declared(members, "password") && !declared(members, "cert")) {
+        (void)take_password(members, usual);
     }
 
     const char *password = server_credential(server, "password");

@@ -5,6 +5,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/check/ledger.h"
 #include "sim/script/script.h"
+#include "sim/server/lua/drivers.h"
 #include "sim/server/protocols/buffer.h"
 #include "sim/server/server.h"
 #include "sim/target/target.h"
@@ -46,7 +47,8 @@ static bool record(const char *binary, const char *path)
 {
     char error[SERVER_ERROR_MAX + SCRIPT_TEXT_MAX];
     struct sim_target *target =
-        server_open(&(struct server_options){.name = "etcd",
+        server_open(&driver_products,
+                    &(struct server_options){.name = "etcd",
                                              .arguments = "--max-request-bytes=300000",
                                              .binaries = &binary,
                                              .binary_count = 1},

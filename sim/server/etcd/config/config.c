@@ -15,11 +15,11 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/check/evidence.h"
+#include "sim/server/etcd/config/core.h"
 #include "sim/server/etcd/config/document.h"
 #include "sim/server/etcd/config/file.h"
 #include "sim/server/etcd/config/trial.h"
 #include "sim/server/etcd/etcd.h"
-#include "sim/server/etcd/operator/evidence.h"
 #include "sim/server/host/identity.h"
 
 #include <assert.h>
@@ -220,11 +220,23 @@ static void add_identity(const struct etcd_config *config, struct server *server
     server_identity_add(&server->binaries, "configuration", "config", &sha);
 }
 
+uint32_t etcd_count_listed(const char *list)
+{
+    json_t *names = json_object();
+    while (*(list += strspn(list, ", \n")) != '\0') {
+        size_t size = strcspn(list, "=,");
+        if (list[size] == '=') {
+            (void)json_object_setn_nocheck(names, list, size, json_true());
+        }
+        list += strcspn(list, ",");
+    }
+    uint32_t count = (uint32_t)json_object_size(names);
+    json_decref(names);
+    return count;
+}
+
 static bool load(struct etcd_config *config, const struct server *server)
 {
-    if (server->driver != &etcd_driver) {
-        return etcd_file_fail(&config->file, 0, "only --server etcd takes a configuration file");
-    }
     if (!etcd_config_read_member(&config->file, server->options.config)) {
         return false;
     }
@@ -255,8 +267,15 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
     if (!server->options.config) {
         return true;
     }
+    if (server->driver != &etcd_driver) {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "--server-config: %.300s: only --server etcd takes a configuration file",
+                       server->options.config);
+        return false;
+    }
+
     struct etcd_config *config = sim_allocate(sizeof *config);
-    server->config = config;
+    server->driver_state = config;
     if (!load(config, server)) {
         describe_error(&config->file, server->options.config, error);
         return false;
@@ -272,11 +291,12 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
 
 void etcd_config_close(struct server *server)
 {
-    if (server->config) {
-        etcd_file_release(&server->config->file);
-        json_decref(server->config->options);
-        free(server->config->options_text);
-        free(server->config);
+    struct etcd_config *config = server->driver_state;
+    if (config) {
+        etcd_file_release(&config->file);
+        json_decref(config->options);
+        free(config->options_text);
+        free(config);
     }
 }
 
@@ -290,7 +310,7 @@ static void list_setting(char *list, size_t size, const struct etcd_setting *set
 }
 
 /* Returns whether the setting is known to be one of etcd's. */
-static bool take_for_core(const struct etcd_setting *setting, json_t *options, struct server_core_config *out)
+static bool take_for_core(const struct etcd_setting *setting, json_t *options, struct etcd_core_config *out)
 {
     static const struct server_binary any_version;
     if (setting->is_foreign || setting->value[0] == '\0' || is_replaced(setting)) {
@@ -309,10 +329,10 @@ static bool take_for_core(const struct etcd_setting *setting, json_t *options, s
     return is_option;
 }
 
-static bool configure_core(struct etcd_file *file, struct server_core_config *out)
+static bool configure_core(struct etcd_file *file, struct etcd_core_config *out)
 {
-    *out = (struct server_core_config){.members =
-                                           etcd_count_listed(etcd_file_find(file, "initial-cluster")->value)};
+    *out = (struct etcd_core_config){.members =
+                                         etcd_count_listed(etcd_file_find(file, "initial-cluster")->value)};
     json_t *options = json_pack("{s:f, s:f}", "heartbeat", 0.1, "election", 1.0);
     bool is_etcds = !file->document; /* The other formats name etcd, so their silence means its defaults. */
     for (uint32_t i = 0; i < file->count; i++) {
@@ -323,7 +343,7 @@ static bool configure_core(struct etcd_file *file, struct server_core_config *ou
     return is_etcds || refuse_unused(file, "a core applies (--server etcd applies more)");
 }
 
-bool server_configure_core(const char *path, struct server_core_config *out, char error[SERVER_ERROR_MAX])
+bool etcd_configure_core(const char *path, struct etcd_core_config *out, char error[SERVER_ERROR_MAX])
 {
     struct etcd_file *file = sim_allocate(sizeof *file);
     bool is_read = etcd_config_read_member(file, path) && configure_core(file, out);
@@ -355,7 +375,7 @@ static void note_names(const struct server_node *node, const char *verb, enum fa
 /* Leaves out the values, which may be secret. */
 static void note_settings(const struct server_node *node, const char *verb, enum fate first, enum fate last)
 {
-    const struct etcd_config *config = node->server->config;
+    const struct etcd_config *config = node->server->driver_state;
     char names[CHECK_LIMIT_TEXT_MAX - 40];
     struct sim_text text = sim_text_in(names, sizeof names);
     for (uint32_t i = 0; i < config->file.count; i++) {
@@ -390,7 +410,7 @@ static bool is_overridden_flag(const struct sim_cluster_options *own, const stru
 
 void etcd_config_apply(const struct server_node *node, struct server_command *command)
 {
-    const struct etcd_config *config = node->server->config;
+    const struct etcd_config *config = node->server->driver_state;
     const struct sim_cluster_options *own = &node->machine->options;
     if (!config) {
         return;
@@ -425,7 +445,8 @@ static bool is_overridden_option(const struct server_node *node, const struct et
 {
     size_t prefix_size =
         strncmp(setting->name, "experimental-", strlen("experimental-")) == 0 ? strlen("experimental-") : 0;
-    const json_t *options = node->server->config->options;
+    const struct etcd_config *config = node->server->driver_state;
+    const json_t *options = config->options;
     size_t slot = 0;
     for (const char *flag; (flag = etcd_next_changed_flag(&node->machine->options, options, &slot));) {
         if (strcmp(flag, setting->name + prefix_size) == 0) {
@@ -438,7 +459,7 @@ static bool is_overridden_option(const struct server_node *node, const struct et
 /* Did etcd_config_apply add this flag? The file has the setting already, as the user wrote it. */
 static bool is_from_file(const struct server_node *node, const char *word)
 {
-    const struct etcd_config *config = node->server->config;
+    const struct etcd_config *config = node->server->driver_state;
     for (uint32_t i = 0; i < config->file.count; i++) {
         const struct etcd_setting *setting = &config->file.settings[i];
         char flag[ETCD_NAME_MAX + ETCD_VALUE_MAX + 4];
@@ -453,7 +474,7 @@ static bool is_from_file(const struct server_node *node, const char *word)
 
 void etcd_config_write_file(const struct server_node *node, struct server_command *command)
 {
-    const struct etcd_config *config = node->server->config;
+    const struct etcd_config *config = node->server->driver_state;
     const struct sim_cluster_options *own = &node->machine->options;
     if (!config || !config->file.document) {
         return;

@@ -18,8 +18,11 @@ bool etcd_config_try(const struct server_binary *binary, struct etcd_file *file)
 bool etcd_config_is_simulated(const struct etcd_setting *setting);
 /* How many such settings the file states; 0 if it cannot be read. */
 uint32_t etcd_config_count_simulated(const char *path);
+/* The distinct names in "a=URL,a=URL,b=URL". */
+uint32_t etcd_count_listed(const char *list);
 
-/* These four do nothing without the option. The first needs the binaries, and extends their identity. */
+/* These four do nothing without the option. The first needs the binaries, and extends their identity. The
+ * settings are the server's `driver_state`. */
 bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX]);
 void etcd_config_close(struct server *server);
 /* Adds the settings that are no cluster options, and notes in the report what became of each. */

@@ -64,21 +64,6 @@ void etcd_evidence_add_problem(json_t *evidence, bool is_bootstrap, const char *
                                    "is_bootstrap", is_bootstrap));
 }
 
-uint32_t etcd_count_listed(const char *list)
-{
-    json_t *names = json_object();
-    while (*(list += strspn(list, ", \n")) != '\0') {
-        size_t size = strcspn(list, "=,");
-        if (list[size] == '=') {
-            (void)json_object_setn_nocheck(names, list, size, json_true());
-        }
-        list += strcspn(list, ",");
-    }
-    uint32_t count = (uint32_t)json_object_size(names);
-    json_decref(names);
-    return count;
-}
-
 /* --- what a configuration states --- */
 
 static void mark_distribution(json_t *fact, const struct etcd_file *file)

@@ -51,7 +51,5 @@ json_t *etcd_evidence_add_fact(json_t *evidence, const char *key, json_t *value,
                                const char *file, uint32_t line);
 /* `text` is one or more sentences. */
 void etcd_evidence_add_problem(json_t *evidence, bool is_bootstrap, const char *text, enum etcd_topic topic);
-/* The distinct names in "a=URL,a=URL,b=URL". */
-uint32_t etcd_count_listed(const char *list);
 
 #endif

@@ -5,6 +5,7 @@
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
+#include "sim/server/etcd/config/config.h"
 #include "sim/server/etcd/operator/log_writers.h"
 
 #include <assert.h>
