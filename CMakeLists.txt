@@ -159,6 +159,9 @@ add_subdirectory(sim/server)
 add_subdirectory(sim/debug)
 add_subdirectory(sim/server/containers)
 add_subdirectory(sim/server/kubernetes)
+add_subdirectory(sim/server/etcd)
+add_subdirectory(sim/server/lua)
+add_subdirectory(sim/server/etcd/operator)
 add_subdirectory(reports)
 include(sim/compat/compat.cmake)
 
@@ -174,6 +177,7 @@ endif()
 include(sim/cmd/embedded.cmake)
 add_executable(faultline ${embedded})
 add_subdirectory(sim/cmd)
+add_subdirectory(sim/cmd/test)
 target_link_libraries(faultline PRIVATE faultline_strict faultline_server faultline_image faultline::reports)
 # Its C++ is one header of random numbers: not worth a library to load at start.
 # Some distributions package the static library separately.

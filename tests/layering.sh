@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # layering.sh ROOT: includes point down. Each row below is a folder and what its files
 # may include beside the folder itself; the longest folder that fits decides, or a file's own row. A trailing
-# slash admits a folder with all below it.
+# slash admits a folder with all below it. FOLDER/* admits its interface: the headers at its top that are not hidden.
+# A single header is an exception, which must be in use.
 #
 #   base ← {raft, wal, kv, lease, wire} ← member, and base, wire ← client: modules of the
 #   core know each other by their types.h only; disk.h and host.h are the two tables
@@ -38,6 +39,11 @@ grep -rE '^ *# *include "' --include='*.[ch]' --include='*.def' --include='*.cpp
 function allow(folder, list) {
     may[folder] = list
 }
+function hide(headers,    list, i) {
+    for (i = split(headers, list, " "); i > 0; i--) {
+        is_hidden[list[i]] = 1
+    }
+}
 BEGIN {
     types = "core/raft/types.h core/kv/types.h"
     allow("core", "core/base/ core/raft/raft.h core/wire/wire.h " types)
@@ -51,11 +57,11 @@ BEGIN {
     allow("core/client", "core/base/ core/wire/ " types)
     allow("core/member", "core/base/ core/raft/ core/wal/ core/kv/ core/lease/ core/wire/ core/disk.h core/host.h")
     allow("sim/base", "core/base/bytes.h core/base/hash.h core/base/sha256.h")
-    allow("sim/check", "core/ sim/check/histories/witness.h sim/check/models/ sim/base/affixes.h sim/base/bulk_hash.h sim/base/encoding.h sim/base/environment.h sim/base/private_values.h sim/base/text.h sim/check/histories/linear.h")
+    allow("sim/check", "core/ sim/base/ sim/check/models/ sim/check/histories/linear.h sim/check/histories/witness.h")
     allow("sim/check/histories", "core/base/ sim/base/ sim/check/models/ sim/check/markup.h sim/check/table.h sim/check/utf8.h")
-    allow("sim/check/models", "core/base/ sim/base/encoding.h sim/check/markup.h sim/check/table.h sim/check/utf8.h")
+    allow("sim/check/models", "core/base/ sim/base/ sim/check/markup.h sim/check/table.h sim/check/utf8.h")
     allow("sim/disk", "core/base/ core/disk.h sim/base/")
-    allow("sim/linux", "core/base/ sim/base/ sim/disk/bandwidth.h sim/disk/chosen_files.h sim/disk/disk.h sim/disk/posix.h sim/disk/strict.h sim/disk/watcher.h")
+    allow("sim/linux", "core/base/ sim/base/ sim/disk/*")
     allow("sim/yaml", "sim/base/")
     allow("sim/deployment", "sim/base/ sim/deployment/")
     allow("sim/deployment/compose", "sim/base/ sim/yaml/")
@@ -64,18 +70,29 @@ BEGIN {
     allow("sim/symbols", "core/base/ sim/base/")
     allow("sim/guest", "core/ sim/base/")
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
-    allow("sim/world", "core/ sim/disk/observer.h sim/check/deferred.h sim/check/raft/preconditions.h sim/check/lease_ends.h sim/check/client/other_clients.h sim/check/ledger.h sim/check/finding/ sim/check/workloads/writes.h sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/utf8.h sim/check/client/final_reads.h sim/disk/bandwidth.h sim/disk/disk.h sim/disk/chosen_files.h sim/disk/stall.h sim/disk/strict.h sim/disk/watcher.h sim/guest/ sim/trace/ sim/target/hooks.h sim/target/target.h")
+    allow("sim/world", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/disk/* sim/guest/ sim/trace/ " \
+        "sim/check/client/final_reads.h sim/check/client/other_clients.h sim/check/raft/preconditions.h sim/check/workloads/operations.h sim/check/workloads/writes.h sim/target/hooks.h sim/target/target.h")
     allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
-    allow("sim/server", "core/ sim/trace/ sim/disk/observer.h sim/check/deferred.h sim/check/raft/observed/rules.h sim/check/workloads/writes.h sim/disk/posix.h sim/disk/strict.h sim/linux/file_events.h sim/campaign/claims.def sim/check/client/initial_store.h sim/check/client/swap.h sim/check/finding/ sim/check/models/ sim/base/ sim/disk/chosen_files.h sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/client/other_clients.h sim/linux/contacts.h sim/linux/process/refused.h sim/linux/simplifications.def sim/linux/control.h sim/linux/lock_sites.h sim/linux/native/native.h sim/symbols/lock_sites.h sim/check/signature.h sim/check/utf8.h sim/deployment/description.h sim/debug/debug.h sim/image/catalog.h sim/image/image.h sim/deployment/kubernetes/kubernetes.h sim/linux/container.h sim/symbols/symbols.h sim/symbols/debugging.h sim/linux/linux.h sim/linux/inspect.h sim/script/ sim/target/ sim/world/ sim/yaml/")
+    allow("sim/server", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/deployment/* sim/disk/* sim/image/* sim/linux/* sim/script/ sim/symbols/* sim/target/ sim/trace/* sim/world/ " \
+        "sim/check/client/other_clients.h sim/check/workloads/writes.h sim/debug/debug.h sim/deployment/kubernetes/kubernetes.h sim/linux/native/native.h sim/linux/process/refused.h")
+    allow("sim/server/etcd", "core/ sim/base/ sim/check/* sim/disk/* sim/linux/* sim/server/ sim/target/ sim/world/ sim/yaml/ " \
+        "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h")
+    allow("sim/server/lua", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/server/ sim/target/ sim/world/ " \
+        "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h")
+    allow("sim/server/lua/products.c", "sim/server/lua/ sim/server/etcd/ sim/server/")
+    allow("sim/server/etcd/operator", "core/ sim/base/ sim/check/* sim/server/etcd/ sim/server/")
+    allow("sim/cmd/test", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/server/ sim/symbols/* sim/world/ sim/debug/debug.h")
     allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")
     allow("sim/compat", "core/ sim/ reports/")
-    allow("sim/script", "core/ sim/trace/ sim/check/utf8.h sim/check/client/last_lease.h sim/check/generations.h sim/check/deferred.h sim/target/hooks.h sim/check/finding/ sim/check/models/ sim/base/ sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/states.h sim/check/signature.h sim/trace/record.h sim/world/ sim/target/target.h sim/target/capabilities.def")
-    allow("sim/campaign", "core/ sim/trace/ sim/check/ledger.h sim/check/finding/ sim/check/models/ sim/base/ sim/check/check.h sim/check/evidence.h sim/check/verdict.h sim/check/states.h sim/check/judges.def sim/check/signature.h sim/check/utf8.h sim/script/ sim/trace/call_text.h sim/trace/events.def sim/trace/record.h sim/world/ sim/target/target.h")
-    allow("sim/shrink", "core/ sim/check/finding/ sim/base/ sim/campaign/ sim/check/check.h sim/check/verdict.h sim/check/signature.h sim/script/ sim/trace/record.h sim/world/ sim/target/target.h")
-    allow("sim/explain", "core/ sim/base/child_wait.h sim/campaign/ sim/check/signature.h sim/script/ sim/target/target.h")
+    allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/target/* sim/trace/* sim/world/ sim/check/client/last_lease.h")
+    allow("sim/campaign", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/script/ sim/target/* sim/trace/* sim/world/")
+    allow("sim/shrink", "core/ sim/base/ sim/campaign/ sim/check/* sim/check/finding/ sim/script/ sim/target/* sim/trace/* sim/world/")
+    allow("sim/explain", "core/ sim/base/ sim/campaign/ sim/check/* sim/script/ sim/target/*")
     allow("sim/bench", "core/ sim/")
     allow("sim/cmd", "core/ sim/ reports/")
     allow("reports", "core/ sim/")
+    hide("sim/check/consistency.h sim/check/markup.h sim/check/table.h sim/disk/strict_state.h sim/image/folder_archive.h")
+    hide("sim/linux/allocator.h sim/linux/backend.h sim/linux/kernel.h sim/symbols/go_table.h sim/symbols/statements.h sim/trace/format.h")
     floor("self answers conf_change cluster commit_index")
     floor("contacts stores watches greeting database")
     floor("proposals")
@@ -108,12 +125,15 @@ function is_below(header, file) {
     return header == file || floors[header] < floors[file] || (header == "lessor" && file == "read")
 }
 function folder_of(path) {
-    while (!(path in may)) {
+    while (!(path in may) && path ~ /\//) {
         sub(/\/[^\/]*$/, "", path)
     }
     return path
 }
 function fits(target, pattern) {
+    if (sub(/\*$/, "", pattern)) {
+        return index(target, pattern) == 1 && substr(target, length(pattern) + 1) !~ /\// && !(target in is_hidden)
+    }
     return pattern ~ /\/$/ ? index(target, pattern) == 1 : target == pattern
 }
 {
@@ -121,10 +141,10 @@ function fits(target, pattern) {
     good = folder_of($2) == folder
     # Targets implement the machines of a world, so they see its inside.
     is_friend = folder == "sim/compat" || (folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h")
-    # The debugger looks into the machines of the server target.
-    is_friend = is_friend || (folder == "sim/debug" && $2 == "sim/server/state.h")
-    # Drivers run in the sandbox of scenarios.
-    is_friend = is_friend || ($1 ~ /^sim\/server\/lua\// && $2 == "sim/script/state.h")
+    # Drivers and the debugger work on the machines of the server target.
+    is_friend = is_friend || (folder ~ /^sim\/(debug|server\/.*)$/ && $2 == "sim/server/state.h")
+    # Drivers in Lua run in the sandbox of scenarios, and attach to containers.
+    is_friend = is_friend || (folder == "sim/server/lua" && ($2 == "sim/script/state.h" || $2 == "sim/server/containers/inside.h"))
     if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {
         printf "%s: found include \"%s\", expected no other folder to see the inside of that one\n", $1, $2
         status = 1
@@ -132,6 +152,12 @@ function fits(target, pattern) {
     count = split(may[folder], patterns, " ")
     for (i = 1; i <= count; i++) {
         good = good || fits($2, patterns[i])
+    }
+    is_used[folder, $2] = 1
+    # Rows that admit all of sim do not reach the top layer.
+    owner = folder_of($2)
+    if (owner != folder && (owner == "sim/cmd/test" || (owner == "sim/server/etcd/operator" && folder != "sim/cmd"))) {
+        good = 0
     }
     if ($2 !~ /\//) {
         printf "%s: found include \"%s\", expected a path from the root\n", $1, $2
@@ -192,7 +218,18 @@ function check_readme(folder,    page, line, text, is_inside, allowed, words, i,
         status = 1
     }
 }
+function check_exceptions(row,    patterns, i) {
+    for (i = split(may[row], patterns, " "); i > 0; i--) {
+        if (patterns[i] ~ /^sim\/.*\.(h|def)$/ && !((row, patterns[i]) in is_used)) {
+            printf "tests/layering.sh: found no include of %s in %s, expected no exception for it\n", patterns[i], row
+            status = 1
+        }
+    }
+}
 END {
+    for (row in may) {
+        check_exceptions(row)
+    }
     for (i = split(folders, list, " "); i > 0; i--) {
         check_readme(list[i])
     }

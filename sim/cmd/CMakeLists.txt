@@ -62,20 +62,6 @@ target_sources(faultline PRIVATE
     start.c
     sweep_changes.c
     target.c
-    test/capture.c
-    test/causes.c
-    test/compare.c
-    test/failures.c
-    test/filter.c
-    test/go.c
-    test/options.c
-    test/probes.c
-    test/reduce.c
-    test/report.c
-    test/rerun.c
-    test/survey.c
-    test/test.c
-    test/trial.c
     trace.c
     trial.c
     until_sure.c
