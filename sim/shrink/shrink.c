@@ -7,6 +7,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/check/signature.h"
 #include "sim/script/bindings/prelude.h"
+#include "sim/script/internal_error.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/shrink/host.h"
@@ -210,7 +211,7 @@ static void search(struct campaign_shrink_host host, struct script_tape *tape, u
         read_result(lua, tape, host.shrink);
     } else {
         host.shrink->end = CAMPAIGN_SHRINK_UNJUDGED;
-        (void)snprintf(host.shrink->why, sizeof host.shrink->why, "internal error, a bug in Faultline: %.900s", host.error);
+        (void)snprintf(host.shrink->why, sizeof host.shrink->why, SCRIPT_INTERNAL_ERROR "%.900s", host.error);
     }
     lua_close(lua);
     free(host.size.acts);
