@@ -4,8 +4,10 @@
 last_release=ce755a9b
 
 # changed_files [COMMIT]: also those that are not committed. Prints nothing without the history.
+# A file that has only moved, or whose includes have, is unchanged.
 changed_files() {
     git cat-file -e "${1:-$last_release}^{commit}" 2>/dev/null || return 0
-    git diff --name-only --diff-filter=d "$(git merge-base HEAD "${1:-$last_release}")"
+    git diff --no-ext-diff --no-color --dst-prefix=b/ -U0 -M -l0 --diff-filter=d -I '^#include "' \
+        "$(git merge-base HEAD "${1:-$last_release}")" | sed -n 's|^+++ b/||p'
     git ls-files --others --exclude-standard
 }
