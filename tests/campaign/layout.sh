@@ -39,17 +39,17 @@ runs 0 '^warning: not shown that' 'expect(not c:client():put("k", string.rep("x"
 test_case "a pass without a fault says so"
 runs 0 '^held, but no fault was injected; .*c:nemesis' 'expect(c:client():put("k", "v"))'
 
-test_case "a failure has three short commands, which work"
+test_case "a failure has four short commands, which work"
 { scenario first "$crash record('took', 1) expect(false)"; scenario second "$crash"; } >fails.lua
 gives 1 '^expect: fails.lua:1' run fails.lua --seeds 2 --fail-fast --jobs 1 --junit r.xml
-is "the commands" "replay last,explain last,shrink last" "$(commands)"
+is "the commands" "replay last,replay last --html run.html,explain last,shrink last" "$(commands)"
 lacks '--seed\|^  not run\|new findings\|metric'
 fits 30
 has 'faultline replay fails.lua --seed 1' r.xml
 gives 1 '^scenario "first", seed 1' replay last
-is "the commands" "explain last,shrink last" "$(commands)"
+is "the commands" "replay last --html run.html,explain last,shrink last" "$(commands)"
 gives 1 'Which faults were needed' explain last --runs 2
-is "the commands" "replay last,shrink last" "$(commands)"
+is "the commands" "replay last,replay last --html run.html,shrink last" "$(commands)"
 gives 1 'already is the regression test' shrink last --jobs 1
 
 test_case "a run that differs from the last failure is not called that"
@@ -81,7 +81,7 @@ test_case "of several failures, one is last, and a repeated one has a line"
     scenario c 'expect(false, "another")'
 } >several.lua
 gives 1 'expect, as above, in seed 1' run several.lua --seeds 1
-is "the commands" "replay last,explain last,shrink last" "$(commands)"
+is "the commands" "replay last,replay last --html run.html,explain last,shrink last" "$(commands)"
 has ' replay several.lua --seed 1 --scenario unjudged$'
 has ' replay several.lua --seed 1 --scenario c$'
 lacks '^scenario "b"'

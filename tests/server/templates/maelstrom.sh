@@ -33,13 +33,13 @@ test_case "a partition cuts a forwarded request"
 plays 0 '1 held' 'cli:put("k", "v"); c:isolate(c[2]); expect(not c:client { endpoints = c[2], timeout = 1 }:put("k", "w"))'
 
 test_case "messages are reordered singly, and arrive once"
-gives 0 'm1 .*sends ping to m2' replay case.lua --seed 1 -v --server d.lua --server-args pings
+gives 0 'm1 .*sends {.*"ping".*} to m2' replay case.lua --seed 1 -v --server d.lua --server-args pings
 sed -n 's/.* ping \([0-9][0-9]*\)$/\1/p' out >order
 is "the messages" "$(seq 0 19)" "$(sort -n order)"
 [ "$(cat order)" != "$(seq 0 19)" ] || fail "they arrived in order"
 
-test_case "a timeline names messages by type"
-plays 1 'm2  *receives replicate from m1' 'cli:put("k", "a"); sleep(1); cli:put("k", "b"); c:client { endpoints = c[2] }:get("k")' \
+test_case "a timeline has the messages that carry the write"
+plays 1 'm2  *receives {"type": "replicate", .*} from m1' 'cli:put("k", "a"); sleep(1); cli:put("k", "b"); c:client { endpoints = c[2] }:get("k")' \
     --server-args stale
 has 'not linearizable'
 
