@@ -1534,6 +1534,10 @@ function reached(name, cond) end
 ---@return any
 function choose_evenly(name, list) end
 
+---`choose_in_turn(list)`: like choose_evenly, but in the list's order; later calls of both count only the seeds that get this item
+---@return any
+function choose_in_turn(list) end
+
 ---`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: return the text that --param gave, or nil, and refuse one that is not in `values`. Those in `unlisted` are accepted too, but the error does not suggest them. With `list`, the text may be several values with commas. `alias` is another name for the parameter, and `value_aliases[value]` one for a value
 ---@return string?
 function declare_param(name, options) end

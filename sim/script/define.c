@@ -88,6 +88,7 @@ static const struct {
     {"", "shuffle", "any[]"},
     {"", "param", "any"},
     {"", "choose_evenly", "any"},
+    {"", "choose_in_turn", "any"},
     {"", "begin_step", "boolean"},
     {"", "compared_systems", "string[]?"},
     {"", "declare_param", "string?"},

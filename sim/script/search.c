@@ -16,17 +16,42 @@
 
 #include <assert.h>
 
-/* Its address is the registry's key for the turn. */
+/* Their addresses are keys of the registry. All are nil, and so 0, while a file is only read. */
 static const char turn_key;
+static const char seeds_per_turn_key;
+static const char skipped_seeds_key; /* Earlier seeds to which choose_in_turn gave another item. */
+
+static uint64_t get_number(lua_State *lua, const char *key)
+{
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, key);
+    uint64_t number = (uint64_t)lua_tointeger(lua, -1);
+    lua_pop(lua, 1);
+    return number;
+}
+
+static void set_number(lua_State *lua, const char *key, uint64_t number)
+{
+    lua_pushinteger(lua, (lua_Integer)number);
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, key);
+}
 
 void script_search_set_seed(lua_State *lua, uint64_t seed, uint64_t seeds_per_boot)
 {
-    uint64_t turn = seed - 1;
-    if (seeds_per_boot > 1) {
-        turn /= seeds_per_boot;
+    uint64_t seeds_per_turn = seeds_per_boot > 1 ? seeds_per_boot : 1;
+    set_number(lua, &seeds_per_turn_key, seeds_per_turn);
+    set_number(lua, &turn_key, (seed - 1 - get_number(lua, &skipped_seeds_key)) / seeds_per_turn);
+}
+
+static uint64_t check_list(lua_State *lua, int index, const char *call)
+{
+    if (!lua_istable(lua, index)) {
+        script_argument_error(lua, index, call, "a list");
     }
-    lua_pushinteger(lua, (lua_Integer)turn);
-    lua_rawsetp(lua, LUA_REGISTRYINDEX, &turn_key);
+    uint64_t count = lua_rawlen(lua, index);
+    if (count == 0) {
+        script_error(lua, "%s: found an empty list", call);
+    }
+    return count;
 }
 
 /* Follows one slot through a Fisher-Yates shuffle. */
@@ -54,16 +79,31 @@ int script_call_choose_evenly(lua_State *lua)
 {
     static const char call[] = "choose_evenly(name, list)";
     const char *name = script_check_text(lua, 1, call);
-    if (!lua_istable(lua, 2)) {
-        script_argument_error(lua, 2, call, "a list");
-    }
-    uint64_t count = lua_rawlen(lua, 2);
-    if (count == 0) {
-        script_error(lua, "%s: found an empty list", call);
-    }
-    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &turn_key); /* Nil, and so turn 0, while a file is only read. */
-    uint64_t turn = (uint64_t)lua_tointeger(lua, -1);
+    uint64_t count = check_list(lua, 2, call);
+    uint64_t turn = get_number(lua, &turn_key);
     (void)lua_rawgeti(lua, 2, (lua_Integer)slot_of(name, turn, count) + 1);
+    return 1;
+}
+
+int script_call_choose_in_turn(lua_State *lua)
+{
+    uint64_t count = check_list(lua, 1, "choose_in_turn(list)");
+    uint64_t turn = get_number(lua, &turn_key);
+    (void)lua_rawgeti(lua, 1, (lua_Integer)(turn % count) + 1);
+
+    uint64_t own_turn = 0; /* How many earlier turns had this item. */
+    for (uint64_t slot = 0; slot < count; slot++) {
+        (void)lua_rawgeti(lua, 1, (lua_Integer)slot + 1);
+        if (lua_rawequal(lua, -1, -2)) {
+            own_turn += turn / count + (slot < turn % count);
+        }
+        lua_pop(lua, 1);
+    }
+    assert(own_turn <= turn);
+
+    uint64_t skipped_count = (turn - own_turn) * get_number(lua, &seeds_per_turn_key);
+    set_number(lua, &skipped_seeds_key, get_number(lua, &skipped_seeds_key) + skipped_count);
+    set_number(lua, &turn_key, own_turn);
     return 1;
 }
 

@@ -28,6 +28,13 @@ has ' 6 runs: twice'
 test_case 'a seed draws the same alone'
 for seed in 7 8; do "$faultline" run even.lua -v --seed $seed; done | grep ': pair' | sort >alone
 is pairs "$(cat alone)" "$("$faultline" run even.lua -v --seeds 7..8 | grep ': pair' | sort)"
+test_case 'items come in turn, and the seeds of each cover all values by themselves'
+sed '1s/^/local kind = choose_in_turn { "s", "s", "L", "s" } /; s/reached(name)/reached(kind .. " " .. name)/' even.lua >kinds.lua
+gives 0 ' 2 runs: L twice' run kinds.lua -v --seeds 5..6 --jobs 1
+gives 0 'rare states' run kinds.lua -v --seeds 25..48 --jobs 1
+is 'values of the rare item' 6 "$(grep -cE ' 2 runs: L (boot|x) ' out)"
+is 'values of the common item' 6 "$(grep -cE ' 6 runs: s (boot|x) ' out)"
+runs 2 'choose_in_turn(list): found an empty list' 'choose_in_turn {}'
 test_case 'two names meet in every combination'
 gives 0 'rare states: 16 of 17 reached' fuzz even.lua --seeds 60 --jobs 1 --json r.json
 test_case 'a state that no run reached is named, and fails nothing'

@@ -302,6 +302,11 @@ static int call_choose_evenly(lua_State *lua)
     return script_call_choose_evenly(lua);
 }
 
+static int call_choose_in_turn(lua_State *lua)
+{
+    return script_call_choose_in_turn(lua);
+}
+
 static int call_observe(lua_State *lua)
 {
     return script_call_observe(lua);
