@@ -1,6 +1,17 @@
 -- Steps that several procedures share. A fault may fail any request, so the scenarios retry as an operator would.
 local common = {}
 
+local last_value = 9530000
+
+---The report of a server's failure searches for values, so none may be part of another.
+---@param number integer of the key
+---@return string
+local function new_value(number)
+  if not offers("processes") then return "v" .. number end
+  last_value = last_value + 1
+  return tostring(last_value)
+end
+
 ---Writes keys that nothing overwrites, so that the final reads show the loss of any of them.
 ---@param client faultline.client
 ---@param prefix string
@@ -9,7 +20,7 @@ local common = {}
 function common.write(client, prefix, count)
   local revision
   for i = 1, count do
-    revision = eventually(function() return client:put(prefix .. i, "v" .. i) end, { every = E / 5 })
+    revision = eventually(function() return client:put(prefix .. i, new_value(i)) end, { every = E / 5 })
   end
   return revision
 end

@@ -75,10 +75,10 @@ function audits.await_write(swarm, prober)
   setup.resume(swarm)
 end
 
----@param are_faults_pinned? boolean the user has chosen the faults, so the audit adds none
+---@param adds_no_fault? boolean the seed is short, or the user has chosen the faults
 ---@return string steps
-function audits.draw(are_faults_pinned)
-  if are_faults_pinned then return USUAL end
+function audits.draw(adds_no_fault)
+  if adds_no_fault then return USUAL end
   return USUAL .. "," .. choose_evenly("audit", FURTHER)
 end
 

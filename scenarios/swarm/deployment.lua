@@ -9,6 +9,7 @@ local check_effective = require "effective"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local names = require "names"
+local new_value = require "programs.new_value"
 local subset = require "subset"
 
 local kinds = faults.kinds
@@ -130,7 +131,7 @@ local function insert(c, prefix, duration)
   while now() < ends_at do
     sleep(50*ms)
     count = count + 1
-    if offers("registers") and not client:put(prefix .. count, "x") then failed = failed + 1 end
+    if offers("registers") and not client:put(prefix .. count, new_value()) then failed = failed + 1 end
   end
   return failed
 end

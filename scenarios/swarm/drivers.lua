@@ -13,7 +13,9 @@ local faults = require "faults"
 local general = require "workloads.general"
 local handovers = require "programs.handovers"
 local interleavings = require "programs.interleavings"
+local lengths = require "lengths"
 local names = require "names"
+local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local rare_points = require "programs.rare_points"
 local recoveries = require "programs.recoveries"
@@ -25,8 +27,8 @@ require "programs.host_faults"
 -- Through small socket buffers, the data of --cluster would take longer than any deadline here.
 local has_data = (cluster_description() or {}).data
 
--- Each is one step of a client. `value` is unique.
----@type table<string, fun(client: faultline.client, value: string)>
+-- Each is one step of a client. `value` and `number` are unique.
+---@type table<string, fun(client: faultline.client, value: string, number: integer)>
 local workloads = {}
 
 function workloads.registers(client, value)
@@ -41,8 +43,8 @@ function workloads.registers(client, value)
 end
 
 -- Keys that are never overwritten show every lost write in the final reads.
-function workloads.inserts(client, value)
-  client:put("insert" .. value, value)
+function workloads.inserts(client, value, number)
+  client:put("insert" .. number, value)
   sleep(random() * E / 2)
 end
 
@@ -54,8 +56,8 @@ function workloads.swaps(client, value)
   if err and err.code == "invalid argument" then client:put("swap", value) end -- Maelstrom's swap creates no key.
 end
 
-function workloads.leases(client, value)
-  local key, lease = "lease" .. value, client:grant(random(2, 5))
+function workloads.leases(client, value, number)
+  local key, lease = "lease" .. number, client:grant(random(2, 5))
   if not (lease and client:put(key, value, { lease = lease })) then return end
   for _ = 1, random(4) do
     sleep(random() * 2*s)
@@ -166,7 +168,7 @@ local function start_client(swarm, name, m)
   operator.spawn(function()
     while not swarm.is_over do
       step_count = step_count + 1
-      step(client, tostring(step_count))
+      step(client, new_value(), step_count)
       -- At this rate, requests of different clients overlap only if they share a beat.
       sleep(choose { 1*ms, random() * E, E - now() % E + random() * ms })
     end
@@ -187,6 +189,9 @@ if deployment() then
   local product = { points = POINTS, faults = usual, start_workloads = start_workloads }
   return scenario "deployment" (require "deployment" (product))
 end
+
+local is_short, has_short = lengths.draw("ssLssLs", { "recovery" }) -- Long seeds get about half of the cost.
+local SHORT_DURATION = 5 -- Election timeouts of random faults.
 
 local requested, are_pinned = shared.request()
 -- A user who tunes the sequences or the random faults wants them in every seed.
@@ -217,6 +222,8 @@ local function draw_sequences(swarm, turn)
   local first = (turn - 1) % recoveries.TURN_COUNT + 1
   if not offers("crash") and #all > 0 then first = (turn - 1) % #all + 1 end -- This server has no recoveries.
   if first > #all then return {} end
+  if is_short and choose_evenly("only random faults", { false, false, true }) then return {} end
+  if is_short then return { (sequences.usable(swarm, all[first], all)) } end
   local second = (first + #all // 2 - 1) % #all + 1
   return { sequences.usable(swarm, all[first], all), sequences.usable(swarm, all[second], all) }
 end
@@ -230,6 +237,7 @@ local function run_random_faults(swarm, has_few)
   if world.ambushes and #world.kinds > 0 and not offers("native") then
     rare_points.arm(swarm, RARE_POINTS, faults.tolerated(c, { "crash", "power_off", "stop" }))
   end
+  if is_short then return fault_loop(swarm, E, SHORT_DURATION) end
   fault_loop(swarm, E, has_few and 7 or nil)
 end
 
@@ -260,7 +268,7 @@ local world = {
 }
 
 scenario "swarm: server with a driver" {
-  tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
+  tags = { "swarm" }, seeds = has_short and 200 or 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
   cluster = world.cluster, network = world.network,
   run = function(c)
     audits.announce(c)
@@ -279,14 +287,14 @@ scenario "swarm: server with a driver" {
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm, turn = faults.begin(c, world, {}), choose_evenly("turn", TURNS)
     if handovers.draw(c, choose_evenly("handovers", { may_hand_over, false, false })) then
-      return handovers.run(swarm, 6)
+      return handovers.run(swarm, is_short and 2 or 6)
     end
 
     local recovery = recoveries.draw(c, not is_tuned and turn or nil)
     if param("lasting_holds", not are_pinned and random(4) == 1) then interleavings.hold_throughout(c, HOLD_COUNT) end
     local is_idle = recovery and recoveries.all[recovery].is_new_cluster
     if not is_idle then start_workloads(swarm) end
-    local is_enough = recovery and recoveries.run(swarm, recovery)
+    local is_enough = recovery and recoveries.run(swarm, recovery, is_short and 1 or nil)
     if is_idle then start_workloads(swarm) end
     if is_enough then
       if is_idle and not swarm.is_stuck then sleep(3 * E) end
@@ -295,7 +303,9 @@ scenario "swarm: server with a driver" {
       return
     end
 
-    local ending, chosen = operator.draw_ending(c, are_pinned), sequences.choose(draw_sequences(swarm, turn))
+    local chosen = sequences.choose(draw_sequences(swarm, turn))
+    local has_only_sequence = is_short and #chosen > 0 and not is_tuned
+    local ending = operator.draw_ending(c, are_pinned or has_only_sequence)
     for _, name in ipairs(chosen) do
       if not operator.recovers(c) then
         swarm.is_over = true
@@ -303,7 +313,11 @@ scenario "swarm: server with a driver" {
       end
       sequences.run(swarm, name)
     end
-    run_random_faults(swarm, #chosen > 0)
+    if has_only_sequence then
+      swarm.is_over = true
+    else
+      run_random_faults(swarm, #chosen > 0)
+    end
     audit(swarm)
     if ending ~= "none" then operator.recover(swarm, ending) end
   end,

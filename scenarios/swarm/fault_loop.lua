@@ -5,7 +5,7 @@ local faults = require "faults"
 -- Inject overlapping faults, then stop the workloads and heal.
 ---@param swarm swarm.state
 ---@param unit number scales the duration and the gaps between faults
----@param units? integer a shorter default duration, after sequences; it also has a shorter period without new faults
+---@param units? integer a shorter default duration; it also has a shorter period without new faults
 return function(swarm, unit, units)
   local stop = now() + param("duration", (units or 12) * unit)
   while now() < stop - (units and 2 or 3) * unit do

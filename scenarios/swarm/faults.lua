@@ -3,6 +3,7 @@
 -- everything comes back once a majority can talk. A disk may be ruined for good only
 -- on so many members that a majority of whole ones is left.
 
+local new_value = require "programs.new_value"
 local triggered = require "faults.triggered"
 local compound = require "faults.compound"
 local setup = require "sequences.setup"
@@ -532,7 +533,7 @@ function faults.await_answer(swarm, prober)
   faults.await_leader(swarm, 30 * swarm.world.cluster.election + 30*s)
   eventually(function()
     ask_again(swarm.c)
-    return (prober:put("rest", "x"))
+    return (prober:put("rest", new_value("x")))
   end, { within = swarm.world.answers.within, every = 100*ms })
 end
 

@@ -17,6 +17,7 @@ local faults = require "faults"
 local features = require "etcd.features"
 local handovers = require "programs.handovers"
 local holds = require "etcd.holds"
+local lengths = require "lengths"
 local names = require "names"
 local overlaps = require "etcd.overlaps"
 local schedule = require "etcd.schedule"
@@ -55,6 +56,13 @@ if deployment() then
   })
 end
 
+-- Long seeds get about half of the cost. Their boots are mostly adjacent, so that they go to different shards, and none
+-- comes last, so that workers end together.
+local is_short, has_short = lengths.draw("sssss ssLss sssLL LLsss sssss", {
+  "features", "holds", "timed_faults", "administration", "upgrade",
+})
+local SHORT_DURATION = 5 -- Seconds of random faults.
+
 local election = evenly("election", { 0.5, 1 })
 local batch = evenly("compaction_batch", { 0, 0, 2, 10 }) -- 0: the server's default.
 local upgrade = param("upgrade", "") -- The NAME of a --server-binary to move to during the faults.
@@ -62,7 +70,7 @@ local downgrade = param("downgrade", false) -- Then go back.
 if downgrade and upgrade == "" then error("--param downgrade: found no --param upgrade to go back from", 0) end
 local world = {
   cluster = {
-    members = evenly("members", { 1, 2, 3, 3, 3, 3, 4, 5 }),
+    members = evenly("members", is_short and { 1, 2, 3 } or { 1, 2, 3, 3, 3, 3, 4, 5 }),
     election = election,
     pre_vote = evenly("pre_vote", { true, true, false }),
     snapshot_entries = evenly("snapshot_entries", { 5, 20, 10000 }),
@@ -78,7 +86,7 @@ local world = {
   answers = { each = 2*s, within = 60*s },
 }
 world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)
-local needs = features.enable(world)
+local needs = features.enable(world, is_short)
 
 local FAULTS = shared.with {
   "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns", "update_member",
@@ -200,7 +208,7 @@ local function run_random_faults(swarm)
   if world.has_holds then holds.start(swarm) end
   -- With further faults, the other members are often too impaired to replace the one that a chain has hit.
   swarm.is_drill = world.has_chains and not param("timed_faults", world.has_pinned_faults or random(4) == 1)
-  fault_loop(swarm, 1*s)
+  fault_loop(swarm, 1*s, is_short and SHORT_DURATION or nil)
   faults.await_answer(swarm, faults.prober(swarm))
   if downgrade then go_back(swarm) end
   if administers == "after" then administration.run(swarm) end
@@ -209,7 +217,7 @@ local function run_random_faults(swarm)
 end
 
 scenario "swarm: server processes" {
-  tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
+  tags = { "swarm" }, seeds = has_short and 300 or 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
   cluster = world.cluster, network = world.network, disk = world.disk,
   run = function(c)
     audits.announce(c)
@@ -222,18 +230,19 @@ scenario "swarm: server processes" {
       and not api.is_overridden(c, "election-timeout")
     local ending = requested and "none" or choose_evenly("ending", ENDINGS)
     if is_tuned and HAS_OWN_FAULTS[ending] then ending = "none" end
-    ending = param("ending", ending)
     -- A prepared feature is about to reach its moment, and makes restarts expensive.
-    local scripted = schedule.draw(swarm, needs.sequences, not is_tuned and #needs.preparations == 0)
+    local scripted = schedule.draw(swarm, needs.sequences, not is_tuned and #needs.preparations == 0, is_short)
+    if is_short and #scripted > 0 then ending = "none" end
+    ending = param("ending", ending)
     schedule.run(swarm, scripted)
     local may_revoke = false
     local is_free = not (is_tuned or are_sequences_named) and #scripted == 0 and #needs.workloads == 0
     if handovers.draw(c, choose_evenly("handovers", { is_free, false, false })) then
-      handovers.run(swarm, 2)
+      handovers.run(swarm, is_short and 1 or 2)
     elseif is_tuned or #scripted == 0 then
       may_revoke = run_random_faults(swarm) and not is_tuned
     end
-    audits.run(c, audits.draw(are_pinned or upgrade ~= "" or swarm.operators > 0))
+    audits.run(c, audits.draw(is_short or are_pinned or upgrade ~= "" or swarm.operators > 0))
     swarm.has_recovered = ending ~= "restart"
     if swarm.operators == 0 or ending == "restart" then
       endings[ending](swarm)

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/turns.h"
 
+#include "sim/campaign/blocks.h"
+
 #include <assert.h>
 #include <stdlib.h>
 
 enum rank { RANK_TRIALS, RANK_SHORT, RANK_OTHER, RANK_COUNT };
-enum { SHORT_TURNS = 16, TRIALS_PER_TURN = 8 };
+enum { SHORT_TURNS = 16, TRIALS_PER_TURN = 8, SEEDS_PER_FIRST_START = 4 };
 
 static enum rank rank_of(const struct campaign_unit *unit)
 {
@@ -23,16 +25,22 @@ struct pace {
 static struct pace pace_of(const struct campaign_plan *plan, const struct campaign_unit *unit)
 {
     /* All trials at once could leave no time for the seeds, above all if each trial boots a server's cluster. */
-    if (rank_of(unit) == RANK_TRIALS && plan->has_deadline) {
-        return (struct pace){1, TRIALS_PER_TURN};
-    }
     if (rank_of(unit) == RANK_TRIALS) {
-        bool boots_cluster = campaign_scenario_has_tag(plan->units[0].scenario, "swarm");
-        return (struct pace){boots_cluster ? TRIALS_PER_TURN : UINT32_MAX, TRIALS_PER_TURN};
+        struct pace pace = {UINT32_MAX, TRIALS_PER_TURN};
+        const struct script_scenario *fuzzer = plan->units[0].scenario;
+        if (campaign_scenario_has_tag(fuzzer, "swarm")) {
+            uint64_t count = fuzzer->seeds_per_boot / SEEDS_PER_FIRST_START;
+            pace = (struct pace){TRIALS_PER_TURN, count > 0 ? count : 1};
+        }
+        if (plan->has_deadline) {
+            pace.first = 1;
+        }
+        return pace;
     }
 
     uint64_t boot = unit->scenario->seeds_per_boot > 1 ? unit->scenario->seeds_per_boot : 1;
-    return (struct pace){boot, rank_of(unit) == RANK_SHORT ? SHORT_TURNS * boot : boot};
+    uint64_t rest_of_boot = boot - campaign_block_offset(boot, campaign_shard_seed(plan, unit, 0));
+    return (struct pace){rest_of_boot, rank_of(unit) == RANK_SHORT ? SHORT_TURNS * boot : boot};
 }
 
 static uint64_t unit_tasks_before(const struct campaign_plan *plan, size_t unit, uint64_t round)

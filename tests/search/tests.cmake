@@ -14,3 +14,4 @@ faultline_test_script(search_hashicorp "server;unsanitized" search/hashicorp.sh 
 faultline_test_script(check_preconditions "scenarios;mutant" check/preconditions.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(server_promises "server;unsanitized" server/promises/etcd.sh $<TARGET_FILE:faultline>)
 faultline_test_script(campaign_whole_boots "campaign;reports" campaign/whole_boots.sh $<TARGET_FILE:faultline>)
+faultline_test_script(search_lengths "server;unsanitized" search/lengths.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -4,6 +4,7 @@ local administration = require "etcd.administration"
 local api = require "etcd.api"
 local changes = require "faults.changes"
 local faults = require "faults"
+local new_value = require "programs.new_value"
 local stage = require "programs.stage"
 local state_audit = require "etcd.state_audit"
 
@@ -44,7 +45,7 @@ local function write_last(swarm, m)
   local accounts = api.has_gateway(swarm) and state_audit.accounts(swarm, m)
   local cli = c:client { endpoints = m, timeout = 3*s }
   local lease = cli:grant(1*hour)
-  local revision = lease and cli:put("last", "x", { lease = lease })
+  local revision = lease and cli:put("last", new_value(), { lease = lease })
   return function()
     state_audit.forget_clients()
     if not revision then return end
@@ -71,7 +72,7 @@ local function maybe_add_learner(swarm)
   if not api.post(swarm, leader, "cluster/member/add", request) then return end
 
   local cli = swarm.c:client { endpoints = leader, timeout = 3*s }
-  api.batch(cli, random(40), function(i) return "put", "filler", i end)
+  api.batch(cli, random(40), function() return "put", "filler", new_value() end)
 end
 
 function endings.restore(swarm)
@@ -122,7 +123,7 @@ function endings.sole_voter(swarm)
     if not offers("native") then leader:clock { drift = -0.8 } end -- It exits a second after its removal.
   end)
   c:remove_member(leader)
-  local has_succeeded = stage.elect { heir } and writer:put("heir", "x")
+  local has_succeeded = stage.elect { heir } and writer:put("heir", new_value())
   is_waiting = false
   reached("a removed leader outlived the first write of a sole voter", has_succeeded and leader.alive or false)
   reader:get("heir")
@@ -177,7 +178,7 @@ function endings.hasty_growth(swarm)
   end
 
   on:separate { on.leader, table.unpack(on.followers, 1, #on:voters() // 2) }
-  on.clients[on.leader.name]:async("put", "hasty", "v")
+  on.clients[on.leader.name]:async("put", "hasty", new_value())
   sleep(300*ms)
   c:heal()
   sleep(3*s)

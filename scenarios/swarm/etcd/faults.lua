@@ -1,6 +1,7 @@
 -- Adds the faults and operations that only the etcd fuzzer uses to `faults.kinds`.
 
 local faults = require "faults"
+local new_value = require "programs.new_value"
 require "programs.host_faults"
 
 local kinds = faults.kinds
@@ -13,8 +14,8 @@ local function write_past_snapshot(swarm, isolated)
   local interval, leader = swarm.world.cluster.snapshot_entries, swarm.c:leader()
   if interval > 20 or not leader or leader == isolated then return end
   local cli = swarm.c:client { endpoints = leader, timeout = 1*s }
-  for i = 0, interval + 2 do
-    if swarm.is_over or not cli:put("filler", i) then return end
+  for _ = 0, interval + 2 do
+    if swarm.is_over or not cli:put("filler", new_value()) then return end
   end
 end
 

@@ -1,11 +1,14 @@
 -- Features of etcd that an operator can turn on. Each is on in one of every few boots; the costly ones least often.
 
+local new_value = require "programs.new_value"
+
 local major, minor, patch = system_name():match "(%d+)%.(%d+)%.(%d+)"
 local VERSION = major and major * 1000000 + minor * 1000 + patch or 0
 
 ---@class swarm.feature
 ---@field since? integer the first version with its flags, such as 3005014
 ---@field period? integer one of so many boots has it; default 8
+---@field is_costly? boolean only long seeds draw it
 ---@field sequences? string[] those that test it
 ---@field options fun(): faultline.cluster_options
 ---@field faults? string[] the faults and operations that come with it
@@ -26,7 +29,7 @@ end
 local function age_leases(c)
   local client = c:client { timeout = 10*s }
   for i = 1, 4 do
-    client:put("old/" .. i, "x", { lease = client:grant(5*min + random(20)) or nil })
+    client:put("old/" .. i, new_value(), { lease = client:grant(5*min + random(20)) or nil })
     sleep(random() * s)
   end
   sleep(5*min - 4*s)
@@ -34,7 +37,7 @@ end
 
 ---@type table<string, swarm.feature>
 local all = {
-  tls = { options = function() return { tls = true } end, faults = { "certificate" } },
+  tls = { options = function() return { tls = true } end, faults = { "certificate" }, is_costly = true },
   auth = {
     options = function()
       return { auth = true, auth_token = choose { "simple", "jwt" }, auth_ttl = choose { 3*s, 5*min } }
@@ -53,20 +56,20 @@ local all = {
   },
   lease_checkpoints = {
     since = 3005000, options = function() return { lease_checkpoint = true } end,
-    period = 16, prepare = age_leases, workload = "old_leases",
+    period = 16, is_costly = true, prepare = age_leases, workload = "old_leases",
   },
   progress_notify = { since = 3005000, options = function() return { progress_notify = 1*s } end },
   short_log = { -- Without it, only a restart leads to a snapshot transfer.
     since = 3005014, period = 2, options = function() return { snapshot_entries = 5, catchup_entries = 2 } end,
   },
-  commit_interval = { options = function() return { commit_interval = choose { 5*ms, 2*s } } end },
+  commit_interval = { options = function() return { commit_interval = choose { 5*ms, 2*s } } end, is_costly = true },
   quota = { -- With small socket buffers, a leader resends large entries faster than a joining member receives them.
     options = function() return { quota = 256*KiB, socket_buffer = 1*MiB } end,
     workload = "large_values", sequences = { "over_quota", "full_store" },
   },
   wal_cut = {
     options = function() return { socket_buffer = 1*MiB, tcp_split = 0 } end,
-    period = 16, prepare = nearly_fill_segment,
+    period = 16, is_costly = true, prepare = nearly_fill_segment,
     workload = "large_requests",
   },
 }
@@ -75,8 +78,9 @@ local features = {}
 
 -- Draw the features, and add their options to `world`.
 ---@param world swarm.config
+---@param is_short boolean
 ---@return { faults: string[], workloads: string[], sequences: string[], preparations: function[] } what they need
-function features.enable(world)
+function features.enable(world, is_short)
   local needs = { faults = {}, workloads = {}, sequences = {}, preparations = {} }
   local names = {}
   for name, feature in pairs(all) do
@@ -87,7 +91,8 @@ function features.enable(world)
   for _, name in ipairs(names) do
     local turns = { true }
     for i = 2, all[name].period or 8 do turns[i] = false end
-    if choose_evenly("feature " .. name, turns) then drawn[#drawn + 1] = name end
+    local is_affordable = not (is_short and all[name].is_costly)
+    if is_affordable and choose_evenly("feature " .. name, turns) then drawn[#drawn + 1] = name end
   end
   for name in param("features", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
     local feature = all[name]

@@ -38,8 +38,9 @@ local has_drawn_holds = false
 ---@param swarm swarm.state
 ---@param of_features string[] the sequences that test the boot's features
 ---@param are_wanted boolean false leaves only those that the user names
+---@param is_short boolean the seed runs only one sequence of its turn
 ---@return string[]
-function schedule.draw(swarm, of_features, are_wanted)
+function schedule.draw(swarm, of_features, are_wanted, is_short)
   local turns = {}
   for i = 1, SCRIPTED_TURNS + RANDOM_TURNS do turns[i] = i end
   local turn, drawn = choose_evenly("sequence", turns), {}
@@ -57,7 +58,8 @@ function schedule.draw(swarm, of_features, are_wanted)
     local overlap = turn % 3 == 0 and "overlapping_maintenance" or "generated_requests"
     drawn[#drawn + 1] = sequences.usable(swarm, overlap, { "generated_requests", "overlapping_maintenance" })
   end
-  has_drawn_holds = are_wanted and choose_evenly("lasting holds", { false, false, false, true })
+  if is_short then drawn = { shuffle(drawn)[1] } end
+  has_drawn_holds = are_wanted and not is_short and choose_evenly("lasting holds", { false, false, false, true })
   return sequences.choose(drawn)
 end
 

@@ -4,6 +4,7 @@
 
 local api = require "etcd.api"
 local audits = require "audits"
+local new_value = require "programs.new_value"
 
 local state_audit = {}
 
@@ -153,7 +154,7 @@ local function probe_watches(audit)
   sleep(150*ms) -- etcd serves the watches that are behind every 100 ms.
 
   local complaint, evidence
-  local revision, err = audit.voters[1].cli:put(KEY, now())
+  local revision, err = audit.voters[1].cli:put(KEY, new_value())
   if not revision then complaint, evidence = "a healthy member accepts a put", api.exchange_text("put", nil, err) end
   for i, watch in ipairs(watches) do
     local deadline = now() + 1*s

@@ -3,6 +3,7 @@
 
 local audits = require "audits"
 local faults = require "faults"
+local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -34,7 +35,7 @@ local function send_writes(c, m, prefix, count)
   for i = 1, count or choose { 1, random(BURST_UNIT, 3 * BURST_UNIT) } do
     write_count = write_count + 1
     local client = client_of(c, m, (i - 1) // REQUESTS_PER_CLIENT)
-    client:async("put", prefix .. write_count % KEY_COUNT, "h" .. write_count)
+    client:async("put", prefix .. write_count % KEY_COUNT, new_value())
   end
 end
 
@@ -48,7 +49,7 @@ local function draw_site(c, m)
   sleep(E / 2)
   for _, site in ipairs(m:lock_sites() or {}) do is_idle[site.name] = true end
 
-  client_of(c, m, 0):put("sites", "x")
+  client_of(c, m, 0):put("sites", new_value())
   for _, site in ipairs(m:lock_sites() or {}) do
     if not is_idle[site.name] then table.insert(list, site.name) end
   end

@@ -4,6 +4,7 @@
 local audits = require "audits"
 local changes = require "faults.changes"
 local faults = require "faults"
+local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -120,15 +121,12 @@ function operator.recovers(c)
   return stage.await(20 * E, function() return operator.is_led(c) end)
 end
 
-local last_count = 0
-
 -- A new cluster begins a new history for the checkers, so only this key shows that it has the old one's data.
 ---@param c faultline.cluster
 ---@param m faultline.member
 ---@return fun() verify for the new cluster
 function operator.write_last(c, m)
-  last_count = last_count + 1
-  local value = "x" .. last_count
+  local value = new_value()
   local has_written = offers("registers") and c:client { endpoints = m }:put("last", value)
   sleep(2 * E) -- A backup may lag.
   return function()
@@ -162,9 +160,9 @@ end
 
 -- A disaster replaces the final reads of the old cluster, so few seeds have one.
 ---@param c faultline.cluster
----@param are_faults_pinned boolean
+---@param adds_no_fault boolean only the user can ask for an ending
 ---@return string
-function operator.draw_ending(c, are_faults_pinned)
+function operator.draw_ending(c, adds_no_fault)
   local is_offered = {
     restore = offers("backup"), force_new_cluster = offers("force"), none = true,
     restart = c:tolerates(#c > 1 and "crash_all" or "crash"),
@@ -173,7 +171,7 @@ function operator.draw_ending(c, are_faults_pinned)
   local turns = { "restore", "force_new_cluster", "restart", "restart", "restart", "idle_restart" }
   for i = #turns + 1, 11 do turns[i] = "none" end
   local drawn = choose_evenly("ending", turns)
-  local ending = param("ending", is_offered[drawn] and not are_faults_pinned and drawn or "none")
+  local ending = param("ending", is_offered[drawn] and not adds_no_fault and drawn or "none")
   if not is_offered[ending] then error(("--param ending: the driver lacks the mode for %s"):format(ending), 0) end
   return ending
 end

@@ -8,6 +8,7 @@
 -- Nothing here names a file, function or log line of any system, and the checkers decide.
 
 local faults = require "faults"
+local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -224,8 +225,8 @@ all.shutdown = {
 function round:leave_behind(rest)
   local leader, interval = stage.elect(rest), self.swarm.world.cluster.snapshot_entries
   if not self:write(leader) and offers("registers") then return nil end
-  for i = 1, offers("registers") and interval <= 20 and interval + 5 or 0 do
-    if not self.clients[leader.name]:put("filler", ("%s-%d"):format(now(), i)) then break end
+  for _ = 1, offers("registers") and interval <= 20 and interval + 5 or 0 do
+    if not self.clients[leader.name]:put("filler", new_value()) then break end
   end
   if not self.habits.compacts then return leader end
   shut_down(rest)
@@ -377,8 +378,9 @@ end
 -- Ends early if the cluster does not recover, which the final checks then report.
 ---@param swarm swarm.state
 ---@param name string
+---@param round_count? integer default: the recovery's own
 ---@return boolean is_enough false if the rehearsal showed no step, so that the seed should try other faults
-function recoveries.run(swarm, name)
+function recoveries.run(swarm, name, round_count)
   local c, recovery = swarm.c, all[name]
   local may_compact = c:tolerates("crash_all") and c:tolerates("stop")
   local habits = {
@@ -391,7 +393,7 @@ function recoveries.run(swarm, name)
   recovery_step(name)
 
   local learned
-  for number = 0, param("rounds", recovery.rounds) do
+  for number = 0, param("rounds", round_count or recovery.rounds) do
     local on = setmetatable(stage.new(swarm, c:leader() or operator.in_service(c)[1]), round)
     on.recovery, on.steps, on.habits, on.is_first_start = name, learned, habits, false
     if number == 0 then

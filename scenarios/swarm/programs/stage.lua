@@ -2,6 +2,7 @@
 -- succeed, so it suits any protocol. It expects nothing: the checkers find the stale read or the lost write.
 
 local compound = require "faults.compound"
+local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 
 local KEY = "sequence"
@@ -141,8 +142,8 @@ function stage:write(m)
   end
   for _ = 1, 3 do
     write_count = write_count + 1
-    local client, value = self.clients[m.name], tostring(write_count)
-    if client:put(KEY .. value, value) and client:put(KEY, value) then return true end
+    local client, number = self.clients[m.name], tostring(write_count)
+    if client:put(KEY .. number, new_value(number)) and client:put(KEY, new_value(number)) then return true end
     sleep(E / 4)
   end
   return false
@@ -153,7 +154,7 @@ end
 function stage:send_writes(m, count)
   for _ = 1, offers("registers") and self.clients[m.name] and count or 0 do
     write_count = write_count + 1
-    self.clients[m.name]:async("put", KEY .. write_count, tostring(write_count))
+    self.clients[m.name]:async("put", KEY .. write_count, new_value(tostring(write_count)))
   end
 end
 

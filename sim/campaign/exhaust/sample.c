@@ -14,6 +14,7 @@ enum {
     SEEDS_MIN = 10, /* A shorter campaign is a first look, or a replay. */
     APPLICATION_TRIALS_PER_SEED = 2,
     SEEDS_PER_FIRST_START_TRIAL = 2, /* Each such trial boots a cluster, which seeds share. */
+    FIRST_START_TRIALS_DENSE = 50,   /* Beyond so many, each further trial takes four times as many seeds. */
 };
 
 /* An endless campaign counts as the scenario's usual one. */
@@ -116,7 +117,11 @@ static bool sample_first_start(struct campaign_plan *plan, struct exhaust_job jo
     const struct campaign_unit unit = {.file = file,
                                        .scenario = script_get(file, 0),
                                        .seed_first = plan->units[0].seed_first};
-    maybe_add_sample(plan, job, unit, seed_count / SEEDS_PER_FIRST_START_TRIAL);
+    uint64_t trial_count = seed_count / SEEDS_PER_FIRST_START_TRIAL;
+    if (trial_count > FIRST_START_TRIALS_DENSE) {
+        trial_count = FIRST_START_TRIALS_DENSE + (trial_count - FIRST_START_TRIALS_DENSE) / 4;
+    }
+    maybe_add_sample(plan, job, unit, trial_count);
     return true;
 }
 

@@ -13,10 +13,12 @@ local own_key = KEY
 ---@field attempt fun(client: faultline.client, audit: audit): any, faultline.error?
 
 local write_count = 0
+local SERVER_VALUES = 8420000 -- Apart from those of scenarios/swarm/programs/new_value.lua, which explains their form.
 
 ---@return string
 local function new_value()
   write_count = write_count + 1
+  if offers("processes") then return tostring(SERVER_VALUES + write_count) end
   return own_key .. write_count
 end
 
@@ -56,9 +58,10 @@ function RENEWAL.attempt(client, audit)
   if not lease then return false, err end
 
   -- Only a key shows the checkers whether the lease lasts until its revocation.
-  local key = new_value()
+  local value = new_value()
+  local key = own_key .. write_count
   local result
-  result, err = client:put(key, key, { lease = lease })
+  result, err = client:put(key, value, { lease = lease })
   if result then result, err = lease:keepalive() end
   if result and client:get(key) then native.exercise_lease() end
 

@@ -6,6 +6,7 @@ local api = require "etcd.api"
 local faults = require "faults"
 local interleavings = require "programs.interleavings"
 local names = require "names"
+local new_value = require "programs.new_value"
 local schema = require "etcd.requests.schema"
 local values = require "etcd.requests.values"
 
@@ -71,7 +72,7 @@ local function prepare(cli, object, focus, has_auth)
     cli:grant_role(NAME, NAME)
     cli:grant_permission(NAME, "readwrite", KEY)
   end
-  focus.revision = cli:put(KEY, now(), { lease = object == "lease" and focus.leases[1] or nil }) or focus.revision
+  focus.revision = cli:put(KEY, new_value(), { lease = object == "lease" and focus.leases[1] or nil }) or focus.revision
 end
 
 -- Two or three requests meet, through one member or several. Meanwhile a bystander reads the key, and its watch
@@ -109,7 +110,7 @@ local function contend(on, m, object, focus, has_holds)
   reader:get(KEY)
 
   if not watch then return end
-  local revision = on.clients[m.name]:put(KEY, now())
+  local revision = on.clients[m.name]:put(KEY, new_value())
   if revision then api.drain(watch, revision) end
   watch:cancel()
 end
@@ -197,7 +198,7 @@ all.full_store = {
     -- etcd compares the size of its last commit, so a burst of writes overshoots the quota.
     api.batch(cli, 8, function(i) return "put", "full/" .. i, ("x"):rep(on.swarm.world.cluster.quota // 6) end)
     sleep(on.swarm.world.cluster.commit_interval or 200*ms)
-    local is_full = not cli:put(KEY, "x")
+    local is_full = not cli:put(KEY, new_value())
     for _ = 1, 2 * ROUNDS do contend(on, m, "key", focus, false) end
 
     eventually(function()
@@ -207,7 +208,7 @@ all.full_store = {
       for _, member in ipairs(on.c:members()) do
         if member.alive then member:defrag() end
       end
-      return cli:disarm() and cli:put(KEY, "x") and cli:delete(KEY)
+      return cli:disarm() and cli:put(KEY, new_value()) and cli:delete(KEY)
     end, { every = E, within = 60*s })
     return is_full
   end,
@@ -222,18 +223,20 @@ local FOLLOW_UPS = {
     if not lease then return end
     local known = second:lease(lease.id)
     choose {
-      function() second:put(KEY, now(), { lease = known }) end,
+      function() second:put(KEY, new_value(), { lease = known }) end,
       function() known:keepalive() end,
       function() known:ttl() end,
     }()
     known:revoke()
   end,
   function(first, second)
-    local revision = first:put(KEY, now())
+    local revision = first:put(KEY, new_value())
     if not revision then return end
     choose {
       function() second:get(KEY, { rev = revision }) end,
-      function() second:txn { compare = { { KEY, "mod", "=", revision } }, success = { { "put", KEY, now() } } } end,
+      function()
+        second:txn { compare = { { KEY, "mod", "=", revision } }, success = { { "put", KEY, new_value() } } }
+      end,
       function()
         local watch = second:watch(KEY, { rev = revision })
         api.drain(watch, revision)
@@ -265,7 +268,7 @@ local MAINTENANCE = {
   defragmentation = function(_, m) m:defrag() end,
   backup = function(on, m) on.c:backup(m) end,
   compaction = function(on, m)
-    local revision = on.clients[m.name]:put("maintained/0", now())
+    local revision = on.clients[m.name]:put("maintained/0", new_value())
     if revision then on.clients[m.name]:compact(revision) end
   end,
   hash = function(on, m)
@@ -276,7 +279,7 @@ local MAINTENANCE = {
     if m == on.leader or #on.followers < 2 then return end
     local reconnect = faults.inject(on.swarm, "isolate", { on = m })
     on.c:reset(m) -- Otherwise TCP would deliver the entries that it misses.
-    for i = 1, 12 do on.clients[on.leader.name]:put("maintained/0", i) end
+    for _ = 1, 12 do on.clients[on.leader.name]:put("maintained/0", new_value()) end
     reconnect()
   end,
 }
@@ -289,9 +292,9 @@ local MAINTENANCE = {
 local function overlap_compaction(on, kinds)
   local cli, m = on:patient_client(on.leader), on.followers[1] or on.leader
   local puts, written = {}, nil
-  for i = 1, 100 do puts[i] = { "put", "maintained/" .. i, "x" } end
+  for i = 1, 100 do puts[i] = { "put", "maintained/" .. i, new_value() } end
   for _ = 1, math.min(on.swarm.world.cluster.compaction_batch, 10) do written = cli:txn { success = puts } end
-  local watched = written and cli:put("maintained/0", now())
+  local watched = written and cli:put("maintained/0", new_value())
   if not watched then return false end
   local compaction = cli:async("compact", written.revision) -- The reply comes when it is complete.
 

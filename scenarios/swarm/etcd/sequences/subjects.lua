@@ -3,6 +3,7 @@
 -- Most replies need no expectation here, because the checkers know what they must be.
 
 local api = require "etcd.api"
+local new_value = require "programs.new_value"
 
 ---@class swarm.subject
 ---@field change fun()
@@ -18,9 +19,10 @@ function subjects.history(on, cli, _, own)
     api.batch(cli, 6, function(i)
       local key, other = "history/" .. random(3), "history/" .. random(4, 5)
       if i % 3 == 0 then return "delete", key end
-      return "txn", { success = { { "put", key, now() }, choose { { "put", other, i }, { "delete", other } } } }
+      local second = choose { { "put", other, new_value() }, { "delete", other } }
+      return "txn", { success = { { "put", key, new_value() }, second } }
     end)
-    newest = cli:put("history/last", now()) or newest
+    newest = cli:put("history/last", new_value()) or newest
     return newest
   end
   own:watch("history/", { ["end"] = "history0", prev_kv = true })
@@ -48,7 +50,7 @@ end
 function subjects.leases(_, cli, _, own)
   local first, second, revoked, third = cli:grant(1*hour), cli:grant(2*hour), cli:grant(1*hour), nil
   if not (first and second and revoked) then return nil end
-  local function put(name, lease) return { "put", "leased/" .. name, "x", { lease = lease or nil } } end
+  local function put(name, lease) return { "put", "leased/" .. name, new_value(), { lease = lease or nil } } end
   cli:txn { success = {
     put("kept", first), put("detached", first), put("moved", first), put("recreated", first), put("updated", first),
     put("attached"), put("revoked", revoked),
@@ -58,7 +60,7 @@ function subjects.leases(_, cli, _, own)
     cli:delete("leased/recreated")
     cli:txn { success = {
       put("detached"), put("moved", second), put("recreated"), put("attached", third),
-      { "put", "leased/updated", "y", { ignore_lease = true } },
+      { "put", "leased/updated", new_value(), { ignore_lease = true } },
     } }
     revoked = revoked:revoke() and revoked
   end
@@ -81,7 +83,7 @@ function subjects.permissions(on, cli, m)
   local function verify()
     for _, key in ipairs { "kept", "revoked", "granted", "never" } do
       user:get("private/" .. key)
-      user:put("private/" .. key, now())
+      user:put("private/" .. key, new_value())
     end
   end
   cli:add_user(name, "secret")
@@ -133,10 +135,10 @@ function subjects.alarms(on, cli, _, own)
     local alarms = is_known and own:alarms()
     if alarms and not (alarms[1] and alarms[1].alarm == "corrupt") then
       expect((#alarms == 0) == is_cleared, "a member recovers the alarms")
-      if not is_cleared then api.refuses("a put during a space alarm", own:put("alarm", "x")) end
+      if not is_cleared then api.refuses("a put during a space alarm", own:put("alarm", new_value())) end
     end
     if not (is_cleared and is_known) then eventually(function() return own:disarm() end, { every = E }) end
-    api.accepts("a put after the alarms are cleared", own:put("alarm", "y"))
+    api.accepts("a put after the alarms are cleared", own:put("alarm", new_value()))
   end
   return { change = change, verify = verify, is_first = is_cleared }
 end
