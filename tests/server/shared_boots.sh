@@ -68,6 +68,16 @@ done
 is "the seeds with a timeline" '1 2 3 4 5 6 7 8 ' "$(query failing4 'SELECT DISTINCT seed FROM event')"
 is "the timelines" "$(query failing1 'SELECT * FROM event')" "$(query failing4 'SELECT * FROM event')"
 
+test_case "the rerun of a hang collects its goroutines in a copy of the worker too"
+echo 'scenario "hang" { seeds = 2, seeds_per_boot = 2, limit = 4*s, cluster = { members = 1 }, run = function(c)
+  c:await_healthy() c:end_boot() c[1]:disk { stall = 1*hour }
+  c:client { timeout = 1*min }:put("k", "v")
+end }' >hang.lua
+on_etcd 1 '1 did not' run hang.lua --jobs 1 --db copied.db
+on_etcd 1 '1 did not' run hang.lua --jobs 1 --db uncopied.db --no-checkpoints
+is "the seeds with goroutines" '1 2 ' "$(query copied "SELECT seed FROM stacks WHERE text LIKE '%  goroutine %'")"
+is "the stacks" "$(query uncopied 'SELECT * FROM stacks')" "$(query copied 'SELECT * FROM stacks')"
+
 test_case "mistakes, and shrink"
 runs 2 'case.lua:1: seeds_per_boot: the run never called c:end_boot' 'sleep(1*s)' 'seeds_per_boot = 2,'
 runs 2 'case.lua:1: c:end_boot: the boot has already ended' 'c:end_boot() c:end_boot()'

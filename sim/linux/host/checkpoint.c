@@ -215,8 +215,26 @@ static bool await_copy(const struct checkpoint *checkpoint, pid_t pid)
     return !WIFEXITED(status) || WEXITSTATUS(status) != EXIT_NOT_ATTACHED;
 }
 
+/* A copy that has begun another run has no twin left, nor a fork of one, and so reaps all its tracees itself. */
+static bool is_parent_of_all_tracees(void)
+{
+    for (const struct linux_arena *arena = linux_arena_next(NULL); arena; arena = linux_arena_next(arena)) {
+        for (struct linux_tracee *tracee = arena->tracees; tracee; tracee = tracee->next) {
+            if (tracee->pid == 0 || tracee->is_ahead ||
+                linux_tracee_call(tracee, SYS_getppid, (uint64_t[6]){0}) != getpid()) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 static int make_copy(bool nests)
 {
+    if (role == ROLE_LAST_COPY && nests && is_parent_of_all_tracees()) {
+        role = ROLE_ORIGINAL;
+    }
+
     struct checkpoint checkpoint = {.nests = nests};
     pid_t parent = getpid();
     bool may_fork = role == ROLE_ORIGINAL || (role == ROLE_NESTING_COPY && nests);
