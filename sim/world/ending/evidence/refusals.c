@@ -90,6 +90,12 @@ static raft_term healthy_term(const struct sim_machine *client)
         if (endpoint == 0 || endpoint > world->member_count) {
             return 0;
         }
+
+        /* A proxy may be down without a fault, since applications stop when the script ends. */
+        sim_machine_number proxy = client->as_client.proxies[endpoint - 1];
+        if (proxy != 0 && !sim_machine_at(world, proxy)->is_alive) {
+            return 0;
+        }
         endpoints |= recovery_bit(endpoint);
     }
     struct sim_roster roster = sim_roster_of(world, leader);
