@@ -56,7 +56,8 @@ Test(trail_search, a_value_is_found_in_each_encoding)
     cr_expect(finds("blue", BYTES("\"Ymx1ZQ==\"")));
     cr_expect(finds("new", BYTES("\0\0\0\3new\0\0")));
     cr_expect_not(finds("new", BYTES("renewal")));
-    cr_expect_not(finds("700001", BYTES("17000012")));
+    cr_expect(finds("7000001", BYTES("key127000001")));
+    cr_expect_not(finds("7000001", BYTES("1700000123456")));
 }
 
 Test(trail_search, random_bytes_give_a_printable_label_and_no_short_match)

@@ -15,6 +15,7 @@
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
+#include "sim/check/finding/finding.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -793,6 +794,29 @@ static void rank_for_screen(struct walk *walk, size_t count)
     }
 }
 
+/* If no loss was found, the last crash of the member that answered wrongly may have taken what it had in memory. */
+static void keep_last_crash(struct walk *walk, size_t count)
+{
+    const struct sim_trail *trail = walk->timeline->trail;
+    if (!trail || trail->write_count == 0 || campaign_trail_has_loss(trail)) {
+        return;
+    }
+
+    struct row *last = NULL;
+    for (struct row *row = walk->rows; row < walk->rows + count; row++) {
+        enum sim_event_kind kind = row->kept->event.kind;
+        bool is_crash = kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF;
+        bool is_relevant =
+            row->kept->bearing != CAMPAIGN_OUTSIDE_WITNESS && touches(row, trail->finding->machine);
+        if (is_crash && is_relevant && (!last || compare_numbers(row, last) > 0)) {
+            last = row;
+        }
+    }
+    if (last) {
+        last->rank = CAMPAIGN_FIRST_RANK;
+    }
+}
+
 /* A trail shows which members there are. If it shows a loss, other lost data and other delays do not matter. */
 static bool is_replaced_by_trail(const struct sim_trail *trail, const struct campaign_kept *kept)
 {
@@ -849,6 +873,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     capacity = chosen + CAMPAIGN_SPLIT_ROWS < capacity ? chosen + CAMPAIGN_SPLIT_ROWS : capacity;
     show_starts(&walk, chosen);
     rank_for_screen(&walk, chosen);
+    keep_last_crash(&walk, chosen);
     struct row *shown = campaign_alloc((chosen * MACHINES_MAX + 1) * sizeof *shown);
     size_t count = split_rows(&walk, chosen, shown);
     while (count > capacity) {

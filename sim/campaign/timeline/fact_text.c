@@ -109,6 +109,8 @@ void campaign_clause_append(char text[CAMPAIGN_FACT_BYTES], struct campaign_clau
             add_message(&out, &clause);
         } else if (*at == '@') {
             sim_text_add(&out, "%s", fact->text);
+        } else if (*at == '&' && clause.twin) {
+            sim_text_add(&out, "m%" PRIu32 " and m%" PRIu32, clause.twin->peer, fact->peer);
         } else if (*at == '&') {
             sim_text_add(&out, "m%" PRIu32, fact->peer);
         } else if (*at == '|' && fact->state != SIM_COPY_NONE) {

@@ -11,8 +11,9 @@ struct campaign_clause {
 
     const struct sim_followed_write *write;
     const struct sim_fact *fact;
-    bool is_plural;    /* Several members are its subject. */
-    bool is_continued; /* An earlier clause has named the value. */
+    bool is_plural;              /* Several members are its subject. */
+    bool is_continued;           /* An earlier clause has named the value. */
+    const struct sim_fact *twin; /* Or NULL. The same fact, with another peer. */
 };
 
 void campaign_clause_append(char text[CAMPAIGN_FACT_BYTES], struct campaign_clause clause);

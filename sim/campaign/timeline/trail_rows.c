@@ -92,6 +92,7 @@ void campaign_trail_add_moments(const struct sim_trail *trail, struct campaign_m
 struct draft {
     const struct sim_fact *receipt; /* Or NULL. It precedes `fact`, which then is about the disk. */
     const struct sim_fact *fact;
+    const struct sim_fact *twin; /* Or NULL. The same message has missed another peer. */
     uint64_t from_ns;
     uint64_t members; /* A bit for each; 0 once it has joined another draft. */
 };
@@ -109,11 +110,11 @@ static void put_draft(char text[CAMPAIGN_FACT_BYTES], const struct sim_followed_
 {
     text[0] = '\0';
     if (draft->receipt) {
-        campaign_clause_append(text, (struct campaign_clause){write, draft->receipt, is_plural, false});
+        campaign_clause_append(text, (struct campaign_clause){write, draft->receipt, is_plural, false, NULL});
         sim_text_append(text, CAMPAIGN_FACT_BYTES, ", and ");
     }
-    campaign_clause_append(text,
-                           (struct campaign_clause){write, draft->fact, is_plural, draft->receipt != NULL});
+    campaign_clause_append(text, (struct campaign_clause){write, draft->fact, is_plural,
+                                                          draft->receipt != NULL, draft->twin});
 }
 
 static bool are_adjacent(const struct drafts *drafts, const struct draft *earlier, const struct draft *later)
@@ -149,13 +150,17 @@ static void add_draft(struct drafts *drafts, const struct sim_fact *fact)
     *draft =
         (struct draft){.fact = fact, .from_ns = fact->time_ns, .members = UINT64_C(1) << (fact->member - 1)};
     struct draft *previous = previous_of(drafts, draft);
-    if (!previous || !is_storing(fact) || !are_adjacent(drafts, previous, draft)) {
+    if (!previous || !are_adjacent(drafts, previous, draft)) {
         return;
     }
 
-    if (previous->fact->kind == SIM_FACT_RECEIVED) {
+    bool is_twin = fact->kind == SIM_FACT_UNDELIVERED && previous->fact->kind == fact->kind &&
+                   strcmp(previous->fact->text, fact->text) == 0;
+    if (is_twin && !previous->twin) {
+        draft->twin = previous->fact;
+    } else if (is_storing(fact) && previous->fact->kind == SIM_FACT_RECEIVED) {
         draft->receipt = previous->fact;
-    } else if (previous->fact->kind == SIM_FACT_WRITTEN) {
+    } else if (is_storing(fact) && previous->fact->kind == SIM_FACT_WRITTEN) {
         draft->receipt = previous->receipt;
     } else {
         return;

@@ -87,11 +87,23 @@ static bool has_random_context(struct base_bytes bytes, size_t start, size_t end
     return high_count > 4 && 5 * high_count > count;
 }
 
-static bool has_neighbour(struct base_bytes bytes, size_t start, size_t end,
-                          bool (*is_of_class)(uint8_t byte))
+static bool is_inside_word(struct base_bytes bytes, size_t start, size_t end)
 {
-    return (start > 0 && is_of_class(bytes.data[start - 1])) ||
-           (end < bytes.size && is_of_class(bytes.data[end]));
+    return (start > 0 && is_alphanumeric(bytes.data[start - 1])) ||
+           (end < bytes.size && is_alphanumeric(bytes.data[end]));
+}
+
+/* Timestamps and ids contain numbers by chance. A few more digits may be the end of the key, or a binary field. */
+static bool is_inside_long_number(struct base_bytes bytes, size_t start, size_t end)
+{
+    size_t count = 0;
+    for (; count < LONG_BYTES && start > 0 && is_digit(bytes.data[start - 1]); start--) {
+        count++;
+    }
+    for (; count < LONG_BYTES && end < bytes.size && is_digit(bytes.data[end]); end++) {
+        count++;
+    }
+    return count == LONG_BYTES;
 }
 
 static bool is_credible(const struct server_pattern *pattern, struct base_bytes bytes, size_t start,
@@ -99,12 +111,12 @@ static bool is_credible(const struct server_pattern *pattern, struct base_bytes 
 {
     size_t value_size = pattern->forms[0].size;
     if (value_size < LONG_BYTES) {
-        return !has_neighbour(bytes, start, end, is_alphanumeric) && !has_random_context(bytes, start, end);
+        return !is_inside_word(bytes, start, end) && !has_random_context(bytes, start, end);
     }
 
     bool is_whole_number =
         pattern->is_number && end - start == value_size && value_size < SERVER_PATTERN_VALUE_BYTES;
-    return !is_whole_number || !has_neighbour(bytes, start, end, is_digit);
+    return !is_whole_number || !is_inside_long_number(bytes, start, end);
 }
 
 struct server_match server_pattern_find(const struct server_pattern *pattern, struct base_bytes bytes,
