@@ -243,6 +243,12 @@ function fillStory(list) {
     child(row, "span", member);
     child(row, "span", text, slot >= 0 && data.time[slot] === time ? classOf(slot) : "");
   }
+
+  /* If the rows do not fit, the longest get one line each, until they are pointed at. */
+  const byHeight = [...list.children].sort((a, b) => b.offsetHeight - a.offsetHeight);
+  for (const row of byHeight) {
+    row.classList.toggle("cut", list.scrollHeight > list.clientHeight + 2);
+  }
 }
 
 /* A row of a trail has the number of an earlier event, as do the details that follow that. */

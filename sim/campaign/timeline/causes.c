@@ -798,16 +798,17 @@ static void rank_for_screen(struct walk *walk, size_t count)
 static void keep_last_crash(struct walk *walk, size_t count)
 {
     const struct sim_trail *trail = walk->timeline->trail;
-    if (!trail || trail->write_count == 0 || campaign_trail_has_loss(trail)) {
+    if (!campaign_trail_has_facts(trail) || campaign_trail_has_loss(trail)) {
         return;
     }
 
+    const struct campaign_witness_span span = campaign_witness_span(walk->timeline->witness);
     struct row *last = NULL;
     for (struct row *row = walk->rows; row < walk->rows + count; row++) {
         enum sim_event_kind kind = row->kept->event.kind;
-        bool is_crash = kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF;
-        bool is_relevant =
-            row->kept->bearing != CAMPAIGN_OUTSIDE_WITNESS && touches(row, trail->finding->machine);
+        bool is_crash = kind == SIM_EVENT_CRASH || kind == SIM_EVENT_STOPPED || kind == SIM_EVENT_POWER_OFF;
+        bool is_relevant = span.first <= row->kept->event.number && row->kept->event.number <= span.last &&
+                           touches(row, trail->finding->machine);
         if (is_crash && is_relevant && (!last || compare_numbers(row, last) > 0)) {
             last = row;
         }
@@ -817,17 +818,25 @@ static void keep_last_crash(struct walk *walk, size_t count)
     }
 }
 
-/* A trail shows which members there are. If it shows a loss, other lost data and other delays do not matter. */
-static bool is_replaced_by_trail(const struct sim_trail *trail, const struct campaign_kept *kept)
+/* A trail and its witness have the members, the calls and the delays that matter, and perhaps the lost data. */
+static bool is_replaced_by_trail(const struct campaign_story *timeline, const struct campaign_kept *kept)
 {
-    if (kept->event.kind == SIM_EVENT_CONFIGURATION && kept->event.time_ns == 0) {
-        return trail && trail->write_count > 0;
+    const struct sim_trail *trail = timeline->trail;
+    if (!campaign_trail_has_facts(trail)) {
+        return false;
+    }
+    if (kept->event.kind == SIM_EVENT_DISK_LOST) {
+        return campaign_trail_has_loss(trail);
+    }
+    if (kept->event.kind == SIM_EVENT_RETURN) {
+        bool is_suspect = (kept->suspicion & (CAMPAIGN_REJECTED | CAMPAIGN_NAMED_WRITE)) ||
+                          kept->reason == CAMPAIGN_OF_OPERATION;
+        return campaign_witness_span(timeline->witness).is_history && !is_suspect;
     }
 
+    bool is_first_configuration = kept->event.kind == SIM_EVENT_CONFIGURATION && kept->event.time_ns == 0;
     bool is_delay = kept->period && kept->period->kind == SIM_KIND_LOCK_HOLD;
-    bool is_other =
-        kept->event.kind == SIM_EVENT_DISK_LOST || (is_delay && kept->bearing != CAMPAIGN_AT_WITNESS);
-    return is_other && campaign_trail_has_loss(trail);
+    return is_first_configuration || (is_delay && kept->bearing != CAMPAIGN_AT_WITNESS);
 }
 
 size_t campaign_causes_find(const struct campaign_story *timeline, struct campaign_event *rows,
@@ -836,7 +845,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     size_t all = timeline->kept_count + timeline->open_count;
     struct walk walk = {.timeline = timeline, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
     for (size_t i = 0; i < timeline->kept_count; i++) {
-        if (!is_replaced_by_trail(timeline->trail, &timeline->kept[i])) {
+        if (!is_replaced_by_trail(timeline, &timeline->kept[i])) {
             add(&walk, &timeline->kept[i]);
         }
     }

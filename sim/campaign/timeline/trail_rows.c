@@ -66,6 +66,12 @@ static bool is_storing(const struct sim_fact *fact)
     return fact->kind == SIM_FACT_WRITTEN || fact->kind == SIM_FACT_SYNCED;
 }
 
+bool campaign_trail_has_facts(const struct sim_trail *trail)
+{
+    const struct sim_followed_write *write = write_of(trail, 0);
+    return write && write->fact_count > 0;
+}
+
 bool campaign_trail_has_loss(const struct sim_trail *trail)
 {
     const struct sim_followed_write *write = write_of(trail, 0);

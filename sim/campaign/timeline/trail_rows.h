@@ -14,6 +14,7 @@ struct campaign_moments;
 struct sim_trail *campaign_trail_new(const struct check_finding *finding);
 void campaign_trail_free(struct sim_trail *trail);
 
+bool campaign_trail_has_facts(const struct sim_trail *trail);
 /* Does it show how a copy or a message was lost? */
 bool campaign_trail_has_loss(const struct sim_trail *trail);
 /* Adds when a copy or a message was lost. */
