@@ -45,9 +45,19 @@ local function with_intents(plan)
   return plans.with(plan, { options = plans.with_field(plan.options, "intends", intents) })
 end
 
+---A run without the failure goes through all sleeps and rounds, which may now take longer than the author allowed.
+---@type fun(plan: shrink.plan): shrink.plan
+local function with_enough_time(plan)
+  local limit = plans.field(plan.options, "limit")
+  local needed = plans.round_up(2 * trials.time_limit(plan), 1) // plans.SECOND
+  if type(limit) ~= "number" or limit >= needed then return plan end
+  return plans.with(plan, { options = plans.with_field(plan.options, "limit", needed) })
+end
+
 ---@type fun(plan: shrink.plan): string
 local function text_of(plan)
-  return printer.scenario(with_intents(plan), printer.lines(plan, guards), "shrunk: " .. host.name)
+  local declared = with_enough_time(with_intents(plan))
+  return printer.scenario(declared, printer.lines(plan, guards), "shrunk: " .. host.name)
 end
 
 ---The search may have lost the original seed. A short wait before the first action gives that seed other timings.

@@ -46,6 +46,7 @@ local function time_limit(plan)
   end
   return (time + trials.slack) * (plan.rounds or 1)
 end
+trials.time_limit = time_limit
 
 ---@type fun(plan: shrink.plan, run: shrink.run): boolean
 local function hangs(plan, run)

@@ -39,6 +39,10 @@ has ':put("owner/" .. lease.id, "v", { lease = lease.id })' code
 has ':compact(revision1)' code
 has 'rev = revision2 + 4' code
 
+test_case "a tight limit grows, since a fixed build runs the script to its end"
+shrinks 1us '' 'limit = 4*s,'
+has 'limit = 200,' code
+
 test_case "declarations and sites stay, but the script's waits go"
 shrinks 10min 'eventually(function() return c[1].applied > 0 and now() > 3 end)' \
     'intends = { "no_quorum" }, limit = 1234.5, checks = { watch = false }, sites = { east = 2, west = 1 },'
