@@ -25,4 +25,4 @@ files["**/*driver.lua"] = {
   },
 }
 files["sim/shrink"] = { std = "lua54" }
-files["sim/server/lua"] = { std = "lua54", read_globals = { "base64", "random", "write_file" } }
+files["sim/drivers"] = { std = "lua54", read_globals = { "base64", "random", "write_file" } }

@@ -75,13 +75,13 @@ BEGIN {
     allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
     allow("sim/server", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/deployment/* sim/disk/* sim/image/* sim/linux/* sim/script/ sim/symbols/* sim/target/ sim/trace/* sim/world/ " \
         "sim/check/client/other_clients.h sim/check/workloads/writes.h sim/debug/debug.h sim/deployment/kubernetes/kubernetes.h sim/linux/native/native.h sim/linux/process/refused.h")
-    allow("sim/server/etcd", "core/ sim/base/ sim/check/* sim/disk/* sim/linux/* sim/server/ sim/target/ sim/world/ sim/yaml/ " \
+    allow("sim/etcd", "core/ sim/base/ sim/check/* sim/disk/* sim/linux/* sim/server/ sim/target/ sim/world/ sim/yaml/ " \
         "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h")
-    allow("sim/server/lua", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/server/ sim/target/ sim/world/ " \
+    allow("sim/drivers", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/server/ sim/target/ sim/world/ " \
         "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h")
-    allow("sim/server/lua/products.c", "sim/server/lua/ sim/server/etcd/ sim/server/")
-    allow("sim/server/etcd/operator", "core/ sim/base/ sim/check/* sim/server/etcd/ sim/server/")
-    allow("sim/cmd/test", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/server/ sim/symbols/* sim/world/ sim/debug/debug.h")
+    allow("sim/drivers/products.c", "sim/drivers/ sim/etcd/ sim/server/")
+    allow("sim/cluster", "core/ sim/base/ sim/check/* sim/etcd/ sim/server/")
+    allow("sim/suites", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/server/ sim/symbols/* sim/world/ sim/debug/debug.h")
     allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")
     allow("sim/compat", "core/ sim/ reports/")
     allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/target/* sim/trace/* sim/world/ sim/check/client/last_lease.h")
@@ -142,9 +142,9 @@ function fits(target, pattern) {
     # Targets implement the machines of a world, so they see its inside.
     is_friend = folder == "sim/compat" || (folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h")
     # Drivers and the debugger work on the machines of the server target.
-    is_friend = is_friend || (folder ~ /^sim\/(debug|server\/.*)$/ && $2 == "sim/server/state.h")
+    is_friend = is_friend || (folder ~ /^sim\/(cluster|debug|drivers|etcd)$/ && $2 == "sim/server/state.h")
     # Drivers in Lua run in the sandbox of scenarios, and attach to containers.
-    is_friend = is_friend || (folder == "sim/server/lua" && ($2 == "sim/script/state.h" || $2 == "sim/server/containers/inside.h"))
+    is_friend = is_friend || (folder == "sim/drivers" && ($2 == "sim/script/state.h" || $2 == "sim/server/containers/inside.h"))
     if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {
         printf "%s: found include \"%s\", expected no other folder to see the inside of that one\n", $1, $2
         status = 1
@@ -156,7 +156,7 @@ function fits(target, pattern) {
     is_used[folder, $2] = 1
     # Rows that admit all of sim do not reach the top layer.
     owner = folder_of($2)
-    if (owner != folder && (owner == "sim/cmd/test" || (owner == "sim/server/etcd/operator" && folder != "sim/cmd"))) {
+    if (owner != folder && (owner == "sim/suites" || (owner == "sim/cluster" && folder != "sim/cmd"))) {
         good = 0
     }
     if ($2 !~ /\//) {

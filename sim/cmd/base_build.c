@@ -3,10 +3,10 @@
 #include "sim/cmd/base_build.h"
 
 #include "sim/campaign/run_options.h"
+#include "sim/drivers/drivers.h"
+#include "sim/etcd/release.h"
 #include "sim/script/comparison/comparison.h"
-#include "sim/server/etcd/release.h"
 #include "sim/server/host/cache.h"
-#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 
 #include <jansson.h>

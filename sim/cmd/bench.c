@@ -15,7 +15,7 @@
 #include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
-#include "sim/server/lua/drivers.h"
+#include "sim/drivers/drivers.h"
 #include "sim/server/server.h"
 
 #include <fcntl.h>

@@ -2,11 +2,11 @@
 #include "sim/cmd/cluster_files.h"
 
 #include "sim/campaign/run_options.h"
+#include "sim/cluster/evidence.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/file_kind.h"
+#include "sim/etcd/config/config.h"
 #include "sim/script/description/evidence.h"
-#include "sim/server/etcd/config/config.h"
-#include "sim/server/etcd/operator/evidence.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/file_kind.h"
 
-#include "sim/server/etcd/operator/log_entry.h"
+#include "sim/cluster/log_entry.h"
 
 #include <regex.h>
 #include <stdbool.h>

@@ -5,8 +5,8 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/cmd/plan.h"
+#include "sim/etcd/release.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/server/etcd/release.h"
 
 #include <stdio.h>
 #include <string.h>

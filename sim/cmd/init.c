@@ -10,9 +10,9 @@
 #include "sim/cmd/init_description.h"
 #include "sim/cmd/init_examples.h"
 #include "sim/cmd/workflow.h"
+#include "sim/etcd/release.h"
 #include "sim/script/define.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/server/etcd/release.h"
 
 #include <errno.h>
 #include <fcntl.h>

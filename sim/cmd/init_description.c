@@ -8,8 +8,8 @@
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/file_kind.h"
+#include "sim/etcd/config/core.h"
 #include "sim/script/description/evidence.h"
-#include "sim/server/etcd/config/core.h"
 #include "sim/server/server.h"
 
 #include <jansson.h>

@@ -10,8 +10,8 @@ string(JOIN "|" warm "^sim/(base|disk|trace|target|check(/liveness|/observe|/raf
     "^sim/world(/client|/ending|/faults|/memory|/network)?/[^/]*$"
     "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/(life|tasks).c")
 # What runs once per command or failure.
-string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|explain|image|shrink|world/plant)/"
-    "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|etcd/config|host|kubernetes|members)/")
+string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|etcd/config|explain|image|shrink|suites|world/plant)/"
+    "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|host|kubernetes|members)/")
 
 set(warm_level -O2)
 set(other_level -Og)

@@ -13,7 +13,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"
 #include "sim/cmd/server_hints.h"
-#include "sim/server/lua/drivers.h"
+#include "sim/drivers/drivers.h"
 #include "sim/server/machine/arguments.h"
 #include "sim/server/server.h"
 

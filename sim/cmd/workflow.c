@@ -7,9 +7,9 @@
 #include "sim/cmd/commit.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/find.h"
+#include "sim/drivers/drivers.h"
+#include "sim/etcd/release.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/server/etcd/release.h"
-#include "sim/server/lua/drivers.h"
 #include "sim/server/server.h"
 
 #include <assert.h>

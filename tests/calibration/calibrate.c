@@ -9,7 +9,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/campaign.h"
-#include "sim/server/lua/drivers.h"
+#include "sim/drivers/drivers.h"
 #include "sim/server/server.h"
 #include "tests/calibration/figure.h"
 #include "tests/calibration/samples.h"

@@ -3,8 +3,8 @@
 #include "core/base/hash.h"
 #include "core/wire/auth.h"
 #include "sim/base/random.h"
-#include "sim/server/etcd/codec.h"
-#include "sim/server/etcd/request_decoder.h"
+#include "sim/etcd/codec.h"
+#include "sim/etcd/request_decoder.h"
 #include "sim/server/protocols/buffer.h"
 #include "sim/server/protocols/grpc_tap.h"
 

@@ -2,7 +2,7 @@
 #define _GNU_SOURCE
 #include "core/base/crc32c.h"
 #include "sim/base/random.h"
-#include "sim/server/etcd/wal_file.h"
+#include "sim/etcd/wal_file.h"
 #include "sim/server/protocols/buffer.h"
 
 #include <criterion/criterion.h>

@@ -4,7 +4,7 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/campaign.h"
 #include "sim/check/signature.h"
-#include "sim/server/lua/drivers.h"
+#include "sim/drivers/drivers.h"
 #include "sim/server/server.h"
 #include "sim/shrink/shrink.h"
 #include "sim/target/target.h"

@@ -1,9 +1,9 @@
 /* The decoders of etcd's protocols, on examples and on seeded mutations of them. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/server/etcd/codec.h"
-#include "sim/server/etcd/etcd.h"
-#include "sim/server/etcd/log_line.h"
-#include "sim/server/etcd/rafthttp.h"
+#include "sim/etcd/codec.h"
+#include "sim/etcd/etcd.h"
+#include "sim/etcd/log_line.h"
+#include "sim/etcd/rafthttp.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>

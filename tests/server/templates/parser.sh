@@ -33,7 +33,7 @@ refuses '5: tolerates: .*only with crash' ./kv.py "$put" "$get" 'tolerates = { c
 
 test_case "random templates"
 for name in check template; do
-    { echo 'return function(...)' && cat "$root/sim/server/lua/$name.lua" && echo end; } >$name.lua
+    { echo 'return function(...)' && cat "$root/sim/drivers/$name.lua" && echo end; } >$name.lua
 done
 seeds=4
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=400

@@ -1,4 +1,4 @@
--- Properties of sim/server/lua/template.lua, which parser.sh wraps as a module.
+-- Properties of sim/drivers/template.lua, which parser.sh wraps as a module.
 local shared = {
   native = { json_encode = json.encode, json_decode = json.decode, describe = tostring, nearest = function() end },
 }

@@ -1,0 +1,140 @@
+/* Adds to a finding the line of the driver that would declare the server's behaviour intended, and withholds
+ * the verdict if the finding rests on a reply whose meaning is not known. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/drivers/lua_driver.h"
+
+#include "sim/check/evidence.h"
+#include "sim/check/finding/cause.h"
+#include "sim/check/verdict.h"
+
+#define RECENT_NS (10 * SERVER_SECOND)
+
+static bool has_restarted(const struct sim_world *world)
+{
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        if (world->machines[member]->life > 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int driver_note_unrecognised(lua_State *lua)
+{
+    struct driver_run *run = driver_context(lua);
+    (void)snprintf(run->unrecognised, sizeof run->unrecognised, "%s", luaL_checkstring(lua, 1));
+    run->unrecognised_ns = run->world->now_ns;
+    return 0;
+}
+
+static const char *doubt_about(const struct driver_run *run, const char *key)
+{
+    for (uint32_t slot = 0; slot < run->doubts.count; slot += 2) {
+        if (strcmp(run->doubts.items[slot], key) == 0) {
+            return run->doubts.items[slot + 1];
+        }
+    }
+    return NULL;
+}
+
+int driver_note_doubt(lua_State *lua)
+{
+    struct driver_run *run = driver_context(lua);
+    const char *key = luaL_checkstring(lua, 1);
+    const char *advice = luaL_checkstring(lua, 2);
+    if (!doubt_about(run, key) && !check_first(run->world->check)) {
+        server_arguments_add(&run->doubts, "%s", key);
+        server_arguments_add(&run->doubts, "%s", advice);
+    }
+    return 0;
+}
+
+int driver_note_refusal(lua_State *lua)
+{
+    struct driver_run *run = driver_context(lua);
+    struct driver_membership *member = &run->members[luaL_checkinteger(lua, 1)];
+    struct driver_refusal *refusal = lua_toboolean(lua, 2) ? &member->refused_read : &member->refused_write;
+    server_arguments_release(&refusal->text);
+    server_arguments_add(&refusal->text, "%s", luaL_checkstring(lua, 3));
+    refusal->time_ns = run->world->now_ns;
+    return 0;
+}
+
+void driver_advice_release(struct driver_run *run)
+{
+    server_arguments_release(&run->doubts);
+    for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
+        server_arguments_release(&run->members[member].refused_read.text);
+        server_arguments_release(&run->members[member].refused_write.text);
+    }
+}
+
+/* Keys are checked one by one, but a scenario's assertion and the rule for syncs may rest on any reply. An exit or a
+ * lack of progress rests on no success. */
+static const char *find_doubt(const struct driver_run *run, const struct check_finding *finding)
+{
+    const struct check_operand *key = check_finding_operand(finding, "key");
+    if (key) {
+        return doubt_about(run, (const char *)key->bytes.data);
+    }
+
+    bool is_about_reply = finding->checker == CHECK_PERSISTED && check_finding_operand(finding, "client");
+    if (run->doubts.count > 0 && (finding->checker == CHECK_EXPECT || is_about_reply)) {
+        return run->doubts.items[1];
+    }
+    return NULL;
+}
+
+static void quote_refusal(const struct driver_run *run, const struct driver_refusal *refusal,
+                          uint64_t found_ns)
+{
+    uint64_t recent_ns = RECENT_NS + run->world->options.cluster.election_ns;
+    if (refusal->text.count > 0 && found_ns <= refusal->time_ns + recent_ns) {
+        check_add_observation(run->world->check, refusal->text.items[0]);
+    }
+}
+
+void driver_advise(const struct driver_run *run)
+{
+    struct check *check = run->world->check;
+    const struct check_finding *finding =
+        check_first(check) ? check_finding_of(check, check_first(check)) : NULL;
+    if (!finding) {
+        return;
+    }
+
+    const struct driver_trial *trial = &run->file->trial;
+    const char *path = run->file->sources.items[0].path;
+    const char *action = finding->witness_count > 0 ? finding->witness[0].action : NULL;
+    bool is_wrong_read = finding->checker == CHECK_HISTORY && action && strcmp(action, "get") == 0;
+    bool is_waiting = finding->checker == CHECK_PROGRESS || finding->checker == CHECK_EXPECT;
+    const char *doubt = find_doubt(run, finding);
+    if (doubt) {
+        check_evidence_count(check, CHECK_EVIDENCE_FACT_MISSING, check_fact_info(CHECK_FACT_OPERATIONS)->name,
+                             1);
+        sim_world_halt(run->world, SIM_HALT_UNJUDGED,
+                       "%s: the failure depends on a reply that differs from a success only in numbers: %s",
+                       path, doubt);
+    } else if (trial->has_stranger && finding->checker != CHECK_ASSERTION) {
+        check_suggest_cause(
+            check, path,
+            "in the first boot, a member never showed another's write; check the list of peers in `start`");
+    } else if (trial->loses_state && has_restarted(run->world)) {
+        check_suggest_cause(
+            check, path,
+            "a member restarted, and in the first boot a restart lost the server's state. If it is "
+            "meant to be in memory, add: tolerates = { crash = false }");
+    } else if (trial->has_stale_reads && is_wrong_read) {
+        check_suggest_cause(check, path,
+                            "the server's reads were stale in the first boot too. If that is intended, add: "
+                            "stale_reads = true");
+    } else if (is_waiting && run->unrecognised[0] != '\0' &&
+               finding->time_ns < run->unrecognised_ns + RECENT_NS) {
+        check_suggest_cause(check, NULL, run->unrecognised);
+    }
+
+    if (finding->checker == CHECK_PROGRESS && finding->machine <= SIM_MEMBERS_MAX) {
+        quote_refusal(run, &run->members[finding->machine].refused_read, finding->time_ns);
+        quote_refusal(run, &run->members[finding->machine].refused_write, finding->time_ns);
+    }
+}

@@ -1,0 +1,14 @@
+/* What commands need of drivers. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_DRIVERS_DRIVERS_H
+#define SIM_DRIVERS_DRIVERS_H
+
+#include "sim/server/server.h"
+
+/* For server_open: etcd, the shipped drivers and users' own. */
+extern const struct server_products driver_products;
+
+/* What a driver's trial boot has learned, as lines for people; NULL if it had none. */
+const char *driver_trial_report(const struct sim_target *target);
+
+#endif

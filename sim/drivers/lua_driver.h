@@ -1,0 +1,292 @@
+/* Drivers written in Lua. scenarios/manual/driver-reference.md is the contract, and ../README.md the design. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_DRIVERS_LUA_DRIVER_H
+#define SIM_DRIVERS_LUA_DRIVER_H
+
+#include "sim/script/state.h"
+#include "sim/server/state.h"
+#include "sim/target/hooks.h"
+
+/* What the trial boot is for, and what it has learned. Each list has one item at most. */
+struct driver_trial {
+    bool is_wanted;
+    bool is_short_form;
+    bool has_templates; /* For requests, which are useless without the shapes of their replies. */
+    bool is_running;
+    struct server_arguments learned; /* JSON, with which each Lua state starts. */
+    struct server_arguments result;  /* Replaces it after the trial. */
+    struct server_arguments report;
+    struct server_arguments logs[SIM_MEMBERS_MAX + 1]; /* Each member's first and last lines. */
+    uint64_t election_ns;                              /* 0 unless it replaces the driver's. */
+    bool has_leader;
+    bool reads_log;
+    bool has_stale_reads;
+    bool loses_state;
+    bool has_stranger;    /* A member never showed another's write. */
+    uint64_t stopped;     /* The members that got SIGTERM, as bits. */
+    bool has_stop_status; /* One that the driver would have had to declare. */
+};
+
+/* A driver file and the host files that it names, in server.driver_state. */
+enum driver_place { DRIVER_PLACE_EXITS, DRIVER_PLACE_READY, DRIVER_PLACE_LEADER, DRIVER_PLACE_COUNT };
+
+struct driver_file {
+    struct server_driver table;
+    struct server *server;
+    struct script_sources sources;
+    char name[32];
+    char program[64];
+    struct base_sha256 sha;        /* Of the sources, tools and mounted files. */
+    struct server_arguments rules; /* One item, like the next for each possible member. */
+    struct server_arguments roles;
+    struct server_arguments search_path; /* Folders, for PATH. */
+    struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT];
+    struct server_arguments claims;
+    struct server_arguments places; /* "FILE:LINE", by enum driver_place. */
+    struct sim_hooks hooks;
+    struct driver_trial trial;
+};
+
+/* A member's incarnation or a client's session. It owns sockets, timers and programs. */
+struct driver_scope {
+    struct server_session session; /* Zero for a member. */
+    uint32_t member;               /* Of a session. A new pod no longer has the session's address. */
+    struct driver_scope *next;
+    struct driver_run *run;
+    struct server_node *node;
+    const struct server_binary *binary; /* What a member runs. */
+    struct driver_handle *handles;
+    lua_Integer id;
+    bool is_closed;
+};
+
+enum driver_mode { DRIVER_BOOTSTRAP, DRIVER_JOIN, DRIVER_RESTORE, DRIVER_FORCE, DRIVER_RESTART };
+
+/* A poll may be older than a line that came before it, and the other way round. So each is compared with its like. */
+enum driver_source { DRIVER_POLL, DRIVER_LOG_LINE, DRIVER_SOURCE_COUNT };
+
+struct driver_terms {
+    raft_term latest; /* Of this incarnation's polls, */
+    raft_term logged; /* and of its lines. */
+    raft_index commits[DRIVER_SOURCE_COUNT];
+    raft_term settled;
+    uint32_t poll_count; /* Those that count towards settling `latest`, */
+    uint64_t since_ns;   /* and when the first was. */
+    bool has_lost_power;
+    bool has_polled_commit;               /* The latest poll had one. */
+    raft_index due_commit, marked_commit; /* The cluster's highest and its own, at the latest mark. */
+};
+
+struct driver_refusal {
+    struct server_arguments text; /* One item at most. */
+    uint64_t time_ns;
+};
+
+struct driver_membership {
+    uint32_t cluster;      /* Its id, from 1. */
+    enum driver_mode mode; /* Of every start until the member is ready. */
+    bool is_scripted;      /* c:bootstrap has set that mode. */
+    const char *token;     /* The script's; NULL for that of the cluster options. */
+    struct base_buffer backup;
+    uint64_t tried;      /* The members on which its addition or removal has failed, */
+    uint64_t redirected; /* and the one that the last attempt named. */
+    struct driver_terms terms;
+    struct driver_refusal refused_read, refused_write; /* The last of its clients. */
+};
+
+struct driver_leadership {
+    raft_term term;
+    uint32_t member;
+};
+
+struct driver_cluster {
+    uint64_t voters;   /* Includes uncertain members. */
+    const char *token; /* Of the member that started first. */
+    bool has_started;
+    bool was_ready; /* Any member. */
+    struct driver_leadership *leaderships;
+    uint32_t leadership_count, leadership_capacity;
+};
+
+static inline uint64_t driver_bit(uint32_t member)
+{
+    return UINT64_C(1) << (member - 1);
+}
+
+/* In server_run.driver_state. */
+struct driver_run {
+    struct sim_world *world;
+    struct driver_file *file;
+    struct script_state *state;
+    struct driver_scope *scopes;
+    struct driver_scope *current; /* Whose event Lua is handling. */
+    struct driver_event *events, *last_event;
+    uint64_t timer;
+    lua_Integer last_id;
+    bool was_ready;      /* Any member, ever. */
+    char not_ready[200]; /* Why the last readiness check failed. */
+    struct driver_membership members[SIM_MEMBERS_MAX + 1];
+    struct driver_cluster *clusters;
+    uint32_t cluster_count, cluster_capacity;
+    struct driver_hook_call *calls;
+    bool has_terms;
+    bool has_commits;
+    char unrecognised
+        [SCRIPT_TEXT_MAX]; /* The last reply to a template that was neither a success nor an error. */
+    uint64_t unrecognised_ns;
+    struct server_arguments
+        doubts; /* Pairs of a key and the unlearned reply that counted as a success for it. */
+};
+
+/* Generated from this folder's Lua files. */
+extern const struct driver_module {
+    const char *name;
+    const unsigned char *text;
+} driver_modules[];
+
+/* sandbox.c: runs the driver file in a new state, then passes its table to the module `user`, which
+ * may call `natives`. Leaves the result on the state's stack. Returns NULL with `error` set. */
+struct script_state *driver_state_new(struct driver_file *file, uint64_t seed, const char *user,
+                                      const luaL_Reg *natives, void *context, char error[SCRIPT_TEXT_MAX]);
+/* The `context`, inside a native function. */
+void *driver_context(lua_State *lua);
+/* Calls `function` with `argument` as light userdata, and leaves one result. */
+bool driver_call(struct script_state *state, lua_CFunction function, void *argument,
+                 char error[SCRIPT_TEXT_MAX]);
+struct base_bytes driver_bytes(lua_State *lua, int index);
+void driver_push_bytes(lua_State *lua, struct base_bytes bytes);
+/* Reads a checked {arguments=, environment=, directory=}, whose program must exist. */
+void driver_read_command(lua_State *lua, int index, const struct driver_file *file,
+                         struct server_command *out);
+
+/* host_files.c: natives that run once, when the driver is opened. */
+bool driver_open_image(struct driver_file *file, const char *name, char error[SERVER_ERROR_MAX]);
+void driver_mount_system(struct driver_file *file);
+int driver_add_mount(lua_State *lua);
+int driver_add_program(lua_State *lua);
+int driver_add_code(lua_State *lua);
+int driver_is_file(lua_State *lua);
+/* Gives every binary its path on the simulated machines. */
+void driver_place_programs(struct driver_file *file);
+/* Sets PATH and HOME, unless the command has them. */
+void driver_add_environment(const struct driver_file *file, struct server_command *command);
+
+/* attach.c */
+/* Looks for members among the services, with the Lua function at this place on the stack. Raises errors. */
+void driver_find_members(lua_State *lua, int function);
+/* native.service(member) returns its settings as JSON, its address and host names, and the user's name and password;
+ * or nothing unless it is a service. */
+int driver_describe_service(lua_State *lua);
+
+/* clusters.c */
+void driver_clusters_init(struct driver_run *run);
+void driver_clusters_release(struct driver_run *run);
+struct driver_cluster *driver_cluster_of(const struct driver_run *run, uint32_t member);
+void driver_prepare_join(struct sim_world *world, sim_machine_number member);
+void driver_prepare_bootstrap(struct sim_world *world);
+void driver_clusters_start(struct driver_run *run, struct server_node *node);
+void driver_clusters_ready(struct driver_run *run, uint32_t member);
+/* Has the scenario bootstrapped this incarnation with other peers or another token than the rest of its cluster, or
+ * without the data that it had there? */
+bool driver_is_misconfigured(const struct driver_run *run, const struct sim_machine *machine);
+void driver_set_voter(struct driver_run *run, uint32_t member, bool is_voter);
+/* native.membership(member) returns its peers as bits, its mode and token, whether its cluster was ready, and the
+ * backup to restore. */
+int driver_describe_membership(lua_State *lua);
+/* native.cluster(member) returns its cluster's id, and whether it still belongs to that. */
+int driver_describe_cluster(lua_State *lua);
+
+/* hooks.c */
+void driver_call_hook(struct sim_world *world, enum sim_hook hook, sim_machine_number member,
+                      sim_call_done done, void *context);
+/* native.hook(call) returns the function's name and the member that it is about. */
+int driver_describe_hook(lua_State *lua);
+/* native.finish_hook(call, "ok", "refused" or "unknown", the backup or the reason, the target of a redirect) */
+int driver_finish_hook(lua_State *lua);
+/* Fails the calls that ran in a scope that has ended. */
+void driver_end_hooks(const struct driver_scope *scope);
+void driver_conclude_hooks(const struct driver_run *run);
+
+/* terms.c */
+void driver_terms_start(struct driver_run *run, const struct sim_machine *machine);
+void driver_terms_see(struct driver_run *run, const struct sim_machine *machine, raft_term term,
+                      raft_id leader);
+void driver_terms_see_line(struct driver_run *run, const struct sim_machine *machine, raft_term term,
+                           raft_id leader);
+void driver_terms_see_commit(struct driver_run *run, const struct sim_machine *machine,
+                             enum driver_source source, raft_index commit);
+void driver_mark_commits(struct sim_world *world);
+struct sim_commit_lag driver_commit_lag(struct sim_world *world, sim_machine_number member);
+void driver_terms_conclude(const struct driver_run *run);
+
+/* trial.c */
+/* native.plan_trial(what is known, as JSON; { is_wanted, is_short_form, has_templates }) */
+int driver_plan_trial(lua_State *lua);
+bool driver_learn(struct server *server, char *error);
+/* native.save_trial(what is known, as JSON; the report; the further fields of struct driver_trial) */
+int driver_save_trial(lua_State *lua);
+/* native.end_trial(why the driver cannot be used, or nil) */
+int driver_end_trial(lua_State *lua);
+/* native.isolate(member, or 0 to heal) */
+int driver_isolate(lua_State *lua);
+int driver_stop_all(lua_State *lua);
+int driver_restart_all(lua_State *lua);
+/* native.learn_stop_statuses() accepts and returns those of the members that native.stop_all() has ended in order. */
+int driver_learn_stop_statuses(lua_State *lua);
+/* native.learn_optional_calls() accepts the unsupported requests of the ready members, and returns all so far. */
+int driver_learn_optional_calls(lua_State *lua);
+
+/* advice.c */
+/* native.note_unrecognised(a likely cause, with its place) */
+int driver_note_unrecognised(lua_State *lua);
+/* native.note_doubt(key, the unlearned reply that has counted as a success, with advice) */
+int driver_note_doubt(lua_State *lua);
+/* native.note_refusal(the member that a client has asked, whether for a read, who has refused and how) */
+int driver_note_refusal(lua_State *lua);
+void driver_advise(const struct driver_run *run);
+void driver_advice_release(struct driver_run *run);
+
+/* messages.c */
+/* native.use_messages(): from now on, each line of a server's standard output is an event, and no part of its log. */
+int driver_use_messages(lua_State *lua);
+/* native.send_line(the recipient's scope, the message's type, the line, whether it is for a client) */
+int driver_send_line(lua_State *lua);
+int driver_encode_write(lua_State *lua);
+/* native.feed(bytes for the server's standard input) */
+int driver_feed(lua_State *lua);
+/* native.violate(rule, detail, the member unless it is the current one) */
+int driver_violate(lua_State *lua);
+
+/* events.c */
+/* Posts the scope's first event. */
+struct driver_scope *driver_open_scope(struct server_node *node, const char *kind, uint32_t member);
+void driver_close_scope(struct driver_scope *scope);
+void driver_post_line(struct server_node *node, const char *line);
+void driver_bind(struct driver_file *file);
+/* native.read_lines(): from now on, each line of a member's output is an event. */
+int driver_read_lines(lua_State *lua);
+struct driver_run *driver_run_of(struct sim_world *world);
+/* NULL while the member is down. */
+struct driver_scope *driver_scope_of(const struct server_node *node);
+/* Queues an event for runtime.lua. The bytes are copied. */
+void driver_post(struct driver_scope *scope, const char *kind, lua_Integer id, struct base_bytes bytes);
+
+/* natives.c: what tasks do in the simulation. */
+extern const luaL_Reg driver_natives[];
+void driver_close_handles(struct driver_scope *scope);
+
+/* requests.c */
+void driver_push_request(lua_State *lua, const struct wire_request *request);
+int driver_reply(lua_State *lua);
+
+/* http.c */
+/* native.http_parser(whether the request was HEAD) */
+int driver_http_parser(lua_State *lua);
+/* native.http_feed(parser, bytes, whether the stream has ended) returns the next part of the body. Then follows
+ * { status, headers } if the response is complete, or nil, the wrong line and what was expected. */
+int driver_http_feed(lua_State *lua);
+
+/* open.c: the `open` of struct server_products, for a driver in Lua. */
+bool driver_open_file(struct server *server, char error[SERVER_ERROR_MAX]);
+
+#endif

@@ -1,0 +1,217 @@
+/* A driver's Lua state. It is a scenario's sandbox, with the same limits and error messages. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/drivers/lua_driver.h"
+
+#include "sim/base/nearest.h"
+#include "sim/script/internal_error.h"
+#include "sim/script/json.h"
+#include "sim/script/value.h"
+
+enum { NAMES_MAX = 128 };
+
+struct loading {
+    struct driver_file *file;
+    const char *user;
+    const luaL_Reg *natives;
+    void *context;
+};
+
+void *driver_context(lua_State *lua)
+{
+    return lua_touserdata(lua, lua_upvalueindex(1));
+}
+
+struct base_bytes driver_bytes(lua_State *lua, int index)
+{
+    size_t size = 0;
+    const char *text = luaL_optlstring(lua, index, "", &size);
+    return (struct base_bytes){(const uint8_t *)text, size};
+}
+
+void driver_push_bytes(lua_State *lua, struct base_bytes bytes)
+{
+    (void)lua_pushlstring(lua, (const char *)bytes.data, bytes.size);
+}
+
+static void read_words(lua_State *lua, int index, const char *key, struct server_arguments *out)
+{
+    (void)lua_getfield(lua, index, key);
+    for (lua_Integer i = 1; lua_rawgeti(lua, -1, i) != LUA_TNIL; i++) {
+        server_arguments_add(out, "%s", lua_tostring(lua, -1));
+        lua_pop(lua, 1);
+    }
+    lua_pop(lua, 2);
+}
+
+void driver_read_command(lua_State *lua, int index, const struct driver_file *file,
+                         struct server_command *out)
+{
+    read_words(lua, index, "arguments", &out->arguments);
+    read_words(lua, index, "environment", &out->environment);
+    (void)lua_getfield(lua, index, "directory");
+    out->directory = lua_tostring(lua, -1);
+    out->binary = server_binary_named(&file->server->binaries, out->arguments.items[0]);
+}
+
+/* A message handler: adds the driver's file and line. */
+static int locate_error(lua_State *lua)
+{
+    char text[SCRIPT_TEXT_MAX];
+    script_error_text(lua, NULL, text);
+    (void)lua_pushstring(lua, text);
+    return 1;
+}
+
+/* native.place(function) returns "FILE:LINE", or false for a function that is not from a file of the driver. */
+static int place(lua_State *lua)
+{
+    lua_Debug record;
+    (void)lua_getinfo(lua, ">S", &record);
+    if (record.source[0] != '@') {
+        lua_pushboolean(lua, false);
+        return 1;
+    }
+    (void)lua_pushfstring(lua, "%s:%d", record.source + 1, record.linedefined);
+    return 1;
+}
+
+static int describe(lua_State *lua)
+{
+    char text[96];
+    script_describe(lua, 1, text);
+    (void)lua_pushstring(lua, text);
+    return 1;
+}
+
+/* native.nearest(word, names) */
+static int nearest(lua_State *lua)
+{
+    const char *names[NAMES_MAX];
+    size_t count = 0;
+    while (count < NAMES_MAX && lua_rawgeti(lua, 2, (lua_Integer)count + 1) == LUA_TSTRING) {
+        names[count++] = lua_tostring(lua, -1);
+        lua_pop(lua, 1);
+    }
+    (void)lua_pushstring(lua, sim_nearest(luaL_checkstring(lua, 1), names, count));
+    return 1;
+}
+
+/* Runs an embedded module with the table at `shared`, and stores its result there. */
+static void run_module(lua_State *lua, int shared, const char *name)
+{
+    const struct driver_module *module = driver_modules;
+    while (strcmp(module->name, name) != 0) {
+        module++;
+    }
+    const char *text = (const char *)module->text;
+    if (luaL_loadbufferx(lua, text, strlen(text), name, "t") != LUA_OK) {
+        (void)lua_error(lua);
+    }
+    lua_pushvalue(lua, shared);
+    lua_call(lua, 1, 1);
+    lua_setfield(lua, shared, name);
+}
+
+/* shared.load(name) returns a module that only some drivers need, and runs it on first use. */
+static int load_module(lua_State *lua)
+{
+    const char *name = luaL_checkstring(lua, 1);
+    if (lua_getfield(lua, lua_upvalueindex(1), name) == LUA_TNIL) {
+        run_module(lua, lua_upvalueindex(1), name);
+        (void)lua_getfield(lua, lua_upvalueindex(1), name);
+    }
+    return 1;
+}
+
+static void share_trial(lua_State *lua, int shared, const struct driver_trial *trial)
+{
+    lua_pushboolean(lua, trial->is_running);
+    lua_setfield(lua, shared, "is_trial");
+    if (trial->learned.count > 0) {
+        lua_pushcfunction(lua, script_json_decode);
+        (void)lua_pushstring(lua, trial->learned.items[0]);
+        lua_call(lua, 1, 1);
+        lua_setfield(lua, shared, "learned");
+    }
+}
+
+static int sha256(lua_State *lua)
+{
+    struct base_sha256 sha;
+    uint8_t digest[BASE_SHA256_SIZE];
+    base_sha256_init(&sha);
+    base_sha256_put(&sha, driver_bytes(lua, 1));
+    base_sha256_end(&sha, digest);
+    driver_push_bytes(lua, (struct base_bytes){digest, sizeof digest});
+    return 1;
+}
+
+static int load(lua_State *lua)
+{
+    static const luaL_Reg common[] = {{"assert", script_internal_assert},
+                                      {"locate_error", locate_error},
+                                      {"place", place},
+                                      {"describe", describe},
+                                      {"nearest", nearest},
+                                      {"json_encode", script_json_encode},
+                                      {"sha256", sha256},
+                                      {"http_parser", driver_http_parser},
+                                      {"http_feed", driver_http_feed},
+                                      {"json_decode", script_json_decode},
+                                      {NULL, NULL}};
+    static const char *const libraries[] = {"check", "tasks", "network", "operations", "program", "globals"};
+    const struct loading *loading = lua_touserdata(lua, 1);
+    struct script_source *source = &loading->file->sources.items[0];
+    lua_newtable(lua);
+    int shared = lua_gettop(lua);
+    luaL_newlib(lua, common);
+    lua_pushlightuserdata(lua, loading->context);
+    luaL_setfuncs(lua, loading->natives, 1);
+    lua_setfield(lua, shared, "native");
+    (void)lua_pushstring(lua, source->path);
+    lua_setfield(lua, shared, "path");
+    driver_push_bytes(lua, base_buffer_view(&source->text));
+    lua_setfield(lua, shared, "text");
+    lua_pushvalue(lua, shared);
+    lua_pushcclosure(lua, load_module, 1);
+    lua_setfield(lua, shared, "load");
+    share_trial(lua, shared, &loading->file->trial);
+    for (size_t i = 0; i < sizeof libraries / sizeof libraries[0]; i++) {
+        run_module(lua, shared, libraries[i]);
+    }
+    script_source_load(lua, source);
+    lua_call(lua, 0, 1);
+    lua_setfield(lua, shared, "driver");
+    run_module(lua, shared, loading->user);
+    (void)lua_getfield(lua, shared, loading->user);
+    return 1;
+}
+
+bool driver_call(struct script_state *state, lua_CFunction function, void *argument,
+                 char error[SCRIPT_TEXT_MAX])
+{
+    lua_State *lua = state->lua;
+    script_state_begin_step(state);
+    lua_pushcfunction(lua, locate_error);
+    lua_pushcfunction(lua, function);
+    lua_pushlightuserdata(lua, argument);
+    bool is_good = lua_pcall(lua, 1, 1, -3) == LUA_OK;
+    lua_remove(lua, -2);
+    if (!is_good) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", lua_tostring(lua, -1));
+    }
+    return is_good;
+}
+
+struct script_state *driver_state_new(struct driver_file *file, uint64_t seed, const char *user,
+                                      const luaL_Reg *natives, void *context, char error[SCRIPT_TEXT_MAX])
+{
+    struct loading loading = {file, user, natives, context};
+    struct script_state *state = script_state_new(&file->sources, NULL, 0, seed);
+    sim_random_init(&state->random, seed, 1, 0, SIM_FOR_SCRIPT); /* Not the scenario's stream. */
+    if (!driver_call(state, load, &loading, error)) {
+        script_state_free(state);
+        return NULL;
+    }
+    return state;
+}

@@ -1,0 +1,273 @@
+/* The simulation of a driver's trial boot, in which trial.lua is the only client and nothing is checked. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/drivers/lua_driver.h"
+
+#include "sim/base/budget.h"
+#include "sim/base/memory.h"
+#include "sim/drivers/drivers.h"
+
+#include <assert.h>
+#include <signal.h>
+#include <stdlib.h>
+
+static void replace_text(struct server_arguments *holder, const char *text)
+{
+    server_arguments_release(holder);
+    server_arguments_add(holder, "%s", text);
+}
+
+static bool flag_at(lua_State *lua, int table, const char *name)
+{
+    (void)lua_getfield(lua, table, name);
+    return lua_toboolean(lua, -1) != 0;
+}
+
+int driver_plan_trial(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    replace_text(&file->trial.learned, luaL_checkstring(lua, 1));
+    file->trial.is_wanted = flag_at(lua, 2, "is_wanted");
+    file->trial.is_short_form = flag_at(lua, 2, "is_short_form");
+    file->trial.has_templates = flag_at(lua, 2, "has_templates");
+    return 0;
+}
+
+int driver_save_trial(lua_State *lua)
+{
+    struct driver_trial *trial = &((struct driver_run *)driver_context(lua))->file->trial;
+    assert(trial->is_running);
+    replace_text(&trial->result, luaL_checkstring(lua, 1));
+    replace_text(&trial->report, luaL_checkstring(lua, 2));
+    trial->has_leader = flag_at(lua, 3, "has_leader");
+    trial->reads_log = flag_at(lua, 3, "reads_log");
+    trial->has_stale_reads = flag_at(lua, 3, "has_stale_reads");
+    trial->loses_state = flag_at(lua, 3, "loses_state");
+    trial->has_stranger = flag_at(lua, 3, "has_stranger");
+
+    (void)lua_getfield(lua, 3, "election");
+    trial->election_ns = (uint64_t)(lua_tonumber(lua, -1) * 1e3 + 0.5) * SERVER_MS;
+    return 0;
+}
+
+int driver_end_trial(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    if (lua_isstring(lua, 1)) {
+        sim_world_halt(run->world, SIM_HALT_USAGE, "%s", lua_tostring(lua, 1));
+    }
+    run->file->trial.is_running = false;
+    return 0;
+}
+
+int driver_isolate(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    sim_machine_number member = (sim_machine_number)luaL_checkinteger(lua, 1);
+    assert(run->file->trial.is_running);
+    if (member == 0) {
+        sim_heal(run->world);
+    } else {
+        sim_isolate(run->world, member);
+    }
+    return 0;
+}
+
+int driver_stop_all(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    struct driver_trial *trial = &run->file->trial;
+    assert(trial->is_running);
+    trial->stopped = 0;
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        if (sim_machine_at(run->world, member)->is_alive) {
+            trial->stopped |= driver_bit(member);
+            (void)sim_member_stop(run->world, member);
+        }
+    }
+    return 0;
+}
+
+/* A shell or a runtime turns a fatal signal into a status above 128. */
+static bool has_own_stop_status(const struct server_node *node)
+{
+    bool has_crashed =
+        node->exit_signal != 0 || server_crash_is_recent(&node->crash, node->evidence.ended_ns);
+    return !node->machine->is_alive && !has_crashed && node->exit_status != 0 &&
+           !server_is_crash_signal(node->exit_status - 128) && node->exit_status != 128 + SIGTERM;
+}
+
+int driver_learn_stop_statuses(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    struct driver_trial *trial = &run->file->trial;
+    bool is_listed[SIM_EXIT_STATUS_MAX + 1] = {false};
+    lua_newtable(lua);
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        const struct server_node *node = server_node_of(sim_machine_at(run->world, member));
+        if ((trial->stopped & driver_bit(member)) && has_own_stop_status(node) &&
+            !is_listed[node->exit_status]) {
+            is_listed[node->exit_status] = true;
+            trial->has_stop_status = true;
+            run->file->table.exits.is_stop_status[node->exit_status] = true;
+            lua_pushinteger(lua, node->exit_status);
+            lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+        }
+    }
+    return 1;
+}
+
+int driver_learn_optional_calls(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    struct server_arguments *calls = &run->file->server->learned_calls;
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        struct sim_machine *machine = sim_machine_at(run->world, member);
+        if (machine->is_alive && server_node_of(machine)->status.is_ready) {
+            server_learn_unsupported(server_node_of(machine));
+        }
+    }
+
+    lua_newtable(lua);
+    for (uint32_t slot = 0; slot < calls->count; slot++) {
+        (void)lua_pushstring(lua, calls->items[slot]);
+        lua_rawseti(lua, -2, (lua_Integer)slot + 1);
+    }
+    return 1;
+}
+
+int driver_restart_all(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    assert(run->file->trial.is_running);
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        (void)sim_member_crash(run->world, member);
+        (void)sim_member_restart(run->world, member);
+    }
+    return 0;
+}
+
+/* --- the log, which no replay can show if the trial fails --- */
+
+enum { FIRST_LINES = 2, LOG_LINES = 6 };
+
+static void keep_line(struct server_node *node, const char *line)
+{
+    driver_post_line(node, line);
+    if (!sim_is_member(node->machine) || line[0] == '\0') {
+        return;
+    }
+
+    struct driver_file *file = ((struct server *)node->world->options.target->context)->driver_state;
+    struct server_arguments *log = &file->trial.logs[node->machine->number];
+    if (log->count == LOG_LINES) {
+        free(log->items[FIRST_LINES]);
+        log->count--;
+        for (uint32_t slot = FIRST_LINES; slot < log->count; slot++) {
+            log->items[slot] = log->items[slot + 1];
+        }
+    }
+    server_arguments_add(log, "%.110s", line);
+}
+
+/* Appends the lines of a member that has exited, or else those of the first. */
+static void append_log(const struct driver_trial *trial, const struct sim_world *world,
+                       char error[SERVER_ERROR_MAX])
+{
+    uint32_t shown = 1;
+    for (uint32_t member = world->member_count; member >= 1; member--) {
+        if (!sim_machine_at(world, member)->is_alive && trial->logs[member].count > 0) {
+            shown = member;
+        }
+    }
+
+    const struct server_arguments *log = &trial->logs[shown];
+    size_t used = strlen(error);
+    if (log->count > 0) {
+        (void)snprintf(error + used, SERVER_ERROR_MAX - used, "\n  first and last output of m%u:", shown);
+    }
+    for (uint32_t slot = 0; slot < log->count; slot++) {
+        used = strlen(error);
+        (void)snprintf(error + used, SERVER_ERROR_MAX - used, "\n    %s", log->items[slot]);
+    }
+}
+
+/* --- the boot --- */
+
+/* A driver of functions needs no trial, and its runs will meet the same mistake. */
+static bool boot(struct driver_trial *trial, const struct sim_options *options, char error[SERVER_ERROR_MAX])
+{
+    struct sim_world *world = sim_world_new(options, 1);
+    trial->is_running = true;
+    (void)sim_world_boot(world);
+    struct driver_scope *client = driver_open_scope(server_node_of(server_operator_or(world, 0)), "trial", 0);
+    while (trial->is_running && sim_world_step(world)) {
+    }
+    trial->is_running = false;
+
+    const char *reason = "";
+    bool is_wrong = sim_world_halted(world, &reason) == SIM_HALT_USAGE && trial->is_short_form;
+    bool lacks_shapes = trial->has_templates && trial->result.count == 0;
+    (void)snprintf(error, SERVER_ERROR_MAX, "%s%s", is_wrong ? "" : "the first boot failed: ", reason);
+    append_log(trial, world, error);
+
+    driver_close_scope(client);
+    sim_world_free(world);
+    for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
+        server_arguments_release(&trial->logs[member]);
+    }
+    return !is_wrong && !lacks_shapes;
+}
+
+bool driver_learn(struct server *server, char *error)
+{
+    struct driver_file *file = server->driver_state;
+    struct driver_trial *trial = &file->trial;
+    if (!trial->is_wanted) {
+        return true;
+    }
+
+    struct sim_options *options = sim_allocate(sizeof *options);
+    sim_options_init(options);
+    options->target = &server->target;
+    options->cluster.members = server->target.default_members;
+    options->cluster.election_ns = server->target.default_election_ns;
+    options->checks_off = CHECK_ALL;
+
+    bool read_log = file->table.line != NULL;
+    bool is_good = false;
+    file->table.line = keep_line;
+    sim_budget_begin();
+    do { /* See sim/base/preemption.h. */
+        server->preemption.must_repeat = false;
+        is_good = boot(trial, options, error);
+    } while (server->preemption.must_repeat);
+    server->preemption = (struct sim_preemption){0};
+    server->cpu_ns = 0;
+    free(options);
+
+    file->table.line = NULL;
+    if (read_log || trial->reads_log) {
+        file->table.line = driver_post_line;
+    }
+    if (trial->result.count > 0) {
+        replace_text(&trial->learned, trial->result.items[0]);
+    }
+    if (trial->has_leader) {
+        server->target.capabilities |= SIM_CAN(LEADER);
+    }
+    if (trial->election_ns != 0) {
+        server->target.default_election_ns = trial->election_ns;
+    }
+    return is_good;
+}
+
+const char *driver_trial_report(const struct sim_target *target)
+{
+    if (!target->hooks) {
+        return NULL;
+    }
+    const struct driver_file *file = ((const struct server *)target->context)->driver_state;
+    bool has_effect = file->trial.is_short_form || file->trial.has_leader || file->trial.has_stop_status ||
+                      file->server->learned_calls.count > 0;
+    return has_effect && file->trial.report.count > 0 ? file->trial.report.items[0] : NULL;
+}
