@@ -1,5 +1,5 @@
 /* Reads an operator's configurations and logs for --cluster. The result is a JSON object, whose form is
- * faultline.evidence in sim/script/description/combine.lua. That file decides what applies. */
+ * faultline.evidence in sim/script/cluster/combine.lua. That file decides what applies. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CLUSTER_EVIDENCE_H
 #define SIM_CLUSTER_EVIDENCE_H
@@ -26,7 +26,7 @@ json_t *etcd_evidence_read(const struct etcd_operator_files *files, const struct
 
 /* --- for the readers of this folder --- */
 
-/* What a problem is about. sim/script/description/diagnosis.lua has the advice for each. */
+/* What a problem is about. sim/script/cluster/diagnosis.lua has the advice for each. */
 enum etcd_topic {
     ETCD_TOPIC_MEMBER,  /* Anything else that fails a member. */
     ETCD_TOPIC_SETTING, /* A wrong setting that etcd does not store with its data. */

@@ -6,7 +6,7 @@
 #include "sim/cmd/compose.h"
 #include "sim/cmd/file_kind.h"
 #include "sim/etcd/config/config.h"
-#include "sim/script/description/evidence.h"
+#include "sim/script/cluster/evidence.h"
 
 #include <stdio.h>
 #include <stdlib.h>

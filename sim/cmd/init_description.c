@@ -9,7 +9,7 @@
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/file_kind.h"
 #include "sim/etcd/config/core.h"
-#include "sim/script/description/evidence.h"
+#include "sim/script/cluster/evidence.h"
 #include "sim/server/server.h"
 
 #include <jansson.h>

@@ -48,6 +48,11 @@ faultline_sources(sim
         catalogue/slicing/slice.c
         claim_evidence.c
         claims.c
+        cluster/description.c
+        cluster/files.c
+        cluster/objectives.c
+        cluster/sites.c
+        cluster/timeouts.c
         comparison/answers.c
         comparison/comparison.c
         comparison/difference.c
@@ -55,11 +60,6 @@ faultline_sources(sim
         comparison/shorten.c
         data.c
         define.c
-        description/description.c
-        description/files.c
-        description/objectives.c
-        description/sites.c
-        description/timeouts.c
         diagnostics/anchor.c
         diagnostics/assignment.c
         diagnostics/expect_values.c
@@ -173,11 +173,11 @@ faultline_embed(faultline_sim script_bootstrap_text bootstrap.lua)
 faultline_embed(faultline_sim script_data_text data.lua)
 faultline_embed(faultline_sim script_fuzz_text faults/fuzz.lua)
 faultline_embed(faultline_sim script_injector_text faults/injector.lua)
-faultline_embed(faultline_sim script_combine_text description/combine.lua)
-faultline_embed(faultline_sim script_diagnosis_text description/diagnosis.lua)
-faultline_embed(faultline_sim script_metrics_text description/metrics.lua)
-faultline_embed(faultline_sim script_pages_text description/pages.lua)
-faultline_embed(faultline_sim script_summary_text description/summary.lua)
+faultline_embed(faultline_sim script_combine_text cluster/combine.lua)
+faultline_embed(faultline_sim script_diagnosis_text cluster/diagnosis.lua)
+faultline_embed(faultline_sim script_metrics_text cluster/metrics.lua)
+faultline_embed(faultline_sim script_pages_text cluster/pages.lua)
+faultline_embed(faultline_sim script_summary_text cluster/summary.lua)
 faultline_embed(faultline_sim script_prelude bindings/prelude.lua)
 faultline_embed(faultline_sim script_tape_text tape/tape.lua)
 faultline_embed(faultline_sim script_tape_lua_text tape/lua_text.lua)

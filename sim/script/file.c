@@ -4,9 +4,9 @@
 
 #include "core/base/hash.h"
 #include "sim/script/api.h"
+#include "sim/script/cluster/description.h"
+#include "sim/script/cluster/evidence.h"
 #include "sim/script/data.h"
-#include "sim/script/description/description.h"
-#include "sim/script/description/evidence.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
 #include "sim/script/snapshots.h"

@@ -2,10 +2,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/file.h"
 
+#include "sim/script/cluster/description.h"
+#include "sim/script/cluster/sites.h"
+#include "sim/script/cluster/timeouts.h"
 #include "sim/script/data.h"
-#include "sim/script/description/description.h"
-#include "sim/script/description/sites.h"
-#include "sim/script/description/timeouts.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/tape/taping.h"

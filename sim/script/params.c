@@ -3,7 +3,7 @@
 #include "sim/script/params.h"
 
 #include "sim/base/duration.h"
-#include "sim/script/description/description.h"
+#include "sim/script/cluster/description.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
 #include "sim/script/regression/regression.h"

@@ -6,7 +6,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/file_guard.h"
 #include "sim/script/api.h"
-#include "sim/script/description/description.h"
+#include "sim/script/cluster/description.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
 #include "sim/script/diagnostics/instrument.h"

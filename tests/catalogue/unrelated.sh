@@ -22,7 +22,7 @@ cp "$here/planted.lua" $folder
 awk -v version="$("$etcd" --version | sed -n 's/^etcd Version: //p')" '
     $1 == "Scenario" { for (i = 1; i <= NF; i++) if ($i == version) column = i }
     column && $1 ~ /\.lua/ && $column ~ /^[1-9]/ && $NF != "#17780?" { print $1 }
-' "$root/tests/server/failing_seeds.txt" >files
+' "$root/tests/etcd/failing_seeds.txt" >files
 if [ ! -s files ]; then
     echo "skipped: failing_seeds.txt has no column for this etcd"
     exit 77

@@ -26,7 +26,7 @@ write_case "c:await_healthy() expect(c:client():put('k', 'v'))
 gives 3 "$internal" run case.lua --seeds 100 --jobs 1
 
 test_case "a template, whose other errors reject the request"
-"$2" -o store "$root/tests/server/templates/store.c"
+"$2" -o store "$root/tests/drivers/templates/store.c"
 cat >driver.lua <<'END'
 local gsub = string.gsub
 function string.gsub(text, ...)

@@ -11,7 +11,7 @@ version=$("$etcd" --version | sed -n 's/^etcd Version: //p')
 awk -v version="$version" '
     $1 == "Scenario" { for (i = 1; i <= NF; i++) if ($i == version) column = i }
     column && $1 ~ /\.lua/ && $column != "-" { print $1, ($column ~ /^0/ ? "fixed" : "affected") }
-' "$here/../server/failing_seeds.txt" >rows
+' "$here/../etcd/failing_seeds.txt" >rows
 [ "${FAULTLINE_DEEP:-}" = 1 ] || sed -i -n '/^\(18089\|18667\)-/p' rows
 if [ ! -s rows ]; then
     echo "skipped: failing_seeds.txt has no column for etcd $version"
@@ -25,7 +25,7 @@ while read -r file state; do
     if [ "$state" = fixed ]; then
         on_native_etcd 0 ' 1 held' "$@" --seeds 1
     else
-        on_native_etcd 1 "$(sed -n "s/^$file /^  */p" "$here/../server/symptoms.txt")" "$@" --seeds 100 --fail-fast
+        on_native_etcd 1 "$(sed -n "s/^$file /^  */p" "$here/../etcd/symptoms.txt")" "$@" --seeds 100 --fail-fast
     fi
 done <rows
 finish

@@ -81,7 +81,7 @@ meets() {
         grep -q "^$2,quick," "$here/places.csv" || has "[(|]$2[|)]"
     done
 }
-meets scenarios/servers/claims/stalls.lua description_stalls
+meets scenarios/servers/claims/stalls.lua cluster_stalls
 meets sim/script/syntax/parser.c script_syntax_fuzz
 meets tests/verdicts/recovery/drivers.sh verdicts_recovery
 

@@ -1,18 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(server . SOURCES rules/test_observed.c test_etcd.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
-faultline_test_script(server_scenarios "server" server/scenarios.sh $<TARGET_FILE:faultline>)
-faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-faultline_test_script(server_hooks "server" server/hooks.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test(server . SOURCES rules/test_observed.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
 faultline_test_script(server_replay "server" server/replay.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 add_test(NAME server_image_archives COMMAND ${limited} 3600 python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-foreach(name accounting hosts images shipped bootstrap bugs claims commands config config_native containers determinism differential distributions downgrade errors examples get init operations raft_defects versions)
+foreach(name accounting hosts images commands containers determinism errors examples init)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
-faultline_test_script(server_calibration "server;unsanitized" server/calibration.sh $<TARGET_FILE:calibrate>)
 faultline_test_script(server_installed "server;unsanitized" server/installed.sh $<TARGET_FILE:faultline>
     ${CMAKE_BINARY_DIR})
 faultline_test_script(server_functions "server" server/functions.sh $<TARGET_FILE:faultline> ${CMAKE_CXX_COMPILER})
@@ -33,17 +29,4 @@ faultline_test_script(server_shared_boots "server;unsanitized" server/shared_boo
 faultline_test_script(server_processes "server" server/processes/members.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_processes_etcd "server;unsanitized" server/processes/etcd.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_syncs "server" server/rules/syncs.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-faultline_test_script(server_rules "server;unsanitized" server/rules/etcd.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-
-add_executable(server_config_fuzz server/config/fuzz.c)
-target_link_libraries(server_config_fuzz PRIVATE faultline_flags faultline_server)
-add_test(NAME server_config_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:server_config_fuzz> etcd.conf.yml etcd.env etcd.service pod.yaml
-    k3s.yaml kubeadm-v1beta3.yaml kubeadm-v1beta4.yaml talos.yaml kubespray.yml
-    WORKING_DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/config)
-set_tests_properties(server_config_fuzz PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-
-foreach(name cases declarations disk forms leaders maelstrom parser replies spin starts)
-    faultline_test_script(server_templates_${name} "server" server/templates/${name}.sh $<TARGET_FILE:faultline>
-        ${CMAKE_C_COMPILER})
-endforeach()
 faultline_test_script(server_raft_law "server" server/raft/law.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -1,4 +1,4 @@
-/* The objectives of a described cluster (sim/script/description/objectives.c), as reports name them. */
+/* The objectives of a described cluster (sim/script/cluster/objectives.c), as reports name them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_MODES_OBJECTIVES_H
 #define SIM_CAMPAIGN_MODES_OBJECTIVES_H

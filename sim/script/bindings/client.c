@@ -5,7 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/cluster.h"
-#include "sim/script/description/sites.h"
+#include "sim/script/cluster/sites.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"

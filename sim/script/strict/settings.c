@@ -3,8 +3,8 @@
 
 #include "sim/check/evidence.h"
 #include "sim/script/bounds.h"
-#include "sim/script/description/description.h"
-#include "sim/script/description/timeouts.h"
+#include "sim/script/cluster/description.h"
+#include "sim/script/cluster/timeouts.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"

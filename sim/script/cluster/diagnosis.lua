@@ -1,0 +1,239 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Turns the problems that an operator's files show into one diagnosis. No other place gives advice about them.
+--
+-- Files cannot prove that a member has no data, or still has it. So no advice deletes data, founds a cluster, or starts
+-- a member that may have lost its folder. tests/cluster/remedies.lua carries out each remedy on etcd; a problem
+-- without a tested remedy gets only the commands that show what the members hold, and etcd's own procedure.
+
+---@alias faultline.topic "member"|"setting"|"address"|"certificate"|"damage"|"quota"|"corruption"|"split"
+
+---@class faultline.problem something that is wrong in the real cluster
+---@field text string
+---@field topic faultline.topic
+---@field is_bootstrap? boolean
+---@field unless_members? integer it is none if a complete list or the operator says that there are at most so many
+
+---@class faultline.symptoms
+---@field problems faultline.problem[]
+---@field evidence faultline.evidence
+---@field has_quorum? boolean nil if the files do not show it
+---@field is_disk_assumed boolean
+
+---@class faultline.diagnosis struct script_diagnosis, with the problems and the lines on what the logs contain
+---@field problems string[]
+---@field doubts string[]
+---@field reading string[]
+---@field headline? string
+---@field sentence? string
+---@field screen? string
+---@field is_disk_assumed boolean
+
+---@type faultline.symptoms
+local symptoms = ...
+local problems, evidence = symptoms.problems, symptoms.evidence
+
+local GUIDE = "https://etcd.io/docs/v3.5/op-guide/"
+local SCREEN_ROWS, ROW_COLUMNS = 17, 94 -- With the progress, the headline and the verdict, that makes 24 rows.
+local WARNING_COLUMNS = 120
+
+---@type table<faultline.topic, { remedy?: string, page?: string, breaks_cluster?: boolean }>
+local TOPICS = {
+  member = {},
+  setting = {
+    remedy = "Correct that setting, and restart the member if it still has its data folder.", page = "configuration/",
+  },
+  address = {
+    remedy = "If the member has moved with its data folder, and a majority serves: run etcdctl member update ID "
+      .. "--peer-urls=URL, correct the member's own URLs, and restart it.",
+  },
+  certificate = { page = "security/" },
+  damage = { page = "data_corruption/" },
+  quota = {
+    remedy = "Raise quota-backend-bytes, restart one member at a time, and run etcdctl alarm disarm.",
+    page = "maintenance/#space-quota", breaks_cluster = true,
+  },
+  corruption = { page = "data_corruption/", breaks_cluster = true },
+  split = { page = "recovery/", breaks_cluster = true },
+}
+
+local INSPECTION = {
+  "Keep a copy of each member's data folder. To see what a member holds,",
+  "if it answers: etcdctl endpoint status -w fields --endpoints=URL",
+  "if not: etcdutl snapshot status -w fields COPY/member/snap/db (before etcd 3.5, with etcdctl).",
+}
+local AFRESH = "etcd's documentation starts a failed bootstrap afresh only if the cluster never held data, which these "
+  .. "files cannot prove."
+local HEADLINES = {
+  broken = "Your cluster is broken",
+  degraded = "Your cluster is degraded, but a majority still serves",
+  unknown = "A member of your cluster is failing, and the files do not show whether the others serve",
+}
+
+---@type fun(...: string[]): string[]
+local function joined(...)
+  local all = {}
+  for _, list in ipairs { ... } do table.move(list, 1, #list, #all + 1, all) end
+  return all
+end
+
+---@type fun(list: string[], item: string?)
+local function add_once(list, item)
+  for _, other in ipairs(list) do
+    if other == item then return end
+  end
+  list[#list + 1] = item
+end
+
+-- What the logs contain
+
+---@type fun(slow: faultline.slow_requests): string
+local function describe_slow(slow)
+  return ("%s logged %d slow request%s, the longest %.3g s (%s:%d)"):format(
+    slow.name, slow.count, slow.count == 1 and "" or "s", slow.longest, slow.file, slow.line)
+end
+
+---@type fun(slow: faultline.slow_requests): boolean
+local function refutes_disk(slow) return slow.are_many and symptoms.is_disk_assumed end
+
+---@param said string a warning that this text quotes is left out
+---@return string[]
+local function list_reading(said)
+  local counts = evidence.lines
+  if not counts then return {} end
+
+  local lines = { ("logs: %d of %d lines were understood"):format(counts.understood, counts.all) }
+  if counts.foreign > 0 then lines[1] = ("%s; other programs wrote %d"):format(lines[1], counts.foreign) end
+  for _, slow in ipairs(evidence.slow_requests or {}) do
+    if not refutes_disk(slow) then table.insert(lines, describe_slow(slow)) end
+  end
+
+  for _, warning in ipairs(evidence.warnings or {}) do
+    local text = warning.text
+    if #text > WARNING_COLUMNS then text = text:sub(1, WARNING_COLUMNS - 3) .. "..." end
+    if not said:find('"' .. warning.text:match "^[^:(]*", 1, true) then
+      table.insert(lines, ('%d warning%s like %s:%d: "%s"'):format(
+        warning.count, warning.count == 1 and "" or "s", warning.file, warning.line, text))
+    end
+  end
+  return lines
+end
+
+---@return string[]
+local function list_doubts()
+  local doubts, slow_members = joined(evidence.doubts or {}), {}
+  for _, slow in ipairs(evidence.slow_requests or {}) do
+    if refutes_disk(slow) then table.insert(slow_members, describe_slow(slow)) end
+  end
+
+  if #slow_members > 0 then
+    table.insert(doubts, table.concat(slow_members, "; ") .. ". So the disks cannot be assumed to be fast; add each "
+      .. "member's metrics, from curl http://MEMBER:2379/metrics.")
+  end
+  return doubts
+end
+
+-- The problems
+
+---@return "broken"|"degraded"|"unknown"
+local function find_extent()
+  local is_bootstrap = false
+  for _, problem in ipairs(problems) do
+    if TOPICS[problem.topic].breaks_cluster then return "broken" end
+    is_bootstrap = is_bootstrap or problem.is_bootstrap
+  end
+
+  if symptoms.has_quorum then return "degraded" end
+  local has_only_configurations = is_bootstrap and not evidence.lines
+  if symptoms.has_quorum == false or has_only_configurations then return "broken" end
+  return "unknown"
+end
+
+---A cluster that has had a leader is past its bootstrap, whatever a member without data says.
+---@type fun(problem: faultline.problem): boolean
+local function fails_bootstrap(problem) return problem.is_bootstrap and not evidence.has_history end
+
+---@return string[]
+local function list_findings()
+  local lines, label = {}, "The bootstrap fails: "
+  for slot, problem in ipairs(problems) do
+    lines[slot] = problem.text
+    if fails_bootstrap(problem) then lines[slot], label = label .. problem.text, "" end
+  end
+  return lines
+end
+
+---@type fun(extent: string): string[]
+local function list_advice(extent)
+  local lines, links = joined(INSPECTION), {}
+  for _, problem in ipairs(problems) do
+    local topic = TOPICS[problem.topic]
+    add_once(lines, topic.remedy)
+    if problem.is_bootstrap and extent ~= "degraded" then add_once(lines, AFRESH) end
+
+    if fails_bootstrap(problem) then add_once(links, GUIDE .. "failures/#failure-during-bootstrapping") end
+    local usual_page = extent == "broken" and "recovery/" or "runtime-configuration/"
+    add_once(links, GUIDE .. (topic.page or usual_page))
+  end
+
+  table.insert(lines, "etcd's own procedure: " .. table.concat(links, " and "))
+  return lines
+end
+
+---@type fun(line: string): integer
+local function rows_of(line)
+  local rows, used = 1, 0
+  for word in line:gmatch "%S+" do
+    if used > 0 and used + #word > ROW_COLUMNS then rows, used = rows + 1, 0 end
+    used = used + #word + 1
+  end
+  return rows
+end
+
+---The first of the lines that fit into so many rows, but at least one; and the rows that are left.
+---@type fun(lines: string[], rows: integer): string[], integer
+local function fit(lines, rows)
+  local kept = {}
+  for slot, line in ipairs(lines) do
+    if slot > 1 and rows_of(line) > rows then break end
+    kept[slot], rows = line, rows - rows_of(line)
+  end
+  return kept, rows
+end
+
+---@type fun(findings: string[], advice: string[]): string
+local function lay_out(findings, advice)
+  local rows = SCREEN_ROWS - 1 -- The last row points to the details.
+  for _, line in ipairs(advice) do rows = rows - rows_of(line) end
+
+  local shown, left = fit(findings, rows - 1)
+  local reading = list_reading(table.concat(shown))
+  if #(evidence.incidents or {}) > 1 then table.insert(reading, 2, evidence.incidents[1]) end -- It has their counts.
+  reading = fit(reading, left + 1)
+
+  local more = #findings - #shown
+  local rest = more > 0 and ("%d more problem%s, and "):format(more, more == 1 and "" or "s") or ""
+  local pointer = ("-v shows %sall that the files say."):format(rest)
+  return table.concat(joined(shown, advice, reading, { pointer }), "\n")
+end
+
+---@type faultline.diagnosis
+local diagnosis = { problems = {}, doubts = {}, reading = list_reading(""), is_disk_assumed = symptoms.is_disk_assumed }
+if #problems == 0 then
+  if evidence.lines then
+    table.insert(diagnosis.reading, "a log may not show an alarm from before its first line; etcdctl alarm list does")
+  end
+  diagnosis.doubts = list_doubts()
+  if #diagnosis.doubts > 0 then diagnosis.sentence = table.concat(diagnosis.doubts, " ") end
+  return diagnosis
+end
+
+local extent = find_extent()
+local findings, advice = joined(list_findings(), list_doubts()), list_advice(extent)
+diagnosis.headline = HEADLINES[extent]
+diagnosis.problems = joined(findings, advice)
+diagnosis.sentence = diagnosis.headline .. ". " .. table.concat(diagnosis.problems, " ")
+
+-- The metrics of a cluster that serves still describe it, and their summary is short.
+local shows_summary = extent == "degraded" and not evidence.lines
+if not shows_summary then diagnosis.screen = lay_out(findings, advice) end
+return diagnosis

@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_test_script(drivers_contract "server" drivers/contract.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(drivers_hooks "server" drivers/hooks.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+foreach(name raft_defects shipped)
+    faultline_test_script(drivers_${name} "server;unsanitized" drivers/${name}.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+endforeach()
+
+foreach(name cases declarations disk forms leaders maelstrom parser replies spin starts)
+    faultline_test_script(drivers_templates_${name} "server" drivers/templates/${name}.sh $<TARGET_FILE:faultline>
+        ${CMAKE_C_COMPILER})
+endforeach()
