@@ -11,7 +11,7 @@
 
 enum { PLACES_MAX = 600 };
 
-double etcd_timeout_ms(const struct etcd_file *file, bool is_heartbeat)
+double cluster_timeout_ms(const struct etcd_file *file, bool is_heartbeat)
 {
     double milliseconds =
         strtod(etcd_file_find(file, is_heartbeat ? "heartbeat-interval" : "election-timeout")->value, NULL);
@@ -59,10 +59,10 @@ static void note_setting(struct etcd_file *const *files, const char *const *name
 
     if (other.length > 0) {
         bool is_combined = etcd_name_matches(name, combined); /* combine.lua may prefer another source. */
-        etcd_evidence_add_line(evidence, "notes",
-                               "conflict: %s differs between %s and %s; all simulated members have %s%s",
-                               name, same_buffer, other_buffer, is_combined ? "the value above" : "that of ",
-                               is_combined ? "" : names[0]);
+        cluster_evidence_add_line(evidence, "notes",
+                                  "conflict: %s differs between %s and %s; all simulated members have %s%s",
+                                  name, same_buffer, other_buffer,
+                                  is_combined ? "the value above" : "that of ", is_combined ? "" : names[0]);
     }
 }
 
@@ -73,22 +73,23 @@ static void note_slow_heartbeat(struct etcd_file *const *files, const char *cons
     uint32_t slowest = 0;
     uint32_t hastiest = 0;
     for (uint32_t i = 1; i < count; i++) {
-        slowest = etcd_timeout_ms(files[i], true) > etcd_timeout_ms(files[slowest], true) ? i : slowest;
-        hastiest = etcd_timeout_ms(files[i], false) < etcd_timeout_ms(files[hastiest], false) ? i : hastiest;
+        slowest = cluster_timeout_ms(files[i], true) > cluster_timeout_ms(files[slowest], true) ? i : slowest;
+        hastiest =
+            cluster_timeout_ms(files[i], false) < cluster_timeout_ms(files[hastiest], false) ? i : hastiest;
     }
 
-    double heartbeat_ms = etcd_timeout_ms(files[slowest], true);
-    double election_ms = etcd_timeout_ms(files[hastiest], false);
+    double heartbeat_ms = cluster_timeout_ms(files[slowest], true);
+    double election_ms = cluster_timeout_ms(files[hastiest], false);
     if (slowest != hastiest && 5 * heartbeat_ms > election_ms) {
-        etcd_evidence_add_line(evidence, "notes",
-                               "warning: the member of %s sends a heartbeat every %g ms, but that of %s "
-                               "waits only %g ms",
-                               names[slowest], heartbeat_ms, names[hastiest], election_ms);
+        cluster_evidence_add_line(evidence, "notes",
+                                  "warning: the member of %s sends a heartbeat every %g ms, but that of %s "
+                                  "waits only %g ms",
+                                  names[slowest], heartbeat_ms, names[hastiest], election_ms);
     }
 }
 
-void etcd_differences_note(struct etcd_file *const *files, const char *const *names, uint32_t count,
-                           json_t *evidence)
+void cluster_differences_note(struct etcd_file *const *files, const char *const *names, uint32_t count,
+                              json_t *evidence)
 {
     json_t *noted = json_object();
     for (uint32_t i = 0; i < count; i++) {

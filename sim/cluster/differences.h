@@ -6,9 +6,9 @@
 #include "sim/etcd/config/file.h"
 
 /* Adds a note for each. The first file is the one that applies, and `names` says how reports call them. */
-void etcd_differences_note(struct etcd_file *const *files, const char *const *names, uint32_t count,
-                           json_t *evidence);
+void cluster_differences_note(struct etcd_file *const *files, const char *const *names, uint32_t count,
+                              json_t *evidence);
 /* A file's heartbeat-interval or election-timeout in milliseconds, or else etcd's default. */
-double etcd_timeout_ms(const struct etcd_file *file, bool is_heartbeat);
+double cluster_timeout_ms(const struct etcd_file *file, bool is_heartbeat);
 
 #endif

@@ -25,7 +25,7 @@ static json_t *printable(const char *text)
     return json_string_nocheck(clean);
 }
 
-void etcd_evidence_append(json_t *evidence, const char *list, json_t *item)
+void cluster_evidence_append(json_t *evidence, const char *list, json_t *item)
 {
     if (!json_object_get(evidence, list)) {
         (void)json_object_set_new(evidence, list, json_array());
@@ -33,35 +33,36 @@ void etcd_evidence_append(json_t *evidence, const char *list, json_t *item)
     (void)json_array_append_new(json_object_get(evidence, list), item);
 }
 
-void etcd_evidence_add_line(json_t *evidence, const char *list, const char *format, ...)
+void cluster_evidence_add_line(json_t *evidence, const char *list, const char *format, ...)
 {
     char text[LINE_MAX_BYTES];
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    etcd_evidence_append(evidence, list, printable(text));
+    cluster_evidence_append(evidence, list, printable(text));
 }
 
-json_t *etcd_evidence_add_fact(json_t *evidence, const char *key, json_t *value, const char *kind,
-                               const char *file, uint32_t line)
+json_t *cluster_evidence_add_fact(json_t *evidence, const char *key, json_t *value, const char *kind,
+                                  const char *file, uint32_t line)
 {
     json_t *fact =
         json_pack("{s:s, s:o, s:s, s:o}", "key", key, "value", value, "kind", kind, "file", printable(file));
     if (line > 0) {
         (void)json_object_set_new(fact, "line", json_integer(line));
     }
-    etcd_evidence_append(evidence, "facts", fact);
+    cluster_evidence_append(evidence, "facts", fact);
     return fact;
 }
 
-void etcd_evidence_add_problem(json_t *evidence, bool is_bootstrap, const char *text, enum etcd_topic topic)
+void cluster_evidence_add_problem(json_t *evidence, bool is_bootstrap, const char *text,
+                                  enum cluster_topic topic)
 {
-    static const char *const topics[ETCD_TOPIC_COUNT] = {"member", "setting", "address",    "certificate",
-                                                         "damage", "quota",   "corruption", "split"};
-    etcd_evidence_append(evidence, "problems",
-                         json_pack("{s:o, s:s, s:b}", "text", printable(text), "topic", topics[topic],
-                                   "is_bootstrap", is_bootstrap));
+    static const char *const topics[CLUSTER_TOPIC_COUNT] = {"member", "setting", "address",    "certificate",
+                                                            "damage", "quota",   "corruption", "split"};
+    cluster_evidence_append(evidence, "problems",
+                            json_pack("{s:o, s:s, s:b}", "text", printable(text), "topic", topics[topic],
+                                      "is_bootstrap", is_bootstrap));
 }
 
 /* --- what a configuration states --- */
@@ -88,8 +89,8 @@ static void add_timeout(json_t *evidence, const struct etcd_file *file, const ch
 
     bool is_stated = is_given && !setting->is_default;
     json_t *fact =
-        etcd_evidence_add_fact(evidence, key, json_real(etcd_timeout_ms(file, is_heartbeat) / 1000),
-                               is_stated ? "stated" : "assumed", name, is_stated ? setting->line : 0);
+        cluster_evidence_add_fact(evidence, key, json_real(cluster_timeout_ms(file, is_heartbeat) / 1000),
+                                  is_stated ? "stated" : "assumed", name, is_stated ? setting->line : 0);
     (void)json_object_set_new(fact, "is_applied", json_boolean(is_applied));
     if (is_given) {
         mark_distribution(fact, file);
@@ -104,7 +105,7 @@ static void add_size(json_t *evidence, const struct etcd_file *file, const char 
     bool has_joined = strcmp(etcd_file_find(file, "initial-cluster-state")->value, "existing") == 0;
     if (count > 0) {
         json_t *fact =
-            etcd_evidence_add_fact(evidence, "members", json_integer(count), "stated", name, list->line);
+            cluster_evidence_add_fact(evidence, "members", json_integer(count), "stated", name, list->line);
         (void)json_object_set_new(fact, "is_partial",
                                   json_boolean(has_joined || file->kubernetes.is_stacked));
     }
@@ -112,8 +113,8 @@ static void add_size(json_t *evidence, const struct etcd_file *file, const char 
     const struct etcd_setting *quota = etcd_file_find(file, "quota-backend-bytes");
     long long quota_bytes = strtoll(quota->value, NULL, 10);
     if (quota_bytes > 0 && quota->value[strspn(quota->value, "0123456789")] == '\0') {
-        (void)etcd_evidence_add_fact(evidence, "quota", json_integer(quota_bytes), "stated", name,
-                                     quota->line);
+        (void)cluster_evidence_add_fact(evidence, "quota", json_integer(quota_bytes), "stated", name,
+                                        quota->line);
     }
 }
 
@@ -121,8 +122,8 @@ static void add_size(json_t *evidence, const struct etcd_file *file, const char 
 static void add_deadline(json_t *evidence, const struct etcd_argument pair[ETCD_CONTROLLER_COUNT],
                          const char *name, const char *key)
 {
-    double seconds[ETCD_CONTROLLER_COUNT] = {etcd_log_duration(pair[0].value),
-                                             etcd_log_duration(pair[1].value)};
+    double seconds[ETCD_CONTROLLER_COUNT] = {cluster_log_duration(pair[0].value),
+                                             cluster_log_duration(pair[1].value)};
     size_t slot = seconds[0] == 0 || (seconds[1] > 0 && seconds[1] < seconds[0]);
     bool is_deadline = strcmp(key, "renew_deadline") == 0;
     if (seconds[slot] == 0) {
@@ -130,12 +131,12 @@ static void add_deadline(json_t *evidence, const struct etcd_argument pair[ETCD_
     }
 
     if (is_deadline && seconds[1 - slot] == 0 && seconds[slot] > 10) {
-        etcd_evidence_add_line(evidence, "notes",
-                               "warning: %s:%u lengthens the renew deadline, but the %s still has 10 s", name,
-                               pair[slot].line, slot == 0 ? "scheduler" : "controller manager");
+        cluster_evidence_add_line(evidence, "notes",
+                                  "warning: %s:%u lengthens the renew deadline, but the %s still has 10 s",
+                                  name, pair[slot].line, slot == 0 ? "scheduler" : "controller manager");
     } else {
-        (void)etcd_evidence_add_fact(evidence, key, json_real(seconds[slot]), "stated", name,
-                                     pair[slot].line);
+        (void)cluster_evidence_add_fact(evidence, key, json_real(seconds[slot]), "stated", name,
+                                        pair[slot].line);
     }
 }
 
@@ -146,12 +147,12 @@ static void add_kubernetes(json_t *evidence, const struct etcd_file *file, const
     if (servers->line > 0) {
         bool is_local = !strchr(servers->value, ',') &&
                         (strstr(servers->value, "//127.0.0.1") || strstr(servers->value, "//localhost"));
-        (void)etcd_evidence_add_fact(evidence, "endpoints", json_string(is_local ? "local" : "all"), "stated",
-                                     name, servers->line);
+        (void)cluster_evidence_add_fact(evidence, "endpoints", json_string(is_local ? "local" : "all"),
+                                        "stated", name, servers->line);
     } else if (kubernetes->is_stacked || file->distribution) {
-        json_t *fact =
-            etcd_evidence_add_fact(evidence, "endpoints",
-                                   json_string(kubernetes->is_stacked ? "local" : "all"), "assumed", name, 0);
+        json_t *fact = cluster_evidence_add_fact(evidence, "endpoints",
+                                                 json_string(kubernetes->is_stacked ? "local" : "all"),
+                                                 "assumed", name, 0);
         (void)json_object_set_new(fact, "distribution",
                                   json_string(file->distribution ? file->distribution : "kubeadm"));
     }
@@ -175,15 +176,15 @@ static const char *add_name(json_t *evidence, const char *const *paths, uint32_t
         is_unique &= i == slot || strcmp(last_part(paths[i]), last_part(paths[slot])) != 0;
     }
     json_t *name = printable(is_unique ? last_part(paths[slot]) : paths[slot]);
-    etcd_evidence_append(evidence, "files", name);
+    cluster_evidence_append(evidence, "files", name);
     return json_string_value(name);
 }
 
 /* No run could have such timeouts. Those of a lone file are checked later, since --param may replace them. */
 static bool check_timeouts(struct etcd_file *file)
 {
-    double heartbeat_ms = etcd_timeout_ms(file, true);
-    double election_ms = etcd_timeout_ms(file, false);
+    double heartbeat_ms = cluster_timeout_ms(file, true);
+    double election_ms = cluster_timeout_ms(file, false);
     uint32_t line = etcd_file_find(file, "election-timeout")->line;
     return (5 * heartbeat_ms <= election_ms && election_ms <= 50000) ||
            etcd_file_fail(file, line > 0 ? line : etcd_file_find(file, "heartbeat-interval")->line,
@@ -194,29 +195,29 @@ static bool check_timeouts(struct etcd_file *file)
 
 static void add_configurations(json_t *evidence, struct etcd_file *const *files, const char *const *names,
                                uint32_t count, const struct server_binary *binary,
-                               enum etcd_founding founding)
+                               enum cluster_founding founding)
 {
     struct etcd_founders *founders = sim_allocate(sizeof *founders);
     founders->founding = founding;
-    etcd_differences_note(files, names, count, evidence);
+    cluster_differences_note(files, names, count, evidence);
     for (uint32_t i = 0; i < count; i++) {
         add_timeout(evidence, files[i], names[i], "heartbeat", i == 0);
         add_timeout(evidence, files[i], names[i], "election", i == 0);
         add_size(evidence, files[i], names[i]);
         add_kubernetes(evidence, files[i], names[i]);
-        etcd_founders_add(founders, files[i], names[i], i > 0 ? binary : NULL,
-                          evidence); /* --server-config has tried the first. */
+        cluster_founders_add(founders, files[i], names[i], i > 0 ? binary : NULL,
+                             evidence); /* --server-config has tried the first. */
     }
-    etcd_founders_check(founders, binary, evidence);
+    cluster_founders_check(founders, binary, evidence);
     free(founders);
 }
 
-static bool read_configurations(json_t *evidence, const struct etcd_operator_files *paths,
-                                const struct server_binary *binary, enum etcd_founding founding,
-                                char error[ETCD_EVIDENCE_ERROR_MAX])
+static bool read_configurations(json_t *evidence, const struct cluster_operator_files *paths,
+                                const struct server_binary *binary, enum cluster_founding founding,
+                                char error[CLUSTER_EVIDENCE_ERROR_MAX])
 {
-    struct etcd_file *files[ETCD_OPERATOR_FILES_MAX] = {NULL};
-    const char *names[ETCD_OPERATOR_FILES_MAX] = {NULL};
+    struct etcd_file *files[CLUSTER_OPERATOR_FILES_MAX] = {NULL};
+    const char *names[CLUSTER_OPERATOR_FILES_MAX] = {NULL};
     uint32_t count = 0;
     bool is_read = true;
     for (; is_read && count < paths->configuration_count; count++) {
@@ -226,7 +227,7 @@ static bool read_configurations(json_t *evidence, const struct etcd_operator_fil
         is_read =
             etcd_config_read_member(file, path) && (paths->configuration_count == 1 || check_timeouts(file));
         if (!is_read) {
-            (void)snprintf(error, ETCD_EVIDENCE_ERROR_MAX, "%.300s:%u: %s", path,
+            (void)snprintf(error, CLUSTER_EVIDENCE_ERROR_MAX, "%.300s:%u: %s", path,
                            file->error_line > 0 ? file->error_line : 1, file->error);
         }
     }
@@ -241,35 +242,35 @@ static bool read_configurations(json_t *evidence, const struct etcd_operator_fil
     return is_read;
 }
 
-static bool read_logs(json_t *evidence, const struct etcd_operator_files *files, enum etcd_founding *founding,
-                      char error[ETCD_EVIDENCE_ERROR_MAX])
+static bool read_logs(json_t *evidence, const struct cluster_operator_files *files,
+                      enum cluster_founding *founding, char error[CLUSTER_EVIDENCE_ERROR_MAX])
 {
-    struct etcd_logs logs = {0};
+    struct cluster_logs logs = {0};
     const char *problem = NULL;
     for (uint32_t i = 0; !problem && i < files->log_count; i++) {
-        problem = etcd_logs_read(&logs, files->logs[i], add_name(evidence, files->logs, files->log_count, i),
-                                 evidence);
+        problem = cluster_logs_read(&logs, files->logs[i],
+                                    add_name(evidence, files->logs, files->log_count, i), evidence);
         if (problem) {
-            (void)snprintf(error, ETCD_EVIDENCE_ERROR_MAX, "%.300s: %s", files->logs[i], problem);
+            (void)snprintf(error, CLUSTER_EVIDENCE_ERROR_MAX, "%.300s: %s", files->logs[i], problem);
         }
     }
 
     if (!problem && files->log_count > 0) {
-        etcd_logs_finish(&logs, evidence);
-        etcd_logs_explain(&logs, evidence);
-        *founding = etcd_logs_find_problems(&logs, evidence);
+        cluster_logs_finish(&logs, evidence);
+        cluster_logs_explain(&logs, evidence);
+        *founding = cluster_logs_find_problems(&logs, evidence);
     }
-    etcd_logs_release(&logs);
+    cluster_logs_release(&logs);
     return !problem;
 }
 
-json_t *etcd_evidence_read(const struct etcd_operator_files *files, const struct sim_target *server,
-                           char error[ETCD_EVIDENCE_ERROR_MAX])
+json_t *cluster_evidence_read(const struct cluster_operator_files *files, const struct sim_target *server,
+                              char error[CLUSTER_EVIDENCE_ERROR_MAX])
 {
     const struct server *own = server ? server->context : NULL;
     const struct server_binary *binary = own && own->driver == &etcd_driver ? own->binaries.initial : NULL;
     json_t *evidence = json_object();
-    enum etcd_founding founding = ETCD_FOUNDING_UNKNOWN;
+    enum cluster_founding founding = CLUSTER_FOUNDING_UNKNOWN;
     if (!read_logs(evidence, files, &founding, error) ||
         !read_configurations(evidence, files, binary, founding, error)) {
         json_decref(evidence);

@@ -111,20 +111,20 @@ static void output(void *context, int pid, int stream, struct base_bytes bytes)
 {
     (void)stream;
     char line[LINE_BYTES];
-    struct etcd_log_entry entry;
+    struct cluster_log_entry entry;
     struct member *member = member_of(context, pid);
     (void)snprintf(line, sizeof line, "%.*s", (int)bytes.size, (const char *)bytes.data);
-    if (!member || !etcd_log_entry_read(line, &entry)) {
+    if (!member || !cluster_log_entry_read(line, &entry)) {
         return;
     }
 
-    struct etcd_log_event event = etcd_log_event_of(&entry);
-    bool is_error = event.kind == ETCD_EVENT_FATAL || event.kind == ETCD_EVENT_BOOTSTRAP_ERROR ||
-                    event.kind == ETCD_EVENT_MISMATCH;
-    if (event.kind == ETCD_EVENT_PUBLISHED) {
+    struct cluster_log_event event = cluster_log_event_of(&entry);
+    bool is_error = event.kind == CLUSTER_EVENT_FATAL || event.kind == CLUSTER_EVENT_BOOTSTRAP_ERROR ||
+                    event.kind == CLUSTER_EVENT_MISMATCH;
+    if (event.kind == CLUSTER_EVENT_PUBLISHED) {
         member->cluster = event.number;
-    } else if (!member->has_error && (is_error || event.kind == ETCD_EVENT_PROBE_FAILED)) {
-        etcd_log_quote(&entry, member->quote, sizeof member->quote);
+    } else if (!member->has_error && (is_error || event.kind == CLUSTER_EVENT_PROBE_FAILED)) {
+        cluster_log_quote(&entry, member->quote, sizeof member->quote);
         member->has_error = is_error;
     }
 }
@@ -150,19 +150,19 @@ static void abandon(void *context, const char *reason)
 static uint32_t address_of(const char *host)
 {
     struct in_addr address;
-    bool is_remote = !etcd_host_is_loopback(host) && !etcd_host_is_wildcard(host);
+    bool is_remote = !cluster_host_is_loopback(host) && !cluster_host_is_wildcard(host);
     return is_remote && inet_pton(AF_INET, host, &address) == 1 ? ntohl(address.s_addr) : 0;
 }
 
 /* Where its peers look for it. A member that is not in its own list refuses to start on any machine. */
-static const struct etcd_url *listed_url_of(const struct etcd_founder *founder)
+static const struct cluster_url *listed_url_of(const struct etcd_founder *founder)
 {
-    const struct etcd_url *url = etcd_listed_url(&founder->list, founder->name.value);
+    const struct cluster_url *url = cluster_listed_url(&founder->list, founder->name.value);
     return url ? url : &founder->advertised.items[0];
 }
 
 static void add_stand_in(struct network *network, const struct etcd_founder *model,
-                         const struct etcd_url *url)
+                         const struct cluster_url *url)
 {
     struct etcd_founder *founder = &network->members[network->member_count++].founder;
     *founder = *model;
@@ -175,9 +175,10 @@ static void add_stand_in(struct network *network, const struct etcd_founder *mod
         }
     }
 
-    founder->listeners = (struct etcd_urls){.items = {*url}, .count = 1};
-    bool is_loopback = model->listeners.count == 1 && etcd_host_is_loopback(model->listeners.items[0].host);
-    (void)snprintf(founder->listeners.items[0].host, ETCD_HOST_MAX, "%s",
+    founder->listeners = (struct cluster_urls){.items = {*url}, .count = 1};
+    bool is_loopback =
+        model->listeners.count == 1 && cluster_host_is_loopback(model->listeners.items[0].host);
+    (void)snprintf(founder->listeners.items[0].host, CLUSTER_HOST_MAX, "%s",
                    is_loopback ? "127.0.0.1" : "0.0.0.0");
     founder->has_certificate = true;
     founder->client_listeners.count = 0;
@@ -195,16 +196,17 @@ static bool choose_members(struct network *network, const struct etcd_founders *
         if (network->member_count == MEMBERS_MAX) {
             return false;
         }
-        if (!founder->is_joining || etcd_urls_agree(&founder->list, &model->list)) {
+        if (!founder->is_joining || cluster_urls_agree(&founder->list, &model->list)) {
             network->members[network->member_count++].founder = *founder;
         }
     }
 
-    for (const struct etcd_url *url = model->list.items; url < model->list.items + model->list.count; url++) {
+    for (const struct cluster_url *url = model->list.items; url < model->list.items + model->list.count;
+         url++) {
         bool is_present = false;
         for (uint32_t i = 0; i < network->member_count; i++) {
             const struct etcd_founder *founder = &network->members[i].founder;
-            const struct etcd_url *advertised = &founder->advertised.items[0];
+            const struct cluster_url *advertised = &founder->advertised.items[0];
             is_present |= strcmp(founder->name.value, url->member) == 0 ||
                           (strcmp(advertised->host, url->host) == 0 && advertised->port == url->port);
         }
@@ -221,10 +223,10 @@ static bool choose_members(struct network *network, const struct etcd_founders *
 /* Returns NULL, or why the simulation cannot give the member its addresses. */
 static const char *find_obstacle(const struct etcd_founder *founder)
 {
-    const struct etcd_url *own = listed_url_of(founder);
+    const struct cluster_url *own = listed_url_of(founder);
     bool has_port = false;
     for (uint32_t i = 0; i < founder->listeners.count; i++) {
-        const struct etcd_url *url = &founder->listeners.items[i];
+        const struct cluster_url *url = &founder->listeners.items[i];
         bool is_elsewhere =
             address_of(url->host) != 0 && address_of(own->host) != 0 && strcmp(url->host, own->host) != 0;
         if (url->host[0] == '[' || own->host[0] == '[') {
@@ -246,7 +248,7 @@ static struct machine *place(struct network *network, const struct member *membe
     for (const struct member *other = network->members; other < member; other++) {
         const char *other_host = listed_url_of(&other->founder)->host;
         if (strcmp(host, other_host) == 0 ||
-            (etcd_host_is_loopback(host) && etcd_host_is_loopback(other_host))) {
+            (cluster_host_is_loopback(host) && cluster_host_is_loopback(other_host))) {
             return other->machine;
         }
     }
@@ -265,7 +267,7 @@ static struct machine *place(struct network *network, const struct member *membe
 static void add_host(struct sim_text *hosts, const struct member *member, const char *host)
 {
     uint32_t address = member->machine->address;
-    if (!etcd_host_is_address(host) && !etcd_host_is_loopback(host)) {
+    if (!cluster_host_is_address(host) && !cluster_host_is_loopback(host)) {
         sim_text_add(hosts, "%u.%u.%u.%u %s\n", address >> 24, address >> 16 & 255, address >> 8 & 255,
                      address & 255, host);
     }
@@ -304,12 +306,12 @@ static void boot(struct network *network, const struct server_binary *binary)
     }
 }
 
-static void add_urls(struct server_arguments *arguments, const char *flag, const struct etcd_urls *urls,
+static void add_urls(struct server_arguments *arguments, const char *flag, const struct cluster_urls *urls,
                      bool has_names)
 {
     char buffer[2 * ETCD_VALUE_MAX];
     struct sim_text text = sim_text_in(buffer, sizeof buffer);
-    for (const struct etcd_url *url = urls->items; url < urls->items + urls->count; url++) {
+    for (const struct cluster_url *url = urls->items; url < urls->items + urls->count; url++) {
         sim_text_add(&text, "%s%s%shttp%s://%s:%u", url > urls->items ? "," : "",
                      has_names ? url->member : "", has_names ? "=" : "", url->has_tls ? "s" : "", url->host,
                      url->port);
@@ -321,16 +323,16 @@ static void add_urls(struct server_arguments *arguments, const char *flag, const
 static void add_client_listeners(struct server_arguments *arguments, struct network *network, uint32_t slot)
 {
     enum { STAND_IN_PORTS = 61000 };
-    const struct etcd_urls *written = &network->members[slot].founder.client_listeners;
-    struct etcd_urls *kept = sim_allocate(sizeof *kept);
-    for (const struct etcd_url *url = written->items; url < written->items + written->count; url++) {
+    const struct cluster_urls *written = &network->members[slot].founder.client_listeners;
+    struct cluster_urls *kept = sim_allocate(sizeof *kept);
+    for (const struct cluster_url *url = written->items; url < written->items + written->count; url++) {
         bool is_unlisted = address_of(url->host) != 0 && !machine_at(network, address_of(url->host));
         if (!is_unlisted && url->host[0] != '[') {
             kept->items[kept->count++] = *url;
         }
     }
     if (kept->count == 0) {
-        kept->items[kept->count++] = (struct etcd_url){.host = "127.0.0.1", .port = STAND_IN_PORTS + slot};
+        kept->items[kept->count++] = (struct cluster_url){.host = "127.0.0.1", .port = STAND_IN_PORTS + slot};
     }
 
     add_urls(arguments, "listen-client-urls", kept, false);
@@ -421,17 +423,17 @@ static const struct member *find_outsider(const struct network *network)
     return outsider;
 }
 
-static enum etcd_formation conclude(const struct network *network, struct sim_text *text)
+static enum cluster_formation conclude(const struct network *network, struct sim_text *text)
 {
     const struct member *outsider = find_outsider(network);
     if (network->is_abandoned) {
         sim_text_add(text, "the simulation could not run etcd to the end");
-        return ETCD_NOT_RUN;
+        return CLUSTER_NOT_RUN;
     }
     if (!outsider) {
         bool has_stand_in = !network->members[network->member_count - 1].founder.file;
         sim_text_add(text, "%s", has_stand_in ? ", with stand-ins for the members without a file" : "");
-        return ETCD_FORMED;
+        return CLUSTER_FORMED;
     }
 
     const struct etcd_founder *founder = &outsider->founder;
@@ -442,7 +444,7 @@ static enum etcd_formation conclude(const struct network *network, struct sim_te
         sim_text_add(text, ": \"%s\"", outsider->quote);
     }
     sim_text_add(text, ".");
-    return ETCD_NOT_FORMED;
+    return CLUSTER_NOT_FORMED;
 }
 
 /* Members that join start once the founders have had time to agree on their cluster's version. */
@@ -478,11 +480,12 @@ static void form(struct network *network, const struct server_binary *binary)
     }
 }
 
-enum etcd_formation etcd_founders_run(const struct etcd_founders *founders,
-                                      const struct server_binary *binary, char text[ETCD_FORMATION_TEXT_MAX])
+enum cluster_formation cluster_founders_run(const struct etcd_founders *founders,
+                                            const struct server_binary *binary,
+                                            char text[CLUSTER_FORMATION_TEXT_MAX])
 {
     assert(founders->count > 0);
-    struct sim_text outcome = sim_text_in(text, ETCD_FORMATION_TEXT_MAX);
+    struct sim_text outcome = sim_text_in(text, CLUSTER_FORMATION_TEXT_MAX);
     struct network *network = sim_allocate(sizeof *network);
     if (!choose_members(network, founders)) {
         sim_text_add(&outcome, "there are more than %d members", MEMBERS_MAX);
@@ -494,7 +497,7 @@ enum etcd_formation etcd_founders_run(const struct etcd_founders *founders,
         }
     }
 
-    enum etcd_formation formation = ETCD_NOT_RUN;
+    enum cluster_formation formation = CLUSTER_NOT_RUN;
     if (binary && outcome.length == 0) {
         sim_budget_begin();
         form(network, binary);

@@ -29,25 +29,25 @@ enum { TEXT_MAX = 1500 };
 
 /* --- URLs --- */
 
-bool etcd_host_is_loopback(const char *host)
+bool cluster_host_is_loopback(const char *host)
 {
     return strncmp(host, "127.", strlen("127.")) == 0 || strcmp(host, "localhost") == 0 ||
            strcmp(host, "[::1]") == 0;
 }
 
-bool etcd_host_is_wildcard(const char *host)
+bool cluster_host_is_wildcard(const char *host)
 {
     return strcmp(host, "0.0.0.0") == 0 || strcmp(host, "[::]") == 0 || host[0] == '\0';
 }
 
-bool etcd_host_is_address(const char *host)
+bool cluster_host_is_address(const char *host)
 {
     struct in_addr address;
     return host[0] == '[' || inet_pton(AF_INET, host, &address) == 1;
 }
 
 /* Reads "[NAME=]http[s]://HOST:PORT", which has `size` bytes. etcd trims the URL, but not the name. */
-static bool read_url(const char *text, size_t size, struct etcd_url *out)
+static bool read_url(const char *text, size_t size, struct cluster_url *out)
 {
     const char *equals = memchr(text, '=', size);
     const char *at = equals ? equals + 1 : text;
@@ -74,7 +74,7 @@ static bool read_url(const char *text, size_t size, struct etcd_url *out)
 /* A template, a Unix socket or a shell's comment is unusual: etcd may never see that text, or accept it. */
 enum form { PLAIN, UNUSUAL, MALFORMED };
 
-static enum form read_urls(const struct etcd_setting *setting, const char *usual, struct etcd_urls *out)
+static enum form read_urls(const struct etcd_setting *setting, const char *usual, struct cluster_urls *out)
 {
     const char *text = setting->value[0] != '\0' ? setting->value : usual;
     out->line = setting->value[0] != '\0' ? setting->line : 0;
@@ -88,7 +88,7 @@ static enum form read_urls(const struct etcd_setting *setting, const char *usual
         if (strspn(text, SPACES) >= size) {
             continue;
         }
-        if (out->count == ETCD_URLS_MAX) {
+        if (out->count == CLUSTER_URLS_MAX) {
             return UNUSUAL;
         }
         if (!read_url(text, size, &out->items[out->count++])) {
@@ -98,24 +98,24 @@ static enum form read_urls(const struct etcd_setting *setting, const char *usual
     return out->count > 0 ? PLAIN : UNUSUAL;
 }
 
-static bool is_same_url(const struct etcd_url *a, const struct etcd_url *b)
+static bool is_same_url(const struct cluster_url *a, const struct cluster_url *b)
 {
     return strcmp(a->host, b->host) == 0 && a->port == b->port && a->has_tls == b->has_tls;
 }
 
-static bool may_be_same_url(const struct etcd_url *a, const struct etcd_url *b)
+static bool may_be_same_url(const struct cluster_url *a, const struct cluster_url *b)
 {
-    bool is_a_known = etcd_host_is_address(a->host) || etcd_host_is_loopback(a->host);
-    bool is_b_known = etcd_host_is_address(b->host) || etcd_host_is_loopback(b->host);
-    bool are_loopback = etcd_host_is_loopback(a->host) && etcd_host_is_loopback(b->host);
+    bool is_a_known = cluster_host_is_address(a->host) || cluster_host_is_loopback(a->host);
+    bool is_b_known = cluster_host_is_address(b->host) || cluster_host_is_loopback(b->host);
+    bool are_loopback = cluster_host_is_loopback(a->host) && cluster_host_is_loopback(b->host);
     return a->port == b->port && a->has_tls == b->has_tls &&
            (!is_a_known || !is_b_known || are_loopback || strcmp(a->host, b->host) == 0);
 }
 
 /* The first of `a` that `b` lacks, or NULL. */
-static const struct etcd_url *find_extra(const struct etcd_urls *a, const struct etcd_urls *b)
+static const struct cluster_url *find_extra(const struct cluster_urls *a, const struct cluster_urls *b)
 {
-    for (const struct etcd_url *url = a->items; url < a->items + a->count; url++) {
+    for (const struct cluster_url *url = a->items; url < a->items + a->count; url++) {
         bool is_shared = false;
         for (uint32_t i = 0; i < b->count; i++) {
             is_shared |= is_same_url(url, &b->items[i]);
@@ -127,12 +127,12 @@ static const struct etcd_url *find_extra(const struct etcd_urls *a, const struct
     return NULL;
 }
 
-bool etcd_urls_agree(const struct etcd_urls *a, const struct etcd_urls *b)
+bool cluster_urls_agree(const struct cluster_urls *a, const struct cluster_urls *b)
 {
     return !find_extra(a, b) && !find_extra(b, a);
 }
 
-const struct etcd_url *etcd_listed_url(const struct etcd_urls *list, const char *member)
+const struct cluster_url *cluster_listed_url(const struct cluster_urls *list, const char *member)
 {
     for (uint32_t i = 0; i < list->count; i++) {
         if (strcmp(list->items[i].member, member) == 0) {
@@ -143,10 +143,10 @@ const struct etcd_url *etcd_listed_url(const struct etcd_urls *list, const char 
 }
 
 struct url_text {
-    char text[ETCD_HOST_MAX + 24];
+    char text[CLUSTER_HOST_MAX + 24];
 };
 
-static struct url_text text_of(const struct etcd_url *url)
+static struct url_text text_of(const struct cluster_url *url)
 {
     struct url_text out;
     (void)snprintf(out.text, sizeof out.text, "http%s://%s:%u", url->has_tls ? "s" : "", url->host,
@@ -168,11 +168,11 @@ static bool uses_discovery(const struct etcd_file *file)
            has_value(file, "discovery-token");
 }
 
-static bool has_remote_member(const struct etcd_urls *list)
+static bool has_remote_member(const struct cluster_urls *list)
 {
     bool is_found = false;
     for (uint32_t i = 0; i < list->count; i++) {
-        is_found |= !etcd_host_is_loopback(list->items[i].host);
+        is_found |= !cluster_host_is_loopback(list->items[i].host);
     }
     return is_found;
 }
@@ -220,7 +220,7 @@ static const char *read_founder(const struct etcd_file *file, struct etcd_founde
         (has_list && read_urls(etcd_file_find(file, "initial-cluster"), DEFAULT_URL, &out->list) != PLAIN)) {
         return "has a template or an unusual URL";
     }
-    if (out->advertised.line == 0 && etcd_host_is_wildcard(out->listeners.items[0].host)) {
+    if (out->advertised.line == 0 && cluster_host_is_wildcard(out->listeners.items[0].host)) {
         return "advertises its machine's default address";
     }
     if (out->advertised.line == 0 && out->listeners.line == 0) {
@@ -228,7 +228,7 @@ static const char *read_founder(const struct etcd_file *file, struct etcd_founde
     }
 
     for (uint32_t i = 0; !has_list && i < out->advertised.count; i++) {
-        struct etcd_url *own = &out->list.items[out->list.count++];
+        struct cluster_url *own = &out->list.items[out->list.count++];
         *own = out->advertised.items[i];
         char name[ETCD_NAME_MAX]; /* gcc cannot see that the two fields do not overlap. */
         (void)snprintf(name, sizeof name, "%.*s", ETCD_NAME_MAX - 1, out->name.value);
@@ -244,7 +244,7 @@ static const char *read_founder(const struct etcd_file *file, struct etcd_founde
 
 /* These return false with the file's error set. */
 
-static bool check_values(struct etcd_file *file, struct etcd_urls *scratch)
+static bool check_values(struct etcd_file *file, struct cluster_urls *scratch)
 {
     static const char *const with_urls[] = {"listen-peer-urls",      "listen-client-urls",
                                             "advertise-client-urls", "initial-advertise-peer-urls",
@@ -276,7 +276,7 @@ static bool check_values(struct etcd_file *file, struct etcd_urls *scratch)
 }
 
 /* With a YAML file, or if it may become a proxy, etcd advertises localhost to clients by default. */
-static bool check_advertised(struct etcd_file *file, struct etcd_urls *scratch)
+static bool check_advertised(struct etcd_file *file, struct cluster_urls *scratch)
 {
     const struct etcd_setting *for_clients = etcd_file_find(file, "listen-client-urls");
     if (for_clients->value[0] != '\0' && !has_value(file, "advertise-client-urls") && !file->document &&
@@ -287,7 +287,7 @@ static bool check_advertised(struct etcd_file *file, struct etcd_urls *scratch)
 
     const struct etcd_setting *for_peers = etcd_file_find(file, "listen-peer-urls");
     bool has_own_address = read_urls(for_peers, DEFAULT_URL, scratch) == PLAIN &&
-                           has_remote_member(scratch) && !etcd_host_is_wildcard(scratch->items[0].host);
+                           has_remote_member(scratch) && !cluster_host_is_wildcard(scratch->items[0].host);
     if (uses_discovery(file) && has_own_address && !has_value(file, "initial-advertise-peer-urls")) {
         return etcd_file_fail(file, for_peers->line,
                               "the member listens on %s, but without initial-advertise-peer-urls, it tells "
@@ -298,34 +298,34 @@ static bool check_advertised(struct etcd_file *file, struct etcd_urls *scratch)
 }
 
 static void warn_about_clients(const struct etcd_file *file, const struct etcd_founder *founder,
-                               struct etcd_urls *scratch, json_t *evidence)
+                               struct cluster_urls *scratch, json_t *evidence)
 {
     const struct etcd_setting *advertised = etcd_file_find(file, "advertise-client-urls");
     if (read_urls(advertised, "", scratch) == PLAIN && !has_remote_member(scratch) &&
         has_remote_member(&founder->client_listeners)) {
-        etcd_evidence_add_line(evidence, "notes",
-                               "warning: %s:%u advertises only loopback to clients, which misleads those "
-                               "that use the member list",
-                               founder->file, advertised->line);
+        cluster_evidence_add_line(evidence, "notes",
+                                  "warning: %s:%u advertises only loopback to clients, which misleads those "
+                                  "that use the member list",
+                                  founder->file, advertised->line);
     }
 }
 
 /* Whether the logs show that the members of these files have formed their cluster. */
 static bool has_formed(const struct etcd_founders *founders)
 {
-    return founders->founding == ETCD_FOUNDED_TOGETHER ||
-           (founders->founding == ETCD_FOUNDED_ALONE && founders->count <= 1);
+    return founders->founding == CLUSTER_FOUNDED_TOGETHER ||
+           (founders->founding == CLUSTER_FOUNDED_ALONE && founders->count <= 1);
 }
 
-void etcd_founders_add(struct etcd_founders *founders, struct etcd_file *file, const char *name,
-                       const struct server_binary *binary, json_t *evidence)
+void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file, const char *name,
+                          const struct server_binary *binary, json_t *evidence)
 {
-    assert(founders->count < ETCD_OPERATOR_FILES_MAX);
+    assert(founders->count < CLUSTER_OPERATOR_FILES_MAX);
     struct etcd_founder *founder = &founders->items[founders->count];
     memset(founder, 0, sizeof *founder);
     founder->file = name;
 
-    struct etcd_urls *scratch = sim_allocate(sizeof *scratch);
+    struct cluster_urls *scratch = sim_allocate(sizeof *scratch);
     const char *obstacle =
         file->distribution ? "leaves names and addresses to its distribution" : read_founder(file, founder);
     bool is_plausible =
@@ -341,7 +341,8 @@ void etcd_founders_add(struct etcd_founders *founders, struct etcd_file *file, c
         warn_about_clients(file, founder, scratch, evidence);
         founders->count++;
     } else if (founder->refusal[0] != '\0') {
-        etcd_evidence_add_problem(evidence, !has_formed(founders), founder->refusal, ETCD_TOPIC_SETTING);
+        cluster_evidence_add_problem(evidence, !has_formed(founders), founder->refusal,
+                                     CLUSTER_TOPIC_SETTING);
     } else {
         (void)snprintf(founders->unchecked, sizeof founders->unchecked, "%.200s %s", name, obstacle);
     }
@@ -373,19 +374,20 @@ __attribute__((format(printf, 5, 6))) static bool find(struct findings *findings
 
     line = line > 0 ? line : founder->name.line;
     if (subject == INITIAL && findings->has_formed) {
-        etcd_evidence_add_line(findings->evidence, "notes",
-                               "note: the logs show a cluster that has formed, and etcd ignores its initial "
-                               "settings once it has data. "
-                               "Without data: %s:%u: %s",
-                               founder->file, line, cause);
+        cluster_evidence_add_line(
+            findings->evidence, "notes",
+            "note: the logs show a cluster that has formed, and etcd ignores its initial "
+            "settings once it has data. "
+            "Without data: %s:%u: %s",
+            founder->file, line, cause);
         findings->ignored_count++;
         return true;
     }
 
     char text[TEXT_MAX];
     (void)snprintf(text, sizeof text, "%.200s:%u: %s.", founder->file, line, cause);
-    etcd_evidence_add_problem(findings->evidence, !findings->has_formed, text,
-                              subject == LISTENER ? ETCD_TOPIC_SETTING : ETCD_TOPIC_MEMBER);
+    cluster_evidence_add_problem(findings->evidence, !findings->has_formed, text,
+                                 subject == LISTENER ? CLUSTER_TOPIC_SETTING : CLUSTER_TOPIC_MEMBER);
     findings->count++;
     return true;
 }
@@ -408,9 +410,9 @@ static bool is_listed_with_spaces(const struct etcd_founder *founder)
 
 static bool find_in_list(struct findings *findings, const struct etcd_founder *founder)
 {
-    const struct etcd_urls *list = &founder->list;
+    const struct cluster_urls *list = &founder->list;
     const char *name = founder->name.value;
-    const struct etcd_url *own = etcd_listed_url(list, name);
+    const struct cluster_url *own = cluster_listed_url(list, name);
     if (!own && is_listed_with_spaces(founder)) {
         return find(
             findings, founder, list->line, INITIAL,
@@ -422,15 +424,15 @@ static bool find_in_list(struct findings *findings, const struct etcd_founder *f
                     "initial-cluster (line %u) has no member %s", list->line, name);
     }
 
-    for (const struct etcd_url *url = list->items; url < list->items + list->count; url++) {
-        for (const struct etcd_url *other = list->items; other < url; other++) {
+    for (const struct cluster_url *url = list->items; url < list->items + list->count; url++) {
+        for (const struct cluster_url *other = list->items; other < url; other++) {
             if (is_same_url(url, other) && strcmp(url->member, other->member) != 0) {
                 return find(findings, founder, list->line, INITIAL, "%s and %s have the same URL, %s",
                             other->member, url->member, text_of(url).text);
             }
         }
-        bool is_unreachable = etcd_host_is_loopback(url->host) || etcd_host_is_wildcard(url->host);
-        if (is_unreachable && has_remote_member(list) && etcd_listed_url(list, url->member) == url &&
+        bool is_unreachable = cluster_host_is_loopback(url->host) || cluster_host_is_wildcard(url->host);
+        if (is_unreachable && has_remote_member(list) && cluster_listed_url(list, url->member) == url &&
             has_peers(founder)) {
             return find(findings, founder, list->line, INITIAL,
                         "%s is listed as %s, which on each machine means that machine itself", url->member,
@@ -438,7 +440,7 @@ static bool find_in_list(struct findings *findings, const struct etcd_founder *f
         }
     }
 
-    for (const struct etcd_url *url = founder->advertised.items;
+    for (const struct cluster_url *url = founder->advertised.items;
          url < founder->advertised.items + founder->advertised.count; url++) {
         bool is_listed = false;
         for (uint32_t i = 0; i < list->count; i++) {
@@ -453,26 +455,27 @@ static bool find_in_list(struct findings *findings, const struct etcd_founder *f
     return false;
 }
 
-static const struct etcd_url *other_member_at(const struct etcd_founder *founder, const char *host)
+static const struct cluster_url *other_member_at(const struct etcd_founder *founder, const char *host)
 {
-    const struct etcd_url *found = NULL;
-    for (const struct etcd_url *url = founder->list.items; url < founder->list.items + founder->list.count;
+    const struct cluster_url *found = NULL;
+    for (const struct cluster_url *url = founder->list.items; url < founder->list.items + founder->list.count;
          url++) {
         if (strcmp(url->host, host) == 0 && strcmp(url->member, founder->name.value) == 0) {
             return NULL;
         }
-        found = strcmp(url->host, host) == 0 && !etcd_host_is_loopback(host) ? url : found;
+        found = strcmp(url->host, host) == 0 && !cluster_host_is_loopback(host) ? url : found;
     }
     return found;
 }
 
 /* etcd cannot open such a listener. `prefix` is that of the settings for its certificate. */
 static bool find_unusable(struct findings *findings, const struct etcd_founder *founder,
-                          const struct etcd_urls *listeners, bool has_certificate, const char *prefix)
+                          const struct cluster_urls *listeners, bool has_certificate, const char *prefix)
 {
     const char *name = founder->name.value;
-    for (const struct etcd_url *url = listeners->items; url < listeners->items + listeners->count; url++) {
-        if (!etcd_host_is_address(url->host) && !etcd_host_is_loopback(url->host) && url->host[0] != '\0') {
+    for (const struct cluster_url *url = listeners->items; url < listeners->items + listeners->count; url++) {
+        if (!cluster_host_is_address(url->host) && !cluster_host_is_loopback(url->host) &&
+            url->host[0] != '\0') {
             return find(findings, founder, listeners->line, LISTENER,
                         "%s listens on the name %s, but etcd needs an address", name, url->host);
         }
@@ -490,18 +493,19 @@ static bool find_unusable(struct findings *findings, const struct etcd_founder *
     return false;
 }
 
-static bool do_collide(const struct etcd_url *a, const struct etcd_url *b)
+static bool do_collide(const struct cluster_url *a, const struct cluster_url *b)
 {
     const char *a_host = strcmp(a->host, "localhost") == 0 ? "127.0.0.1" : a->host;
     const char *b_host = strcmp(b->host, "localhost") == 0 ? "127.0.0.1" : b->host;
     return a->port == b->port && a->port != 0 &&
-           (strcmp(a_host, b_host) == 0 || etcd_host_is_wildcard(a_host) || etcd_host_is_wildcard(b_host));
+           (strcmp(a_host, b_host) == 0 || cluster_host_is_wildcard(a_host) ||
+            cluster_host_is_wildcard(b_host));
 }
 
 static bool find_in_client_listeners(struct findings *findings, const struct etcd_founder *founder)
 {
-    const struct etcd_urls *listeners = &founder->client_listeners;
-    for (const struct etcd_url *url = listeners->items; url < listeners->items + listeners->count; url++) {
+    const struct cluster_urls *listeners = &founder->client_listeners;
+    for (const struct cluster_url *url = listeners->items; url < listeners->items + listeners->count; url++) {
         for (uint32_t i = 0; i < founder->listeners.count; i++) {
             if (do_collide(url, &founder->listeners.items[i])) {
                 return find(findings, founder, listeners->line, LISTENER,
@@ -514,7 +518,7 @@ static bool find_in_client_listeners(struct findings *findings, const struct etc
 }
 
 /* A port on which the member's own client listener is bound is not forwarded to its peer listener. */
-static bool reaches_clients(const struct etcd_founder *founder, const struct etcd_url *url)
+static bool reaches_clients(const struct etcd_founder *founder, const struct cluster_url *url)
 {
     for (uint32_t i = 0; i < founder->listeners.count; i++) {
         if (founder->listeners.items[i].port == url->port) {
@@ -522,9 +526,9 @@ static bool reaches_clients(const struct etcd_founder *founder, const struct etc
         }
     }
 
-    const struct etcd_urls *listeners = &founder->client_listeners;
-    for (const struct etcd_url *own = listeners->items; own < listeners->items + listeners->count; own++) {
-        bool is_named = !etcd_host_is_address(url->host) && !etcd_host_is_loopback(own->host);
+    const struct cluster_urls *listeners = &founder->client_listeners;
+    for (const struct cluster_url *own = listeners->items; own < listeners->items + listeners->count; own++) {
+        bool is_named = !cluster_host_is_address(url->host) && !cluster_host_is_loopback(own->host);
         if (do_collide(own, url) || (is_named && own->port == url->port)) {
             return true;
         }
@@ -534,9 +538,9 @@ static bool reaches_clients(const struct etcd_founder *founder, const struct etc
 
 static bool find_in_listeners(struct findings *findings, const struct etcd_founder *founder)
 {
-    const struct etcd_urls *listeners = &founder->listeners;
+    const struct cluster_urls *listeners = &founder->listeners;
     const char *name = founder->name.value;
-    const struct etcd_url *own = etcd_listed_url(&founder->list, name);
+    const struct cluster_url *own = cluster_listed_url(&founder->list, name);
     if (!own || findings->has_formed) { /* The list may be out of date. */
         own = &founder->advertised.items[0];
     }
@@ -550,14 +554,14 @@ static bool find_in_listeners(struct findings *findings, const struct etcd_found
                     text_of(own).text);
     }
 
-    const struct etcd_url *other_scheme = NULL;
+    const struct cluster_url *other_scheme = NULL;
     bool has_same_scheme = false;
-    for (const struct etcd_url *url = listeners->items; url < listeners->items + listeners->count; url++) {
+    for (const struct cluster_url *url = listeners->items; url < listeners->items + listeners->count; url++) {
         other_scheme = url->port == own->port && url->has_tls != own->has_tls ? url : other_scheme;
         has_same_scheme |= url->has_tls == own->has_tls;
     }
 
-    if (has_peers(founder) && !has_remote_member(listeners) && !etcd_host_is_loopback(own->host)) {
+    if (has_peers(founder) && !has_remote_member(listeners) && !cluster_host_is_loopback(own->host)) {
         return find(findings, founder, listeners->line, LISTENER,
                     "%s listens for peers only on %s%s, so none can reach it at %s", name,
                     text_of(&listeners->items[0]).text, listeners->line == 0 ? " (the default)" : "",
@@ -573,7 +577,7 @@ static bool find_in_listeners(struct findings *findings, const struct etcd_found
 
 static bool found_same_cluster(const struct etcd_founder *a, const struct etcd_founder *b)
 {
-    return strcmp(a->token.value, b->token.value) == 0 && etcd_urls_agree(&a->list, &b->list);
+    return strcmp(a->token.value, b->token.value) == 0 && cluster_urls_agree(&a->list, &b->list);
 }
 
 /* The founder with which most others agree, if possible with peers; NULL if all only join. */
@@ -601,9 +605,9 @@ static bool find_loner(struct findings *findings, const struct etcd_founders *fo
 {
     const char *name = founder->name.value;
     bool may_be_upgraded =
-        founder->is_stacked && founder->list.line > 0 && founders->founding != ETCD_FOUNDED_ALONE;
+        founder->is_stacked && founder->list.line > 0 && founders->founding != CLUSTER_FOUNDED_ALONE;
     if (may_be_upgraded) {
-        etcd_evidence_add_line(
+        cluster_evidence_add_line(
             findings->evidence, "notes",
             "note: %s:%u lists only %s, as after kubeadm upgrade; etcd ignores the list once it has data",
             founder->file, founder->list.line, name);
@@ -645,12 +649,12 @@ static bool find_between(struct findings *findings, const struct etcd_founders *
         found_same_cluster(founder, reference)) {
         return false;
     }
-    if (etcd_urls_agree(&founder->list, &reference->list)) {
+    if (cluster_urls_agree(&founder->list, &reference->list)) {
         return find(findings, founder, founder->token.line, INITIAL,
                     "%s has another token than %s, so it founds another cluster", name, reference->file);
     }
-    const struct etcd_url *extra = find_extra(&founder->list, &reference->list);
-    const struct etcd_url *differing = extra ? extra : find_extra(&reference->list, &founder->list);
+    const struct cluster_url *extra = find_extra(&founder->list, &reference->list);
+    const struct cluster_url *differing = extra ? extra : find_extra(&reference->list, &founder->list);
     assert(differing);
     return find(findings, founder, founder->list.line, INITIAL,
                 "the member list of %s %s %s, unlike that of %s, so it founds another cluster", name,
@@ -670,7 +674,7 @@ static bool has_joiner(const struct etcd_founders *founders)
 
 static void add_note(const struct etcd_founders *founders, const char *result, json_t *evidence)
 {
-    etcd_evidence_add_line(
+    cluster_evidence_add_line(
         evidence, "notes", "bootstrap: %s%s%s%s", result,
         has_joiner(founders)
             ? "; a member with the state \"existing\" may also need etcdctl member add, which no file shows"
@@ -689,8 +693,9 @@ static void add_size(const struct etcd_founders *founders, json_t *evidence)
     }
     if (!has_list && json_object_size(names) > 1) {
         const struct etcd_founder *last = &founders->items[founders->count - 1];
-        (void)etcd_evidence_add_fact(evidence, "members", json_integer((json_int_t)json_object_size(names)),
-                                     "stated", last->file, last->name.line);
+        (void)cluster_evidence_add_fact(evidence, "members",
+                                        json_integer((json_int_t)json_object_size(names)), "stated",
+                                        last->file, last->name.line);
     }
     json_decref(names);
 }
@@ -700,22 +705,22 @@ static void add_formation(const struct etcd_founders *founders, const struct ser
 {
     char buffer[TEXT_MAX];
     struct sim_text text = sim_text_in(buffer, sizeof buffer);
-    char outcome[ETCD_FORMATION_TEXT_MAX] = "";
-    enum etcd_formation formation = etcd_founders_run(founders, binary, outcome);
+    char outcome[CLUSTER_FORMATION_TEXT_MAX] = "";
+    enum cluster_formation formation = cluster_founders_run(founders, binary, outcome);
 
     bool need_not_found = has_formed(founders) || (!has_findings && has_joiner(founders));
-    if (formation == ETCD_NOT_FORMED && need_not_found) {
+    if (formation == CLUSTER_NOT_FORMED && need_not_found) {
         /* Operators often change the state once the cluster runs, so such files may never have had to found it. */
         sim_text_add(&text,
                      "the files work only while their cluster runs. From empty disks, on etcd %s, %.*s",
                      binary->version, (int)strlen(outcome) - 1, outcome);
-    } else if (formation == ETCD_NOT_FORMED) {
+    } else if (formation == CLUSTER_NOT_FORMED) {
         sim_text_add(&text, "On etcd %s, %s", binary->version, outcome);
-        etcd_evidence_add_problem(evidence, true, buffer, ETCD_TOPIC_MEMBER);
+        cluster_evidence_add_problem(evidence, true, buffer, CLUSTER_TOPIC_MEMBER);
         return;
-    } else if (formation == ETCD_FORMED && has_findings) {
+    } else if (formation == CLUSTER_FORMED && has_findings) {
         sim_text_add(&text, "on etcd %s, a cluster formed in spite of the mistakes", binary->version);
-    } else if (formation == ETCD_FORMED) {
+    } else if (formation == CLUSTER_FORMED) {
         sim_text_add(&text, "etcd %s formed one cluster from the names, listeners, lists and tokens%s",
                      binary->version, outcome);
     } else if (!has_findings && outcome[0] != '\0') {
@@ -744,18 +749,18 @@ static void check_founder(struct findings *findings, const struct etcd_founders 
 
     /* etcd was tried without data, so it has read the list. */
     if (founder->refusal[0] != '\0' && !(has_wrong_list && findings->has_formed)) {
-        etcd_evidence_add_problem(findings->evidence, !findings->has_formed, founder->refusal,
-                                  has_wrong_list ? ETCD_TOPIC_MEMBER : ETCD_TOPIC_SETTING);
+        cluster_evidence_add_problem(findings->evidence, !findings->has_formed, founder->refusal,
+                                     has_wrong_list ? CLUSTER_TOPIC_MEMBER : CLUSTER_TOPIC_SETTING);
     }
 }
 
-void etcd_founders_check(const struct etcd_founders *founders, const struct server_binary *binary,
-                         json_t *evidence)
+void cluster_founders_check(const struct etcd_founders *founders, const struct server_binary *binary,
+                            json_t *evidence)
 {
     if (founders->count == 0) {
         if (founders->unchecked[0] != '\0') {
-            etcd_evidence_add_line(evidence, "notes", "bootstrap: not checked, since %s",
-                                   founders->unchecked);
+            cluster_evidence_add_line(evidence, "notes", "bootstrap: not checked, since %s",
+                                      founders->unchecked);
         }
         return;
     }

@@ -24,7 +24,7 @@
 
 enum { LISTED_MAX = 20, UNKNOWN_MAX = 10, LOOK_AHEAD = 2000, TEXT_MAX = 1000 };
 
-#define SECOND_US ETCD_LOG_SECOND
+#define SECOND_US CLUSTER_LOG_SECOND
 #define TIE_US                                                                                               \
     (2 * SECOND_US) /* A journal has whole seconds, so lines this close may be in the wrong order. */
 
@@ -39,29 +39,29 @@ enum fate { SILENT, STOPPED, DEAD, CUT_OFF, FATE_COUNT };
 /* What one member's log has shown so far. */
 struct view {
     uint64_t down; /* Peers that are inactive. */
-    int64_t probed_until_us[ETCD_NODES_MAX];
-    int64_t up_us[ETCD_NODES_MAX];
+    int64_t probed_until_us[CLUSTER_NODES_MAX];
+    int64_t up_us[CLUSTER_NODES_MAX];
     bool has_events;
     bool is_starting;
     bool is_stopping;
     bool is_fresh;
-    bool has_rejected;                    /* A certificate; that has been listed. */
-    bool has_waited;                      /* For a quorum, in its bootstrap; that has been listed. */
-    const struct etcd_logged *leaderless; /* Since this event. */
-    const struct etcd_logged *error;      /* The last one after which it has not served. */
+    bool has_rejected;                       /* A certificate; that has been listed. */
+    bool has_waited;                         /* For a quorum, in its bootstrap; that has been listed. */
+    const struct cluster_logged *leaderless; /* Since this event. */
+    const struct cluster_logged *error;      /* The last one after which it has not served. */
     int64_t started_us;
     int64_t returned_us; /* When it was last found again. */
 };
 
 struct incident {
-    const struct etcd_logged *first; /* NULL if none is open. */
+    const struct cluster_logged *first; /* NULL if none is open. */
     int64_t last_us;
     uint64_t lost;
     uint64_t restarted; /* Those of them that have started again, and serve. */
     uint64_t leaders;   /* That led when it began, or had just been deposed. */
     uint64_t observers; /* That have missed a peer. */
-    const struct etcd_logged *loss[ETCD_NODES_MAX];
-    const struct etcd_logged *election;
+    const struct cluster_logged *loss[CLUSTER_NODES_MAX];
+    const struct cluster_logged *election;
     uint32_t election_count;
     bool has_leader_trouble;
     bool has_step_down;
@@ -76,13 +76,13 @@ struct listed {
 
 /* Errors of one wording that log_event.c does not know. */
 struct unknown {
-    const struct etcd_logged *last;
+    const struct cluster_logged *last;
     uint64_t count;
 };
 
 struct analysis {
-    const struct etcd_logs *logs;
-    struct view views[ETCD_NODES_MAX];
+    const struct cluster_logs *logs;
+    struct view views[CLUSTER_NODES_MAX];
     struct incident incident;
     uint64_t away; /* Members that were lost, and have not come back. */
     uint64_t dead; /* Those of them whose process is known to have ended. */
@@ -96,7 +96,7 @@ struct analysis {
     uint32_t counts[VERDICT_COUNT];
     struct listed listed[LISTED_MAX]; /* The latest, in a ring. */
     uint32_t listed_count;
-    bool has_alarm[ETCD_ALARM_COUNT];
+    bool has_alarm[CLUSTER_ALARM_COUNT];
     struct unknown unknowns[UNKNOWN_MAX + 1]; /* The last has all further wordings. */
 };
 
@@ -105,7 +105,7 @@ static uint32_t count_of(uint64_t nodes)
     return (uint32_t)__builtin_popcountll(nodes);
 }
 
-static const struct etcd_logged *end_of(const struct etcd_logs *logs, const struct etcd_logged *from)
+static const struct cluster_logged *end_of(const struct cluster_logs *logs, const struct cluster_logged *from)
 {
     size_t left = (size_t)(logs->events + logs->event_count - from);
     return from + (left < LOOK_AHEAD ? left : LOOK_AHEAD);
@@ -113,11 +113,11 @@ static const struct etcd_logged *end_of(const struct etcd_logs *logs, const stru
 
 /* --- texts --- */
 
-static void list(struct analysis *analysis, enum verdict verdict, const struct etcd_logged *first,
+static void list(struct analysis *analysis, enum verdict verdict, const struct cluster_logged *first,
                  const char *text)
 {
-    char time[ETCD_TIME_TEXT_MAX];
-    etcd_log_format_time(first->time_us, first->has_year, time);
+    char time[CLUSTER_TIME_TEXT_MAX];
+    cluster_log_format_time(first->time_us, first->has_year, time);
     struct listed *listed = &analysis->listed[analysis->listed_count++ % LISTED_MAX];
     listed->time_us = first->time_us;
     listed->order = analysis->listed_count;
@@ -128,51 +128,51 @@ static void list(struct analysis *analysis, enum verdict verdict, const struct e
 
 /* --- what became of a lost member --- */
 
-static bool shows_trouble(enum etcd_event_kind kind)
+static bool shows_trouble(enum cluster_event_kind kind)
 {
-    return kind == ETCD_EVENT_PEER_DOWN || kind == ETCD_EVENT_PROBE_FAILED ||
-           kind == ETCD_EVENT_STEPPED_DOWN || kind == ETCD_EVENT_CAMPAIGN;
+    return kind == CLUSTER_EVENT_PEER_DOWN || kind == CLUSTER_EVENT_PROBE_FAILED ||
+           kind == CLUSTER_EVENT_STEPPED_DOWN || kind == CLUSTER_EVENT_CAMPAIGN;
 }
 
 /* A process that was only paused misses its peers too, but finds them again at once. So neither it nor they count as
  * cut off. */
-static enum fate fate_of(const struct analysis *analysis, uint8_t node, const struct etcd_logged **proof)
+static enum fate fate_of(const struct analysis *analysis, uint8_t node, const struct cluster_logged **proof)
 {
-    const struct etcd_logs *logs = analysis->logs;
-    const struct etcd_logged *loss = analysis->incident.loss[node];
-    const struct etcd_logged *trouble = NULL;
+    const struct cluster_logs *logs = analysis->logs;
+    const struct cluster_logged *loss = analysis->incident.loss[node];
+    const struct cluster_logged *trouble = NULL;
     int64_t back_us =
-        loss->event.kind == ETCD_EVENT_PROBE_FAILED ? loss->until_us : logs->nodes[node].last_us;
+        loss->event.kind == CLUSTER_EVENT_PROBE_FAILED ? loss->until_us : logs->nodes[node].last_us;
     bool is_back = false;
     *proof = loss;
 
-    const struct etcd_logged *end = end_of(logs, analysis->incident.first);
-    for (const struct etcd_logged *logged = analysis->incident.first; logged < end; logged++) {
+    const struct cluster_logged *end = end_of(logs, analysis->incident.first);
+    for (const struct cluster_logged *logged = analysis->incident.first; logged < end; logged++) {
         if (is_back && logged->time_us > back_us + TIE_US) {
             break;
         }
 
-        enum etcd_event_kind kind = logged->event.kind;
+        enum cluster_event_kind kind = logged->event.kind;
         bool is_own = logged->node == node;
-        bool is_about = logged->peer == node && kind >= ETCD_EVENT_PEER_DOWN;
+        bool is_about = logged->peer == node && kind >= CLUSTER_EVENT_PEER_DOWN;
         bool has_lost_id =
             logged->event.peer == loss->event.peer || logged->event.peer == logs->nodes[node].id;
-        if ((is_own && (kind == ETCD_EVENT_STOP || logged->event.is_removal)) ||
-            (is_about && has_lost_id && kind == ETCD_EVENT_PEER_REMOVED)) {
+        if ((is_own && (kind == CLUSTER_EVENT_STOP || logged->event.is_removal)) ||
+            (is_about && has_lost_id && kind == CLUSTER_EVENT_PEER_REMOVED)) {
             *proof = logged;
             return STOPPED;
         }
-        if ((is_own && (kind == ETCD_EVENT_START || kind == ETCD_EVENT_FATAL)) ||
+        if ((is_own && (kind == CLUSTER_EVENT_START || kind == CLUSTER_EVENT_FATAL)) ||
             (is_about && logged->event.is_refused)) {
             *proof = logged;
             return DEAD;
         }
 
         trouble = !trouble && is_own && shows_trouble(kind) ? logged : trouble;
-        bool has_ended = loss->event.kind == ETCD_EVENT_PROBE_FAILED &&
-                         !(analysis->away & etcd_node_bit(node)) &&
+        bool has_ended = loss->event.kind == CLUSTER_EVENT_PROBE_FAILED &&
+                         !(analysis->away & cluster_node_bit(node)) &&
                          logged->time_us > analysis->incident.last_us + analysis->calm_us;
-        if (!is_back && logged > loss && (has_ended || (is_about && kind == ETCD_EVENT_PEER_UP))) {
+        if (!is_back && logged > loss && (has_ended || (is_about && kind == CLUSTER_EVENT_PEER_UP))) {
             back_us = has_ended ? loss->until_us : logged->time_us;
             is_back = true;
         }
@@ -186,17 +186,17 @@ static enum fate fate_of(const struct analysis *analysis, uint8_t node, const st
 }
 
 /* The event of this kind that overlaps the start of the incident, by one of these members; or NULL. */
-static const struct etcd_logged *find_overlap(const struct analysis *analysis, enum etcd_event_kind kind,
-                                              uint64_t nodes)
+static const struct cluster_logged *find_overlap(const struct analysis *analysis,
+                                                 enum cluster_event_kind kind, uint64_t nodes)
 {
     enum { LOOK_BACK = 100 };
-    const struct etcd_logs *logs = analysis->logs;
-    const struct etcd_logged *first = analysis->incident.first;
-    const struct etcd_logged *logged = first - logs->events > LOOK_BACK ? first - LOOK_BACK : logs->events;
-    for (const struct etcd_logged *end = end_of(logs, first); logged < end; logged++) {
+    const struct cluster_logs *logs = analysis->logs;
+    const struct cluster_logged *first = analysis->incident.first;
+    const struct cluster_logged *logged = first - logs->events > LOOK_BACK ? first - LOOK_BACK : logs->events;
+    for (const struct cluster_logged *end = end_of(logs, first); logged < end; logged++) {
         int64_t began_us = logged->time_us - (int64_t)(logged->event.seconds * 1e6);
-        int64_t slack_us = kind == ETCD_EVENT_SLOW_SYNC ? SECOND_US : analysis->calm_us / 2;
-        if (logged->event.kind == kind && (nodes & etcd_node_bit(logged->node)) &&
+        int64_t slack_us = kind == CLUSTER_EVENT_SLOW_SYNC ? SECOND_US : analysis->calm_us / 2;
+        if (logged->event.kind == kind && (nodes & cluster_node_bit(logged->node)) &&
             began_us <= first->time_us + slack_us && logged->until_us >= first->time_us - slack_us) {
             return logged;
         }
@@ -209,12 +209,13 @@ static const struct etcd_logged *find_overlap(const struct analysis *analysis, e
 static enum verdict explain_election(const struct analysis *analysis, struct sim_text *text)
 {
     const struct incident *incident = &analysis->incident;
-    const struct etcd_logged *own = find_overlap(analysis, ETCD_EVENT_SLOW_SYNC, incident->leaders);
-    const struct etcd_logged *stall = own ? own : find_overlap(analysis, ETCD_EVENT_SLOW_SYNC, UINT64_MAX);
-    const struct etcd_logged *late = find_overlap(analysis, ETCD_EVENT_LATE_HEARTBEAT, UINT64_MAX);
+    const struct cluster_logged *own = find_overlap(analysis, CLUSTER_EVENT_SLOW_SYNC, incident->leaders);
+    const struct cluster_logged *stall =
+        own ? own : find_overlap(analysis, CLUSTER_EVENT_SLOW_SYNC, UINT64_MAX);
+    const struct cluster_logged *late = find_overlap(analysis, CLUSTER_EVENT_LATE_HEARTBEAT, UINT64_MAX);
     if (incident->is_planned) {
         sim_text_add(text, "the leadership was transferred.");
-        etcd_logs_add_quote(text, incident->first);
+        cluster_logs_add_quote(text, incident->first);
         return PLANNED;
     }
 
@@ -227,14 +228,14 @@ static enum verdict explain_election(const struct analysis *analysis, struct sim
         sim_text_add(text, "the leader's heartbeats were late, as with a slow disk or starved processors.");
     } else if (incident->election_count > 0) {
         sim_text_add(text, "the leader changed. The former leader's log may tell why.");
-    } else if (incident->first->event.kind == ETCD_EVENT_CAMPAIGN) {
+    } else if (incident->first->event.kind == CLUSTER_EVENT_CAMPAIGN) {
         sim_text_add(text, "%s heard from no leader.", analysis->logs->nodes[incident->first->node].name);
     } else {
         sim_text_add(text, "%s lost the leader. That leader's log may tell why.",
                      analysis->logs->nodes[incident->first->node].name);
     }
-    etcd_logs_add_quote(text, stall ? stall : late);
-    etcd_logs_add_quote(text, incident->election ? incident->election : incident->first);
+    cluster_logs_add_quote(text, stall ? stall : late);
+    cluster_logs_add_quote(text, incident->election ? incident->election : incident->first);
     return own ? LEADER : UNEXPLAINED;
 }
 
@@ -267,14 +268,14 @@ static enum verdict name_loss(const struct analysis *analysis, const uint64_t fa
     return incident->leaders != 0 || !incident->has_leader_trouble ? FOLLOWER : UNEXPLAINED;
 }
 
-static const char *remark_on(const struct etcd_logs *logs, enum fate fate, uint64_t nodes,
-                             const struct etcd_logged *proof)
+static const char *remark_on(const struct cluster_logs *logs, enum fate fate, uint64_t nodes,
+                             const struct cluster_logged *proof)
 {
     if (fate != SILENT) {
-        return proof->event.kind == ETCD_EVENT_START ? ", and started again" : "";
+        return proof->event.kind == CLUSTER_EVENT_START ? ", and started again" : "";
     }
     for (uint32_t node = 0; node < logs->node_count; node++) {
-        if ((nodes & etcd_node_bit(node)) && !logs->nodes[node].file) {
+        if ((nodes & cluster_node_bit(node)) && !logs->nodes[node].file) {
             return "; only its own log can tell a failed machine from a cut link";
         }
     }
@@ -289,12 +290,12 @@ static enum verdict explain_loss(struct analysis *analysis, struct sim_text *tex
                                                     [CUT_OFF] = " kept running, but lost contact"};
     const struct incident *incident = &analysis->incident;
     uint64_t fates[FATE_COUNT] = {0};
-    const struct etcd_logged *proofs[FATE_COUNT] = {NULL};
+    const struct cluster_logged *proofs[FATE_COUNT] = {NULL};
     for (uint32_t node = 0; node < analysis->logs->node_count; node++) {
-        const struct etcd_logged *proof = NULL;
-        if (incident->lost & etcd_node_bit(node)) {
+        const struct cluster_logged *proof = NULL;
+        if (incident->lost & cluster_node_bit(node)) {
             enum fate fate = fate_of(analysis, (uint8_t)node, &proof);
-            fates[fate] |= etcd_node_bit(node);
+            fates[fate] |= cluster_node_bit(node);
             proofs[fate] = proofs[fate] ? proofs[fate] : proof;
         }
     }
@@ -304,13 +305,13 @@ static enum verdict explain_loss(struct analysis *analysis, struct sim_text *tex
     for (enum fate fate = FATE_COUNT; fate-- > 0;) {
         if (fates[fate] != 0) {
             sim_text_add(text, "%s", text->length > 0 ? " " : "");
-            etcd_logs_add_names(text, analysis->logs, fates[fate]);
+            cluster_logs_add_names(text, analysis->logs, fates[fate]);
             sim_text_add(text, "%s%s.", phrases[fate],
                          remark_on(analysis->logs, fate, fates[fate], proofs[fate]));
-            etcd_logs_add_quote(text, proofs[fate]);
+            cluster_logs_add_quote(text, proofs[fate]);
         }
     }
-    etcd_logs_add_quote(text, incident->election);
+    cluster_logs_add_quote(text, incident->election);
     if (verdict == UNEXPLAINED && fates[SILENT] == 0) {
         sim_text_add(text, " The other members' logs would tell whether that was all.");
     }
@@ -346,16 +347,16 @@ static void close_incident(struct analysis *analysis)
 
 /* --- following the events --- */
 
-/* `lost` may be ETCD_NO_NODE. In a rolling restart, each member's absence is an incident of its own. */
-static struct incident *join_incident(struct analysis *analysis, const struct etcd_logged *logged,
+/* `lost` may be CLUSTER_NO_NODE. In a rolling restart, each member's absence is an incident of its own. */
+static struct incident *join_incident(struct analysis *analysis, const struct cluster_logged *logged,
                                       uint8_t lost)
 {
     struct incident *incident = &analysis->incident;
     bool is_healed = incident->lost != 0 && (incident->lost & analysis->away) == 0;
-    bool is_other =
-        etcd_node_bit(lost) != 0 && !(incident->lost & (etcd_node_bit(lost) | etcd_node_bit(logged->node)));
-    bool is_stop = lost == logged->node && logged->event.kind == ETCD_EVENT_STOP;
-    bool is_new_loss = etcd_node_bit(lost) != 0 && logged->event.kind != ETCD_EVENT_PROBE_FAILED &&
+    bool is_other = cluster_node_bit(lost) != 0 &&
+                    !(incident->lost & (cluster_node_bit(lost) | cluster_node_bit(logged->node)));
+    bool is_stop = lost == logged->node && logged->event.kind == CLUSTER_EVENT_STOP;
+    bool is_new_loss = cluster_node_bit(lost) != 0 && logged->event.kind != CLUSTER_EVENT_PROBE_FAILED &&
                        incident->restarted == incident->lost;
     bool is_next = is_healed && (is_other || is_stop || is_new_loss);
     if (incident->first && (logged->time_us > incident->last_us + analysis->calm_us || is_next)) {
@@ -365,74 +366,74 @@ static struct incident *join_incident(struct analysis *analysis, const struct et
     if (!incident->first) {
         /* From etcd 3.5 on, a silent leader is replaced long before anybody misses it. */
         bool may_be_late = lost == analysis->deposed && analysis->is_deposal_unexplained;
-        int64_t lag_us = analysis->calm_us + (may_be_late ? ETCD_PROBE_LAG_US : 0);
+        int64_t lag_us = analysis->calm_us + (may_be_late ? CLUSTER_PROBE_LAG_US : 0);
         bool was_just_deposed = logged->time_us < analysis->deposed_us + lag_us;
         incident->first = logged;
         incident->leaders =
-            etcd_node_bit(analysis->leader) | (was_just_deposed ? etcd_node_bit(analysis->deposed) : 0);
+            cluster_node_bit(analysis->leader) | (was_just_deposed ? cluster_node_bit(analysis->deposed) : 0);
     }
     incident->last_us = logged->until_us > incident->last_us ? logged->until_us : incident->last_us;
-    if (etcd_node_bit(lost) != 0 && !(incident->lost & etcd_node_bit(lost))) {
-        incident->lost |= etcd_node_bit(lost);
+    if (cluster_node_bit(lost) != 0 && !(incident->lost & cluster_node_bit(lost))) {
+        incident->lost |= cluster_node_bit(lost);
         incident->loss[lost] = logged;
     }
     return incident;
 }
 
 /* A member that comes back can cause an election, which belongs to its absence. */
-static void note_return(struct analysis *analysis, const struct etcd_logged *logged, uint8_t node)
+static void note_return(struct analysis *analysis, const struct cluster_logged *logged, uint8_t node)
 {
-    if (analysis->incident.lost & analysis->away & etcd_node_bit(node)) {
+    if (analysis->incident.lost & analysis->away & cluster_node_bit(node)) {
         analysis->incident.last_us =
             logged->time_us > analysis->incident.last_us ? logged->time_us : analysis->incident.last_us;
     }
-    if (analysis->away & etcd_node_bit(node)) {
+    if (analysis->away & cluster_node_bit(node)) {
         analysis->views[node].returned_us = logged->time_us;
     }
-    analysis->away &= ~etcd_node_bit(node);
-    analysis->dead &= ~etcd_node_bit(node);
+    analysis->away &= ~cluster_node_bit(node);
+    analysis->dead &= ~cluster_node_bit(node);
 }
 
-static void follow_link(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_link(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
     uint8_t peer = logged->peer;
-    assert(peer != ETCD_NO_NODE);
-    bool is_replayed = logged->event.kind == ETCD_EVENT_PEER_REMOVED && view->is_starting;
+    assert(peer != CLUSTER_NO_NODE);
+    bool is_replayed = logged->event.kind == CLUSTER_EVENT_PEER_REMOVED && view->is_starting;
     if (is_replayed) {
         return;
     }
-    if (logged->event.kind == ETCD_EVENT_PEER_UP || logged->event.kind == ETCD_EVENT_PEER_REMOVED) {
-        view->down &= ~etcd_node_bit(peer);
+    if (logged->event.kind == CLUSTER_EVENT_PEER_UP || logged->event.kind == CLUSTER_EVENT_PEER_REMOVED) {
+        view->down &= ~cluster_node_bit(peer);
         view->up_us[peer] = logged->time_us;
         note_return(analysis, logged, peer);
         return;
     }
 
-    bool is_probe = logged->event.kind == ETCD_EVENT_PROBE_FAILED;
+    bool is_probe = logged->event.kind == CLUSTER_EVENT_PROBE_FAILED;
     bool is_stale =
-        is_probe && view->up_us[peer] != 0 && logged->time_us < view->up_us[peer] + ETCD_PROBE_LAG_US;
-    bool is_known = (view->down & etcd_node_bit(peer)) || logged->time_us < view->probed_until_us[peer];
+        is_probe && view->up_us[peer] != 0 && logged->time_us < view->up_us[peer] + CLUSTER_PROBE_LAG_US;
+    bool is_known = (view->down & cluster_node_bit(peer)) || logged->time_us < view->probed_until_us[peer];
     bool may_be_starting = view->up_us[peer] == 0 && logged->until_us < view->started_us + analysis->calm_us;
     if (is_probe && (is_stale || may_be_starting) && !is_known) {
         return;
     }
     if (is_probe) {
-        view->probed_until_us[peer] = logged->until_us + ETCD_PROBE_LAG_US;
+        view->probed_until_us[peer] = logged->until_us + CLUSTER_PROBE_LAG_US;
     } else {
-        view->down |= etcd_node_bit(peer);
+        view->down |= cluster_node_bit(peer);
     }
 
-    bool is_in_incident = (analysis->incident.lost & etcd_node_bit(peer)) &&
+    bool is_in_incident = (analysis->incident.lost & cluster_node_bit(peer)) &&
                           logged->time_us <= analysis->incident.last_us + analysis->calm_us;
-    bool is_old_news = (analysis->away & etcd_node_bit(peer)) && !is_in_incident;
+    bool is_old_news = (analysis->away & cluster_node_bit(peer)) && !is_in_incident;
     if (!view->is_starting && !view->is_stopping && !is_old_news && (!is_known || is_in_incident)) {
-        join_incident(analysis, logged, peer)->observers |= etcd_node_bit(logged->node);
-        analysis->away |= is_probe && !logged->event.is_refused ? 0 : etcd_node_bit(peer);
+        join_incident(analysis, logged, peer)->observers |= cluster_node_bit(logged->node);
+        analysis->away |= is_probe && !logged->event.is_refused ? 0 : cluster_node_bit(peer);
     }
 }
 
-static void follow_election(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_election(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
     bool is_new = logged->event.number > analysis->term;
@@ -442,9 +443,9 @@ static void follow_election(struct analysis *analysis, const struct etcd_logged 
     view->leaderless = NULL;
     view->is_fresh = view->is_starting = false;
     if (is_change) {
-        struct incident *incident = join_incident(analysis, logged, ETCD_NO_NODE);
-        incident->leaders = incident->election_count == 0 && logged->former_leader != ETCD_NO_NODE
-                                ? etcd_node_bit(logged->former_leader)
+        struct incident *incident = join_incident(analysis, logged, CLUSTER_NO_NODE);
+        incident->leaders = incident->election_count == 0 && logged->former_leader != CLUSTER_NO_NODE
+                                ? cluster_node_bit(logged->former_leader)
                                 : incident->leaders;
         incident->election = incident->election ? incident->election : logged;
         incident->election_count++;
@@ -458,67 +459,67 @@ static void follow_election(struct analysis *analysis, const struct etcd_logged 
     }
 }
 
-static void follow_leader_trouble(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_leader_trouble(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
-    enum etcd_event_kind kind = logged->event.kind;
-    if (kind != ETCD_EVENT_TRANSFER && !view->leaderless && !view->is_stopping) {
+    enum cluster_event_kind kind = logged->event.kind;
+    if (kind != CLUSTER_EVENT_TRANSFER && !view->leaderless && !view->is_stopping) {
         view->leaderless = logged;
     }
-    if (view->is_starting || view->is_fresh || kind == ETCD_EVENT_NO_QUORUM) {
+    if (view->is_starting || view->is_fresh || kind == CLUSTER_EVENT_NO_QUORUM) {
         return;
     }
 
-    struct incident *incident = join_incident(analysis, logged, ETCD_NO_NODE);
-    if (kind == ETCD_EVENT_LOST_LEADER && incident->election_count == 0) {
-        incident->leaders = etcd_node_bit(logged->peer);
+    struct incident *incident = join_incident(analysis, logged, CLUSTER_NO_NODE);
+    if (kind == CLUSTER_EVENT_LOST_LEADER && incident->election_count == 0) {
+        incident->leaders = cluster_node_bit(logged->peer);
     }
-    incident->is_planned |= kind == ETCD_EVENT_TRANSFER;
-    incident->has_leader_trouble |= kind != ETCD_EVENT_TRANSFER;
-    incident->has_step_down |= kind == ETCD_EVENT_STEPPED_DOWN && incident->election_count == 0;
+    incident->is_planned |= kind == CLUSTER_EVENT_TRANSFER;
+    incident->has_leader_trouble |= kind != CLUSTER_EVENT_TRANSFER;
+    incident->has_step_down |= kind == CLUSTER_EVENT_STEPPED_DOWN && incident->election_count == 0;
 }
 
 /* A member that restarts in a loop is listed once. */
-static void follow_error(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_error(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
-    bool is_bootstrap = logged->event.kind != ETCD_EVENT_FATAL;
+    bool is_bootstrap = logged->event.kind != CLUSTER_EVENT_FATAL;
     if (view->error && (view->error->event.cause == logged->event.cause || !logged->event.cause)) {
         return;
     }
 
     char buffer[TEXT_MAX - 100];
     struct sim_text text = sim_text_in(buffer, sizeof buffer);
-    etcd_logs_add_error(&text, analysis->logs, logged);
+    cluster_logs_add_error(&text, analysis->logs, logged);
     enum verdict verdict = logged->event.cause ? OTHER : UNEXPLAINED;
     verdict = logged->event.is_removal && !view->is_starting ? PLANNED : verdict;
     list(analysis, is_bootstrap ? BOOTSTRAP : verdict, logged, buffer);
     view->error = logged;
 }
 
-static void follow_wait(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_wait(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
     if (view->is_fresh && !view->has_waited && !view->error) {
         char buffer[TEXT_MAX - 100];
         struct sim_text text = sim_text_in(buffer, sizeof buffer);
         sim_text_add(&text, "%s waited for a majority to start.", analysis->logs->nodes[logged->node].name);
-        etcd_logs_add_quote(&text, logged);
+        cluster_logs_add_quote(&text, logged);
         list(analysis, BOOTSTRAP, logged, buffer);
         view->has_waited = true;
     }
 }
 
-static void list_line(struct analysis *analysis, const struct etcd_logged *logged, const char *what)
+static void list_line(struct analysis *analysis, const struct cluster_logged *logged, const char *what)
 {
     char buffer[TEXT_MAX - 100];
     struct sim_text text = sim_text_in(buffer, sizeof buffer);
     sim_text_add(&text, "%s %s.", analysis->logs->nodes[logged->node].name, what);
-    etcd_logs_add_quote(&text, logged);
+    cluster_logs_add_quote(&text, logged);
     list(analysis, OTHER, logged, buffer);
 }
 
-static void follow_rejection(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_rejection(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
     if (!view->has_rejected) {
@@ -527,10 +528,10 @@ static void follow_rejection(struct analysis *analysis, const struct etcd_logged
     view->has_rejected = true;
 }
 
-static void follow_alarm(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_alarm(struct analysis *analysis, const struct cluster_logged *logged)
 {
-    assert(logged->event.number < ETCD_ALARM_COUNT);
-    bool is_raised = logged->event.kind == ETCD_EVENT_ALARM;
+    assert(logged->event.number < CLUSTER_ALARM_COUNT);
+    bool is_raised = logged->event.kind == CLUSTER_EVENT_ALARM;
     bool is_replayed = analysis->views[logged->node].is_starting;
     if (is_raised && !is_replayed && !analysis->has_alarm[logged->event.number]) {
         list_line(analysis, logged, "had an alarm, so the cluster refused writes");
@@ -538,7 +539,7 @@ static void follow_alarm(struct analysis *analysis, const struct etcd_logged *lo
     analysis->has_alarm[logged->event.number] = is_raised;
 }
 
-static void count_unknown(struct analysis *analysis, const struct etcd_logged *logged)
+static void count_unknown(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct unknown *unknown = analysis->unknowns;
     while (unknown < analysis->unknowns + UNKNOWN_MAX && unknown->last &&
@@ -549,15 +550,15 @@ static void count_unknown(struct analysis *analysis, const struct etcd_logged *l
     unknown->count += logged->count;
 }
 
-static void follow_start(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow_start(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
     bool is_surprise = view->has_events && !view->is_stopping && !view->is_starting && !view->error &&
-                       !(analysis->away & etcd_node_bit(logged->node)) &&
+                       !(analysis->away & cluster_node_bit(logged->node)) &&
                        logged->time_us > view->returned_us + TIE_US;
     if (is_surprise) {
         (void)join_incident(analysis, logged, logged->node);
-        analysis->away |= etcd_node_bit(logged->node);
+        analysis->away |= cluster_node_bit(logged->node);
     }
     *view = (struct view){.is_starting = true,
                           .started_us = logged->time_us,
@@ -566,74 +567,74 @@ static void follow_start(struct analysis *analysis, const struct etcd_logged *lo
                           .has_rejected = view->has_rejected};
 }
 
-static void follow(struct analysis *analysis, const struct etcd_logged *logged)
+static void follow(struct analysis *analysis, const struct cluster_logged *logged)
 {
     struct view *view = &analysis->views[logged->node];
     switch (logged->event.kind) {
-    case ETCD_EVENT_START:
+    case CLUSTER_EVENT_START:
         follow_start(analysis, logged);
         break;
-    case ETCD_EVENT_FRESH:
+    case CLUSTER_EVENT_FRESH:
         view->is_fresh = view->is_starting = true;
         view->started_us = logged->time_us;
         break;
-    case ETCD_EVENT_PUBLISHED:
+    case CLUSTER_EVENT_PUBLISHED:
         view->is_starting = view->is_stopping = view->is_fresh = false;
         view->error = view->leaderless = NULL;
-        analysis->incident.restarted |= analysis->incident.lost & etcd_node_bit(logged->node);
+        analysis->incident.restarted |= analysis->incident.lost & cluster_node_bit(logged->node);
         note_return(analysis, logged, logged->node);
         break;
-    case ETCD_EVENT_STOP:
+    case CLUSTER_EVENT_STOP:
         (void)join_incident(analysis, logged, logged->node);
-        analysis->away |= etcd_node_bit(logged->node);
+        analysis->away |= cluster_node_bit(logged->node);
         view->is_stopping = true;
         view->leaderless = view->is_starting ? view->leaderless : NULL;
         break;
-    case ETCD_EVENT_FATAL:
-    case ETCD_EVENT_BOOTSTRAP_ERROR:
-    case ETCD_EVENT_MISMATCH:
+    case CLUSTER_EVENT_FATAL:
+    case CLUSTER_EVENT_BOOTSTRAP_ERROR:
+    case CLUSTER_EVENT_MISMATCH:
         follow_error(analysis, logged);
         break;
-    case ETCD_EVENT_ELECTED:
+    case CLUSTER_EVENT_ELECTED:
         follow_election(analysis, logged);
         break;
-    case ETCD_EVENT_NO_QUORUM:
+    case CLUSTER_EVENT_NO_QUORUM:
         follow_wait(analysis, logged);
         follow_leader_trouble(analysis, logged);
         break;
-    case ETCD_EVENT_LOST_LEADER:
-    case ETCD_EVENT_CAMPAIGN:
-    case ETCD_EVENT_STEPPED_DOWN:
-    case ETCD_EVENT_TRANSFER:
+    case CLUSTER_EVENT_LOST_LEADER:
+    case CLUSTER_EVENT_CAMPAIGN:
+    case CLUSTER_EVENT_STEPPED_DOWN:
+    case CLUSTER_EVENT_TRANSFER:
         follow_leader_trouble(analysis, logged);
         break;
-    case ETCD_EVENT_PEER_DOWN:
-    case ETCD_EVENT_PROBE_FAILED:
-    case ETCD_EVENT_PEER_UP:
-    case ETCD_EVENT_PEER_REMOVED:
+    case CLUSTER_EVENT_PEER_DOWN:
+    case CLUSTER_EVENT_PROBE_FAILED:
+    case CLUSTER_EVENT_PEER_UP:
+    case CLUSTER_EVENT_PEER_REMOVED:
         follow_link(analysis, logged);
         break;
-    case ETCD_EVENT_REJECTED:
+    case CLUSTER_EVENT_REJECTED:
         follow_rejection(analysis, logged);
         break;
-    case ETCD_EVENT_ALARM:
-    case ETCD_EVENT_DISARMED:
+    case CLUSTER_EVENT_ALARM:
+    case CLUSTER_EVENT_DISARMED:
         follow_alarm(analysis, logged);
         break;
-    case ETCD_EVENT_UNKNOWN_ERROR: /* It may precede the line of a start, so it shows no running member. */
+    case CLUSTER_EVENT_UNKNOWN_ERROR: /* It may precede the line of a start, so it shows no running member. */
         count_unknown(analysis, logged);
         return;
-    case ETCD_EVENT_HAS_FOLDER:
-    case ETCD_EVENT_EXIT:
-    case ETCD_EVENT_COMPACTED:
-    case ETCD_EVENT_SLOW_REQUEST:
+    case CLUSTER_EVENT_HAS_FOLDER:
+    case CLUSTER_EVENT_EXIT:
+    case CLUSTER_EVENT_COMPACTED:
+    case CLUSTER_EVENT_SLOW_REQUEST:
         return;
-    case ETCD_EVENT_NO_LEADER:
-    case ETCD_EVENT_NONE:
-    case ETCD_EVENT_SLOW_SYNC:
-    case ETCD_EVENT_LATE_HEARTBEAT:
-    case ETCD_EVENT_VOTE_REQUEST:
-    case ETCD_EVENT_MEMBERSHIP:
+    case CLUSTER_EVENT_NO_LEADER:
+    case CLUSTER_EVENT_NONE:
+    case CLUSTER_EVENT_SLOW_SYNC:
+    case CLUSTER_EVENT_LATE_HEARTBEAT:
+    case CLUSTER_EVENT_VOTE_REQUEST:
+    case CLUSTER_EVENT_MEMBERSHIP:
         break;
     }
     view->has_events = true;
@@ -664,14 +665,14 @@ static void add_incidents(struct analysis *analysis, json_t *evidence)
     if (analysis->unknowns[0].last) {
         sim_text_add(&text, "%sunexplained errors", text.length > 0 ? ", " : "");
     }
-    etcd_evidence_add_line(evidence, "incidents", "incidents in the logs: %s%s",
-                           text.length > 0 ? buffer : "none",
-                           analysis->listed_count > LISTED_MAX ? "; the last 20 follow" : "");
+    cluster_evidence_add_line(evidence, "incidents", "incidents in the logs: %s%s",
+                              text.length > 0 ? buffer : "none",
+                              analysis->listed_count > LISTED_MAX ? "; the last 20 follow" : "");
 
     uint32_t count = analysis->listed_count < LISTED_MAX ? analysis->listed_count : LISTED_MAX;
     qsort(analysis->listed, count, sizeof *analysis->listed, compare_listed);
     for (uint32_t i = 0; i < count; i++) {
-        etcd_evidence_add_line(evidence, "incidents", "%s", analysis->listed[i].text);
+        cluster_evidence_add_line(evidence, "incidents", "%s", analysis->listed[i].text);
     }
 }
 
@@ -679,24 +680,24 @@ static void add_unknowns(const struct analysis *analysis, json_t *evidence)
 {
     for (uint32_t i = 0; i <= UNKNOWN_MAX && analysis->unknowns[i].last; i++) {
         const struct unknown *unknown = &analysis->unknowns[i];
-        char time[ETCD_TIME_TEXT_MAX];
+        char time[CLUSTER_TIME_TEXT_MAX];
         char buffer[TEXT_MAX];
         struct sim_text text = sim_text_in(buffer, sizeof buffer);
-        etcd_log_format_time(unknown->last->until_us, unknown->last->has_year, time);
-        etcd_logs_add_quote(&text, unknown->last);
-        etcd_evidence_add_line(evidence, "incidents", "unexplained: %llu %serror%s until %s, such as%s",
-                               (unsigned long long)unknown->count, i == UNKNOWN_MAX ? "other " : "",
-                               unknown->count == 1 ? "" : "s", time, buffer);
+        cluster_log_format_time(unknown->last->until_us, unknown->last->has_year, time);
+        cluster_logs_add_quote(&text, unknown->last);
+        cluster_evidence_add_line(evidence, "incidents", "unexplained: %llu %serror%s until %s, such as%s",
+                                  (unsigned long long)unknown->count, i == UNKNOWN_MAX ? "other " : "",
+                                  unknown->count == 1 ? "" : "s", time, buffer);
     }
 }
 
 /* A log has only the stalls that fell into it. A healthy member may log nothing after its start, so a whole log needs less
  * time than an excerpt. */
-static bool is_too_short(const struct etcd_logs *logs, double covered_s)
+static bool is_too_short(const struct cluster_logs *logs, double covered_s)
 {
     enum { WHOLE_MIN_S = 5, EXCERPT_MIN_S = 60 };
     for (uint32_t slot = 0; slot < logs->event_count; slot++) {
-        if (logs->events[slot].event.kind == ETCD_EVENT_START) {
+        if (logs->events[slot].event.kind == CLUSTER_EVENT_START) {
             return covered_s < WHOLE_MIN_S;
         }
     }
@@ -706,7 +707,7 @@ static bool is_too_short(const struct etcd_logs *logs, double covered_s)
 /* One change is allowed for, since a bystander's log does not show that a transfer was planned. */
 static void add_history(const struct analysis *analysis, json_t *evidence)
 {
-    const struct etcd_logs *logs = analysis->logs;
+    const struct cluster_logs *logs = analysis->logs;
     double covered_s = 0;
     for (uint32_t i = 0; i < logs->node_count; i++) {
         covered_s = fmax(covered_s, (double)logs->nodes[i].covered_us / 1e6);
@@ -714,18 +715,18 @@ static void add_history(const struct analysis *analysis, json_t *evidence)
     (void)json_object_set_new(evidence, "history",
                               json_pack("{s:i, s:f, s:f, s:i, s:b, s:b}", "changes",
                                         (int)analysis->change_count, "covered", covered_s, "seconds",
-                                        fmax(covered_s, ETCD_LOG_SPAN_MIN_S), "allowance", 1, "is_log", 1,
+                                        fmax(covered_s, CLUSTER_LOG_SPAN_MIN_S), "allowance", 1, "is_log", 1,
                                         "is_too_short", is_too_short(logs, covered_s)));
 }
 
-void etcd_logs_explain(const struct etcd_logs *logs, json_t *evidence)
+void cluster_logs_explain(const struct cluster_logs *logs, json_t *evidence)
 {
     struct analysis *analysis = sim_allocate(sizeof *analysis);
     analysis->logs = logs;
-    analysis->leader = analysis->deposed = ETCD_NO_NODE;
-    analysis->calm_us = etcd_logs_calm_us(logs);
+    analysis->leader = analysis->deposed = CLUSTER_NO_NODE;
+    analysis->calm_us = cluster_logs_calm_us(logs);
 
-    for (const struct etcd_logged *logged = logs->events; logged < logs->events + logs->event_count;
+    for (const struct cluster_logged *logged = logs->events; logged < logs->events + logs->event_count;
          logged++) {
         follow(analysis, logged);
     }

@@ -14,18 +14,18 @@ enum {
     TEXT_MAX = 1500
 };
 
-void etcd_last_lines_push(struct etcd_last_lines *last, const struct etcd_quote *quote)
+void cluster_last_lines_push(struct cluster_last_lines *last, const struct cluster_quote *quote)
 {
-    struct etcd_quote *newest = &last->items[ETCD_LAST_LINES - 1];
+    struct cluster_quote *newest = &last->items[CLUSTER_LAST_LINES - 1];
     if (strcmp(newest->text, quote->text) != 0) {
-        memmove(last->items, last->items + 1, (ETCD_LAST_LINES - 1) * sizeof *last->items);
+        memmove(last->items, last->items + 1, (CLUSTER_LAST_LINES - 1) * sizeof *last->items);
     }
     *newest = *quote;
 }
 
-void etcd_last_lines_print(struct sim_text *text, const struct etcd_last_lines *last)
+void cluster_last_lines_print(struct sim_text *text, const struct cluster_last_lines *last)
 {
-    for (const struct etcd_quote *quote = last->items; quote < last->items + ETCD_LAST_LINES; quote++) {
+    for (const struct cluster_quote *quote = last->items; quote < last->items + CLUSTER_LAST_LINES; quote++) {
         if (quote->file) {
             sim_text_add(text, " %s:%u: \"%s\"", quote->file, quote->line, quote->text);
         }
@@ -33,11 +33,11 @@ void etcd_last_lines_print(struct sim_text *text, const struct etcd_last_lines *
 }
 
 /* In a full table, a new wording replaces the rarest. A count can then be too low, but never too high. */
-static void count_warning(struct etcd_census *census, uint64_t shape, const struct etcd_quote *quote)
+static void count_warning(struct cluster_census *census, uint64_t shape, const struct cluster_quote *quote)
 {
-    struct etcd_warning *rarest = census->warnings;
-    for (struct etcd_warning *warning = census->warnings; warning < census->warnings + ETCD_WARNINGS_MAX;
-         warning++) {
+    struct cluster_warning *rarest = census->warnings;
+    for (struct cluster_warning *warning = census->warnings;
+         warning < census->warnings + CLUSTER_WARNINGS_MAX; warning++) {
         if (warning->count > 0 && warning->shape == shape) {
             warning->count++;
             return;
@@ -46,10 +46,10 @@ static void count_warning(struct etcd_census *census, uint64_t shape, const stru
             rarest = warning;
         }
     }
-    *rarest = (struct etcd_warning){shape, 1, *quote};
+    *rarest = (struct cluster_warning){shape, 1, *quote};
 }
 
-static void count_line(struct etcd_file_census *file, const struct etcd_log_entry *entry)
+static void count_line(struct cluster_file_census *file, const struct cluster_log_entry *entry)
 {
     if (entry->is_foreign) {
         file->counts.foreign++;
@@ -67,10 +67,11 @@ static void count_line(struct etcd_file_census *file, const struct etcd_log_entr
     }
 }
 
-const struct etcd_quote *etcd_census_add_line(struct etcd_census *census, const struct etcd_log_entry *entry,
-                                              uint32_t line, bool is_known)
+const struct cluster_quote *cluster_census_add_line(struct cluster_census *census,
+                                                    const struct cluster_log_entry *entry, uint32_t line,
+                                                    bool is_known)
 {
-    struct etcd_file_census *file = &census->file;
+    struct cluster_file_census *file = &census->file;
     const char *message = entry->message + strspn(entry->message, " \t");
     bool is_remark = entry->is_bare && (message[0] == '#' || sim_starts_with(message, "-- "));
     if (message[0] == '\0' || is_remark) {
@@ -85,19 +86,19 @@ const struct etcd_quote *etcd_census_add_line(struct etcd_census *census, const 
     file->is_in_trace = entry->is_fatal && !entry->is_foreign;
     file->has_exit |= entry->is_fatal;
 
-    struct etcd_quote quote = {.file = file->name, .line = line};
-    etcd_log_quote(entry, quote.text, sizeof quote.text);
-    etcd_last_lines_push(&file->last, &quote);
+    struct cluster_quote quote = {.file = file->name, .line = line};
+    cluster_log_quote(entry, quote.text, sizeof quote.text);
+    cluster_last_lines_push(&file->last, &quote);
     if (entry->is_warning || entry->is_error) {
-        count_warning(census, etcd_log_shape(entry), &quote);
+        count_warning(census, cluster_log_shape(entry), &quote);
     }
-    return &file->last.items[ETCD_LAST_LINES - 1];
+    return &file->last.items[CLUSTER_LAST_LINES - 1];
 }
 
 /* Returns NULL, or why the file cannot be judged. */
-static const char *find_gap(const struct etcd_file_census *file)
+static const char *find_gap(const struct cluster_file_census *file)
 {
-    const struct etcd_line_counts *counts = &file->counts;
+    const struct cluster_line_counts *counts = &file->counts;
     if (file->server_count == 0) {
         return "none is from a running etcd server";
     }
@@ -115,14 +116,14 @@ static const char *find_gap(const struct etcd_file_census *file)
     return NULL;
 }
 
-static uint64_t sum_of(const struct etcd_line_counts *counts)
+static uint64_t sum_of(const struct cluster_line_counts *counts)
 {
     return counts->understood + counts->foreign + counts->unknown;
 }
 
-bool etcd_census_end_file(struct etcd_census *census, json_t *evidence)
+bool cluster_census_end_file(struct cluster_census *census, json_t *evidence)
 {
-    const struct etcd_file_census *file = &census->file;
+    const struct cluster_file_census *file = &census->file;
     assert(file->server_count <= file->counts.understood);
     census->counts.understood += file->counts.understood;
     census->counts.foreign += file->counts.foreign;
@@ -132,25 +133,26 @@ bool etcd_census_end_file(struct etcd_census *census, json_t *evidence)
     if (gap) {
         char buffer[TEXT_MAX];
         struct sim_text last = sim_text_in(buffer, sizeof buffer);
-        etcd_last_lines_print(&last, &file->last);
-        etcd_evidence_add_line(evidence, "doubts",
-                               "%s: %" PRIu64 " of %" PRIu64 " lines were understood, and %s. Last lines:%s",
-                               file->name, file->counts.understood, sum_of(&file->counts), gap, buffer);
+        cluster_last_lines_print(&last, &file->last);
+        cluster_evidence_add_line(evidence, "doubts",
+                                  "%s: %" PRIu64 " of %" PRIu64
+                                  " lines were understood, and %s. Last lines:%s",
+                                  file->name, file->counts.understood, sum_of(&file->counts), gap, buffer);
     }
     return !gap;
 }
 
-void etcd_census_finish(struct etcd_census *census, json_t *evidence)
+void cluster_census_finish(struct cluster_census *census, json_t *evidence)
 {
-    const struct etcd_line_counts *counts = &census->counts;
+    const struct cluster_line_counts *counts = &census->counts;
     (void)json_object_set_new(evidence, "lines",
                               json_pack("{s:I, s:I, s:I}", "all", (json_int_t)sum_of(counts), "understood",
                                         (json_int_t)counts->understood, "foreign",
                                         (json_int_t)counts->foreign));
 
     for (uint32_t listed = 0; listed < LISTED_WARNINGS; listed++) {
-        struct etcd_warning *commonest = census->warnings;
-        for (uint32_t i = 1; i < ETCD_WARNINGS_MAX; i++) {
+        struct cluster_warning *commonest = census->warnings;
+        for (uint32_t i = 1; i < CLUSTER_WARNINGS_MAX; i++) {
             if (census->warnings[i].count > commonest->count) {
                 commonest = &census->warnings[i];
             }
@@ -159,11 +161,11 @@ void etcd_census_finish(struct etcd_census *census, json_t *evidence)
             return;
         }
 
-        const struct etcd_quote *first = &commonest->first;
-        etcd_evidence_append(evidence, "warnings",
-                             json_pack("{s:I, s:o, s:I, s:s}", "count", (json_int_t)commonest->count, "file",
-                                       json_string_nocheck(first->file), "line", (json_int_t)first->line,
-                                       "text", first->text));
+        const struct cluster_quote *first = &commonest->first;
+        cluster_evidence_append(evidence, "warnings",
+                                json_pack("{s:I, s:o, s:I, s:s}", "count", (json_int_t)commonest->count,
+                                          "file", json_string_nocheck(first->file), "line",
+                                          (json_int_t)first->line, "text", first->text));
         commonest->count = 0;
     }
 }

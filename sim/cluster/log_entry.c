@@ -48,7 +48,7 @@ static int64_t days_since_1970(int year, int month, int day)
 }
 
 /* Reads "02:10:00.5+08:00", whose fraction and zone are optional. */
-static void set_time(struct etcd_log_entry *out, int64_t days, const char *clock)
+static void set_time(struct cluster_log_entry *out, int64_t days, const char *clock)
 {
     int64_t seconds =
         ((days * 24 + digits(clock, 2)) * 60 + digits(clock + 3, 2)) * 60 + digits(clock + 6, 2);
@@ -56,7 +56,7 @@ static void set_time(struct etcd_log_entry *out, int64_t days, const char *clock
     const char *at = clock + strlen("02:10:00");
     if (*at == '.' || *at == ',') {
         at++;
-        for (int64_t unit = ETCD_LOG_SECOND / 10; isdigit((unsigned char)*at); at++, unit /= 10) {
+        for (int64_t unit = CLUSTER_LOG_SECOND / 10; isdigit((unsigned char)*at); at++, unit /= 10) {
             fraction_us += unit * (*at - '0');
         }
     }
@@ -67,10 +67,10 @@ static void set_time(struct etcd_log_entry *out, int64_t days, const char *clock
         seconds += *at == '+' ? -offset : offset;
     }
     out->has_time = true;
-    out->time_us = seconds * ETCD_LOG_SECOND + fraction_us;
+    out->time_us = seconds * CLUSTER_LOG_SECOND + fraction_us;
 }
 
-static bool read_date(const char *text, struct etcd_log_entry *out)
+static bool read_date(const char *text, struct cluster_log_entry *out)
 {
     if (!has_shape(text, "9999?99?99?99:99:99")) {
         return false;
@@ -80,7 +80,7 @@ static bool read_date(const char *text, struct etcd_log_entry *out)
     return true;
 }
 
-static bool read_short_date(const char *text, struct etcd_log_entry *out)
+static bool read_short_date(const char *text, struct cluster_log_entry *out)
 {
     static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
     for (int month = 0; has_shape(text, "??? ?9 99:99:99") && month < 12; month++) {
@@ -93,17 +93,18 @@ static bool read_short_date(const char *text, struct etcd_log_entry *out)
     return false;
 }
 
-void etcd_log_format_time(int64_t time_us, bool has_year, char out[ETCD_TIME_TEXT_MAX])
+void cluster_log_format_time(int64_t time_us, bool has_year, char out[CLUSTER_TIME_TEXT_MAX])
 {
-    time_t seconds = (time_t)(time_us / ETCD_LOG_SECOND);
+    time_t seconds = (time_t)(time_us / CLUSTER_LOG_SECOND);
     struct tm parts = {0};
     (void)gmtime_r(&seconds, &parts);
-    if (strftime(out, ETCD_TIME_TEXT_MAX, has_year ? "%Y-%m-%d %H:%M:%S" : "%b %d %H:%M:%S", &parts) == 0) {
+    if (strftime(out, CLUSTER_TIME_TEXT_MAX, has_year ? "%Y-%m-%d %H:%M:%S" : "%b %d %H:%M:%S", &parts) ==
+        0) {
         out[0] = '\0';
     }
 }
 
-double etcd_log_duration(const char *text)
+double cluster_log_duration(const char *text)
 {
     enum { SECONDS_MAX = 86400 };
     if (!text || !isdigit((unsigned char)*text)) {
@@ -119,14 +120,14 @@ double etcd_log_duration(const char *text)
 
 /* --- wrappers --- */
 
-static void set_source(struct etcd_log_entry *out, const char *text, size_t size)
+static void set_source(struct cluster_log_entry *out, const char *text, size_t size)
 {
-    size = size < ETCD_SOURCE_MAX ? size : ETCD_SOURCE_MAX - 1;
+    size = size < CLUSTER_SOURCE_MAX ? size : CLUSTER_SOURCE_MAX - 1;
     memcpy(out->source, text, size);
     out->source[size] = '\0';
 }
 
-static void set_program(struct etcd_log_entry *out, const char *text)
+static void set_program(struct cluster_log_entry *out, const char *text)
 {
     (void)snprintf(out->program, sizeof out->program, "%.*s", (int)strcspn(text, "[:\""), text);
     out->is_etcds = strcmp(out->program, "etcd") == 0;
@@ -164,7 +165,7 @@ static char *find_string(char *record, const char *key)
 }
 
 /* Replaces a JSON record of Docker or the journal by the line in it. Keeps that record's time. */
-static char *unwrap_record(char *line, struct etcd_log_entry *out)
+static char *unwrap_record(char *line, struct cluster_log_entry *out)
 {
     if (line[0] != '{' || sim_starts_with(line, "{\"level\"")) {
         return line;
@@ -197,7 +198,7 @@ static char *unwrap_record(char *line, struct etcd_log_entry *out)
 }
 
 /* "[pod/etcd-a/etcd] " of kubectl, and "etcd1  | " of Compose. */
-static char *skip_label(char *line, struct etcd_log_entry *out)
+static char *skip_label(char *line, struct cluster_log_entry *out)
 {
     size_t size = strcspn(line, " \t");
     char *rest = line + size + strspn(line + size, " ");
@@ -213,7 +214,7 @@ static char *skip_label(char *line, struct etcd_log_entry *out)
 }
 
 /* "TIME HOST PROGRAM[PID]: " of journalctl and syslog, "TIME " of kubectl, and "TIME stderr F " of a runtime. */
-static char *skip_stamp(char *line, struct etcd_log_entry *out)
+static char *skip_stamp(char *line, struct cluster_log_entry *out)
 {
     char *at = line;
     if (read_short_date(line, out)) {
@@ -247,7 +248,7 @@ static char *skip_stamp(char *line, struct etcd_log_entry *out)
 
 /* --- etcd's own forms --- */
 
-const char *etcd_log_field(const struct etcd_log_entry *entry, const char *name)
+const char *cluster_log_field(const struct cluster_log_entry *entry, const char *name)
 {
     size_t size = strlen(name);
     for (const char *at = entry->message; (at = strstr(at, name)); at += size) {
@@ -262,14 +263,14 @@ const char *etcd_log_field(const struct etcd_log_entry *entry, const char *name)
     return NULL;
 }
 
-static void set_level(struct etcd_log_entry *out, const char *level)
+static void set_level(struct cluster_log_entry *out, const char *level)
 {
     out->is_fatal = sim_starts_with(level, "fatal") || sim_starts_with(level, "panic");
     out->is_error = sim_starts_with(level, "error") || sim_starts_with(level, "dpanic");
     out->is_warning = sim_starts_with(level, "warn");
 }
 
-static void set_seconds(struct etcd_log_entry *out, double seconds)
+static void set_seconds(struct cluster_log_entry *out, double seconds)
 {
     if (seconds > 0 && seconds < 1e10) {
         out->time_us = (int64_t)(seconds * 1e6);
@@ -278,7 +279,7 @@ static void set_seconds(struct etcd_log_entry *out, double seconds)
 }
 
 /* A record as zap writes it needs no parser: the level and the time come first, and the fields follow the message. */
-static bool read_zap(const char *text, struct etcd_log_entry *out)
+static bool read_zap(const char *text, struct cluster_log_entry *out)
 {
     const char *stamp = sim_starts_with(text, "{\"level\":\"") ? strchr(text, ',') : NULL;
     const char *message = stamp && sim_starts_with(stamp, ",\"ts\":") ? strstr(stamp, "\"msg\":\"") : NULL;
@@ -315,7 +316,7 @@ static void write_fields(char *text, json_t *record)
 }
 
 /* Tools such as jq and log collectors change the spacing and the order of the keys. */
-static bool read_rewritten(char *text, struct etcd_log_entry *out)
+static bool read_rewritten(char *text, struct cluster_log_entry *out)
 {
     json_t *record = json_loads(text, JSON_ALLOW_NUL, NULL);
     if (!record) { /* The id of a request can exceed Jansson's integers. */
@@ -339,14 +340,14 @@ static bool read_rewritten(char *text, struct etcd_log_entry *out)
     return is_entry;
 }
 
-static bool read_json(char *text, struct etcd_log_entry *out)
+static bool read_json(char *text, struct cluster_log_entry *out)
 {
     out->is_json = text[0] == '{' && (read_zap(text, out) || read_rewritten(text, out));
     return out->is_json;
 }
 
 /* The message follows the level, an optional logger and the caller. */
-static bool read_console(const char *text, struct etcd_log_entry *out)
+static bool read_console(const char *text, struct cluster_log_entry *out)
 {
     const char *level = text + strcspn(text, " \t");
     const char *caller = *level == '\t' ? strstr(level, ".go:") : NULL;
@@ -360,7 +361,7 @@ static bool read_console(const char *text, struct etcd_log_entry *out)
 }
 
 /* Under systemd, only Raft's lines have a time of their own, so the journal's time prevails. */
-static bool read_plain(const char *text, struct etcd_log_entry *out)
+static bool read_plain(const char *text, struct cluster_log_entry *out)
 {
     bool is_raft = has_shape(text, "raft9999/99/99 99:99:99 ");
     bool has_package = has_shape(text, "9999-99-99 99:99:99.999999 ? | ");
@@ -388,7 +389,7 @@ static bool read_plain(const char *text, struct etcd_log_entry *out)
 
 /* Tools such as talosctl, stern and goreman have prefixes of their own. The words that are no time name the source, without a
  * process id. */
-static bool read_after_prefix(char *text, struct etcd_log_entry *out)
+static bool read_after_prefix(char *text, struct cluster_log_entry *out)
 {
     enum { PREFIX_MAX = 160 };
     char source[PREFIX_MAX];
@@ -424,7 +425,7 @@ static bool is_exit_of_go(const char *text)
 }
 
 /* The loggers of Kubernetes, k3s, Go and gRPC. */
-static bool read_foreign(const char *text, struct etcd_log_entry *out)
+static bool read_foreign(const char *text, struct cluster_log_entry *out)
 {
     const char *second_word = text + strcspn(text, " ");
     if (sim_starts_with(text, "time=\"")) {
@@ -442,15 +443,15 @@ static bool read_foreign(const char *text, struct etcd_log_entry *out)
 }
 
 /* API servers, k3s and etcdctl log with etcd's client library, in the same form as a server. */
-static bool is_of_client(const char *text, const struct etcd_log_entry *entry)
+static bool is_of_client(const char *text, const struct cluster_log_entry *entry)
 {
     return entry->is_json &&
            (strstr(text, "\"logger\":\"etcd-client") || sim_starts_with(entry->message, "retrying of "));
 }
 
-bool etcd_log_entry_read(char *line, struct etcd_log_entry *out)
+bool cluster_log_entry_read(char *line, struct cluster_log_entry *out)
 {
-    *out = (struct etcd_log_entry){0};
+    *out = (struct cluster_log_entry){0};
     make_plain(line);
     char *text = unwrap_record(line + strspn(line, " \t\xef\xbb\xbf\xfe\xff"), out);
     text = skip_stamp(skip_label(text, out), out);
@@ -481,11 +482,11 @@ static size_t append_quoted(char *out, size_t used, size_t capacity, const char 
     return used;
 }
 
-void etcd_log_quote(const struct etcd_log_entry *entry, char *out, size_t capacity)
+void cluster_log_quote(const struct cluster_log_entry *entry, char *out, size_t capacity)
 {
     size_t used = append_quoted(out, 0, capacity, entry->message, entry->is_json);
-    const char *detail = entry->is_json ? etcd_log_field(entry, "error") : NULL;
-    detail = detail || !entry->is_json ? detail : etcd_log_field(entry, "took");
+    const char *detail = entry->is_json ? cluster_log_field(entry, "error") : NULL;
+    detail = detail || !entry->is_json ? detail : cluster_log_field(entry, "took");
     if (detail) {
         used = append_quoted(out, used, capacity, ": ", false);
         used = append_quoted(out, used, capacity, detail, true);

@@ -16,11 +16,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { ETCD_SOURCE_MAX = 64, ETCD_TIME_TEXT_MAX = 32 };
+enum { CLUSTER_SOURCE_MAX = 64, CLUSTER_TIME_TEXT_MAX = 32 };
 
-#define ETCD_LOG_SECOND INT64_C(1000000)
+#define CLUSTER_LOG_SECOND INT64_C(1000000)
 
-struct etcd_log_entry {
+struct cluster_log_entry {
     const char *message; /* Points into the line. In JSON, a quote ends it, and its fields follow. */
     bool is_json;
     bool is_etcds;   /* An etcd server wrote the line. */
@@ -31,20 +31,20 @@ struct etcd_log_entry {
     bool is_fatal;
     bool is_error; /* By its level, without being fatal. */
     bool has_time;
-    bool has_year;                 /* A journal's short times have none, and count from the start of 2000. */
-    int64_t time_us;               /* Since 1970; UTC if the line names its zone. */
-    char source[ETCD_SOURCE_MAX];  /* The host, pod or service of its prefix, or "". */
-    char program[ETCD_SOURCE_MAX]; /* As a journal names it, or "". */
+    bool has_year;   /* A journal's short times have none, and count from the start of 2000. */
+    int64_t time_us; /* Since 1970; UTC if the line names its zone. */
+    char source[CLUSTER_SOURCE_MAX];  /* The host, pod or service of its prefix, or "". */
+    char program[CLUSTER_SOURCE_MAX]; /* As a journal names it, or "". */
 };
 
 /* May rewrite the line. Returns false if it has no known form; the message is then its text. */
-bool etcd_log_entry_read(char *line, struct etcd_log_entry *out);
+bool cluster_log_entry_read(char *line, struct cluster_log_entry *out);
 /* The start of a field's value, after its opening quote if it has one; or NULL. */
-const char *etcd_log_field(const struct etcd_log_entry *entry, const char *name);
+const char *cluster_log_field(const struct cluster_log_entry *entry, const char *name);
 /* Go's "1m2.5s" or "100ms", in seconds; 0 if the text is none. */
-double etcd_log_duration(const char *text);
+double cluster_log_duration(const char *text);
 /* The message and its error, in printable ASCII and cut to fit. */
-void etcd_log_quote(const struct etcd_log_entry *entry, char *out, size_t capacity);
-void etcd_log_format_time(int64_t time_us, bool has_year, char out[ETCD_TIME_TEXT_MAX]);
+void cluster_log_quote(const struct cluster_log_entry *entry, char *out, size_t capacity);
+void cluster_log_format_time(int64_t time_us, bool has_year, char out[CLUSTER_TIME_TEXT_MAX]);
 
 #endif

@@ -6,48 +6,48 @@
 #include "sim/cluster/evidence.h"
 #include "sim/cluster/log_entry.h"
 
-enum etcd_event_kind {
-    ETCD_EVENT_NONE,
+enum cluster_event_kind {
+    CLUSTER_EVENT_NONE,
     /* The writer's own process. */
-    ETCD_EVENT_START,
-    ETCD_EVENT_HAS_FOLDER, /* It has found a data folder from an earlier start. */
-    ETCD_EVENT_FRESH,      /* Its cluster has had no leader yet. It may have data, as after a restore. */
-    ETCD_EVENT_PUBLISHED,  /* It serves. `number` is the id of its cluster. */
-    ETCD_EVENT_NO_QUORUM,  /* It has waited in vain to publish itself. */
-    ETCD_EVENT_STOP,       /* On request. */
-    ETCD_EVENT_EXIT,       /* For any reason. */
-    ETCD_EVENT_FATAL,
-    ETCD_EVENT_BOOTSTRAP_ERROR,
-    ETCD_EVENT_MISMATCH,      /* A peer has another cluster's id. Both sides log that, whichever is right. */
-    ETCD_EVENT_UNKNOWN_ERROR, /* `number` is the same for lines that differ only in their numbers. */
-    ETCD_EVENT_ALARM,         /* It was raised, or has refused a write. `number` is an etcd_alarm. */
-    ETCD_EVENT_DISARMED,      /* Likewise. */
-    ETCD_EVENT_SLOW_SYNC,     /* It has just ended, after `seconds`. */
-    ETCD_EVENT_SLOW_REQUEST,  /* Likewise. */
-    ETCD_EVENT_COMPACTED,     /* Up to the revision in `number`. */
-    ETCD_EVENT_LATE_HEARTBEAT,
-    ETCD_EVENT_REJECTED,  /* A connection failed over a certificate. `number` is an etcd_endpoint. */
-    ETCD_EVENT_NO_LEADER, /* A request or a health check has failed for lack of one. */
+    CLUSTER_EVENT_START,
+    CLUSTER_EVENT_HAS_FOLDER, /* It has found a data folder from an earlier start. */
+    CLUSTER_EVENT_FRESH,      /* Its cluster has had no leader yet. It may have data, as after a restore. */
+    CLUSTER_EVENT_PUBLISHED,  /* It serves. `number` is the id of its cluster. */
+    CLUSTER_EVENT_NO_QUORUM,  /* It has waited in vain to publish itself. */
+    CLUSTER_EVENT_STOP,       /* On request. */
+    CLUSTER_EVENT_EXIT,       /* For any reason. */
+    CLUSTER_EVENT_FATAL,
+    CLUSTER_EVENT_BOOTSTRAP_ERROR,
+    CLUSTER_EVENT_MISMATCH, /* A peer has another cluster's id. Both sides log that, whichever is right. */
+    CLUSTER_EVENT_UNKNOWN_ERROR, /* `number` is the same for lines that differ only in their numbers. */
+    CLUSTER_EVENT_ALARM,         /* It was raised, or has refused a write. `number` is an cluster_alarm. */
+    CLUSTER_EVENT_DISARMED,      /* Likewise. */
+    CLUSTER_EVENT_SLOW_SYNC,     /* It has just ended, after `seconds`. */
+    CLUSTER_EVENT_SLOW_REQUEST,  /* Likewise. */
+    CLUSTER_EVENT_COMPACTED,     /* Up to the revision in `number`. */
+    CLUSTER_EVENT_LATE_HEARTBEAT,
+    CLUSTER_EVENT_REJECTED,  /* A connection failed over a certificate. `number` is an etcd_endpoint. */
+    CLUSTER_EVENT_NO_LEADER, /* A request or a health check has failed for lack of one. */
     /* Raft. `peer` is the leader, and `number` the term. */
-    ETCD_EVENT_ELECTED,
-    ETCD_EVENT_LOST_LEADER,
-    ETCD_EVENT_CAMPAIGN,
-    ETCD_EVENT_STEPPED_DOWN,
-    ETCD_EVENT_TRANSFER,
-    ETCD_EVENT_VOTE_REQUEST, /* To `peer`. */
-    ETCD_EVENT_MEMBERSHIP,   /* With `number` voters. */
+    CLUSTER_EVENT_ELECTED,
+    CLUSTER_EVENT_LOST_LEADER,
+    CLUSTER_EVENT_CAMPAIGN,
+    CLUSTER_EVENT_STEPPED_DOWN,
+    CLUSTER_EVENT_TRANSFER,
+    CLUSTER_EVENT_VOTE_REQUEST, /* To `peer`. */
+    CLUSTER_EVENT_MEMBERSHIP,   /* With `number` voters. */
     /* The link to `peer`. */
-    ETCD_EVENT_PEER_DOWN,
-    ETCD_EVENT_PROBE_FAILED, /* It repeats while the peer is down, and a little longer. */
-    ETCD_EVENT_PEER_UP,
-    ETCD_EVENT_PEER_REMOVED
+    CLUSTER_EVENT_PEER_DOWN,
+    CLUSTER_EVENT_PROBE_FAILED, /* It repeats while the peer is down, and a little longer. */
+    CLUSTER_EVENT_PEER_UP,
+    CLUSTER_EVENT_PEER_REMOVED
 };
 
-enum etcd_alarm { ETCD_ALARM_NO_SPACE, ETCD_ALARM_CORRUPT, ETCD_ALARM_COUNT };
-enum etcd_endpoint { ETCD_ENDPOINT_UNKNOWN, ETCD_ENDPOINT_PEER, ETCD_ENDPOINT_CLIENT };
+enum cluster_alarm { CLUSTER_ALARM_NO_SPACE, CLUSTER_ALARM_CORRUPT, CLUSTER_ALARM_COUNT };
+enum etcd_endpoint { CLUSTER_ENDPOINT_UNKNOWN, CLUSTER_ENDPOINT_PEER, CLUSTER_ENDPOINT_CLIENT };
 
-struct etcd_log_event {
-    enum etcd_event_kind kind;
+struct cluster_log_event {
+    enum cluster_event_kind kind;
     uint64_t self; /* Member ids; 0 if the line has none. */
     uint64_t peer;
     uint64_t former_leader;
@@ -62,13 +62,13 @@ struct etcd_log_event {
     bool shows_work;    /* The writer has found a leader, or has carried out a request. */
     const char
         *cause; /* A static text, for a fatal error or one of the bootstrap; NULL if that is unknown. */
-    enum etcd_topic topic;
+    enum cluster_topic topic;
 };
 
-struct etcd_log_event etcd_log_event_of(const struct etcd_log_entry *entry);
+struct cluster_log_event cluster_log_event_of(const struct cluster_log_entry *entry);
 /* Whether systemd says in this line that the unit of this program has ended. */
-bool etcd_log_ends_unit(const struct etcd_log_entry *entry, const char *program);
+bool cluster_log_ends_unit(const struct cluster_log_entry *entry, const char *program);
 /* The same for lines that differ only in their numbers. */
-uint64_t etcd_log_shape(const struct etcd_log_entry *entry);
+uint64_t cluster_log_shape(const struct cluster_log_entry *entry);
 
 #endif

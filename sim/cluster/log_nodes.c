@@ -14,17 +14,17 @@ enum { STALL_LENGTHS_MAX = 48 };
 
 /* --- nodes --- */
 
-static uint8_t node_of(struct etcd_logs *logs, uint64_t id)
+static uint8_t node_of(struct cluster_logs *logs, uint64_t id)
 {
     for (uint32_t i = 0; id != 0 && i < logs->node_count; i++) {
         if (logs->nodes[i].id == id || logs->nodes[i].former_id == id) {
             return (uint8_t)i;
         }
     }
-    if (logs->node_count == ETCD_NODES_MAX) {
-        return ETCD_NO_NODE;
+    if (logs->node_count == CLUSTER_NODES_MAX) {
+        return CLUSTER_NO_NODE;
     }
-    logs->nodes[logs->node_count] = (struct etcd_node){.id = id};
+    logs->nodes[logs->node_count] = (struct cluster_node){.id = id};
     return (uint8_t)logs->node_count++;
 }
 
@@ -37,8 +37,8 @@ static bool differ(const char *a, const char *b)
  * has failed early in its start, or is an excerpt. */
 static bool are_one_member(const struct writer *writer, const struct writer *other)
 {
-    const struct etcd_node *a = &writer->node;
-    const struct etcd_node *b = &other->node;
+    const struct cluster_node *a = &writer->node;
+    const struct cluster_node *b = &other->node;
     if (differ(a->name, b->name) || differ(a->host, b->host)) {
         return false;
     }
@@ -53,13 +53,13 @@ static bool are_one_member(const struct writer *writer, const struct writer *oth
 }
 
 /* `numbers` has the nodes of the writers that are merged already. */
-static uint8_t node_of_writer(struct etcd_logs *logs, const struct writer *writer, const uint8_t *numbers)
+static uint8_t node_of_writer(struct cluster_logs *logs, const struct writer *writer, const uint8_t *numbers)
 {
     if (!writer->has_time || writer->node.last_us <= logs->horizon_us) {
-        return ETCD_NO_NODE;
+        return CLUSTER_NO_NODE;
     }
     for (uint32_t i = logs->writers->count; i-- > 0;) {
-        if (numbers[i] != ETCD_NO_NODE && are_one_member(writer, &logs->writers->items[i])) {
+        if (numbers[i] != CLUSTER_NO_NODE && are_one_member(writer, &logs->writers->items[i])) {
             return numbers[i];
         }
     }
@@ -67,7 +67,7 @@ static uint8_t node_of_writer(struct etcd_logs *logs, const struct writer *write
 }
 
 /* A node ends as its latest writer does. */
-static void merge_ending(struct etcd_node *node, const struct etcd_node *own)
+static void merge_ending(struct cluster_node *node, const struct cluster_node *own)
 {
     bool is_latest = own->last_us >= node->last_us;
     if (is_latest) {
@@ -89,19 +89,19 @@ static void merge_ending(struct etcd_node *node, const struct etcd_node *own)
     }
 }
 
-static uint8_t merge_writer(struct etcd_logs *logs, const struct writer *writer, const uint8_t *numbers)
+static uint8_t merge_writer(struct cluster_logs *logs, const struct writer *writer, const uint8_t *numbers)
 {
-    struct etcd_node own = writer->node;
+    struct cluster_node own = writer->node;
     uint8_t number = node_of_writer(logs, writer, numbers);
-    if (number == ETCD_NO_NODE) {
+    if (number == CLUSTER_NO_NODE) {
         return number;
     }
 
-    struct etcd_node *node = &logs->nodes[number];
+    struct cluster_node *node = &logs->nodes[number];
     own.first_us = own.first_us > logs->horizon_us ? own.first_us : logs->horizon_us;
     if (node->file) {
         bool do_overlap = own.first_us <= node->last_us && node->first_us <= own.last_us;
-        etcd_slow_requests_merge(&node->slow, &own.slow, do_overlap);
+        cluster_slow_requests_merge(&node->slow, &own.slow, do_overlap);
         merge_ending(node, &own);
     } else {
         *node = own;
@@ -118,10 +118,10 @@ static uint8_t merge_writer(struct etcd_logs *logs, const struct writer *writer,
     return number;
 }
 
-static bool is_copy(const struct etcd_logs *logs, uint32_t count, const struct etcd_logged *logged)
+static bool is_copy(const struct cluster_logs *logs, uint32_t count, const struct cluster_logged *logged)
 {
     for (uint32_t back = 1; back <= LOOK_BACK && back <= count; back++) {
-        const struct etcd_logged *earlier = &logs->events[count - back];
+        const struct cluster_logged *earlier = &logs->events[count - back];
         if (earlier->time_us == logged->time_us && earlier->node == logged->node &&
             earlier->file != logged->file && strcmp(earlier->quote, logged->quote) == 0 &&
             earlier->event.peer == logged->event.peer) {
@@ -131,9 +131,9 @@ static bool is_copy(const struct etcd_logs *logs, uint32_t count, const struct e
     return false;
 }
 
-static void name_nodes(struct etcd_logs *logs)
+static void name_nodes(struct cluster_logs *logs)
 {
-    for (struct etcd_node *node = logs->nodes; node < logs->nodes + logs->node_count; node++) {
+    for (struct cluster_node *node = logs->nodes; node < logs->nodes + logs->node_count; node++) {
         if (node->name[0] == '\0' && node->id != 0) {
             (void)snprintf(node->name, sizeof node->name, "%llx", (unsigned long long)node->id);
         } else if (node->name[0] == '\0') {
@@ -142,10 +142,10 @@ static void name_nodes(struct etcd_logs *logs)
     }
 }
 
-static void number_nodes(struct etcd_logs *logs)
+static void number_nodes(struct cluster_logs *logs)
 {
     uint8_t numbers[WRITERS_MAX];
-    memset(numbers, ETCD_NO_NODE, sizeof numbers);
+    memset(numbers, CLUSTER_NO_NODE, sizeof numbers);
     for (int has_id = 1; has_id >= 0; has_id--) {
         for (uint32_t i = 0; i < logs->writers->count; i++) {
             if ((logs->writers->items[i].node.id != 0) == has_id) {
@@ -154,15 +154,16 @@ static void number_nodes(struct etcd_logs *logs)
         }
     }
 
-    etcd_logs_sort(logs);
+    cluster_logs_sort(logs);
     uint32_t count = 0;
-    for (struct etcd_logged *logged = logs->events; logged < logs->events + logs->event_count; logged++) {
-        const struct etcd_log_event *event = &logged->event;
+    for (struct cluster_logged *logged = logs->events; logged < logs->events + logs->event_count; logged++) {
+        const struct cluster_log_event *event = &logged->event;
         logged->node = numbers[logged->node];
-        logged->peer = event->peer != 0 ? node_of(logs, event->peer) : ETCD_NO_NODE;
+        logged->peer = event->peer != 0 ? node_of(logs, event->peer) : CLUSTER_NO_NODE;
         logged->former_leader =
-            event->former_leader != 0 ? node_of(logs, event->former_leader) : ETCD_NO_NODE;
-        bool has_nodes = logged->node != ETCD_NO_NODE && (event->peer == 0 || logged->peer != ETCD_NO_NODE);
+            event->former_leader != 0 ? node_of(logs, event->former_leader) : CLUSTER_NO_NODE;
+        bool has_nodes =
+            logged->node != CLUSTER_NO_NODE && (event->peer == 0 || logged->peer != CLUSTER_NO_NODE);
         if (has_nodes && !is_copy(logs, count, logged)) {
             memmove(&logs->events[count++], logged, sizeof *logged);
         }
@@ -173,7 +174,7 @@ static void number_nodes(struct etcd_logs *logs)
 
 /* --- what the logs measure --- */
 
-static struct sighting latest(const struct etcd_log_writers *writers, enum setting setting)
+static struct sighting latest(const struct cluster_log_writers *writers, enum setting setting)
 {
     struct sighting found = {0};
     for (const struct writer *writer = writers->items; writer < writers->items + writers->count; writer++) {
@@ -191,11 +192,11 @@ static json_t *add_sighting(json_t *evidence, const char *key, struct sighting s
         return NULL;
     }
     json_t *value = is_whole ? json_integer((json_int_t)seen.value) : json_real(seen.value);
-    return etcd_evidence_add_fact(evidence, key, value, "measured", seen.file, seen.line);
+    return cluster_evidence_add_fact(evidence, key, value, "measured", seen.file, seen.line);
 }
 
 /* Raft's own list is complete. A member list at the start may be old, and an excerpt may lack a request for a vote. */
-static void add_members(struct etcd_logs *logs, json_t *evidence)
+static void add_members(struct cluster_logs *logs, json_t *evidence)
 {
     struct sighting voters = latest(logs->writers, VOTERS);
     struct sighting listed = latest(logs->writers, LISTED);
@@ -209,8 +210,8 @@ static void add_members(struct etcd_logs *logs, json_t *evidence)
     if (asked.value >= 3 && asked.value >= listed.value) {
         fact = add_sighting(evidence, "members", asked, true);
     } else if (listed.value > 1) {
-        fact = etcd_evidence_add_fact(evidence, "members", json_integer((json_int_t)listed.value), "stated",
-                                      listed.file, listed.line);
+        fact = cluster_evidence_add_fact(evidence, "members", json_integer((json_int_t)listed.value),
+                                         "stated", listed.file, listed.line);
     }
     if (fact) {
         (void)json_object_set(fact, "is_least", json_true());
@@ -218,9 +219,9 @@ static void add_members(struct etcd_logs *logs, json_t *evidence)
     }
 }
 
-static void add_settings(struct etcd_logs *logs, json_t *evidence)
+static void add_settings(struct cluster_logs *logs, json_t *evidence)
 {
-    const struct etcd_log_writers *writers = logs->writers;
+    const struct cluster_log_writers *writers = logs->writers;
     logs->election_s = latest(writers, ELECTION).value;
     (void)add_sighting(evidence, "heartbeat", latest(writers, HEARTBEAT), false);
     (void)add_sighting(evidence, "election", latest(writers, ELECTION), false);
@@ -230,8 +231,8 @@ static void add_settings(struct etcd_logs *logs, json_t *evidence)
 
     struct sighting stacked = latest(writers, STACKED);
     if (stacked.value > 0) {
-        (void)etcd_evidence_add_fact(evidence, "endpoints", json_string("local"), "measured", stacked.file,
-                                     stacked.line);
+        (void)cluster_evidence_add_fact(evidence, "endpoints", json_string("local"), "measured", stacked.file,
+                                        stacked.line);
     }
 }
 
@@ -254,15 +255,15 @@ static json_t *group_stalls(double *lengths, uint32_t count)
     return stalls;
 }
 
-static void add_disk(const struct etcd_logs *logs, uint8_t number, json_t *evidence)
+static void add_disk(const struct cluster_logs *logs, uint8_t number, json_t *evidence)
 {
-    const struct etcd_node *node = &logs->nodes[number];
+    const struct cluster_node *node = &logs->nodes[number];
     double *lengths = sim_allocate((logs->event_count + 1) * sizeof *lengths);
     uint32_t count = 0;
-    const struct etcd_logged *longest = NULL;
-    for (const struct etcd_logged *logged = logs->events; logged < logs->events + logs->event_count;
+    const struct cluster_logged *longest = NULL;
+    for (const struct cluster_logged *logged = logs->events; logged < logs->events + logs->event_count;
          logged++) {
-        if (logged->node == number && logged->event.kind == ETCD_EVENT_SLOW_SYNC) {
+        if (logged->node == number && logged->event.kind == CLUSTER_EVENT_SLOW_SYNC) {
             lengths[count++] = logged->event.seconds;
             longest = !longest || logged->event.seconds > longest->event.seconds ? logged : longest;
         }
@@ -270,34 +271,34 @@ static void add_disk(const struct etcd_logs *logs, uint8_t number, json_t *evide
 
     json_t *log = json_pack("{s:o, s:o, s:f, s:o}", "name", json_string_nocheck(node->name), "file",
                             json_string_nocheck(longest ? longest->file : node->file), "seconds",
-                            fmax((double)node->covered_us / 1e6, ETCD_LOG_SPAN_MIN_S), "stalls",
+                            fmax((double)node->covered_us / 1e6, CLUSTER_LOG_SPAN_MIN_S), "stalls",
                             group_stalls(lengths, count));
     if (longest) {
         (void)json_object_set_new(log, "line", json_integer(longest->line));
     }
-    etcd_evidence_append(evidence, "logs", log);
+    cluster_evidence_append(evidence, "logs", log);
     free(lengths);
 }
 
-static void add_slow_requests(const struct etcd_node *node, json_t *evidence)
+static void add_slow_requests(const struct cluster_node *node, json_t *evidence)
 {
-    const struct etcd_slow_requests *slow = &node->slow;
+    const struct cluster_slow_requests *slow = &node->slow;
     if (slow->count > 0) {
-        etcd_evidence_append(evidence, "slow_requests",
-                             json_pack("{s:o, s:I, s:f, s:o, s:I, s:b}", "name",
-                                       json_string_nocheck(node->name), "count", (json_int_t)slow->count,
-                                       "longest", slow->longest_s, "file", json_string_nocheck(slow->file),
-                                       "line", (json_int_t)slow->line, "are_many",
-                                       etcd_slow_requests_are_many(slow, (double)node->covered_us / 1e6)));
+        cluster_evidence_append(
+            evidence, "slow_requests",
+            json_pack("{s:o, s:I, s:f, s:o, s:I, s:b}", "name", json_string_nocheck(node->name), "count",
+                      (json_int_t)slow->count, "longest", slow->longest_s, "file",
+                      json_string_nocheck(slow->file), "line", (json_int_t)slow->line, "are_many",
+                      cluster_slow_requests_are_many(slow, (double)node->covered_us / 1e6)));
     }
 }
 
-void etcd_logs_finish(struct etcd_logs *logs, json_t *evidence)
+void cluster_logs_finish(struct cluster_logs *logs, json_t *evidence)
 {
     assert(logs->writers);
     number_nodes(logs);
     add_settings(logs, evidence);
-    etcd_census_finish(&logs->writers->census, evidence);
+    cluster_census_finish(&logs->writers->census, evidence);
     for (uint32_t i = 0; i < logs->node_count; i++) {
         if (logs->nodes[i].file) {
             add_disk(logs, (uint8_t)i, evidence);
@@ -306,10 +307,10 @@ void etcd_logs_finish(struct etcd_logs *logs, json_t *evidence)
     }
 
     if (logs->horizon_us != 0 && logs->event_count > 0) {
-        char time[ETCD_TIME_TEXT_MAX];
-        etcd_log_format_time(logs->horizon_us, logs->events[0].has_year, time);
-        etcd_evidence_add_line(evidence, "notes",
-                               "the logs have over %d events, so only those after %s count", ETCD_EVENTS_MAX,
-                               time);
+        char time[CLUSTER_TIME_TEXT_MAX];
+        cluster_log_format_time(logs->horizon_us, logs->events[0].has_year, time);
+        cluster_evidence_add_line(evidence, "notes",
+                                  "the logs have over %d events, so only those after %s count",
+                                  CLUSTER_EVENTS_MAX, time);
     }
 }

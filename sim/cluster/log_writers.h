@@ -20,9 +20,9 @@ struct sighting {
 };
 
 struct writer {
-    struct etcd_node node;
-    char source[ETCD_SOURCE_MAX];
-    char program[ETCD_SOURCE_MAX]; /* Under which a journal has etcd's lines, or "". */
+    struct cluster_node node;
+    char source[CLUSTER_SOURCE_MAX];
+    char program[CLUSTER_SOURCE_MAX]; /* Under which a journal has etcd's lines, or "". */
     bool has_time;
     bool has_json;
     bool has_year;
@@ -36,7 +36,7 @@ struct writer {
     struct sighting settings[SETTING_COUNT];
 };
 
-struct etcd_log_writers {
+struct cluster_log_writers {
     struct writer items[WRITERS_MAX];
     uint32_t count;
     uint32_t order;
@@ -46,9 +46,9 @@ struct etcd_log_writers {
     uint64_t forward_count; /* Of the steps from one second to another. */
     uint64_t backward_count;
     bool is_full;
-    struct etcd_census census;
+    struct cluster_census census;
 };
 
-void etcd_logs_sort(struct etcd_logs *logs);
+void cluster_logs_sort(struct cluster_logs *logs);
 
 #endif

@@ -19,13 +19,13 @@
 enum { CHUNK_BYTES = 1 << 20, LINE_BYTES = 1 << 14 };
 
 #define REPEAT_US                                                                                            \
-    (11 * ETCD_LOG_SECOND) /* Probers repeat every 5 s, and candidates within two election timeouts. */
-#define JUMP_US (5 * ETCD_LOG_SECOND)
-#define YEAR_US (ETCD_LOG_SECOND * 366 * 86400)
+    (11 * CLUSTER_LOG_SECOND) /* Probers repeat every 5 s, and candidates within two election timeouts. */
+#define JUMP_US (5 * CLUSTER_LOG_SECOND)
+#define YEAR_US (CLUSTER_LOG_SECOND * 366 * 86400)
 
 /* --- writers --- */
 
-static struct writer *find_writer(struct etcd_log_writers *writers, const char *source, uint64_t id)
+static struct writer *find_writer(struct cluster_log_writers *writers, const char *source, uint64_t id)
 {
     for (uint32_t i = writers->count; i-- > 0;) {
         struct writer *writer = &writers->items[i];
@@ -41,13 +41,13 @@ static struct writer *find_writer(struct etcd_log_writers *writers, const char *
     }
 
     struct writer *writer = &writers->items[writers->count++];
-    writer->node = (struct etcd_node){.id = id, .file = writers->file};
+    writer->node = (struct cluster_node){.id = id, .file = writers->file};
     memcpy(writer->source, source, sizeof writer->source);
     return writer;
 }
 
 /* Raft's lines of etcd 3.4 have only whole seconds, so a time never goes back within a writer. */
-static void advance(struct writer *writer, const struct etcd_log_entry *entry)
+static void advance(struct writer *writer, const struct cluster_log_entry *entry)
 {
     int64_t time_us = entry->time_us + writer->year_offset_us;
     if (!writer->has_time) {
@@ -59,8 +59,8 @@ static void advance(struct writer *writer, const struct etcd_log_entry *entry)
 }
 
 /* Returns NULL if there are too many. */
-static struct writer *writer_of(struct etcd_log_writers *writers, const struct etcd_log_entry *entry,
-                                const struct etcd_log_event *event)
+static struct writer *writer_of(struct cluster_log_writers *writers, const struct cluster_log_entry *entry,
+                                const struct cluster_log_event *event)
 {
     uint64_t id = event->self;
     struct writer *writer = find_writer(writers, entry->source, 0);
@@ -82,7 +82,8 @@ static struct writer *writer_of(struct etcd_log_writers *writers, const struct e
 
     bool is_other_member =
         writer && id != 0 && writer->node.id != 0 && writer->node.id != id && !writer->is_starting;
-    bool has_jumped = back_us > JUMP_US || (event->kind == ETCD_EVENT_START && back_us >= ETCD_LOG_SECOND);
+    bool has_jumped =
+        back_us > JUMP_US || (event->kind == CLUSTER_EVENT_START && back_us >= CLUSTER_LOG_SECOND);
     if (has_jumped || is_other_member) {
         writer->is_closed = true;
         writer = find_writer(writers, entry->source, has_jumped ? 0 : id);
@@ -99,7 +100,7 @@ static struct writer *writer_of(struct etcd_log_writers *writers, const struct e
 
 /* --- settings --- */
 
-static void see(const struct etcd_log_writers *writers, struct writer *writer, enum setting setting,
+static void see(const struct cluster_log_writers *writers, struct writer *writer, enum setting setting,
                 double value)
 {
     if (value > 0 && value < 1e15) {
@@ -129,7 +130,7 @@ static double count_listed(const char *list)
 }
 
 /* k3s logs the command lines of the components that it starts. */
-static void read_components(const struct etcd_log_writers *writers, struct writer *writer,
+static void read_components(const struct cluster_log_writers *writers, struct writer *writer,
                             const char *message)
 {
     static const char deadline_flag[] = "--leader-elect-renew-deadline=";
@@ -141,52 +142,52 @@ static void read_components(const struct etcd_log_writers *writers, struct write
         see(writers, writer, STACKED, 1);
     }
     if (deadline) {
-        see(writers, writer, DEADLINE, etcd_log_duration(deadline + strlen(deadline_flag)));
+        see(writers, writer, DEADLINE, cluster_log_duration(deadline + strlen(deadline_flag)));
     }
 }
 
 /* Raft lists the ids in decimal. */
-static struct etcd_voters read_voters(const char *message)
+static struct cluster_voters read_voters(const char *message)
 {
-    struct etcd_voters voters = {0};
+    struct cluster_voters voters = {0};
     char *at = strchr(message, '(');
     while (at && (*at == '(' || *at == ' ') && isdigit((unsigned char)at[1]) &&
-           voters.count < ETCD_VOTERS_MAX) {
+           voters.count < CLUSTER_VOTERS_MAX) {
         voters.ids[voters.count++] = strtoull(at + 1, &at, 10);
     }
     return voters;
 }
 
-static void read_settings(const struct etcd_log_writers *writers, struct writer *writer,
-                          const struct etcd_log_entry *entry, const struct etcd_log_event *event)
+static void read_settings(const struct cluster_log_writers *writers, struct writer *writer,
+                          const struct cluster_log_entry *entry, const struct cluster_log_event *event)
 {
     const char *message = entry->message;
     if (!entry->is_etcds) {
         read_components(writers, writer, message);
-    } else if (event->kind == ETCD_EVENT_START) {
-        const char *quota = etcd_log_field(entry, "quota-backend-bytes");
-        quota = quota ? quota : etcd_log_field(entry, "quota-size-bytes");
-        set_name(writer, etcd_log_field(entry, "name"));
-        see(writers, writer, HEARTBEAT, etcd_log_duration(etcd_log_field(entry, "heartbeat-interval")));
-        see(writers, writer, ELECTION, etcd_log_duration(etcd_log_field(entry, "election-timeout")));
+    } else if (event->kind == CLUSTER_EVENT_START) {
+        const char *quota = cluster_log_field(entry, "quota-backend-bytes");
+        quota = quota ? quota : cluster_log_field(entry, "quota-size-bytes");
+        set_name(writer, cluster_log_field(entry, "name"));
+        see(writers, writer, HEARTBEAT, cluster_log_duration(cluster_log_field(entry, "heartbeat-interval")));
+        see(writers, writer, ELECTION, cluster_log_duration(cluster_log_field(entry, "election-timeout")));
         see(writers, writer, QUOTA, quota ? strtod(quota, NULL) : 0);
-        see(writers, writer, LISTED, count_listed(etcd_log_field(entry, "initial-cluster")));
-    } else if (event->kind == ETCD_EVENT_MEMBERSHIP) {
+        see(writers, writer, LISTED, count_listed(cluster_log_field(entry, "initial-cluster")));
+    } else if (event->kind == CLUSTER_EVENT_MEMBERSHIP) {
         see(writers, writer, VOTERS, (double)event->number);
         writer->node.voters = read_voters(message);
-    } else if (event->kind == ETCD_EVENT_NONE && !entry->is_json) { /* etcd 3.4 has a line for each. */
+    } else if (event->kind == CLUSTER_EVENT_NONE && !entry->is_json) { /* etcd 3.4 has a line for each. */
         set_name(writer, sim_after_prefix(message, "name = "));
-        see(writers, writer, HEARTBEAT, etcd_log_duration(sim_after_prefix(message, "heartbeat = ")));
-        see(writers, writer, ELECTION, etcd_log_duration(sim_after_prefix(message, "election = ")));
+        see(writers, writer, HEARTBEAT, cluster_log_duration(sim_after_prefix(message, "heartbeat = ")));
+        see(writers, writer, ELECTION, cluster_log_duration(sim_after_prefix(message, "election = ")));
         see(writers, writer, LISTED, count_listed(sim_after_prefix(message, "initial cluster = ")));
     }
 
     /* A candidate asks each other voter, in consecutive lines. */
     bool is_request =
-        event->kind == ETCD_EVENT_VOTE_REQUEST || (event->kind == ETCD_EVENT_FRESH && event->peer != 0);
+        event->kind == CLUSTER_EVENT_VOTE_REQUEST || (event->kind == CLUSTER_EVENT_FRESH && event->peer != 0);
     writer->asked_count = is_request ? writer->asked_count + 1 : 0;
     if (is_request && writer->asked_count + 1 > writer->settings[ASKED].value &&
-        writer->asked_count < ETCD_NODES_MAX) {
+        writer->asked_count < CLUSTER_NODES_MAX) {
         see(writers, writer, ASKED, writer->asked_count + 1);
     }
 }
@@ -195,52 +196,54 @@ static void read_settings(const struct etcd_log_writers *writers, struct writer 
 
 static int compare_events(const void *a, const void *b)
 {
-    const struct etcd_logged *first = a;
-    const struct etcd_logged *second = b;
+    const struct cluster_logged *first = a;
+    const struct cluster_logged *second = b;
     if (first->time_us != second->time_us) {
         return first->time_us < second->time_us ? -1 : 1;
     }
     return (first->order > second->order) - (first->order < second->order);
 }
 
-void etcd_logs_sort(struct etcd_logs *logs)
+void cluster_logs_sort(struct cluster_logs *logs)
 {
     qsort(logs->events, logs->event_count, sizeof *logs->events, compare_events);
 }
 
-static void drop_older_half(struct etcd_logs *logs)
+static void drop_older_half(struct cluster_logs *logs)
 {
-    enum { HALF = ETCD_EVENTS_MAX / 2 };
-    assert(logs->event_count == ETCD_EVENTS_MAX);
-    etcd_logs_sort(logs);
+    enum { HALF = CLUSTER_EVENTS_MAX / 2 };
+    assert(logs->event_count == CLUSTER_EVENTS_MAX);
+    cluster_logs_sort(logs);
     logs->horizon_us = logs->events[HALF - 1].time_us;
     memmove(logs->events, logs->events + HALF, HALF * sizeof *logs->events);
     logs->event_count = HALF;
 }
 
-static bool may_repeat(enum etcd_event_kind kind)
+static bool may_repeat(enum cluster_event_kind kind)
 {
-    return kind == ETCD_EVENT_PROBE_FAILED || kind == ETCD_EVENT_CAMPAIGN || kind == ETCD_EVENT_NO_QUORUM ||
-           kind == ETCD_EVENT_BOOTSTRAP_ERROR || kind == ETCD_EVENT_REJECTED || kind == ETCD_EVENT_FRESH ||
-           kind == ETCD_EVENT_LATE_HEARTBEAT || kind == ETCD_EVENT_MISMATCH ||
-           kind == ETCD_EVENT_UNKNOWN_ERROR || kind == ETCD_EVENT_ALARM || kind == ETCD_EVENT_NO_LEADER;
+    return kind == CLUSTER_EVENT_PROBE_FAILED || kind == CLUSTER_EVENT_CAMPAIGN ||
+           kind == CLUSTER_EVENT_NO_QUORUM || kind == CLUSTER_EVENT_BOOTSTRAP_ERROR ||
+           kind == CLUSTER_EVENT_REJECTED || kind == CLUSTER_EVENT_FRESH ||
+           kind == CLUSTER_EVENT_LATE_HEARTBEAT || kind == CLUSTER_EVENT_MISMATCH ||
+           kind == CLUSTER_EVENT_UNKNOWN_ERROR || kind == CLUSTER_EVENT_ALARM ||
+           kind == CLUSTER_EVENT_NO_LEADER;
 }
 
 /* Extends the writer's earlier event if this one only repeats it. */
-static bool repeats(struct etcd_logs *logs, uint8_t writer, const struct etcd_log_event *event,
+static bool repeats(struct cluster_logs *logs, uint8_t writer, const struct cluster_log_event *event,
                     int64_t time_us)
 {
     for (uint32_t back = 1; may_repeat(event->kind) && back <= LOOK_BACK && back <= logs->event_count;
          back++) {
-        struct etcd_logged *earlier = &logs->events[logs->event_count - back];
+        struct cluster_logged *earlier = &logs->events[logs->event_count - back];
         if (earlier->node != writer) {
             continue;
         }
-        if (!may_repeat(earlier->event.kind) && earlier->event.kind != ETCD_EVENT_SLOW_SYNC) {
+        if (!may_repeat(earlier->event.kind) && earlier->event.kind != CLUSTER_EVENT_SLOW_SYNC) {
             return false;
         }
 
-        bool is_other_subject = event->kind != ETCD_EVENT_CAMPAIGN && event->kind != ETCD_EVENT_FRESH &&
+        bool is_other_subject = event->kind != CLUSTER_EVENT_CAMPAIGN && event->kind != CLUSTER_EVENT_FRESH &&
                                 earlier->event.number != event->number;
         bool is_same = earlier->event.kind == event->kind && !is_other_subject &&
                        earlier->event.peer == event->peer && earlier->event.is_refused == event->is_refused &&
@@ -255,9 +258,9 @@ static bool repeats(struct etcd_logs *logs, uint8_t writer, const struct etcd_lo
     return false;
 }
 
-static void count_step(struct etcd_log_writers *writers, const struct etcd_log_entry *entry)
+static void count_step(struct cluster_log_writers *writers, const struct cluster_log_entry *entry)
 {
-    int64_t second = entry->time_us / ETCD_LOG_SECOND;
+    int64_t second = entry->time_us / CLUSTER_LOG_SECOND;
     if (entry->is_etcds && entry->has_time) {
         writers->forward_count += writers->second != 0 && second > writers->second;
         writers->backward_count += writers->second != 0 && second < writers->second;
@@ -265,7 +268,7 @@ static void count_step(struct etcd_log_writers *writers, const struct etcd_log_e
     }
 }
 
-static void identify(struct writer *writer, const struct etcd_log_entry *entry)
+static void identify(struct writer *writer, const struct cluster_log_entry *entry)
 {
     writer->has_json |= entry->is_json;
     if (entry->program[0] != '\0') {
@@ -273,34 +276,36 @@ static void identify(struct writer *writer, const struct etcd_log_entry *entry)
         memcpy(writer->node.host, entry->source, sizeof writer->node.host);
     }
 
-    const char *id = writer->node.id == 0 ? etcd_log_field(entry, "local-member-id") : NULL;
+    const char *id = writer->node.id == 0 ? cluster_log_field(entry, "local-member-id") : NULL;
     if (id) {
         writer->node.id = strtoull(id, NULL, 16);
     }
 }
 
 /* A request that has waited for an election says nothing about the disk. */
-static void follow_work(struct etcd_logs *logs, struct writer *writer, const struct etcd_log_event *event)
+static void follow_work(struct cluster_logs *logs, struct writer *writer,
+                        const struct cluster_log_event *event)
 {
-    enum etcd_event_kind kind = event->kind;
+    enum cluster_event_kind kind = event->kind;
     int64_t time_us = writer->node.last_us;
-    logs->has_history |= event->shows_work || kind == ETCD_EVENT_PUBLISHED || kind == ETCD_EVENT_VOTE_REQUEST;
+    logs->has_history |=
+        event->shows_work || kind == CLUSTER_EVENT_PUBLISHED || kind == CLUSTER_EVENT_VOTE_REQUEST;
     if (event->shows_work) {
         writer->node.worked_us = time_us;
     }
 
-    if (kind == ETCD_EVENT_LOST_LEADER) {
+    if (kind == CLUSTER_EVENT_LOST_LEADER) {
         writer->is_leaderless = true;
-    } else if (writer->is_leaderless && (kind == ETCD_EVENT_ELECTED || kind == ETCD_EVENT_PUBLISHED)) {
+    } else if (writer->is_leaderless && (kind == CLUSTER_EVENT_ELECTED || kind == CLUSTER_EVENT_PUBLISHED)) {
         writer->is_leaderless = false;
         writer->led_us = time_us;
     }
 
     /* A request that was sent to the former leader times out after the election. */
-    if (event->shows_work || kind == ETCD_EVENT_PUBLISHED) {
+    if (event->shows_work || kind == CLUSTER_EVENT_PUBLISHED) {
         writer->node.timed_out_us = 0;
     }
-    if (kind == ETCD_EVENT_ELECTED) {
+    if (kind == CLUSTER_EVENT_ELECTED) {
         writer->elected_us = time_us;
     }
     if (event->timed_out_s > 0 && time_us - (int64_t)(event->timed_out_s * 1e6) > writer->elected_us) {
@@ -308,60 +313,60 @@ static void follow_work(struct etcd_logs *logs, struct writer *writer, const str
     }
 
     bool has_waited = writer->is_leaderless || time_us - (int64_t)(event->seconds * 1e6) < writer->led_us;
-    if (kind == ETCD_EVENT_SLOW_REQUEST && !has_waited) {
-        etcd_slow_requests_add(&writer->node.slow, time_us, event->seconds, logs->writers->file,
-                               logs->writers->line);
+    if (kind == CLUSTER_EVENT_SLOW_REQUEST && !has_waited) {
+        cluster_slow_requests_add(&writer->node.slow, time_us, event->seconds, logs->writers->file,
+                                  logs->writers->line);
     }
 }
 
-static void keep_event(struct etcd_logs *logs, const struct writer *writer, struct etcd_log_event event,
-                       const struct etcd_quote *quote)
+static void keep_event(struct cluster_logs *logs, const struct writer *writer, struct cluster_log_event event,
+                       const struct cluster_quote *quote)
 {
-    struct etcd_log_writers *writers = logs->writers;
+    struct cluster_log_writers *writers = logs->writers;
     uint8_t number = (uint8_t)(writer - writers->items);
     int64_t time_us = writer->node.last_us;
-    bool is_in_writer = event.kind == ETCD_EVENT_VOTE_REQUEST || event.kind == ETCD_EVENT_MEMBERSHIP ||
-                        event.kind == ETCD_EVENT_SLOW_REQUEST;
+    bool is_in_writer = event.kind == CLUSTER_EVENT_VOTE_REQUEST || event.kind == CLUSTER_EVENT_MEMBERSHIP ||
+                        event.kind == CLUSTER_EVENT_SLOW_REQUEST;
     bool is_kept =
-        event.kind != ETCD_EVENT_NONE && !is_in_writer && writer->has_time && time_us > logs->horizon_us;
+        event.kind != CLUSTER_EVENT_NONE && !is_in_writer && writer->has_time && time_us > logs->horizon_us;
     if (!is_kept || repeats(logs, number, &event, time_us)) {
         return;
     }
 
-    if (logs->event_count == ETCD_EVENTS_MAX) {
+    if (logs->event_count == CLUSTER_EVENTS_MAX) {
         drop_older_half(logs);
     }
-    struct etcd_logged *logged = &logs->events[logs->event_count++];
-    *logged = (struct etcd_logged){.event = event,
-                                   .time_us = time_us,
-                                   .until_us = time_us,
-                                   .file = writers->file,
-                                   .line = writers->line,
-                                   .order = writers->order++,
-                                   .count = 1,
-                                   .node = number,
-                                   .has_year = writer->has_year};
+    struct cluster_logged *logged = &logs->events[logs->event_count++];
+    *logged = (struct cluster_logged){.event = event,
+                                      .time_us = time_us,
+                                      .until_us = time_us,
+                                      .file = writers->file,
+                                      .line = writers->line,
+                                      .order = writers->order++,
+                                      .count = 1,
+                                      .node = number,
+                                      .has_year = writer->has_year};
     memcpy(logged->quote, quote->text, sizeof logged->quote);
 }
 
 /* A journal of etcd 3.4 has no levels, so only known warnings can be counted there. */
-static bool is_warning(enum etcd_event_kind kind)
+static bool is_warning(enum cluster_event_kind kind)
 {
-    return kind == ETCD_EVENT_SLOW_REQUEST || kind == ETCD_EVENT_SLOW_SYNC ||
-           kind == ETCD_EVENT_LATE_HEARTBEAT || kind == ETCD_EVENT_PROBE_FAILED;
+    return kind == CLUSTER_EVENT_SLOW_REQUEST || kind == CLUSTER_EVENT_SLOW_SYNC ||
+           kind == CLUSTER_EVENT_LATE_HEARTBEAT || kind == CLUSTER_EVENT_PROBE_FAILED;
 }
 
-static void read_line(struct etcd_logs *logs, char *line)
+static void read_line(struct cluster_logs *logs, char *line)
 {
-    struct etcd_log_writers *writers = logs->writers;
-    struct etcd_log_entry entry;
-    (void)etcd_log_entry_read(line, &entry);
+    struct cluster_log_writers *writers = logs->writers;
+    struct cluster_log_entry entry;
+    (void)cluster_log_entry_read(line, &entry);
     count_step(writers, &entry);
 
-    struct etcd_log_event event = etcd_log_event_of(&entry);
+    struct cluster_log_event event = cluster_log_event_of(&entry);
     entry.is_warning |= is_warning(event.kind);
-    const struct etcd_quote *quote =
-        etcd_census_add_line(&writers->census, &entry, writers->line, event.kind != ETCD_EVENT_NONE);
+    const struct cluster_quote *quote =
+        cluster_census_add_line(&writers->census, &entry, writers->line, event.kind != CLUSTER_EVENT_NONE);
     struct writer *writer = quote ? writer_of(writers, &entry, &event) : NULL;
     if (!writer) {
         return;
@@ -369,16 +374,16 @@ static void read_line(struct etcd_logs *logs, char *line)
 
     if (entry.is_etcds) {
         identify(writer, &entry);
-    } else if (etcd_log_ends_unit(&entry, writer->program)) {
-        event.kind = ETCD_EVENT_EXIT;
+    } else if (cluster_log_ends_unit(&entry, writer->program)) {
+        event.kind = CLUSTER_EVENT_EXIT;
     } else if (strcmp(entry.program, writer->program) != 0) { /* The exit of another program is not etcd's. */
-        event.kind = ETCD_EVENT_NONE;
+        event.kind = CLUSTER_EVENT_NONE;
     }
-    if (!entry.is_foreign || event.kind != ETCD_EVENT_NONE) {
-        etcd_last_lines_push(&writer->node.last, quote);
+    if (!entry.is_foreign || event.kind != CLUSTER_EVENT_NONE) {
+        cluster_last_lines_push(&writer->node.last, quote);
     }
 
-    writer->is_starting = event.kind == ETCD_EVENT_START || (writer->is_starting && event.self == 0);
+    writer->is_starting = event.kind == CLUSTER_EVENT_START || (writer->is_starting && event.self == 0);
     read_settings(writers, writer, &entry, &event);
     follow_work(logs, writer, &event);
     keep_event(logs, writer, event, quote);
@@ -392,7 +397,7 @@ static size_t append(char line[LINE_BYTES], size_t used, const char *bytes, size
     return used + size;
 }
 
-static void end_line(struct etcd_logs *logs, char line[LINE_BYTES], size_t used)
+static void end_line(struct cluster_logs *logs, char line[LINE_BYTES], size_t used)
 {
     line[used] = '\0';
     logs->writers->line++;
@@ -400,7 +405,7 @@ static void end_line(struct etcd_logs *logs, char line[LINE_BYTES], size_t used)
 }
 
 /* A line ends with LF, CR LF or CR. */
-static void read_lines(struct etcd_logs *logs, FILE *in)
+static void read_lines(struct cluster_logs *logs, FILE *in)
 {
     char *chunk = sim_allocate(CHUNK_BYTES + 1);
     char line[LINE_BYTES];
@@ -428,7 +433,7 @@ static void read_lines(struct etcd_logs *logs, FILE *in)
     free(chunk);
 }
 
-const char *etcd_logs_read(struct etcd_logs *logs, const char *path, const char *name, json_t *evidence)
+const char *cluster_logs_read(struct cluster_logs *logs, const char *path, const char *name, json_t *evidence)
 {
     FILE *in = fopen(path, "rb");
     if (!in) {
@@ -437,15 +442,15 @@ const char *etcd_logs_read(struct etcd_logs *logs, const char *path, const char 
     sim_guard_input(path);
     if (!logs->writers) {
         logs->writers = sim_allocate(sizeof *logs->writers);
-        logs->events = sim_allocate(ETCD_EVENTS_MAX * sizeof *logs->events);
+        logs->events = sim_allocate(CLUSTER_EVENTS_MAX * sizeof *logs->events);
     }
 
-    struct etcd_log_writers *writers = logs->writers;
+    struct cluster_log_writers *writers = logs->writers;
     writers->file = name;
     writers->line = 0;
     writers->second = 0;
     writers->forward_count = writers->backward_count = 0;
-    writers->census.file = (struct etcd_file_census){.name = name};
+    writers->census.file = (struct cluster_file_census){.name = name};
     uint32_t first_writer = writers->count;
     read_lines(logs, in);
     bool has_failed = ferror(in) != 0;
@@ -462,20 +467,20 @@ const char *etcd_logs_read(struct etcd_logs *logs, const char *path, const char 
                "own";
     }
 
-    const struct etcd_file_census *census = &writers->census.file;
+    const struct cluster_file_census *census = &writers->census.file;
     if (census->server_count == 0 && !census->has_client && !census->has_exit) {
         return "found a log without a line of etcd; save that of journalctl -u etcd, journalctl -u "
                "k3s, or kubectl logs for etcd's pod";
     }
 
-    bool is_understood = etcd_census_end_file(&writers->census, evidence);
+    bool is_understood = cluster_census_end_file(&writers->census, evidence);
     for (uint32_t i = first_writer; i < writers->count; i++) {
         writers->items[i].node.is_unjudged = !is_understood;
     }
     return NULL;
 }
 
-void etcd_logs_release(struct etcd_logs *logs)
+void cluster_logs_release(struct cluster_logs *logs)
 {
     free(logs->events);
     free(logs->writers);
@@ -483,32 +488,33 @@ void etcd_logs_release(struct etcd_logs *logs)
 
 /* --- for the readers of the events --- */
 
-int64_t etcd_logs_calm_us(const struct etcd_logs *logs)
+int64_t cluster_logs_calm_us(const struct cluster_logs *logs)
 {
     return (int64_t)(fmax(12, 4 * logs->election_s) * 1e6);
 }
 
-void etcd_logs_add_names(struct sim_text *text, const struct etcd_logs *logs, uint64_t nodes)
+void cluster_logs_add_names(struct sim_text *text, const struct cluster_logs *logs, uint64_t nodes)
 {
     const char *separator = "";
     for (uint32_t node = 0; node < logs->node_count; node++) {
-        if (nodes & etcd_node_bit(node)) {
+        if (nodes & cluster_node_bit(node)) {
             sim_text_add(text, "%s%s", separator, logs->nodes[node].name);
             separator = ", ";
         }
     }
 }
 
-void etcd_logs_add_quote(struct sim_text *text, const struct etcd_logged *logged)
+void cluster_logs_add_quote(struct sim_text *text, const struct cluster_logged *logged)
 {
     if (logged) {
         sim_text_add(text, " %s:%u: \"%s\"", logged->file, logged->line, logged->quote);
     }
 }
 
-void etcd_logs_add_error(struct sim_text *text, const struct etcd_logs *logs, const struct etcd_logged *error)
+void cluster_logs_add_error(struct sim_text *text, const struct cluster_logs *logs,
+                            const struct cluster_logged *error)
 {
     sim_text_add(text, "%s %s.", logs->nodes[error->node].name,
                  error->event.cause ? error->event.cause : "exited with an error");
-    etcd_logs_add_quote(text, error);
+    cluster_logs_add_quote(text, error);
 }

@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 /* Zero-initialise. */
-struct etcd_slow_requests {
+struct cluster_slow_requests {
     uint64_t count;
     double total_s;
     double longest_s;
@@ -24,11 +24,11 @@ struct etcd_slow_requests {
 };
 
 /* Call in the order of their times. */
-void etcd_slow_requests_add(struct etcd_slow_requests *slow, int64_t time_us, double seconds,
-                            const char *file, uint32_t line);
+void cluster_slow_requests_add(struct cluster_slow_requests *slow, int64_t time_us, double seconds,
+                               const char *file, uint32_t line);
 /* Adds those of another file of the member. Files that overlap have the same requests, so the greater count applies. */
-void etcd_slow_requests_merge(struct etcd_slow_requests *slow, const struct etcd_slow_requests *other,
-                              bool do_overlap);
-bool etcd_slow_requests_are_many(const struct etcd_slow_requests *slow, double span_s);
+void cluster_slow_requests_merge(struct cluster_slow_requests *slow,
+                                 const struct cluster_slow_requests *other, bool do_overlap);
+bool cluster_slow_requests_are_many(const struct cluster_slow_requests *slow, double span_s);
 
 #endif

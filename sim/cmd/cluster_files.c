@@ -112,7 +112,7 @@ static bool has_page(const struct sim_cluster_files *files, const char *path)
 
 /* Returns NULL, or what is wrong with the file. */
 static const char *sort_file(const char *path, struct sim_cluster_files *files,
-                             struct etcd_operator_files *others, const char **description)
+                             struct cluster_operator_files *others, const char **description)
 {
     if (access(path, R_OK) != 0) {
         bool is_usual_description = strcmp(path, "cluster.lua") == 0 && access(path, F_OK) != 0;
@@ -150,7 +150,7 @@ static const char *sort_file(const char *path, struct sim_cluster_files *files,
 }
 
 static bool read_evidence(const struct campaign_plan_options *options,
-                          const struct etcd_operator_files *files, const char *command)
+                          const struct cluster_operator_files *files, const char *command)
 {
     static char *text; /* Lives until the next plan of this process. */
     script_evidence_set(NULL);
@@ -160,8 +160,8 @@ static bool read_evidence(const struct campaign_plan_options *options,
         return true;
     }
 
-    char error[ETCD_EVIDENCE_ERROR_MAX];
-    json_t *evidence = etcd_evidence_read(files, options->server ? options->target : NULL, error);
+    char error[CLUSTER_EVIDENCE_ERROR_MAX];
+    json_t *evidence = cluster_evidence_read(files, options->server ? options->target : NULL, error);
     if (!evidence) {
         fprintf(stderr, "faultline %s: --cluster: %s\n", command, error);
         return false;
@@ -178,9 +178,9 @@ bool cmd_cluster_files_sort(const struct campaign_plan_options *options, struct 
     const struct campaign_option *option = campaign_option(OPTION_CLUSTER);
     *files = (struct sim_cluster_files){.configuration = options->server_config};
     *description = NULL;
-    _Static_assert(SIM_CLUSTER_FILES_MAX + 1 <= ETCD_OPERATOR_FILES_MAX, "--server-config can add one");
-    struct etcd_operator_files others = {.configurations = {options->server_config},
-                                         .configuration_count = options->server_config != NULL};
+    _Static_assert(SIM_CLUSTER_FILES_MAX + 1 <= CLUSTER_OPERATOR_FILES_MAX, "--server-config can add one");
+    struct cluster_operator_files others = {.configurations = {options->server_config},
+                                            .configuration_count = options->server_config != NULL};
 
     const char *path = NULL;
     for (size_t slot = 0; (path = campaign_run_option_value(option, options, slot)); slot++) {

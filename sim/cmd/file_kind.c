@@ -126,12 +126,12 @@ static const char *find_advice(void)
 static bool has_log_line(void)
 {
     static char line[HEAD_BYTES + 1];
-    struct etcd_log_entry entry;
+    struct cluster_log_entry entry;
     for (const char *at = head; *at != '\0'; at += *at == '\n') {
         size_t size = strcspn(at, "\n");
         memcpy(line, at, size);
         line[size] = '\0';
-        if (etcd_log_entry_read(line, &entry)) {
+        if (cluster_log_entry_read(line, &entry)) {
             return true;
         }
         at += size;
