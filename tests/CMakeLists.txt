@@ -28,14 +28,14 @@ if(DEFINED ENV{FAULTLINE_TEST_DATA})
     file(REAL_PATH "$ENV{FAULTLINE_TEST_DATA}" test_data BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
 endif()
 
-set(limited sh ${CMAKE_CURRENT_SOURCE_DIR}/limited.sh)
+set(limited sh ${CMAKE_CURRENT_SOURCE_DIR}/harness/limited.sh)
 set(skipped sh -c [[echo "skipped: $0" && exit 77]]) # The reason follows.
 set(hang_timeout 900)
 if("$ENV{FAULTLINE_DEEP}" STREQUAL "1") # tests/run.sh configures on every run.
     set(hang_timeout 7200)
 endif()
 
-# Any test may print "skipped: REASON" and exit with status 77. limited.sh records its CPU time.
+# Any test may print "skipped: REASON" and exit with status 77. harness/limited.sh records its CPU time.
 function(faultline_finish_tests)
     get_directory_property(tests TESTS)
     set_tests_properties(${tests} PROPERTIES SKIP_RETURN_CODE 77)
@@ -257,18 +257,18 @@ faultline_test_script(claim_mutants "scenarios;mutant" mutants/claims.sh ${PROJE
 faultline_test_script(mutant_catalogue "core;mutant" mutants/catalogue.sh)
 faultline_test_script(readme "scenarios;script" readme.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR})
-faultline_test_script(installed "core;layering" installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
+faultline_test_script(installed "core;layering" install/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(selection "scenarios;unsanitized" selection/test.sh ${PROJECT_BINARY_DIR})
-faultline_test_script(tally "scenarios;unsanitized" tally_test.sh)
+faultline_test_script(tally "scenarios;unsanitized" harness/tally_test.sh)
 faultline_test_script(cores_libraft "sim;script" cores/libraft.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
-faultline_test_script(setup "scenarios" setup.sh ${PROJECT_SOURCE_DIR})
-faultline_test_script(outside "scenarios;script" outside.sh ${PROJECT_BINARY_DIR})
-faultline_test_script(archive "unsanitized" archive.sh ${PROJECT_BINARY_DIR})
-faultline_test_script(ci "scenarios;script" ci.sh $<TARGET_FILE:faultline>)
+faultline_test_script(setup "scenarios" install/setup.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(outside "scenarios;script" install/outside.sh ${PROJECT_BINARY_DIR})
+faultline_test_script(archive "unsanitized" install/archive.sh ${PROJECT_BINARY_DIR})
+faultline_test_script(ci "scenarios;script" ci/ci.sh $<TARGET_FILE:faultline>)
 if(NOT FAULTLINE_SANITIZE)
     faultline_test_script(released "core;layering" compat/released.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
-    faultline_test_script(library "core" library.sh ${PROJECT_BINARY_DIR})
+    faultline_test_script(library "core" install/library.sh ${PROJECT_BINARY_DIR})
 endif()
 # Sanitizers have functions of their own where the program watches what a core calls.
 if(NOT FAULTLINE_SANITIZE)
@@ -286,11 +286,11 @@ faultline_test_script(cores_wrong "sim;script" cores/wrong.sh $<TARGET_FILE:faul
 faultline_test_script(cores_etcd "sim;script" cores/etcd.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(cores_installed "sim;script" cores/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER}
     ${CMAKE_CXX_COMPILER})
-faultline_test_script(links "core;sim;scenarios;reports" links.sh ${PROJECT_SOURCE_DIR})
-faultline_test_script(site "scenarios;unsanitized" site.sh ${PROJECT_SOURCE_DIR})
-faultline_test_script(from_git "core;unsanitized" from_git.sh ${PROJECT_SOURCE_DIR})
-faultline_test_script(harness "layering" harness_test.sh ${CMAKE_CURRENT_SOURCE_DIR})
-faultline_test_script(labels "layering" labels.sh ${CMAKE_CURRENT_BINARY_DIR}/labels.txt)
+faultline_test_script(links "core;sim;scenarios;reports" docs/links.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(site "scenarios;unsanitized" docs/site.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(from_git "core;unsanitized" install/from_git.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(harness "layering" harness/harness_test.sh ${CMAKE_CURRENT_SOURCE_DIR})
+faultline_test_script(labels "layering" harness/labels.sh ${CMAKE_CURRENT_BINARY_DIR}/labels.txt)
 
 # The core once more without link-time optimisation, so that nm tells the truth.
 get_target_property(core_sources faultline_core SOURCES)

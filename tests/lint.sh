@@ -18,10 +18,10 @@ if ! git cat-file -e "$first_release^{commit}" 2>/dev/null; then
     exit 77
 fi
 logs=build-lint
-# shellcheck source=tests/tally.sh
-. tests/tally.sh
-# shellcheck source=tests/changes.sh
-. tests/changes.sh
+# shellcheck source=tests/harness/tally.sh
+. tests/harness/tally.sh
+# shellcheck source=tests/harness/changes.sh
+. tests/harness/changes.sh
 
 # added_since COMMIT: renames are followed commit by commit, because a single comparison with COMMIT
 # stops recognising a moved file once enough of it has changed.

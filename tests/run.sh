@@ -44,10 +44,10 @@ python=$(python3 -c 'import sys; print(sys.executable)')
 [ "$python" = "$(command -v python3)" ] || PATH=$(dirname "$python"):$PATH
 export GOCACHE="$PWD/build/go-cache" # Servers that tests download share it with go_build of helpers.sh.
 logs=build-tests/run
-# shellcheck source=tests/tally.sh
-. tests/tally.sh
-# shellcheck source=tests/changes.sh
-. tests/changes.sh
+# shellcheck source=tests/harness/tally.sh
+. tests/harness/tally.sh
+# shellcheck source=tests/harness/changes.sh
+. tests/harness/changes.sh
 
 is_deep() { [ "${FAULTLINE_DEEP:-}" = 1 ]; }
 
@@ -187,21 +187,21 @@ step_cluster() {
     command -v npm >/dev/null 2>&1 && node= || node="nodejs npm" # Debian's packages conflict with other builds.
     # shellcheck disable=SC2086
     check install-cluster sh scenarios/install.sh slurmctld slurmd slurm-client iproute2 $node || return
-    check slurm sh tests/slurm.sh build-tests/faultline
-    check kubernetes sh tests/kubernetes.sh scenarios/ci/kubernetes.yml
+    check slurm sh tests/ci/slurm.sh build-tests/faultline
+    check kubernetes sh tests/ci/kubernetes.sh scenarios/ci/kubernetes.yml
 }
 
 step_machines() {
     release && check install-machines sh scenarios/install.sh debootstrap lintian || return
-    check machines env "ROOT=$PWD/$logs/debian" sh tests/machine.sh
-    check ci-jobs sh tests/ci.sh build-tests/faultline "$PWD/$logs/debian/bookworm"
+    check machines env "ROOT=$PWD/$logs/debian" sh tests/install/machine.sh
+    check ci-jobs sh tests/ci/ci.sh build-tests/faultline "$PWD/$logs/debian/bookworm"
 }
 
-step_conda() { release && check conda sh tests/conda.sh build-tests/faultline; }
+step_conda() { release && check conda sh tests/install/conda.sh build-tests/faultline; }
 
 step_arm64() {
     release && check install-arm64 sh scenarios/install.sh g++-aarch64-linux-gnu qemu-user || return
-    check arm64 sh tests/arm64.sh build-tests/faultline build-arm64
+    check arm64 sh tests/install/arm64.sh build-tests/faultline build-arm64
 }
 
 for step in $steps; do

@@ -3,8 +3,8 @@
 # preconditions.sh BUILD: a mutant trips each precondition of Raft's proofs in the default walks, and `progress` does not
 # take a member's word for its configuration. Most mutants need FAULTLINE_DEEP=1.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 root=$(cd "$(dirname "$0")/../.." && pwd)
 build=$(realpath -e "$1")
 set -- "$build/faultline"

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # selection.sh ROOT PROGRAM: --checks, and what reports say about the checkers that ran.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 root=$(realpath -e "$1")
 shift
 # shellcheck source=tests/helpers.sh

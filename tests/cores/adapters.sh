@@ -3,8 +3,8 @@
 # adapters.sh ROOT FAULTLINE: each stage of the tutorial passes its own scenarios, in C and Python, and
 # fails those of the next stage. Each of the ten deliberate mistakes is detected.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 root=$(realpath "$1")
 shift
 # shellcheck source=tests/helpers.sh

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # etcd.sh ROOT PROGRAM: the adapter for etcd's Raft builds, satisfies the contract and runs deterministically.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 root=$(realpath -e "$1")
 shift
 if ! command -v go >/dev/null 2>&1 || [ ! -d /usr/share/gocode/src/go.etcd.io/etcd/raft ]; then

@@ -3,8 +3,8 @@
 # libraft.sh ROOT PROGRAM: the adapter builds against the installed libraft, and exactly the findings
 # documented for that release appear.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 root=$(realpath -e "$1")
 shift
 version=$(pkg-config --modversion raft 2>/dev/null || true)

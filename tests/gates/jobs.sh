@@ -18,7 +18,7 @@ for project in github: gitlab: github:2 gitlab:2; do
     gives 0 '' init --ci "$system" --server bad.lua ${shards:+--shards "$shards"}
     NIGHT=7 perl "$root/tests/ci/jobs.pl" "$(find . -name '*.yml')" jobs
 
-    # tests/ci.sh runs the installation. The rest of the first job that tests the server follows here.
+    # tests/ci/ci.sh runs the installation. The rest of the first job that tests the server follows here.
     cat jobs/*.step | grep -e '--server bad.lua' | awk '!seen[$0]++' >steps
     is "the steps" "run scenarios,fuzz --server,run servers/claims/modes.lua" \
         "$(grep -v '0100"' steps | sed 's/.*faultline \([a-z]* [^ ]*\).*/\1/' | paste -sd ,)"

@@ -4,8 +4,8 @@
 # row's mutant with no more than a real server's checkers. With FAULTLINE_DEEP=1 all rows are tried, and otherwise those
 # of the named claims.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 here=$(cd "$(dirname "$0")" && pwd)
 scenarios=$here/../../scenarios/servers/claims
 build=$(realpath -e "$1")

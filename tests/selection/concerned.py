@@ -20,7 +20,7 @@ class Listed:
     def own_files(self):
         """The files of the source tree that the command names, without the wrapper that all tests share."""
         inside = (Path(word).relative_to(ROOT) for word in self.command if word.startswith(f"{ROOT}/tests/"))
-        return {str(path) for path in inside} - {"tests/limited.sh"}
+        return {str(path) for path in inside} - {"tests/harness/limited.sh"}
 
     @cached_property
     def subjects(self):

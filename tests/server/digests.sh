@@ -5,8 +5,8 @@
 # set of libraries; a build without a record is compared with itself instead. After an intended change of the emulation
 # or the driver, REWRITE=1 replaces all records with those of the tests' etcd and of the binaries named here.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 program=$1 cc=$2
 shift 2
 for binary; do

@@ -3,8 +3,8 @@
 # law.sh BUILD COMPILER [MUTANT|FLAW…]: what shrink writes fails on the flawed build, and holds on the sound one.
 # FAULTLINE_DEEP=1 draws more mutants and flaws, in an order that $KEY chooses. Searches begin at the seed $FIRST.
 set -eu
-# shellcheck source=tests/use_bash.sh
-. "$(dirname "$0")/../use_bash.sh"
+# shellcheck source=tests/harness/use_bash.sh
+. "$(dirname "$0")/../harness/use_bash.sh"
 root=$(cd "$(dirname "$0")/../.." && pwd)
 build=$(realpath -e "$1") compiler=$2
 shift 2

@@ -13,11 +13,11 @@ install_build
 
 # That user may be unable to read the source tree.
 page=scenarios/manual/flaky-tests.md
-mkdir -p source/tests source/scenarios home
-cp "$root/tests/manual.py" source/tests
+mkdir -p source/tests/docs source/scenarios home
+cp "$root/tests/docs/manual.py" source/tests/docs
 cp -r "$root/scenarios/manual" source/scenarios
 set -- env -i HOME="$work/home" PATH="$(dirname "$(command -v go)"):/usr/bin:/bin" CGO_ENABLED=0 \
-    python3 source/tests/manual.py "$faultline" "source/$page"
+    python3 source/tests/docs/manual.py "$faultline" "source/$page"
 if [ "$(id -u)" = 0 ]; then
     chmod -R a+rX "$work"
     chown 65534 home

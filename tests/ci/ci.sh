@@ -4,7 +4,7 @@
 # reports and exit status of a single campaign. With BARE (see bare.sh), each job runs in a fresh Debian
 # and builds from the git URL; otherwise installation is mocked.
 set -eu
-source=$(cd "$(dirname "$0")/.." && pwd)
+source=$(cd "$(dirname "$0")/../.." && pwd)
 root=${2:+$(realpath -m "$2")}
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
@@ -18,7 +18,7 @@ commit() {
 }
 
 if [ -n "$root" ]; then
-    . "$source/tests/bare.sh"
+    . "$source/tests/install/bare.sh"
     bare "$root"
     export FAULTLINE_URL=file:///shared/faultline.git
 else

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # tally_test.sh: the test runner counts neither a skipped nor a missing test as passed, and shows its progress.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 logs=$(mktemp -d)
 trap 'rm -rf "$logs"' EXIT
-# shellcheck source=tests/tally.sh
-. tests/tally.sh
+# shellcheck source=tests/harness/tally.sh
+. tests/harness/tally.sh
 
 cat >"$logs/CTestTestfile.cmake" <<'END'
 add_test(good true)
@@ -50,5 +50,5 @@ grep -q '1 tests failed out of 1' "$logs/repeated"
 
 # A terminal gets the count without new lines.
 python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \
-    sh -c "true | python3 tests/progress.py suite $logs/suite.log" </dev/null >"$logs/terminal"
+    sh -c "true | python3 tests/harness/progress.py suite $logs/suite.log" </dev/null >"$logs/terminal"
 grep -q "$(printf '\r').*suite: 2 of 2 tests, 1 failed" "$logs/terminal"

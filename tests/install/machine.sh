@@ -4,12 +4,12 @@
 # README's first command, then install, use and uninstall Faultline, from source, as a package and as an archive.
 # Needs root, debootstrap, lintian and a Debian mirror. ROOT=FOLDER keeps the bare systems for the next run.
 set -eu
-source=$(cd "$(dirname "$0")/.." && pwd)
+source=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 root=${ROOT:-$work}
 clean=$work/clean
-. "$source/tests/bare.sh"
+. "$source/tests/install/bare.sh"
 [ $# -gt 0 ] || set -- bookworm trixie
 
 # shellcheck disable=SC2016 # Expanded inside the bare system.
@@ -54,5 +54,5 @@ for release; do
         left=\$(find / -xdev -name '*faultline*' ! -path '/root/*' ! -path '/var/*')
         [ -z \"\$left\" ] || { echo \"$release: removing the package left \$left\"; exit 1; }"
     echo "$release: the package works and uninstalls cleanly"
-    sh "$source/tests/archive_on_bare.sh" "$work/faultline.tar.gz" "$root/$release"
+    sh "$source/tests/install/archive_on_bare.sh" "$work/faultline.tar.gz" "$root/$release"
 done

@@ -5,7 +5,7 @@
 # slurm-client and iproute2. Private process and network namespaces contain the daemons.
 set -eu
 program=$(realpath -e "$1")
-source=$(cd "$(dirname "$0")/.." && pwd)
+source=$(cd "$(dirname "$0")/../.." && pwd)
 if [ "${2:-}" != inside ]; then
     exec unshare --uts --net --pid --fork --kill-child --mount-proc sh "$0" "$program" inside
 fi

@@ -5,7 +5,7 @@
 set -eu
 root=$(realpath -e "$1")
 # shellcheck source=tests/helpers.sh
-. "$(dirname "$0")/helpers.sh"
+. "$(dirname "$0")/../helpers.sh"
 for tool in git make; do
     command -v $tool >/dev/null || { echo "skipped: $tool is not installed"; exit 77; }
 done
@@ -24,7 +24,7 @@ mkdir project
 sed -n '/^```cmake/,/^```$/p' "$root/scenarios/manual/projects.md" |
     sed "/^\`\`\`/d; s|https://example.org/faultline.git|file://$work/origin|" >project/CMakeLists.txt
 grep -q "GIT_REPOSITORY file://" project/CMakeLists.txt || abort "the manual's URL was not replaced"
-cp "$root/tests/library/one.c" project/main.c
+cp "$root/tests/install/library/one.c" project/main.c
 cmake -S project -B build -G 'Unix Makefiles' >out 2>&1 || abort "$(tail -n 20 out)"
 make -C build main.c.o >out 2>&1 || fail "main.c does not compile"
 has libfaultline_core.a build/CMakeFiles/app.dir/link.txt

@@ -5,7 +5,7 @@
 set -eu
 script=$(realpath -e "$1/scenarios/install.sh")
 # shellcheck source=tests/helpers.sh
-. "$(dirname "$0")/helpers.sh"
+. "$(dirname "$0")/../helpers.sh"
 mkdir "$work/bin"
 for tool in sh env mktemp cat grep rm seq; do
     ln -s "$(command -v $tool)" "$work/bin/$tool"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # archive.sh BUILD: the archive runs from any folder with its own libraries, and so do its replay lines and the tutorials.
 set -eu
-source=$(realpath -e "$(dirname "$0")/..")
+source=$(realpath -e "$(dirname "$0")/../..")
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
 requires patchelf
@@ -37,5 +37,5 @@ gives 1 'expected random' replay "$work/first/share/faultline/scenarios/examples
 test_case "the tutorials work in an empty folder"
 pages=$source/scenarios/manual/getting-started.md
 [ "${FAULTLINE_DEEP:-}" != 1 ] || pages=--tutorials
-python3 "$source/tests/manual.py" "$faultline" "$pages" || fail "an example failed"
+python3 "$source/tests/docs/manual.py" "$faultline" "$pages" || fail "an example failed"
 finish

@@ -3,7 +3,7 @@
 # outside.sh BUILD: the installed program works without a checkout: it finds its scenarios by name,
 # initialises a project, and has its man page and completions.
 set -eu
-source=$(realpath -e "$(dirname "$0")/..")
+source=$(realpath -e "$(dirname "$0")/../..")
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
 install_build

@@ -57,7 +57,7 @@ check() {
         status=0
         ("$@") >>"$log" 2>&1 || status=$?
         echo "$status" >"$logs/$name.status"
-    } | python3 tests/progress.py "$name" "$log"
+    } | python3 tests/harness/progress.py "$name" "$log"
     status=$(cat "$logs/$name.status")
     count
     printf '%5d s %5d CPU-s  %-4s  %s%s\n' $(($(date +%s) - began)) "$cpu" $result "$name" "${counts:+: $counted}"

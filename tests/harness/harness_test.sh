@@ -50,6 +50,6 @@ inner 1 first 'fail first' 'PATH=/absent sqlite3' finish
 inner 1 'sqlit3: command not found' sqlit3 finish
 
 test_case "a test sees only the listed variables"
-command_gives 0 '^FAULTLINE_ETCD=a b$' env CI=true NO_COLOR=1 FAULTLINE_SEEDS=3 FAULTLINE_ETCD='a b' sh "$tests/limited.sh" 9 env
+command_gives 0 '^FAULTLINE_ETCD=a b$' env CI=true NO_COLOR=1 FAULTLINE_SEEDS=3 FAULTLINE_ETCD='a b' sh "$tests/harness/limited.sh" 9 env
 lacks '^CI=\|^NO_COLOR=\|^FAULTLINE_SEEDS='
 finish

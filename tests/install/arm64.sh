@@ -3,7 +3,7 @@
 # arm64.sh PROGRAM FOLDER: cross-compile an optimised program for arm64 in FOLDER. Under qemu, it must give
 # PROGRAM's results for the built-in core, an adapter, `check` and reports. Needs a Debian mirror.
 set -eu
-source=$(realpath -e "$(dirname "$0")/..")
+source=$(realpath -e "$(dirname "$0")/../..")
 folder=$(realpath -m "$2")
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"

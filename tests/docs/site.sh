@@ -4,7 +4,7 @@
 set -eu
 root=$(realpath -e "$1")
 # shellcheck source=tests/helpers.sh
-. "$(dirname "$0")/helpers.sh"
+. "$(dirname "$0")/../helpers.sh"
 command -v mkdocs >/dev/null || { echo "skipped: mkdocs is not installed"; exit 77; }
 command -v pygmentize >/dev/null || { echo "skipped: Pygments is not installed"; exit 77; }
 render=$root/scenarios/manual/site/render.py

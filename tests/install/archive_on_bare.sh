@@ -3,11 +3,11 @@
 # archive_on_bare.sh ARCHIVE SYSTEM: in a copy of a bare Debian (see bare.sh), a user without root runs the built-in
 # core, etcd and a Compose file from the archive. Entering the system needs root.
 set -eu
-source=$(realpath -e "$(dirname "$0")/..")
+source=$(realpath -e "$(dirname "$0")/../..")
 archive=$(realpath -e "$1") system=$(realpath -e "$2")
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
-. "$source/tests/bare.sh"
+. "$source/tests/install/bare.sh"
 
 fresh "$system" "$work/copy"
 home=$work/copy/home/user

@@ -4,7 +4,7 @@
 # LABELS is the file in which labels.cmake lists the labels that some test has.
 set -eu
 labels=$(realpath -e "$1")
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 status=0
 for folder in core/*/ sim/*/ reports/*/; do
     grep -qxF "${folder%/}" "$labels" && continue

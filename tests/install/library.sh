@@ -5,7 +5,7 @@
 set -eu
 source=$(realpath -e "$(dirname "$0")/library/one.c")
 # shellcheck source=tests/helpers.sh
-. "$(dirname "$0")/helpers.sh"
+. "$(dirname "$0")/../helpers.sh"
 install_build
 PKG_CONFIG_PATH=$(dirname "$(find usr -name faultline-core.pc)")
 export PKG_CONFIG_PATH

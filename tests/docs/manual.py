@@ -38,7 +38,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 MANUAL = ROOT / "scenarios/manual"
 BLOCK = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.M | re.S)
 NUMBER = re.compile(r"\b[0-9a-f]{12,}\b|[0-9]+(?:\.[0-9]+)*")

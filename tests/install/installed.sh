@@ -3,7 +3,7 @@
 # installed.sh BUILD CC: every installed header, including forwarding headers, compiles on its own, and the links between pages work.
 set -eu
 # shellcheck source=tests/helpers.sh
-. "$(dirname "$0")/helpers.sh"
+. "$(dirname "$0")/../helpers.sh"
 install_build
 
 docs=usr/share/doc/faultline

@@ -3,7 +3,7 @@
 # conda.sh PROGRAM: an ordinary user builds an archive from scenarios/environment.yml, with the oldest supported CMake.
 # The archive runs on glibc 2.34, and gives PROGRAM's digests.
 set -eu
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 requires micromamba git
