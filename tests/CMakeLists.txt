@@ -287,6 +287,7 @@ faultline_test_script(cores_etcd "sim;script" cores/etcd.sh ${PROJECT_SOURCE_DIR
 faultline_test_script(cores_installed "sim;script" cores/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER}
     ${CMAKE_CXX_COMPILER})
 faultline_test_script(links "core;sim;scenarios;reports" docs/links.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(code_map "layering;unsanitized" docs/code_map.sh $<TARGET_FILE:faultline>)
 faultline_test_script(site "scenarios;unsanitized" docs/site.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(from_git "core;unsanitized" install/from_git.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(harness "layering" harness/harness_test.sh ${CMAKE_CURRENT_SOURCE_DIR})

@@ -107,7 +107,7 @@ faultline_label(sim/world/steps "exhaust_.*")
 # In the README's command: real etcd, and the digests of the emulation.
 faultline_label(always etcd_scenarios server_digests)
 # In CI: the documents, the released interfaces, the structure of the tree, and the records of digests and verdicts.
-faultline_label(always_in_ci readme links editor guarantees released installed outside layering purity labels
+faultline_label(always_in_ci readme links code_map editor guarantees released installed outside layering purity labels
     mutant_catalogue browser rendering faults_digests verdicts_recorded site from_git suites_tutorial search_lists)
 # In CI too: what --cluster tells an operator about her data.
 faultline_label(always_in_ci cluster_damage cluster_evidence cluster_remedies)
