@@ -90,6 +90,7 @@ const struct server_driver etcd_driver = {
     .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS | CHECK_SEES_SYNCS,
     .syncs_writes = true,
     .syncs_renames = true,
+    .uses_grpc = true,
     .exits = {.after = {[SIM_DAMAGE_BAD_DATA] = etcd_bad_data_messages,
                         [SIM_DAMAGE_LOST_DATA] = etcd_lost_data_messages}},
     .member_size = sizeof(struct etcd_member),

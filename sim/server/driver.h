@@ -52,6 +52,7 @@ struct server_driver {
     uint64_t guarantees;
     bool syncs_writes; /* Guarantees that make the notes of syncs/syncs.h violations. */
     bool syncs_renames;
+    bool uses_grpc; /* With its clients. */
     struct sim_exit_messages exits;
     const char *exits_place;           /* "FILE:LINE" in a user's driver; else NULL. */
     enum sim_final_state client_final; /* Of its client programs. */

@@ -32,10 +32,11 @@ static bool stores_data(const struct wire_request *request)
 }
 
 /* Stack traces are slow, so they are taken for a run's first write, and once a write has been acknowledged early.
- * gRPC sends other frames before each reply, and from a goroutine that says little, so etcd is spared the first. */
+ * gRPC sends other frames before each reply, and from a goroutine that says little, so its servers are spared the first. */
 static void choose_unwinding(const struct sim_world *world, struct server_syncs *syncs)
 {
-    bool is_first = syncs->acknowledged_count == 0 && !sim_world_can(world, SIM_CAN_ETCD);
+    const struct server *server = world->target->context;
+    bool is_first = syncs->acknowledged_count == 0 && !server->driver->uses_grpc;
     bool lacks_caller = syncs->early.client != 0 && syncs->early.caller[0] == '\0';
     syncs->wants_callers =
         (is_first || lacks_caller) && syncs->pending_count > 0 && syncs->unwind_count < UNWINDS_MAX;
