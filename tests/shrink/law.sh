@@ -40,6 +40,14 @@ if [ -z "$chosen" ]; then
     mutate forced-alone
     gives 1 '^expect: ' run tests/shrink/cases/forced.lua --seed 1
     obeys_law --seeds 10
+
+    test_case "an edit that breaks a plan is an internal error"
+    printf '%s\n' 'id: edit' 'source: none' 'file: sim/shrink/simplifications.lua' 'breaks: a plan' 'finds: nothing' \
+        '--- find' '  change_delays(function() return 0 end)' '--- replace' '  change_delays(function() return -1 end)' '--- end' >edit.mutant
+    sh "$root/tests/mutants/build.sh" "$build" edit.mutant mutant
+    gives 3 'internal error, a bug in Faultline' shrink tests/campaign/lies.lua --scenario 'three disks lie' --seed 1 \
+        --jobs 1 --time 10min -o none.lua
+    [ ! -s none.lua ] || fail "expected no result"
     chosen='N84 forgets-log'
 fi
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
