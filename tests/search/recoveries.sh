@@ -22,9 +22,9 @@ test_case "the default campaign finds a start that must not be interrupted"
 set -- fuzz --server store_driver.lua --seeds 12 --jobs 1 --param workloads=inserts
 gives 0 '^ *points interrupted: .*shutdown [1-9][0-9]* of [1-9]' "$@" --server-args stops-slowly
 has '^ *recoveries never reached: .*catch-up, change of leader, change of membership, restore'
-gives 1 'note: [a-z]* of m1 during its start, at: .* /data/' "$@" --server-args rewrites --fail-fast
+gives 1 'note: [a-z]* of m1 during its start, at: .* /data/' "$@" --server-args rewrites --fail-fast -v
 has '^durability: \|^history: '
-has '^ *points interrupted: .*start [1-9]'
+has '^ *steps interrupted: .*start [1-9]'
 
 test_case "shrink records the strikes, and not the fuzzer that chose them"
 gives 1 'out of time' shrink last --jobs 1 --time 1us -o small.lua
