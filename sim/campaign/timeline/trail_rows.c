@@ -248,6 +248,8 @@ static uint8_t rank_of(const struct sim_trail *trail, const struct draft *draft)
 static bool is_return(const struct sim_trail *trail, const struct sim_fact *fact)
 {
     const struct sim_followed_write *latest = write_of(trail, 0);
+    assert(latest);
+
     uint64_t from_ns = latest->sent_ns;
     for (uint32_t slot = 0; slot < latest->fact_count; slot++) {
         if (latest->facts[slot].kind == SIM_FACT_ACKNOWLEDGED) {
@@ -262,6 +264,8 @@ static bool is_return(const struct sim_trail *trail, const struct sim_fact *fact
 static void add_facts(struct table *table, const struct sim_trail *trail, uint32_t age, size_t row_count_max)
 {
     const struct sim_followed_write *write = write_of(trail, age);
+    assert(write);
+
     struct drafts drafts = {.write = write, .rows = table->rows, .row_count = table->count};
     for (const struct sim_fact *fact = write->facts; fact < write->facts + write->fact_count; fact++) {
         bool is_unresolved = fact->kind == SIM_FACT_UNDELIVERED && write->abandoned_ns != 0;
@@ -344,11 +348,13 @@ static void add_stall(struct table *table, const struct sim_stalled_connection *
 size_t campaign_trail_merge(const struct sim_trail *trail, struct campaign_event *rows, size_t count)
 {
     struct table table = {rows, count};
-    if (write_of(trail, 0)) {
+    const struct sim_followed_write *latest = write_of(trail, 0);
+    const struct sim_followed_write *older = write_of(trail, 1);
+    if (latest) {
         add_facts(&table, trail, 0, LATEST_ROWS_MAX);
-        add_limit(&table, write_of(trail, 0));
+        add_limit(&table, latest);
     }
-    if (write_of(trail, 1) && write_of(trail, 1)->is_searchable) {
+    if (older && older->is_searchable) {
         add_facts(&table, trail, 1, OLDER_ROWS_MAX);
     }
 
