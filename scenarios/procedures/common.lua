@@ -1,6 +1,9 @@
 -- Steps that several procedures share. A fault may fail any request, so the scenarios retry as an operator would.
 local common = {}
 
+---@type table<string, string> what `write` has stored under each key
+common.values = {}
+
 local last_value = 9530000
 
 ---The report of a server's failure searches for values, so none may be part of another.
@@ -20,7 +23,9 @@ end
 function common.write(client, prefix, count)
   local revision
   for i = 1, count do
-    revision = eventually(function() return client:put(prefix .. i, new_value(i)) end, { every = E / 5 })
+    local key, value = prefix .. i, new_value(i)
+    common.values[key] = value
+    revision = eventually(function() return client:put(key, value) end, { every = E / 5 })
   end
   return revision
 end

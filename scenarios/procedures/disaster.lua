@@ -7,7 +7,8 @@ local function finish(c)
   common.write(common.client(c), "during", 1)
   common.finish(c)
   local client = common.client(c)
-  eventually(function() return client:get("old1") == "v1" and client:get("old2") == "v2" end, { every = E / 5 })
+  local function is_kept(key) return client:get(key) == common.values[key] end
+  eventually(function() return is_kept("old1") and is_kept("old2") end, { every = E / 5 })
 end
 
 scenario "a backup is restored" {
