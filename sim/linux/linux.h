@@ -67,6 +67,7 @@ struct linux_tap {
     uint32_t peer_address; /* For IPv6, its last 32 bits, which are the machine's IPv4 address. */
     struct base_bytes bytes;
     int pid; /* With LINUX_TAP_SENT: the spawned process that wrote, or whose descendant did; 0 for the simulator. */
+    bool is_orphaned; /* The process has closed this end, so what arrives is discarded. */
 };
 
 enum linux_route {

@@ -55,6 +55,7 @@ Test(trail_search, a_value_is_found_in_each_encoding)
     cr_expect(finds("precious", BYTES("eHhwcmVjaW91cw==")));
     cr_expect(finds("blue", BYTES("\"Ymx1ZQ==\"")));
     cr_expect(finds("new", BYTES("\0\0\0\3new\0\0")));
+    cr_expect(finds("shut", BYTES("\x91\xa7\xc3\x12\x04shut\xa2\x06\x8e\xd1\xf0")));
     cr_expect_not(finds("new", BYTES("renewal")));
     cr_expect(finds("7000001", BYTES("key127000001")));
     cr_expect_not(finds("7000001", BYTES("1700000123456")));
@@ -72,6 +73,7 @@ Test(trail_search, random_bytes_give_a_printable_label_and_no_short_match)
         for (size_t at = 0; at < size; at++) {
             bytes[at] = (uint8_t)sim_random_below(&random, 256);
         }
+        bytes[29] |= 4; /* Not its length. */
         memset(bytes + 30, 'n', 3);
         match_count += finds("nnn", (struct base_bytes){bytes, size});
 

@@ -57,7 +57,8 @@ void linux_tcp_tap(struct linux_stream *stream, enum linux_tap_kind kind, struct
         host->tap(host->context,
                   &(struct linux_tap){kind, stream->initiator_id, stream->is_initiator, socket->local.port,
                                       socket->peer.port, (uint32_t)socket->peer.ip.low, bytes,
-                                      stream->is_simulators ? 0 : socket->file.kernel->caller_pid});
+                                      stream->is_simulators ? 0 : socket->file.kernel->caller_pid,
+                                      socket->file.reference_count == 0});
     }
 }
 

@@ -3,6 +3,7 @@
  * Each write to a file is searched, and the copies that were found are read again after each change. A fact is noted
  * whenever the state of a member's most durable copy changes. The whole disk is searched before a copy is called the last. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/text.h"
 #include "sim/disk/observer.h"
 #include "sim/server/trail/search.h"
 #include "sim/world/disk_paths.h"
@@ -151,9 +152,8 @@ static void write_path(const struct scope *scope, const struct server_copy *copy
     while (strlen(shown) > SHOWN_PATH_BYTES && strchr(shown, '/')) {
         shown = strchr(shown, '/') + 1;
     }
-    size_t size = least(strlen(shown), SIM_LABEL_BYTES - 1);
-    memcpy(out, shown, size);
-    out[size] = '\0';
+    out[0] = '\0';
+    sim_text_append(out, SIM_LABEL_BYTES, "%s%s", shown == path ? "" : "…/", shown);
 }
 
 static void choose_best(const struct scope *scope)

@@ -91,7 +91,7 @@ static uint32_t find_reply(const struct sim_followed_write *write, uint32_t memb
     return slot;
 }
 
-/* The reply is the next message on the same connection. Without one, it is the next to that member. */
+/* The reply is the next message on the same connection. Members that use a connection for each direction reply on the other. */
 static bool see_reply(const struct sim_world *world, struct server_followed *followed,
                       const struct server_transfer *transfer)
 {
@@ -102,6 +102,10 @@ static bool see_reply(const struct sim_world *world, struct server_followed *fol
     }
 
     bool is_direct = transfer->connection == holder->receipt.connection;
+    if (!is_direct && !(holder->receipt.is_one_way && transfer->is_one_way)) {
+        return false;
+    }
+
     bool is_first = holder->replied_ns == 0 || (is_direct && !holder->has_direct_reply);
     bool is_continued = transfer->connection != 0 && is_direct == holder->has_direct_reply &&
                         world->now_ns <= holder->replied_ns + PARTS_NS;

@@ -106,10 +106,20 @@ static bool is_inside_long_number(struct base_bytes bytes, size_t start, size_t 
     return count == LONG_BYTES;
 }
 
+/* Binary formats put a length before a value, in either byte order, and checksums or ids around it. */
+static bool follows_its_length(struct base_bytes bytes, size_t start, size_t end)
+{
+    return (start >= 1 && bytes.data[start - 1] == end - start) ||
+           (start >= 4 && base_load_u32(bytes.data + start - 4) == end - start);
+}
+
 static bool is_credible(const struct server_pattern *pattern, struct base_bytes bytes, size_t start,
                         size_t end)
 {
     size_t value_size = pattern->forms[0].size;
+    if (follows_its_length(bytes, start, end)) {
+        return true;
+    }
     if (value_size < LONG_BYTES) {
         return !is_inside_word(bytes, start, end) && !has_random_context(bytes, start, end);
     }

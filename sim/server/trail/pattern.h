@@ -1,6 +1,7 @@
 /* Finds a value in bytes of an unknown format: as it is, in hexadecimal, or in base64.
  *
- * A few bytes occur by chance. So a short form counts only as a whole word, and not amid compressed or encrypted data. */
+ * A few bytes occur by chance. So a short form counts only after its length, or as a whole word outside compressed or
+ * encrypted data. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_TRAIL_PATTERN_H
 #define SIM_SERVER_TRAIL_PATTERN_H

@@ -16,6 +16,7 @@ struct server_transfer {
     uint64_t size;
     uint32_t from;
     uint32_t to;
+    bool is_one_way;  /* Its receiver has sent nothing on this connection, beyond a greeting. */
     uint32_t carried; /* A bit for each followed write that it has. */
     char label[SIM_LABEL_BYTES];
 };

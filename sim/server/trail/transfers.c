@@ -27,6 +27,7 @@ struct pending {
 };
 
 struct direction {
+    uint64_t write_count;
     uint64_t sent;
     uint64_t delivered;
     struct pending *first;
@@ -276,6 +277,7 @@ static void see_write(const struct server_node *node, struct stream *stream, con
     uint32_t from = node->machine->number;
     uint32_t to = server_machine_at(world, tap->peer_address);
     direction->sent += tap->bytes.size;
+    direction->write_count++;
     stream->is_drivers |= tap->pid == 0 && tap->is_initiator && is_member(from);
     if (to == 0 || to == from || stream->is_drivers || tap->bytes.size == 0) {
         return;
@@ -288,6 +290,7 @@ static void see_write(const struct server_node *node, struct stream *stream, con
         make_transfer(world, from, to, base_hash_u64(base_hash_u64(0, tap->connection), direction->sent),
                       tap->bytes);
     pending->transfer.connection = tap->connection;
+    pending->transfer.is_one_way = tap->is_initiator && stream->directions[0].write_count <= 1;
     pending->transfer.carried = find_writes_in_stream(world, direction, tap->bytes);
 
     if (direction->first) {
@@ -312,7 +315,7 @@ void server_transfers_see_stream(const struct server_node *node, const struct li
     } else if (tap->kind == LINUX_TAP_DELIVERED) {
         struct direction *direction = &stream->directions[!tap->is_initiator];
         direction->delivered += tap->bytes.size;
-        while (direction->first && direction->first->end <= direction->delivered) {
+        while (!tap->is_orphaned && direction->first && direction->first->end <= direction->delivered) {
             report(node->world, &direction->first->transfer, false);
             drop_first(direction);
         }
