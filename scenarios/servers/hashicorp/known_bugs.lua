@@ -13,8 +13,21 @@ end
 ---@type fun(run: table): boolean
 local function installs_snapshots(run) return keeps_logging(run, "Installed remote snapshot", run.finding.member) end
 
+---The member rejected an append at the index of its own snapshot. The leader has since gone back to an older snapshot,
+---which the member deletes on arrival, because it retains only the newest ones.
+---@type fun(run: table): boolean
+local function deletes_older_snapshots(run)
+  local member = run.finding.member
+  local own = table.remove(run:select("log", "snapshot complete up to: index=%d", member))
+  if not (own and keeps_logging(run, "failed to open snapshot.*no such file", member)) then return false end
+
+  local rejection = "previous%-index=" .. own.text:match "index=(%d+)" .. " .*log not found"
+  return #run:select("log", rejection, member) > 0
+end
+
 ---@type fun(run: table): boolean
 local function misses_compacted_entry(run)
+  if deletes_older_snapshots(run) then return true end
   return keeps_logging(run, "failed to get .*log not found", run.finding.member) and not installs_snapshots(run)
 end
 
