@@ -6,6 +6,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/lock_table.h"
 #include "sim/campaign/modes/changes.h"
@@ -323,6 +324,16 @@ static bool needs_list_of_findings(const struct campaign *campaign)
            plan->base_binaries[0];
 }
 
+/* The user may believe that the parameter has cured the flaw, and that the cure has failed. */
+static void print_unused_parameter(FILE *out, const struct campaign *campaign)
+{
+    const struct check_evidence *unused = campaign_unused_input(campaign->tallies, campaign->tally_count);
+    if (unused && unused->kind == CHECK_EVIDENCE_USED_PARAM) {
+        char text[SCRIPT_TEXT_MAX];
+        fprintf(out, "unused input: %s\n", campaign_input_text(unused, text));
+    }
+}
+
 void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign)
 {
     FILE *out = printer->out;
@@ -340,6 +351,8 @@ void campaign_short_print_remarks(const struct campaign_printer *printer, const 
     /* A violation ends a run early, so it is no news that something was not tested. */
     if (verdict != CAMPAIGN_VERDICT_VIOLATED || campaign->options->plan.plant) {
         campaign_counts_print_short(out, campaign->tallies, campaign->tally_count, has_held && !has_advice);
+    } else {
+        print_unused_parameter(out, campaign);
     }
     print_undecided(out, campaign);
 
