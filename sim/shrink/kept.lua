@@ -143,7 +143,7 @@ local function leave_out_faults(pins, inputs, seeds)
   if inputs.has_nemesis then
     local without = score(with(pins, { keep = {} }), { host.seed })
     if without.failing + without.broken > 0 then
-      return "all random faults: it also fails without them, but may expect their effect"
+      return "all random faults: the script does not hold without them, and may expect their effect"
     end
   end
 
