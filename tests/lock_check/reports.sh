@@ -31,7 +31,7 @@ checks 0 'known: loss not noticed' --filter 'holder is' --known known.txt --seed
 
 test_case "shrink keeps the row that failed, which holds once the program is fixed"
 checks 1 'loss not noticed' --scenario 'the holder is cut off'
-gives 1 '^10 of 10 other seeds' shrink last --jobs 1 -o small.lua
+gives 1 '^10 of 10 other seeds' shrink last --jobs 1 --time 10min -o small.lua
 on_store 1 'loss not noticed' run small.lua --jobs 1
 sed -i "s/'deaf'/'exits'/" small.lua
 on_store 0 '^1 scenario: 1 held' run small.lua --jobs 1

@@ -75,7 +75,7 @@ write 'local early = random(1000) c:end_boot()
 for seed in 1 7; do
     gives 1 'found drawn' replay case.lua --seed $seed
     bad=$(sed -n 's/.*found drawn = "\([0-9,]*\)".*/\1/p' out)
-    gives 1 '^100 of 100 other' shrink last --param "bad=$bad" --jobs 1 -o small.lua
+    gives 1 '^100 of 100 other' shrink last --param "bad=$bad" --jobs 1 --time 10min -o small.lua
     gives 1 '8 violated' run small.lua --seeds 8 --jobs 1
     gives 0 '1 held' run small.lua --param bad=none --jobs 1
 done

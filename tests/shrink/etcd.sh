@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/../server/common.sh"
 
 test_case "a lease is named by its grant, and members by their roles"
-on_etcd 1 '^\([89]\|10\) of 10 other seeds also fail' shrink "$here/denied.lua" --seed 1 --jobs 1 -o small.lua
+on_etcd 1 '^\([89]\|10\) of 10 other seeds also fail' shrink "$here/denied.lua" --seed 1 --jobs 1 --time 10min -o small.lua
 has ':lease(lease1.id)' small.lua
 has 'leader1:pause()' small.lua
 lacks 'c\[\|spawn' small.lua

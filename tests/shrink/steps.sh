@@ -11,7 +11,7 @@ start=$root/scenarios/procedures/first-start.lua
 # becomes_test FLAW FAULT
 becomes_test() {
     gives 1 "s  needed  *without the $2 of m1 [a-z]* step [0-9]" explain last --runs 6 --jobs 1
-    gives 1 '^\([5-9]\|10\) of 10 other seeds' shrink last --jobs 1 -o small.lua
+    gives 1 '^\([5-9]\|10\) of 10 other seeds' shrink last --jobs 1 --time 10min -o small.lua
     lacks 'faultline run.*--exhaust' small.lua
     gives 1 violated run small.lua --server driver.lua --server-args "$1" --jobs 1
     gives 0 '^faults injected: [1-9]' run small.lua --server driver.lua --jobs 1

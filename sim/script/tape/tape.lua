@@ -222,7 +222,7 @@ function globals.at(what, options, fn)
     fired[m] = (fired[m] or 0) + 1
     local nth = options and options.nth or fired[m] * (options and options.every or 1)
     local machine = describe(m) -- An application has no id.
-    local is_late = machine.id and machine.id > native.members() -- Nobody had this name when `at` was called.
+    local is_late = machine.id and machine.id > native.members() -- The name was unused when `at` was called.
     local member = not is_late and machine or nil
     point = { place = place, name = what, member = member, nth = nth, only = is_late and m.id or nil,
       peer = options and options.peer and describe(options.peer) }
