@@ -33,7 +33,7 @@ write_case 'c:await_healthy()
 test_case "the same entry counts as the same failure"
 set -- --server driver.lua --seed 1 --jobs 1 --faults pause
 gives 1 '^history: .*known bug #1' run case.lua "$@"
-gives 1 '^20. actions → 4,.*; [1-5][0-9] runs' shrink case.lua "$@" --time 10min -o small.lua
+gives 1 '^20. actions → 4,.*; [1-5][0-9] runs' shrink case.lua "$@" -o small.lua
 has '^-- Violates "durability"' small.lua
 has ':may_exit()' small.lua
 gives 1 '^durability: .*known bug #1' run small.lua --server driver.lua --jobs 1
