@@ -68,7 +68,7 @@ Test(trail_search, random_bytes_give_a_printable_label_and_no_short_match)
     uint32_t rounds = getenv("FAULTLINE_DEEP") ? 1000000 : 5000;
     uint32_t match_count = 0;
     for (uint32_t round = 0; round < rounds; round++) {
-        uint8_t bytes[400];
+        uint8_t bytes[400] = {0};
         size_t size = sim_random_between(&random, 64, sizeof bytes);
         for (size_t at = 0; at < size; at++) {
             bytes[at] = (uint8_t)sim_random_below(&random, 256);

@@ -129,9 +129,10 @@ static int begin(lua_State *lua)
 
 static int note_single_steps(lua_State *lua)
 {
-    check_limit(sim_world_check(world_of(lua)), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
-                "each grant had one action, so any work after it was not checked; print an action at the end of a "
-                "job too");
+    check_limit(
+        sim_world_check(world_of(lua)), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+        "each grant had one action, so any work after it was not checked; print an action at the end of a "
+        "job too");
     return 0;
 }
 

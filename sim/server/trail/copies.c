@@ -11,7 +11,7 @@
 #include <assert.h>
 #include <string.h>
 
-enum { PIECE_BYTES = 1 << 15, PATH_BYTES = 4200, SHOWN_PATH_BYTES = 44 };
+enum { PIECE_BYTES = 1 << 15, PATH_BYTES = 4200, SHOWN_PATH_BYTES = 48 };
 
 /* A search for one value on one member. */
 struct scope {
@@ -149,11 +149,11 @@ static void write_path(const struct scope *scope, const struct server_copy *copy
     }
 
     const char *shown = path;
-    while (strlen(shown) > SHOWN_PATH_BYTES && strchr(shown, '/')) {
-        shown = strchr(shown, '/') + 1;
+    while (strlen(shown) > SHOWN_PATH_BYTES && strchr(shown + 1, '/')) {
+        shown = strchr(shown + 1, '/');
     }
     out[0] = '\0';
-    sim_text_append(out, SIM_LABEL_BYTES, "%s%s", shown == path ? "" : "…/", shown);
+    sim_text_append(out, SIM_LABEL_BYTES, "%s%s", shown == path ? "" : "…", shown);
 }
 
 static void choose_best(const struct scope *scope)
