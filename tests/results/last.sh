@@ -28,7 +28,6 @@ lacks warning
 gives 1 'param word=a b' replay -v last
 gives 1 'needed .*crash of m1' explain last --jobs 1 --runs 2
 gives 1 'action' shrink last --jobs 1 -o small.lua
-gives 1 'out of time (try --time 0.0001s)' shrink last --jobs 1 --time 20us
 mkdir bin
 printf '#!/bin/sh\nprintf "%%s|" "$@"\n' >bin/gdb
 chmod +x bin/gdb

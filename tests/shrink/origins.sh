@@ -71,7 +71,7 @@ runs 1 '^history: ' 'local old = c:await_leader()
     c:isolate(old) old:stall { timer = 10*s }
     c:client { endpoints = c:await_leader { other_than = old } }:put("k", "v")
     c:client { endpoints = old }:get("k")' 'cluster = { read = "lease" }, limit = 5*min,'
-gives 1 'out of time' shrink case.lua --seed 1 --jobs 1 --time 1us -o small.lua
+gives 1 'out of time (try --time 0.0001s)' shrink case.lua --seed 1 --jobs 1 --time 20us -o small.lua
 sed 's/read = "lease"//' small.lua >fixed.lua
 has ':pause()' fixed.lua
 gives 0 '1 held' run fixed.lua --seed 1
