@@ -2,6 +2,7 @@
 """Draws mutants of the code that gives verdicts. Each lacks one operand of a compound condition, in C or Lua."""
 import hashlib
 import re
+from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -12,6 +13,8 @@ AREAS = {
     "checkers": ["sim/check/client", "sim/check/liveness", "sim/check/models", "sim/check/raft", "sim/check/service"],
     "faults": ["sim/disk", "sim/script/faults", "sim/world/faults", "sim/world/network"],
     "audit": ["sim/script/audit"],
+    "locks": ["sim/script/lock_check/*.lua"],
+    "templates": ["sim/drivers/repl*.lua", "sim/drivers/shapes.lua", "sim/drivers/template*.lua"],
     "reports": ["reports", "sim/campaign/brief.c", "sim/campaign/print.c", "sim/campaign/short_layout.c"],
 }
 
@@ -36,15 +39,15 @@ class Mutant:
     start: int
     end: int
     removed: str
+    repeat: int  # Counts the equal operands of the file, from 1.
 
+    @property
+    def name(self):
+        """The name has no position, so that an edit elsewhere leaves it alone."""
+        return f"{self.file} {self.removed} {self.repeat}"
 
-def patch(root, mutants):
-    """The mutants of one file in the format of apply.pl, with the whole file as the context."""
-    text = changed = (root / mutants[0].file).read_text()
-    for mutant in mutants:
-        changed = changed[:mutant.start] + " " * (mutant.end - mutant.start) + changed[mutant.end:]
-    return (f"id: drawn\nsource: draw.py\nfile: {mutants[0].file}\nbreaks: a verdict\nfinds: the tests\n"
-            f"--- find\n{text}--- replace\n{changed}--- end\n")
+    def __str__(self):
+        return f"{self.area} {self.file}:{self.line} without `{self.removed}`"
 
 
 def operand_edge(tokens, joint, step, language):
@@ -90,23 +93,35 @@ def removals(text, language):
             yield token.start(), tokens[last].end()
 
 
-def mutants_of(root, area, paths):
-    for path in sorted(file for path in paths for file in [root / path, *(root / path).rglob("*")]):
-        if path.suffix in TOKENS:
-            text = path.read_text()
-            for start, end in removals(text, path.suffix):
-                yield Mutant(area, str(path.relative_to(root)), text.count("\n", 0, start) + 1, start, end,
-                             " ".join(text[start:end].split()))
+def mutants_of(root, area, patterns):
+    matches = [path for pattern in patterns for path in root.glob(pattern)]
+    for path in sorted({file for match in matches for file in [match, *match.rglob("*")]}):
+        if path.suffix not in TOKENS:
+            continue
+        text, seen = path.read_text(), Counter()
+        for start, end in removals(text, path.suffix):
+            removed = " ".join(text[start:end].split())
+            seen[removed] += 1
+            yield Mutant(area, str(path.relative_to(root)), text.count("\n", 0, start) + 1, start, end, removed, seen[removed])
 
 
-def draw(root, key, count, areas=AREAS):
-    """A mutant's rank depends on its file and text, so an edit elsewhere hardly changes the sample."""
+def all_mutants(root, areas=AREAS):
+    return [mutant for area, patterns in areas.items() for mutant in mutants_of(Path(root), area, patterns)]
+
+
+def within(mutants, places):
+    """A place is a folder, a file or FILE:LINE. No place means all."""
+    def is_named(mutant):
+        return any(place in (mutant.file, f"{mutant.file}:{mutant.line}") or mutant.file.startswith(f"{place.rstrip('/')}/")
+                   for place in places)
+
+    return [mutant for mutant in mutants if not places or is_named(mutant)]
+
+
+def draw(mutants, key, count):
+    """A mutant's rank in its area depends only on its name and the key."""
     ranked = []
-    for area, paths in areas.items():
-        seen, ranks = {}, {}
-        for mutant in mutants_of(Path(root), area, paths):
-            name = f"{key} {mutant.file} {mutant.removed}"
-            seen[name] = seen.get(name, 0) + 1
-            ranks[mutant] = hashlib.sha256(f"{name} {seen[name]}".encode()).digest()
-        ranked += enumerate(sorted(ranks, key=ranks.get))
+    for area in dict.fromkeys(mutant.area for mutant in mutants):
+        own = [mutant for mutant in mutants if mutant.area == area]
+        ranked += enumerate(sorted(own, key=lambda mutant: hashlib.sha256(f"{key} {mutant.name}".encode()).digest()))
     return [mutant for _, mutant in sorted(ranked, key=lambda pair: pair[0])[:count]]

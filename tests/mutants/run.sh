@@ -149,9 +149,8 @@ surviving_claim() {
 
 if [ -n "$verdicts" ]; then
     [ -n "$build" ] || usage
-    mkdir -p "$work-verdicts"
     # shellcheck disable=SC2086 # It is a list.
-    exec python3 -B "$here/verdicts.py" "$build" "$work-verdicts" "$key" "${random:-30}" "$seconds" $only
+    exec python3 -B "$here/verdicts.py" "$build" "$key" "${random:-30}" "$seconds" $only
 fi
 
 mkdir -p "$work"

@@ -2,7 +2,7 @@
 """Turns the marks of recorder.c into sets of source lines.
 
 A block starts at its call of the recorder, and ends at the next such call or with its function. Its lines are those that the
-program's line table gives for these addresses. A set of lines is an integer with one bit for each line.
+program's line table gives for these addresses. A set of lines has an integer for each file, with one bit for each line.
 """
 import bisect
 import re
@@ -56,7 +56,6 @@ class Lines:
     """The product's lines, and those of each block in the programs of a build folder."""
 
     def __init__(self, build):
-        self.numbers = {}
         self.blocks = {}
         self.programs = {}
         for path in [*Path(build).glob("faultline"), *Path(build).glob("tests/*")]:
@@ -77,21 +76,21 @@ class Lines:
             is_prologue = slot < 0 or calls[slot] < start
             slot += is_prologue
             if slot < len(calls) and start <= calls[slot] < end:
-                blocks[calls[slot] // CODE_BYTES_PER_MARK].add(self.numbers.setdefault((file, line), len(self.numbers)))
+                blocks[calls[slot] // CODE_BYTES_PER_MARK].add((file, line))
         return blocks
 
     def reached(self, folder):
         """The lines that the marks in `folder` stand for. Mutants and other programs that a test has linked do not count."""
-        numbers = set()
+        lines = set()
         for marks in sorted(Path(folder).glob("*")):
             if marks.name not in self.programs:
                 continue
             if marks.name not in self.blocks:
                 self.blocks[marks.name] = self.read_blocks(marks.name)
             for found in re.finditer(b"\x01", marks.read_bytes()):
-                numbers |= self.blocks[marks.name][found.start()]
+                lines |= self.blocks[marks.name][found.start()]
 
-        bits = bytearray(len(self.numbers) // 8 + 1)
-        for number in numbers:
-            bits[number // 8] |= 1 << number % 8
-        return int.from_bytes(bits, "little")
+        by_file = {}
+        for file, line in lines:
+            by_file[file] = by_file.get(file, 0) | 1 << line
+        return by_file
