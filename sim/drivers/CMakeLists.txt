@@ -2,7 +2,7 @@
 set(modules ${CMAKE_CURRENT_BINARY_DIR}/driver_modules.c)
 set(rows "")
 foreach(name check declaration globals grpc leader_evidence maelstrom network operations program protobuf replies
-        runtime shapes short_form tasks template template_client template_start template_transport
+        reply_meaning runtime shapes short_form tasks template template_client template_start template_transport
         trial trial_report trial_requests)
     faultline_c_bytes(bytes ${name}.lua)
     string(APPEND rows "    {\"${name}\", (const unsigned char[])${bytes}},\n")

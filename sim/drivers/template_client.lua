@@ -1,50 +1,21 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Performs a driver's operations from their templates, and decides what each reply shows.
---
---     the reply                         a write               a value               an absent key
---     has a learned or declared form    succeeds              counts                counts
---     differs in numbers other than 0   succeeds, in doubt    counts, in doubt      must be confirmed (*)
---     has gained or lost a 0            must be read back     counts, in doubt      must be confirmed
---     has 0 for a constant, or differs  is unknown            the read is repeated on another member
---
--- (*) If successful writes have the same new numbers, such as a cluster's id, the absence counts, in doubt.
---
--- A finding about a key in doubt is not judged; see advice.c. No reply counts as "had no effect", because servers use
--- one status for both "not the leader" and "leadership lost".
+-- Performs a driver's operations from their templates. reply_meaning.lua decides what each reply shows.
 local shared = ...
 local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
 local assert = native.assert
 local template, shapes, learned = shared.load("template"), shared.load("shapes"), shared.learned
 local replies, transport = shared.load("replies"), shared.load("template_transport")
-local client = {}
+local meaning = shared.load("reply_meaning")
+local is_written = meaning.is_written
+local client = { KINDS = meaning.KINDS, note_write = meaning.note_write }
 
 local WITNESS_KEY = "faultlinewitness"
-
----The kinds of each operation's successful replies. The first is the usual one.
----@type table<string, string[]>
-client.KINDS = {
-  put = { "stored" }, delete = { "deleted", "missing" },
-  get = { "found", "absent" }, get_own = { "own_found", "own_absent" },
-}
 
 ---@type table<string, template.request>, table<string, template.text>
 local requests, headers = {}, {}
 ---@type table<string, integer>
 local key_numbers = {}
 local key_count, serial = 0, 0
----@type table<string, boolean>
-local is_written = {}
----@type table<string, table<string, boolean>> for each key, the values that were sent
-local values_of = {}
----@type table<string, boolean> the numbers that have replaced constants in the replies to successful writes
-local is_of_success = {}
-
----@type fun(key: string, value: string)
-function client.note_write(key, value)
-  values_of[key] = values_of[key] or {}
-  values_of[key][value], is_written[value] = true, true
-  replies.note_sent(value)
-end
 
 -- --- sending ---
 
@@ -61,36 +32,6 @@ local function from_grpc(reply)
   return { status = reply.status, text = native.hide(shared.protobuf.text(object)), is_json = true, object = object }
 end
 
----@type fun(match: driver.match): string
-local function value_in(match)
-  assert(match.value, "a value comes from a shape with a slot for it")
-  local is_word = not is_written[match.value]
-  if requests.put then is_word = requests.put.places.value == "word" end
-  if is_word then return template.unescape_word(match.value) end
-  return match.value
-end
-
----@type fun(key: string, value: string): boolean
-local function begins_other_value(key, value)
-  for other in pairs(values_of[key] or {}) do
-    if #other > #value and other:sub(1, #value) == value then return true end
-  end
-  return false
-end
-
----@type fun(name: string, key: string, text: string): boolean
-local function is_whole(name, key, text)
-  if not learned.reply_end then return false end
-  local reply = as_reply(nil, text)
-  if reply.is_json or shared.is_trial then return true end
-
-  for _, kind in ipairs(client.KINDS[name]) do
-    local match = replies.match(kind, reply)
-    if match then return not (match.value and begins_other_value(key, value_in(match))) end
-  end
-  return replies.is_refusal(reply)
-end
-
 ---@type fun(name: string, m: table, key: string, value: string?): driver.reply
 local function send(name, m, key, value)
   local request, task = requests[name], tasks.current(name)
@@ -104,7 +45,8 @@ local function send(name, m, key, value)
 
   local port = tonumber(template.fill(request.port, m))
   if not request.method then
-    task.reply = as_reply(nil, transport.send_line(m, port, body, function(text) return is_whole(name, key, text) end))
+    local function is_whole(text) return meaning.is_whole(name, as_reply(nil, text), key) end
+    task.reply = as_reply(nil, transport.send_line(m, port, body, is_whole))
     return task.reply
   end
 
@@ -144,7 +86,7 @@ end
 ---@type fun(name: string, m: table, key: string, value: string?): any
 local function perform(name, m, key, value) return shared.driver[name](shared.connection_for(name, m), key, value) end
 
--- --- deciding ---
+-- --- operations ---
 
 ---@type fun(name: string, reply: driver.reply, key: string): string
 local function describe_failure(name, reply, key)
@@ -168,17 +110,15 @@ end
 ---@type fun(name: string, m: table, key: string, value: string?): true
 local function write(name, m, key, value)
   local reply = send(name, m, key, value)
-  local match = not reply.is_retrieved and replies.match(client.KINDS[name][1], reply)
-  assert(not match or match.distance < shapes.OPPOSITE, "a 0 in place of a constant acknowledges no write")
-  assert(not (match and reply.is_redirect), "a redirect acknowledges no write")
-  if match and match.distance == shapes.NEAR then
+  local outcome, match = meaning.of_write(name, reply)
+  if outcome == "success" then return true end
+  if outcome == "doubtful success" then
     note_doubt(name, reply, key)
-    for _, number in ipairs(shapes.new_numbers(match)) do is_of_success[number] = true end
+    meaning.note_success(match)
+    return true
   end
-  if match and match.distance <= shapes.NEAR then return true end
 
-  -- The reply for deleting an absent key often looks like a refusal.
-  if match or reply.is_retrieved or name == "delete" and replies.match("missing", reply) then
+  if outcome == "read back" then
     local is_read, found = aside(perform, "get", m, key)
     if is_read and found == value then
       if match then note_doubt(name, reply, key) end
@@ -188,61 +128,34 @@ local function write(name, m, key, value)
   tasks.raise("fail", describe_failure(name, reply, key))
 end
 
----A value that no client wrote is for the checkers, unless the same shape may as well hold an error, or the reply may
----have been cut short.
----@type fun(kind: string, reply: driver.reply, key: string): string?, driver.match?
-local function find_value(kind, reply, key)
-  local match = replies.match(kind, reply)
-  if not (match and match.value) then return nil end
-
-  local value = value_in(match)
-  if values_of[key] and values_of[key][value] then return value, match end
-  if match.has_defaults and value == "" then return nil end
-  local has_clear_end = reply.status or reply.is_json or learned.reply_end == "line"
-  if not has_clear_end and begins_other_value(key, value) then return nil end
-  if is_written[value] or match.distance == shapes.SAME and not match.shape.is_ambiguous then return value, match end
-end
-
 ---For a reply that may also be a failure. The member must repeat it between a write and a read that it performs.
 ---@type fun(name: string, m: table, key: string): boolean
 local function confirms_absence(name, m, key)
   local found, absent = table.unpack(client.KINDS[name])
-  assert(name == "get" and values_of[key], "only the absence of a written key needs confirming")
+  assert(name == "get", "only a read that needs a quorum is confirmed")
   native.note("an absent key looks like a failure, so it counted only if the member served other requests around it")
   client.note_write(WITNESS_KEY, "x")
   return perform("put", m, WITNESS_KEY, "x") == true
     and replies.match(absent, send(name, m, key)) ~= nil
-    and find_value(found, send(name, m, WITNESS_KEY), WITNESS_KEY) ~= nil
+    and meaning.find_value(found, send(name, m, WITNESS_KEY), WITNESS_KEY) ~= nil
 end
 
 ---@type fun(name: string, m: table, key: string): string?
 local function read(name, m, key)
-  local found, absent = table.unpack(client.KINDS[name])
   local reply = send(name, m, key)
-  local value, match = find_value(found, reply, key)
-  local absence = replies.match(absent, reply)
-  if value and not (absence and absence.distance <= match.distance) then
-    if match.distance > shapes.SAME then note_doubt(name, reply, key) end
+  local outcome, match, value = meaning.of_read(name, reply, key, tasks.current(name).scope.is_session)
+  if outcome == "failure" then tasks.raise("redirect", describe_failure(name, reply, key)) end
+
+  local is_unlearned = match.distance > shapes.SAME
+  if outcome == "value" then
+    if is_unlearned then note_doubt(name, reply, key) end
     return value
   end
 
-  -- A value may be "nil", or empty.
-  local may_be_value = absence and value and match.distance == absence.distance and (values_of[key] or {})[value]
-  if not absence or may_be_value then tasks.raise("redirect", describe_failure(name, reply, key)) end
-  local advice = absence.distance > shapes.SAME and replies.note_unlearned(name, absent, reply, key, is_written)
-
-  -- No client can have seen a value of a key that was never written. A member's own copy needs no quorum to answer.
-  if not values_of[key] or name ~= "get" then return nil end
-
-  -- A stale member cannot confirm an absence, because the confirming write fails or brings it up to date.
-  local has_error_status = shapes.http_status(reply) >= 500
-  local is_like_success = absence.distance == shapes.NEAR and not has_error_status
-  for _, number in ipairs(shapes.new_numbers(absence)) do
-    is_like_success = is_like_success and is_of_success[number]
-  end
-  if is_like_success and tasks.current(name).scope.is_session then
+  local advice = is_unlearned and replies.note_unlearned(name, client.KINDS[name][2], reply, key, is_written)
+  if outcome == "doubtful absence" then
     native.note_doubt(key, advice)
-  elseif absence.distance > shapes.SAME or has_error_status then
+  elseif outcome == "unconfirmed absence" then
     local is_ok, is_confirmed = aside(confirms_absence, name, m, key)
     if not (is_ok and is_confirmed) then tasks.raise("redirect", "the read failed, or the key is absent") end
   end
@@ -272,6 +185,7 @@ function client.install(driver)
     end
   end
   assert(first, "the client of templates has a request")
+  if requests.put then meaning.value_place = requests.put.places.value end
   replies.declare(driver.replies, first.method)
 
   local what = check.at("headers")

@@ -1,0 +1,143 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Decides what a reply shows, from the known shapes and the values that clients have sent. Nothing here does I/O.
+--
+--     the reply                         a write               a value               an absent key
+--     has a learned or declared form    succeeds              counts                counts
+--     differs in numbers other than 0   succeeds, in doubt    counts, in doubt      must be confirmed (*)
+--     has gained or lost a 0            must be read back     counts, in doubt      must be confirmed
+--     has 0 for a constant, or differs  is unknown            the read is repeated on another member
+--
+-- (*) If successful writes have the same new numbers, such as a cluster's id, the absence counts, in doubt.
+--
+-- A finding about a key in doubt is not judged; see advice.c. No reply counts as "had no effect", because servers use
+-- one status for both "not the leader" and "leadership lost".
+local shared = ...
+local assert, learned = shared.native.assert, shared.learned
+local template, shapes, replies = shared.load("template"), shared.load("shapes"), shared.load("replies")
+
+---@class driver.reply_meaning
+---@field value_place? template.place of the value in `put`, if that is a template
+local meaning = {}
+
+---The kinds of each operation's successful replies. The first is the usual one.
+---@type table<string, string[]>
+meaning.KINDS = {
+  put = { "stored" }, delete = { "deleted", "missing" },
+  get = { "found", "absent" }, get_own = { "own_found", "own_absent" },
+}
+
+---@type table<string, boolean>
+local is_written = {}
+meaning.is_written = is_written
+---@type table<string, table<string, boolean>> for each key, the values that were sent
+local values_of = {}
+---@type table<string, boolean> the numbers that have replaced constants in the replies to successful writes
+local is_of_success = {}
+
+---@type fun(key: string, value: string)
+function meaning.note_write(key, value)
+  values_of[key] = values_of[key] or {}
+  values_of[key][value], is_written[value] = true, true
+  replies.note_sent(value)
+end
+
+---@param match driver.match of a write's doubtful success
+function meaning.note_success(match)
+  for _, number in ipairs(shapes.new_numbers(match)) do is_of_success[number] = true end
+end
+
+---@type fun(match: driver.match): string
+local function value_in(match)
+  assert(match.value, "a value comes from a shape with a slot for it")
+  local is_word = not is_written[match.value]
+  if meaning.value_place then is_word = meaning.value_place == "word" end
+  if is_word then return template.unescape_word(match.value) end
+  return match.value
+end
+
+---@type fun(key: string, value: string): boolean
+local function begins_other_value(key, value)
+  for other in pairs(values_of[key] or {}) do
+    if #other > #value and other:sub(1, #value) == value then return true end
+  end
+  return false
+end
+
+---Whether no longer reply can begin with this one, which has not ended its line.
+---@type fun(name: string, reply: driver.reply, key: string): boolean
+function meaning.is_whole(name, reply, key)
+  if not learned.reply_end then return false end
+  if reply.is_json or shared.is_trial then return true end
+
+  for _, kind in ipairs(meaning.KINDS[name]) do
+    local match = replies.match(kind, reply)
+    if match then return not (match.value and begins_other_value(key, value_in(match))) end
+  end
+  return replies.is_refusal(reply)
+end
+
+---@param name string
+---@param reply driver.reply
+---@return "success"|"doubtful success"|"read back"|"unknown"
+---@return driver.match|false|nil # with the usual reply
+function meaning.of_write(name, reply)
+  local match = not reply.is_retrieved and replies.match(meaning.KINDS[name][1], reply)
+  assert(not match or match.distance < shapes.OPPOSITE, "a 0 in place of a constant acknowledges no write")
+  assert(not (match and reply.is_redirect), "a redirect acknowledges no write")
+  if match and match.distance == shapes.NEAR then return "doubtful success", match end
+  if match and match.distance == shapes.SAME then return "success", match end
+
+  -- The reply for deleting an absent key often looks like a refusal.
+  if match or reply.is_retrieved or name == "delete" and replies.match("missing", reply) then
+    return "read back", match
+  end
+  return "unknown"
+end
+
+---A value that no client wrote is for the checkers, unless the same shape may as well hold an error, or the reply may
+---have been cut short.
+---@type fun(kind: string, reply: driver.reply, key: string): string?, driver.match?
+function meaning.find_value(kind, reply, key)
+  local match = replies.match(kind, reply)
+  if not (match and match.value) then return nil end
+
+  local value = value_in(match)
+  if values_of[key] and values_of[key][value] then return value, match end
+  if match.has_defaults and value == "" then return nil end
+  local has_clear_end = reply.status or reply.is_json or learned.reply_end == "line"
+  if not has_clear_end and begins_other_value(key, value) then return nil end
+  if is_written[value] or match.distance == shapes.SAME and not match.shape.is_ambiguous then return value, match end
+end
+
+---@param name string
+---@param reply driver.reply
+---@param key string
+---@param is_checked boolean? the checkers see this read, and so can take a doubt into account
+---@return "value"|"absence"|"doubtful absence"|"unconfirmed absence"|"failure"
+---@return driver.match?
+---@return string? value
+function meaning.of_read(name, reply, key, is_checked)
+  local found, absent = table.unpack(meaning.KINDS[name])
+  local value, match = meaning.find_value(found, reply, key)
+  local absence = replies.match(absent, reply)
+  if value and not (absence and absence.distance <= match.distance) then return "value", match, value end
+
+  -- A value may be "nil", or empty.
+  local may_be_value = absence and value and match.distance == absence.distance and (values_of[key] or {})[value]
+  if not absence or may_be_value then return "failure" end
+
+  -- No client can have seen a value of a key that was never written. A member's own copy needs no quorum to answer.
+  if not values_of[key] or name ~= "get" then return "absence", absence end
+
+  -- A stale member cannot confirm an absence, because the confirming write fails or brings it up to date.
+  local has_error_status = shapes.http_status(reply) >= 500
+  local is_like_success = absence.distance == shapes.NEAR and not has_error_status
+  for _, number in ipairs(shapes.new_numbers(absence)) do
+    is_like_success = is_like_success and is_of_success[number]
+  end
+  if is_like_success and is_checked then return "doubtful absence", absence end
+  if absence.distance > shapes.SAME or has_error_status then return "unconfirmed absence", absence end
+  return "absence", absence
+end
+
+return meaning
