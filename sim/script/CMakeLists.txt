@@ -5,6 +5,7 @@ faultline_sources(sim
         arguments.c
         assertions.c
         audit/audit.c
+        audit/excuse.c
         audit/turn.c
         bindings/application.c
         bindings/application_options.c
@@ -189,7 +190,7 @@ faultline_embed(faultline_sim script_tape_lua_text tape/lua_text.lua)
 faultline_embed(faultline_sim script_tape_origins_text tape/origins.lua)
 faultline_embed(faultline_sim script_workloads_text workloads.lua)
 faultline_embed(faultline_sim script_measure_text measure/measure.lua)
-foreach(name audit copies operations steps turn)
+foreach(name audit copies differences operations steps turn)
     faultline_embed(faultline_sim script_audit_${name}_text audit/${name}.lua)
 endforeach()
 foreach(name applications figures leases probes)

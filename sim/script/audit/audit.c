@@ -4,6 +4,7 @@
 #include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
+#include "sim/script/audit/excuse.h"
 #include "sim/script/audit/turn.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
@@ -146,46 +147,12 @@ static int list_keys(lua_State *lua)
     return script_wait_hook(lua, call, SIM_HOOK_LIST_KEYS, script_check_member(lua, 1, call), end_read_copy);
 }
 
-static bool can_impair(const struct sim_fault_span *span, uint64_t members)
+static uint64_t tail_latency_ns(void *world, uint32_t from, uint32_t to)
 {
-    /* A cluster must work despite these. The audit makes some of the requests itself. */
-    static const bool is_harmless[SIM_KIND_COUNT] = {
-        [SIM_KIND_SKEW] = true,          [SIM_KIND_LOCK_HOLD] = true,   [SIM_KIND_MEMBERSHIP] = true,
-        [SIM_KIND_UPDATE_MEMBER] = true, [SIM_KIND_MOVE_LEADER] = true, [SIM_KIND_DEFRAG] = true,
-        [SIM_KIND_COMPACT] = true};
-    bool hits_sender = sim_machine_set_count(&span->machines) == 0 || (span->machines.members & members) != 0;
-    bool hits_receiver = sim_machine_set_count(&span->peers) == 0 || (span->peers.members & members) != 0;
-    return !is_harmless[span->kind] && hits_sender && hits_receiver;
-}
-
-static bool is_fast_link(struct sim_world *world, uint32_t from, uint32_t to)
-{
-    enum { DELAYS_PER_ELECTION = 16 };
     static const uint64_t tail = UINT64_MAX / 100 * 99;
     struct sim_link_options link;
     sim_link_options(world, from, to, &link);
-    return sim_dist_at(&link.latency, tail) <= sim_longest_election_ns(world) / DELAYS_PER_ELECTION;
-}
-
-/* The record takes any latency above the scenario's for a fault. One that is far below the election timeout excuses no
- * member, unless much data must move. Only a delay that is still in force has a known size. */
-static bool is_short_delay(struct sim_world *world, const struct sim_fault_span *span)
-{
-    if (span->to_ns != UINT64_MAX || sim_data_allowance_ns(world) > 0) {
-        return false;
-    }
-    if (span->kind != SIM_KIND_LATE) {
-        return span->kind == SIM_KIND_STORM && is_fast_link(world, 0, 0);
-    }
-
-    for (uint32_t from = 0; (from = sim_machine_set_next(&span->machines, from)) != 0;) {
-        for (uint32_t to = 0; (to = sim_machine_set_next(&span->peers, to)) != 0;) {
-            if (from != to && !is_fast_link(world, from, to)) {
-                return false;
-            }
-        }
-    }
-    return true;
+    return sim_dist_at(&link.latency, tail);
 }
 
 /* native.find_fault(members, since) returns the kind and the end of the last fault that has affected them after that
@@ -194,16 +161,14 @@ static int find_fault(lua_State *lua)
 {
     uint64_t members = script_check_members(lua, 1, call);
     uint64_t since_ns = script_check_ns(lua, 2, call);
-    uint32_t count = 0;
-    const struct sim_fault_span *spans = sim_fault_spans(world_of(lua), &count);
-    const struct sim_fault_span *last = NULL;
-    for (uint32_t slot = 0; slot < count; slot++) {
-        if (spans[slot].to_ns > since_ns && can_impair(&spans[slot], members) &&
-            !is_short_delay(world_of(lua), &spans[slot])) {
-            last = &spans[slot];
-            since_ns = last->to_ns;
-        }
-    }
+    struct sim_world *world = world_of(lua);
+    struct script_excuse_facts facts = {.election_ns = sim_longest_election_ns(world),
+                                        .has_much_data = sim_data_allowance_ns(world) > 0,
+                                        .latency_ns = tail_latency_ns,
+                                        .network = world};
+    facts.spans = sim_fault_spans(world, &facts.span_count);
+
+    const struct sim_fault_span *last = script_excuse_find(&facts, members, since_ns);
     if (!last) {
         return 0;
     }
@@ -326,9 +291,9 @@ int script_audit_load(lua_State *lua)
                                        {"violate", violate},
                                        {"wrong", refuse_step},
                                        {NULL, NULL}};
-    static const unsigned char *const modules[] = {script_audit_operations_text, script_audit_copies_text,
-                                                   script_audit_turn_text, script_audit_steps_text,
-                                                   script_audit_audit_text};
+    static const unsigned char *const modules[] = {
+        script_audit_operations_text, script_audit_differences_text, script_audit_copies_text,
+        script_audit_turn_text,       script_audit_steps_text,       script_audit_audit_text};
     enum { MODULE_COUNT = sizeof modules / sizeof modules[0] };
     static struct base_buffer codes[MODULE_COUNT];
     lua_settop(lua, 2);

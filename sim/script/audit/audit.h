@@ -7,6 +7,7 @@ struct lua_State;
 
 /* The texts of the modules, which the build provides. Each ends with a zero. */
 extern const unsigned char script_audit_operations_text[];
+extern const unsigned char script_audit_differences_text[];
 extern const unsigned char script_audit_copies_text[];
 extern const unsigned char script_audit_steps_text[];
 extern const unsigned char script_audit_audit_text[];

@@ -4,7 +4,7 @@
 -- Every demand is repeated for 30 election timeouts. If it still fails, the member is blamed only if the run's record
 -- shows no other fault on the audited members in that time. A scenario that `shrink` has robbed of its healing
 -- therefore does not fail here. A cluster without a leader is left to the final checks, which know its excuses.
-local _, native, operations, _, turn, steps = ...
+local _, native, operations, _, _, turn, steps = ...
 local now, offers, sleep = native.now, native.offers, native.sleep
 local assert = native.assert
 

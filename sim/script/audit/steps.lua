@@ -2,12 +2,12 @@
 -- The steps of c:audit, in their order. A step that could repair a member follows those that only look at it.
 --
 -- Transfers and changes use the original methods, because `explain` lets those of `c` fail in order to omit them.
-local cluster, native, operations, compare_copies, turn = ...
+local cluster, native, operations, _, compare_copies, turn = ...
 local now, offers, sleep = native.now, native.offers, native.sleep
 local assert = native.assert
 
 local IDLE_ELECTIONS = 2.5 -- Longer than any follower waits for a heartbeat.
-local HARMLESS_DELAYS_PER_ELECTION = 20 -- audit.c takes such a delay for no fault.
+local HARMLESS_DELAYS_PER_ELECTION = 20 -- excuse.c takes such a delay for no fault.
 
 ---@class audit.step
 ---@field name string
