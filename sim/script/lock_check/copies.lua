@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The copies that compete for a lock: starts them, reads their lines, and waits for their work.
-local native, history, _, _, programs, store, verdict = ...
+local native, history, _, _, programs, store, _, verdict = ...
 local at, max, now, offers, random, sleep, wait = at, math.max, now, offers, random, sleep, programs.wait
 local copies = {}
 

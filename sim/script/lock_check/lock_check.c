@@ -334,10 +334,11 @@ static int load_lock_modules(lua_State *lua)
 {
     static const unsigned char *const modules[] = {script_lock_history_text, script_lock_flaws_text,
                                                    script_lock_outcome_text, script_lock_programs_text,
-                                                   script_lock_store_text,   script_lock_verdict_text,
-                                                   script_lock_copies_text,  script_lock_steps_text,
-                                                   script_lock_trials_text,  script_lock_random_text,
-                                                   script_lock_rows_text,    script_lock_declare_text};
+                                                   script_lock_store_text,   script_lock_assessment_text,
+                                                   script_lock_verdict_text, script_lock_copies_text,
+                                                   script_lock_steps_text,   script_lock_trials_text,
+                                                   script_lock_random_text,  script_lock_rows_text,
+                                                   script_lock_declare_text};
     enum { MODULE_COUNT = sizeof modules / sizeof modules[0] };
     static struct base_buffer codes[MODULE_COUNT];
     luaL_checkstack(lua, 2 * MODULE_COUNT + LUA_MINSTACK, call);

@@ -28,6 +28,7 @@ extern const unsigned char script_lock_trials_text[];
 extern const unsigned char script_lock_random_text[];
 extern const unsigned char script_lock_rows_text[];
 extern const unsigned char script_lock_signs_text[];
+extern const unsigned char script_lock_assessment_text[];
 extern const unsigned char script_lock_client_rows_text[];
 extern const unsigned char script_lock_declare_text[];
 

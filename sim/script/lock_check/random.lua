@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The random faults of a lock check. Their lengths follow the measured lease, and the holder is their likeliest victim.
 -- The faults come one at a time, because flaws.lua tells from the faults which copy is wrong.
-local native, _, _, _, programs, _, verdict, copies = ...
+local native, _, _, _, programs, _, _, verdict, copies = ...
 local choose, fault_kinds, offers, random, sleep = choose, fault_kinds, offers, random, sleep
 local now, random_fault = now, random_fault
 

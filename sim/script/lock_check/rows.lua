@@ -3,7 +3,7 @@
 --
 -- Every row first fails a holder, and waits until the lock has moved. The time from that holder's grant to the next is
 -- the run's period. No lease is longer, so all later waits and faults are multiples of it.
-local native, _, _, _, programs, store, verdict, copies, _, trials, inject_random = ...
+local native, _, _, _, programs, store, _, verdict, copies, _, trials, inject_random = ...
 local except, max, now, offers, sleep = programs.except, math.max, now, offers, sleep
 
 local FAULT_PERIODS, CALM_PERIODS, SHORTEST_PERIOD = 2, 1.25, 2

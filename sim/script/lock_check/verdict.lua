@@ -1,46 +1,11 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Turns the flaws of a run into its finding, the figures of its row in the table, and its picture.
-local native, history, flaws, outcome, programs = ...
+-- Reports what assessment.lua makes of a run: its finding, the figures of its row in the table, and its picture.
+local native, history, _, outcome, programs, _, assessment = ...
 local assert = native.assert
 local max, now = math.max, now
 local verdict = {}
 
 local DRAWN_TENURES_MAX, PICTURE_COLUMNS = 300, 400
-local INSTANT = 1e-4 -- No message travels in this time.
-
--- The rule and the message make up a signature, so users' files of known findings depend on them.
-local KINDS = {
-  loss = { rule = "loss not noticed", message = "%s worked beyond its lease" },
-  false_grant = { rule = "false grant", message = "%s was told that it holds the lock" },
-  no_failover = { rule = "no failover", message = "%s did not take the lock" },
-  bad_token = { rule = "bad token", message = "the token of %s did not rise" },
-  needs_fencing = { rule = "needs fencing", message = "%s made one stale action after a pause",
-    note = 'every lease allows that; print a fencing token, or declare accept = "needs fencing"' },
-}
-local DELAY_NOTE = 'the reply was late by at least as long; count the lease from the request, or declare '
-  .. 'accept = "needs fencing"'
-
----An empty side of a fault stands for all machines.
----@type fun(h: lock.history, names: string[]): boolean
-local function has_store(h, names)
-  for _, name in ipairs(names) do
-    if not h.copies[name] then return true end
-  end
-  return #names == 0
-end
-
----@type fun(run: lock.run): lock.flaw[]
-local function find_flaws(run)
-  local h, faults = run.history, native.faults()
-  for _, fault in ipairs(faults) do
-    fault.copies = {}
-    for _, name in ipairs(fault.machines) do fault.copies[name] = has_store(h, fault.peers) end
-    for _, name in ipairs(fault.peers) do fault.copies[name] = fault.copies[name] or has_store(h, fault.machines) end
-    fault.hits_store = has_store(h, fault.machines) and has_store(h, fault.peers)
-  end
-  return flaws.find(h, { faults = faults, failover = run.failover, period = run.period, trials = run.trials,
-    delays = run.delays })
-end
 
 ---Steps that the picture could not tell apart become one box.
 ---@type fun(app: faultline.application, state: string, steps: number[], first: integer, last: integer)
@@ -86,23 +51,9 @@ function verdict.end_fault(run)
   run.fault_began = nil
 end
 
----@type fun(run: lock.run, flaw: lock.flaw): boolean?
-local function is_accepted(run, flaw)
-  return run.options.accept and (flaw.kind == "needs_fencing" or flaw.is_within_delay)
-end
-
 ---@type fun(run: lock.run, found: lock.flaw[])
 local function record_figures(run, found)
-  local overlap, stale, fenced, accepted = 0, 0, 0, 0
-  for _, flaw in ipairs(found) do
-    overlap, stale = max(overlap, flaw.length or 0), max(stale, flaw.count or 0)
-    if flaw.kind == "fenced" then
-      fenced = fenced + flaw.fenced
-    elseif is_accepted(run, flaw) then
-      accepted = accepted + flaw.count
-    end
-  end
-
+  local overlap, stale, fenced, accepted = assessment.figures(run, found)
   verdict.end_fault(run)
   outcome.record_time("nobody_worked", run.nobody_worked)
   outcome.record_time("two_worked", overlap)
@@ -123,29 +74,6 @@ end
 
 -- --- findings ---
 
----@type fun(run: lock.run, flaw: lock.flaw): table[]
-local function witness_of(run, flaw)
-  local old, new = flaw.old, flaw.new
-  if not (old and new) then return {} end
-
-  return {
-    { run.by_name[old.copy], history.end_of(old), "still works" },
-    { run.by_name[new.copy], new.granted, "gets the lock" },
-    { run.by_name[old.copy], old.granted, "gets the lock" },
-  }
-end
-
----@type fun(run: lock.run, flaw: lock.flaw): check.finding
-local function finding_of(run, flaw)
-  local kind, detail = KINDS[flaw.kind], flaw.detail
-  if flaw.trial then detail = detail .. "; " .. flaw.trial.text end
-
-  local note = kind.note or run.note
-  if flaw.is_within_delay then note = kind.note or DELAY_NOTE end
-  return { rule = kind.rule, message = kind.message:format(flaw.copy), detail = detail, note = note, time = now(),
-    copy = run.by_name[flaw.copy], other = run.by_name[flaw.other], lines = witness_of(run, flaw) }
-end
-
 ---Keeps a known flaw from causing others: a copy that works without the lock would never take it again.
 ---@type fun(run: lock.run, flaw: lock.flaw)
 local function contain(run, flaw)
@@ -161,7 +89,7 @@ end
 
 ---@type fun(run: lock.run, found: lock.flaw[], flaw: lock.flaw)
 local function report(run, found, flaw)
-  local finding = finding_of(run, flaw)
+  local finding = assessment.finding_of(run, flaw, now())
   if outcome.maybe_accept(run, finding) then return contain(run, flaw) end
 
   record_figures(run, found)
@@ -173,13 +101,12 @@ end
 ---`conclude`, so that it hides no bug.
 ---@type fun(run: lock.run, own: lock.flaw?): lock.flaw[]
 function verdict.check_bugs(run, own)
-  local found = find_flaws(run)
+  local found = assessment.find_flaws(run, native.faults())
   found[#found + 1] = own
   native.count_check()
 
   for _, flaw in ipairs(found) do
-    local is_bug = flaw.kind ~= "fenced" and flaw.kind ~= "needs_fencing"
-    if is_bug and not is_accepted(run, flaw) then report(run, found, flaw) end
+    if assessment.is_bug(run, flaw) then report(run, found, flaw) end
   end
   return found
 end
@@ -190,7 +117,7 @@ function verdict.has_stale_step(run, app, since)
   local tenure = run.history.copies[app.name].tenure
   if not tenure or history.end_of(tenure) < since then return false end
 
-  for _, flaw in ipairs(find_flaws(run)) do
+  for _, flaw in ipairs(assessment.find_flaws(run, native.faults())) do
     if flaw.tenure == tenure then return true end
   end
   return false
@@ -200,14 +127,14 @@ end
 function verdict.conclude(run)
   local found = verdict.check_bugs(run)
   for _, flaw in ipairs(found) do
-    if flaw.kind == "needs_fencing" and not is_accepted(run, flaw) then report(run, found, flaw) end
+    if assessment.needs_fencing(run, flaw) then report(run, found, flaw) end
   end
 
   if not history.has_second_step(run.history) then
     native.note_limit("each grant had one action, so any work after it was not checked; "
       .. "print an action at the end of a job too")
   end
-  if not run.history.highest and history.longest_tenure(run.history) < INSTANT then
+  if assessment.hides_overlaps(run.history) then
     native.give_up("each grant and its action came at once, so no overlap could show; print one at the job's end too")
   end
 
