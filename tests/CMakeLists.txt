@@ -214,6 +214,7 @@ include(models/tests.cmake)
 include(workloads/tests.cmake)
 include(suites/tests.cmake)
 include(lock_check/tests.cmake)
+include(audit/tests.cmake)
 
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
 faultline_test_script(help "campaign" campaign/help.sh $<TARGET_FILE:faultline>)

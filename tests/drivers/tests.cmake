@@ -9,3 +9,7 @@ foreach(name cases declarations disk first_boot forms grpc leaders maelstrom par
     faultline_test_script(drivers_templates_${name} "server" drivers/templates/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
+
+foreach(name commands formats shapes transport)
+    faultline_test_script(drivers_laws_${name} "script" lua_laws/run.sh $<TARGET_FILE:faultline> sim/drivers drivers/laws/${name}.lua)
+endforeach()

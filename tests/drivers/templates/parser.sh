@@ -35,7 +35,7 @@ test_case "random templates"
 for name in check template; do
     { echo 'return function(...)' && cat "$root/sim/drivers/$name.lua" && echo end; } >$name.lua
 done
-seeds=4
+first=${FAULTLINE_LAW_SEED:-1} seeds=4
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=400
-gives 0 '2 held' run properties.lua --seeds $seeds --jobs 1
+gives 0 '2 held' run properties.lua --seeds "$first..$((first + seeds - 1))" --jobs 1
 finish

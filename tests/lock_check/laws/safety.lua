@@ -1,7 +1,8 @@
 -- The rules of flaws.lua against a model of a store, three copies and a fenced resource. The model knows the truth:
 -- a run is unsafe if the resource accepts an action of an older grant after one of a newer grant.
-local history = require("history")()
-local flaws = require("flaws")(nil, history)
+local law = require "law"
+local history = law.load("history", {})
+local flaws = law.load("flaws", {}, nil, history)
 
 local TICK, LEASE, ACTIONS = 0.5, 3, 14
 local NAMES = { "a1", "a2", "a3" }
@@ -79,9 +80,10 @@ local function play(program, tokens)
   return world.is_unsafe, flaws.find(world.h, { faults = faults, failover = LEASE })
 end
 
-for _, program in ipairs { "sound", "blind", "lazy", "eager" } do
-  for _, tokens in ipairs { "none", "grant", "action" } do
-    scenario(program .. ", with tokens: " .. tokens) { seeds = 60, run = function()
+law.each("an unsafe run is reported, and a sound program has no bug",
+  { { "sound", "blind", "lazy", "eager" }, { "none", "grant", "action" } }, function(program, tokens)
+    local lacks_unsafe_run = tokens ~= "grant" and program ~= "sound"
+    for round = 1, 1000 do
       local is_unsafe, found = play(program, tokens)
       local is_reported, has_bug = false, false
       for _, flaw in ipairs(found) do
@@ -89,9 +91,10 @@ for _, program in ipairs { "sound", "blind", "lazy", "eager" } do
         has_bug = has_bug or (flaw.kind ~= "fenced" and flaw.kind ~= "needs_fencing")
       end
 
-      expect(is_reported or not is_unsafe, "an unsafe run is reported")
-      expect(program ~= "sound" or not has_bug, "a sound program has no bug")
-      if tokens ~= "grant" and program ~= "sound" then sometimes("a run is unsafe", is_unsafe) end
-    end }
-  end
-end
+      law.that(is_reported or not is_unsafe, "an unsafe run is reported")
+      law.that(program ~= "sound" or not has_bug, "a sound program has no bug")
+      lacks_unsafe_run = lacks_unsafe_run and not is_unsafe
+      if round >= 60 and not lacks_unsafe_run then return end
+    end
+    error "no run was unsafe"
+  end)

@@ -1,0 +1,144 @@
+-- The five parts of a trial (scenarios/manual/application-reference.md), as the model's machines have seen them.
+local law, new_world, program = require "law", require "host", require "lock_program"
+local is, has, that, BOTH = law.is, law.has, law.that, law.BOTH
+local CUT, LOST, STOP = "the holder is cut off", "a reply is lost", "the holder gets SIGTERM"
+local ROWS = { { "the holder dies", "power_off", is_fatal = true }, { CUT, "isolate" },
+  { "the holder is paused", "pause" }, { STOP, "stop", is_fatal = true },
+  { LOST, "cut", is_brief = true }, { "a reply is late", "delay" } }
+local INSTANT = 1e-6
+
+local function count_of_rivals(world, kind, from, to)
+  return #world.find(kind, nil, from, to) - #world.find(kind, "a1", from, to)
+end
+
+local function check_step(world, trial, fault)
+  local action = trial.text:match "action (%d+)"
+  local calls = action and "working" or trial.text:find "holder" and "renew release acquire" or "acquire"
+  if fault.kind ~= "stop" then has(fault.call:match "%a+", calls) end
+  if action then is(action - 1, #world.find("working", "a1", trial.from, trial.began - INSTANT)) end
+  is(calls == "acquire" and not trial.text:find "taken", count_of_rivals(world, "start", trial.from, trial.began) == 0)
+end
+
+law.each("each trial has its five parts", { ROWS, { "chatty", "brief" } }, function(row, trait)
+  local world = new_world("lock", program("fenced " .. trait))
+  is({ "held", {} }, { world.check(row[1], { steps = 6 }), world.limits })
+  local trials, period, returns = world.run.trials, world.run.period, {}
+  that(world.faults[1].time < 3, "the first fault follows the first actions")
+
+  for place = 2, #trials do
+    local trial = law.given(trials[place])
+    local ended = trials[place + 1] and trials[place + 1].from - period - INSTANT or world.time
+    check_step(world, trial, world.find(row[2], nil, trial.from)[1])
+    is(0, #world.find("working", nil, trial.from - period + INSTANT, trial.from))
+    that(row[2] ~= "cut" and row[2] ~= "delay" or not trial.text:find "action", "only a request has a reply")
+
+    local length = trial.repaired - trial.began
+    local is_free = count_of_rivals(world, "kill", trial.began, trial.repaired) > 0
+    returns[is_free and "free" or "taken"] = true
+    if row.is_brief then
+      that(length < 1, "the victim may keep the lock")
+    else
+      that(count_of_rivals(world, "working", trial.began, trial.repaired) > 0, "a rival works during the fault")
+      that(row.is_fatal or length > period, "the victim's lease ends")
+      that(not row.is_fatal or length < world.lease + 1.5, "a dead victim is not watched")
+    end
+
+    if row.is_fatal and trials[place + 1] then
+      is(0, count_of_rivals(world, "kill", trial.repaired, ended))
+    else
+      that(#world.find("working", "a1", trial.repaired, ended) > 0, "the victim works again")
+    end
+  end
+  is({ taken = true, free = not (row.is_fatal or row.is_brief) or nil }, returns)
+end)
+
+law.each("a victim is killed only after its grace", { BOTH }, function(ignores_sigterm)
+  local world = new_world("lock", program "")
+  world.ignores_sigterm = ignores_sigterm
+  is({ "held", 3 }, { world.check(STOP, { grace = 3, steps = 1 }), world.figures.grace })
+  local fault = world.find("stop")[1]
+  is(ignores_sigterm and 1 or 0, #world.find("kill", "a1", fault.time + 3, fault.time + 3.2))
+end)
+
+law.each("without its faults, as in `explain`, the lock need not move", { { CUT, STOP } }, function(row)
+  local world = new_world("lock", program "")
+  world.omits_faults, world.lease = true, 1.5
+  is({ "held" }, { world.check(row), world.figures.grace })
+end)
+
+law.times("a victim that has kept the lock keeps its rivals", 1, function()
+  local world = new_world("lock", program "")
+  is("held", world.check(LOST))
+  local trial = world.run.trials[3]
+  is({ "a1 lost a reply at its request 1 as holder", 0 }, { trial.text, #world.find("kill", nil, trial.began) })
+end)
+
+-- The recorded tenure has `recorded` requests before its grant, and each later one `later(number of the trial)`.
+local function with_requests(recorded, later)
+  return new_world("lock", function(p)
+    local number = #p.world.run.trials
+    local count = p.name ~= "a1" and 1 or number <= 1 and recorded or later(number)
+    local call = p.call
+    if count == 0 then p.call = function(point, event) return event.line == "acquire" or call(point, event) end end
+    for _ = 2, count do p.request("hello", function() return true end) end
+    program ""(p)
+  end)
+end
+
+law.rows("the last request stands in for one that does not come again", {
+  { function() return 3 end, 3, "request 3" }, { function() return 2 end, 4, "request 2" },
+  { function() return 0 end, 3 }, { function(number) return 5 - number end, 4 },
+}, function(later, trial_count, wanted)
+  local world = with_requests(3, later)
+  is("held", world.check("the holder dies", { steps = 2 }))
+  local trials = world.run.trials
+  is({ trial_count, wanted }, { #trials, (trials[#trials].text or ""):match "request %d" })
+  is(wanted == nil, #world.limits == 1)
+  if trial_count == 4 then that(trials[4].from < trials[3].from + world.run.period + 1, "a grant ends the wait") end
+end)
+
+law.each("a grant begins at its line, or else at the first action", { BOTH }, function(says_so)
+  local world = new_world("lock", function(p)
+    local print = p.print
+    function p.print(line)
+      if line ~= "became leader" or says_so or #p.world.run.trials == 0 then print(line) end
+      if line == "became leader" then p.request("load", function() return true end) end
+    end
+    program ""(p)
+  end)
+  is("held", world.check(LOST))
+  local faults = world.find "cut"
+  is(says_so and { "acquire", "load" } or { "load", "renew" }, { faults[1].call, faults[2].call })
+end)
+
+law.times("the chosen steps are the tenure's distinct ones, and its ends come first", 200, function()
+  local steps = law.load("steps", {})
+  local recorded, counts, wanted, is_seen, previous = {}, { acquire = 0, hold = 0, action = 0 }, {}, {}, nil
+  local function add(class, is_wanted)
+    counts[class] = counts[class] + 1
+    local step = { class = class, number = counts[class], size = class ~= "action" and random(3) or nil }
+    local pair = tostring(previous) .. tostring(step.size)
+    if is_wanted == nil and class == "hold" then is_wanted, is_seen[pair] = not is_seen[pair], true end
+    if is_wanted == nil then is_wanted = step.number <= 2 end
+    recorded[#recorded + 1], wanted[steps.describe(step)], previous = step, is_wanted or nil, step.size
+  end
+  for _ = 1, random(6) do add("acquire", true) end
+  for _ = 1, random(0, 30) do add(choose { "hold", "action" }) end
+  add("action", true)
+  local last, release = counts.action, counts.hold + 1
+  for number = 1, random(4) do add("hold", number <= 2) end
+  add("action", false) -- Of the next tenure.
+  add("hold", false)
+  wanted["request " .. counts.acquire .. " for a taken lock"] = true
+
+  local limit, seen = choose { random(12), 100 }, {}
+  local chosen, count = steps.choose(recorded, last, limit, shuffle)
+  is(math.min(limit, count), #chosen)
+  for _, step in ipairs(chosen) do
+    that(wanted[steps.describe(step)] and not seen[steps.describe(step)], "a wanted step is chosen once")
+    seen[steps.describe(step)] = true
+  end
+  that(seen["action 1"] and (limit < 2 or seen["request " .. counts.acquire .. " for the lock"]), "the grant is tried")
+  that(limit < 8 or seen["action " .. last] and seen["request " .. release .. " as holder"], "the end is tried")
+  if limit == 100 then is(wanted, seen) end
+end)
