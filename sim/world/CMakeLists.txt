@@ -26,21 +26,39 @@ faultline_sources(sim
         disaster.c
         ending/convergence.c
         ending/each_member.c
-        ending/evidence/configurations.c
-        ending/evidence/refusals.c
-        ending/stall.c
         ending/ending.c
         ending/evidence/clusters.c
+        ending/evidence/configurations.c
         ending/evidence/grace.c
         ending/evidence/intent.c
         ending/evidence/left_out.c
         ending/evidence/outage.c
+        ending/evidence/refusals.c
         ending/evidence/served.c
         ending/evidence/used.c
         ending/heal.c
         ending/recovery/final_probes.c
         ending/recovery/hindrances.c
         ending/recovery/recovery.c
+        ending/rules/access.c
+        ending/rules/configuration.c
+        ending/rules/convergence.c
+        ending/rules/failure.c
+        ending/rules/fate.c
+        ending/rules/final_write.c
+        ending/rules/grace.c
+        ending/rules/intent.c
+        ending/rules/probe_record.c
+        ending/rules/probing.c
+        ending/rules/recovery.c
+        ending/rules/served.c
+        ending/rules/split.c
+        ending/rules/stall.c
+        ending/rules/streak.c
+        ending/rules/usage.c
+        ending/rules/waiting.c
+        ending/stall.c
+        ending/stall_notes.c
         export.c
         faults/amounts.c
         faults/counts.c

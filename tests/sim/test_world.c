@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/client/load.h"
-#include "sim/world/ending/convergence.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/inside.h"
 #include "sim/world/world.h"
@@ -191,16 +190,6 @@ Test(sim_world, snapshots_of_a_long_history_cost_no_more_than_it)
         uint64_t most = FEW + 5 + (state > SMALL ? state / 4 / LARGE : 0);
         cr_assert_leq(apart, most, "%lu entries after snapshot %u", (unsigned long)apart, i);
     }
-}
-
-Test(sim_world, futile_elections_are_no_progress)
-{
-    static struct sim_world world;
-    const struct sim_cluster_view level = {.applied_low = 9, .applied_high = 9};
-    cr_assert_not(sim_cluster_is_progressing(&world, &level, true));
-    world.has_probed_write = true;
-    cr_assert(sim_cluster_is_progressing(&world, &level, true));
-    cr_assert_not(sim_cluster_is_progressing(&world, &level, false));
 }
 
 Test(sim_world, each_fault_of_a_disk_marks_its_machine)

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- c:measure_failure: what clients see while a scenario injects a fault and repairs it.
--- sim/world/ending/recovery/recovery.h defines when a member has recovered, for the figure and the verdict alike.
+-- sim/world/ending/rules/recovery.h defines when a member has recovered, for the figure and the verdict alike.
 local native, probes, leases, figures, applications = ...
 local maximum = math.max
 

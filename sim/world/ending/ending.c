@@ -1,5 +1,5 @@
 /* The end of a run, as one state machine. This file has the order of the phases and all of their deadlines. The files
- * that it calls act and observe, and know neither.
+ * that it calls act and observe, and know neither. Those in rules/ decide.
  *
  *     SCRIPT ─▶ GRACE ─heal─▶ HELD ─▶ CONVERGE ─▶ PROBE ◀─▶ READ ─▶ SUSTAIN ─▶ COMPARE ─▶ DONE
  *                                        │          │                             ▲
@@ -36,6 +36,8 @@
 #include "sim/world/ending/evidence/left_out.h"
 #include "sim/world/ending/heal.h"
 #include "sim/world/ending/recovery/recovery.h"
+#include "sim/world/ending/rules/final_write.h"
+#include "sim/world/ending/rules/waiting.h"
 #include "sim/world/ending/stall.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
@@ -113,9 +115,11 @@ static void restart_bound(struct sim_world *world)
     world->settle_deadline_ns = world->now_ns + bound_ns(world);
 }
 
-static bool may_extend_bound(const struct sim_world *world)
+static struct ending_bound bound_of(const struct sim_world *world)
 {
-    return world->now_ns + bound_ns(world) < world->ending->bound_max_ns;
+    return (struct ending_bound){.length_ns = bound_ns(world),
+                                 .end_ns = world->settle_deadline_ns,
+                                 .end_max_ns = world->ending->bound_max_ns};
 }
 
 /* The first bound begins when the messages and requests that have queued up can have been handled. */
@@ -325,10 +329,10 @@ static void send_probes(struct sim_world *world)
 /* --- from CONVERGE to DONE --- */
 
 /* Takes the current phase one step further. The clusters have converged, or need not. */
-static void advance(struct sim_world *world, const struct sim_clusters *clusters)
+static void advance(struct sim_world *world, const struct ending_clusters *clusters)
 {
     struct sim_ending *ending = world->ending;
-    uint64_t members = sim_clusters_converged_members(world, clusters);
+    uint64_t members = ending_converged_members(clusters);
     if (ending->phase == CONVERGE) {
         ending->patience_end_ns = world->now_ns + patience_ns(world);
         enter(world, sim_final_probes_begin(world, members) ? PROBE : READ_ONLY);
@@ -337,7 +341,7 @@ static void advance(struct sim_world *world, const struct sim_clusters *clusters
         enter(world, COMPARE);
     }
     if (ending->phase == COMPARE) {
-        sim_report_unfinished_starts(world, clusters, members);
+        sim_report_unfinished_starts(world, clusters);
         sim_clusters_compare(world, clusters);
         if (members != 0 &&
             !sim_world_can(world, SIM_CAN_PROCESSES)) { /* A server's are those that were read. */
@@ -354,45 +358,39 @@ static void advance(struct sim_world *world, const struct sim_clusters *clusters
 }
 
 /* The bound has ended, and `lagging` has not converged. */
-static void give_up(struct sim_world *world, const struct sim_clusters *clusters,
-                    const struct sim_cluster_view *lagging)
+static void give_up(struct sim_world *world, const struct ending_clusters *clusters,
+                    const struct ending_cluster *lagging)
 {
     if (maybe_remove_hindrances(world)) {
         restart_bound(world);
     } else if (!sim_cluster_must_elect(world, lagging)) {
         advance(world, clusters);
     } else {
-        bool is_total = !may_extend_bound(world);
-        sim_cluster_report_stall(world, lagging, &world->ending->stall,
-                                 (is_total ? BOUNDS_MAX : 1) * bound_ns(world), is_total);
+        bool is_total = !ending_may_extend(bound_of(world), world->now_ns);
+        sim_stall_report(world, lagging, &world->ending->stall, (is_total ? BOUNDS_MAX : 1) * bound_ns(world),
+                         is_total);
         enter(world, DONE);
     }
 }
 
-/* Returns true if it has sent the final write, or the change of membership that follows it. */
-static bool maybe_write(struct sim_world *world, const struct sim_clusters *clusters, bool has_time)
+/* Sends the final write, or the change of membership that follows it. */
+static void send_write(struct sim_world *world, const struct ending_cluster *view)
 {
-    const struct sim_cluster_view *view = sim_clusters_find_writable(world, clusters);
-    bool is_first = sim_final_write_is_first(world);
-    if (!view || !(is_first || has_time)) {
-        return false;
-    }
-
     /* The first may be lost with a leader, so there must be time for a second. There is no more than that, so that a
      * cluster which answers none is found out. */
-    if (is_first) {
+    if (sim_final_write_is_first(world)) {
         uint64_t request_ns = REQUEST_NS + 2 * world->options.cluster.election_ns;
         postpone(&world->settle_deadline_ns, world->now_ns + bound_ns(world) + 2 * request_ns);
     }
     sim_final_write_send(world, view);
-    return true;
 }
 
 /* Moving or loading data advances no index, and takes as long as its size demands. */
 static void allow_for_data(struct sim_world *world)
 {
     uint64_t deadline_ns = world->now_ns + bound_ns(world);
-    bool may_extend = deadline_ns > world->settle_deadline_ns && may_extend_bound(world);
+    bool may_extend =
+        deadline_ns > world->settle_deadline_ns && ending_may_extend(bound_of(world), world->now_ns);
     for (uint32_t number = 1; may_extend && number <= world->member_count; number++) {
         if (world->machines[number]->is_alive && sim_data_is_busy(world->machines[number])) {
             world->settle_deadline_ns = deadline_ns;
@@ -416,34 +414,63 @@ static void maybe_end_renewals(struct sim_world *world)
     }
 }
 
+static struct ending_look observe(struct sim_world *world, const struct ending_clusters *clusters,
+                                  const struct ending_cluster *lagging)
+{
+    uint32_t rivals[2];
+    struct ending_look seen = {.is_starting = ending_is_starting(clusters),
+                               .is_write_due = world->probe_state == ENDING_WRITE_DUE,
+                               .is_write_first = sim_final_write_is_first(world),
+                               .is_writable = ending_find_writable(clusters) != NULL,
+                               .is_lagging = lagging != NULL,
+                               .has_rival_leaders = sim_served_find_rivals(world, rivals),
+                               .has_begun_reads = world->final_reads.client != 0};
+
+    if (lagging) {
+        struct ending_movement movement = {.has_advanced = clusters->applied > world->settle_applied,
+                                           .has_written = world->has_probed_write,
+                                           .is_slowest_receiving =
+                                               sim_member_is_receiving(world, lagging->slowest)};
+        seen.is_progressing = ending_is_progressing(lagging, movement);
+    }
+    return seen;
+}
+
 static void look(struct sim_world *world)
 {
     allow_for_data(world);
-    struct sim_clusters clusters;
+    struct ending_clusters clusters;
     sim_clusters_view(world, &clusters);
-    bool has_time = world->now_ns < world->settle_deadline_ns;
-    if ((has_time && sim_clusters_are_starting(world, &clusters)) ||
-        maybe_write(world, &clusters, has_time)) {
+    const struct ending_cluster *lagging =
+        ending_find_lagging(&clusters, world->probe_state == ENDING_WRITE_ANSWERED);
+    struct ending_look seen = observe(world, &clusters, lagging);
+    struct ending_bound bound = bound_of(world);
+
+    switch (ending_next_step(seen, bound, world->now_ns)) {
+    case ENDING_AWAIT_START:
         return;
-    }
-
-    const struct sim_cluster_view *lagging = sim_clusters_find_lagging(world, &clusters);
-    world->ending->may_stall = lagging && world->now_ns + bound_ns(world) / 2 >= world->settle_deadline_ns;
-    uint32_t rivals[2];
-    if (!lagging && sim_served_find_rivals(world, rivals) && world->final_reads.client == 0 && has_time) {
-        return; /* A deposed leader may not know it yet. */
-    }
-
-    if (!lagging) {
+    case ENDING_SEND_WRITE:
+        send_write(world, ending_find_writable(&clusters));
+        return;
+    case ENDING_AWAIT_RIVAL:
+        world->ending->may_stall = false;
+        return;
+    case ENDING_ADVANCE:
         world->ending->converged_ns = world->now_ns;
         advance(world, &clusters);
-    } else if (may_extend_bound(world) &&
-               sim_cluster_is_progressing(world, lagging, clusters.applied > world->settle_applied)) {
-        postpone(&world->settle_deadline_ns, world->now_ns + bound_ns(world));
+        break;
+    case ENDING_EXTEND:
+        postpone(&world->settle_deadline_ns, world->now_ns + bound.length_ns);
         maybe_end_renewals(world);
-    } else if (!has_time) {
+        break;
+    case ENDING_AWAIT_PROGRESS:
+        break;
+    case ENDING_GIVE_UP:
         give_up(world, &clusters, lagging);
+        break;
     }
+
+    world->ending->may_stall = ending_may_stall(seen, bound, world->now_ns);
     world->settle_applied = clusters.applied;
 }
 

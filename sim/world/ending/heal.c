@@ -9,16 +9,6 @@
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/processes.h"
 
-/* Came to an end by a fault, not by a verdict of its own, and has not lost its disk. */
-bool sim_member_comes_back(const struct sim_machine *machine)
-{
-    bool is_removed_server = sim_world_can(machine->world, SIM_CAN_PROCESSES) &&
-                             machine->world->target->removal(machine) == SIM_REMOVED;
-    bool has_lost_state = machine->world->target->hooks && !sim_world_can(machine->world, SIM_CAN_CRASH);
-    return machine->has_started && !machine->is_alive && !machine->is_wiped && !is_removed_server &&
-           !has_lost_state && (machine->killed_by != SIM_DOOM_NONE || machine->end == MEMBER_END_STOPPED);
-}
-
 /* Errors and lies end; how fast the disk is, and what they did, stays. */
 static void heal_disk(struct sim_world *world, uint32_t number)
 {

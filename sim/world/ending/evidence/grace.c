@@ -1,6 +1,3 @@
-/* The final healing ends all applications, so one that the scenario has just stopped or restarted would have no time
- * to fail. The run therefore continues until the first has exited and the second has stayed up, for SIM_GRACE_NS at
- * most. sim/script/deployment/services.lua awaits the restarts of services. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/grace.h"
 
@@ -10,21 +7,34 @@
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/services.h"
 
-static struct sim_service_life life_of(const struct sim_machine *app)
+static struct ending_application observe(const struct sim_machine *app)
 {
-    return app->world->target->apps->services->life(app->world, app->number);
-}
+    struct sim_world *world = app->world;
+    const struct sim_app_options *options = app->as_app.options;
+    struct ending_application seen = {.is_alive = app->is_alive,
+                                      .is_leaving = app->is_leaving,
+                                      .is_restarted = app->life >= 2,
+                                      .is_service = options->service != NULL,
+                                      .is_registry = app->number == world->registry,
+                                      .is_job = options->exits.final == SIM_FINAL_COMPLETED};
 
-static bool can_fail(const struct sim_machine *app)
-{
-    return app->is_alive && life_of(app).expected != SIM_FINAL_ANY;
+    if (app->is_alive) {
+        struct sim_service_life life = world->target->apps->services->life(world, app->number);
+        seen.may_end_anyhow = life.expected == SIM_FINAL_ANY;
+        seen.uptime_ns = life.uptime_ns;
+    }
+    if (options->host != 0) {
+        uint32_t slot = app->number - SIM_MACHINES_MAX - 1;
+        seen.is_down_with_host = sim_machine_at(world, options->host)->as_member.ended_apps >> slot & 1;
+    }
+    return seen;
 }
 
 static const struct sim_machine *find_stopping(const struct sim_world *world)
 {
     for (uint32_t i = 1; i <= world->apps.count; i++) {
         const struct sim_machine *app = sim_machine_at(world, SIM_MACHINES_MAX + i);
-        if (app->is_leaving && can_fail(app)) {
+        if (ending_awaits_exit(observe(app))) {
             return app;
         }
     }
@@ -35,20 +45,18 @@ static const struct sim_machine *find_stopping(const struct sim_world *world)
 static uint64_t probation_ns(const struct sim_machine *app)
 {
     struct sim_world *world = app->world;
-    if (app->number == world->registry) {
-        return 0; /* It outlives the scenario. */
-    }
-    if (app->life < 2 || app->is_leaving || app->as_app.options->service || !can_fail(app) ||
-        life_of(app).uptime_ns >= SIM_GRACE_NS) {
+    uint64_t remaining_ns = ending_probation_ns(observe(app));
+    if (remaining_ns == 0) {
         return 0;
     }
+
     /* Waiting would make the fault last longer than the scenario chose. */
     if (world->target->apps->services->has_lasting_fault(world)) {
         check_fact_waived(world->check, CHECK_FACT_PROCESSES,
                           "the scenario ends with a fault in effect, so %s need not recover", app->name);
         return 0;
     }
-    return SIM_GRACE_NS - life_of(app).uptime_ns;
+    return remaining_ns;
 }
 
 uint64_t sim_grace_probation_ns(struct sim_world *world)
@@ -66,19 +74,15 @@ bool sim_grace_has_stopping(const struct sim_world *world)
     return find_stopping(world) != NULL;
 }
 
-/* A job that went down with its member's machine has not failed, but the healing does not start it again. */
 static void report_interrupted_jobs(struct sim_world *world)
 {
     for (uint32_t i = 1; i <= world->apps.count; i++) {
         const struct sim_machine *app = sim_machine_at(world, SIM_MACHINES_MAX + i);
-        const struct sim_app_options *options = app->as_app.options;
-        if (options->host == 0 || options->exits.final != SIM_FINAL_COMPLETED || app->is_leaving) {
+        if (!ending_is_interrupted_job(observe(app))) {
             continue;
         }
-        const struct sim_machine *host = sim_machine_at(world, options->host);
-        if (!(host->as_member.ended_apps >> (i - 1) & 1)) {
-            continue;
-        }
+
+        const struct sim_machine *host = sim_machine_at(world, app->as_app.options->host);
         if (world->options.tolerance_exceeded) {
             check_fact_waived(world->check, CHECK_FACT_PROCESSES,
                               "the scenario's tolerance accepts that %s has not completed", app->name);

@@ -3,10 +3,8 @@
 #ifndef SIM_WORLD_ENDING_EVIDENCE_GRACE_H
 #define SIM_WORLD_ENDING_EVIDENCE_GRACE_H
 
+#include "sim/world/ending/rules/grace.h"
 #include "sim/world/world.h"
-
-/* As long as Docker waits for a stop, and takes to call a restart successful. */
-#define SIM_GRACE_NS UINT64_C(10000000000)
 
 /* How much longer the applications that were just restarted must stay up. Call it once, as it reports waivers. */
 uint64_t sim_grace_probation_ns(struct sim_world *world);

@@ -2,6 +2,7 @@
 #include "sim/world/ending/evidence/intent.h"
 
 #include "sim/world/ending/evidence/state.h"
+#include "sim/world/steps/steps.h"
 
 #include <assert.h>
 
@@ -24,9 +25,18 @@ void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_stric
     world->served->is_strict = is_strict;
 }
 
+struct ending_scenario served_observe_scenario(const struct sim_world *world)
+{
+    return (struct ending_scenario){.intents = world->served->intents,
+                                    .is_strict = world->served->is_strict,
+                                    .exceeds_tolerance = world->options.tolerance_exceeded,
+                                    .is_lossy = world->options.tolerance_lossy,
+                                    .is_trial = sim_steps_have_fault(world)};
+}
+
 bool sim_intends(const struct sim_world *world, enum sim_intent intent)
 {
-    return (world->served->intents >> intent & 1) != 0;
+    return ending_intends(served_observe_scenario(world), intent);
 }
 
 bool sim_intent_is_inferred(const struct sim_world *world)

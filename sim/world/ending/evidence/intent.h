@@ -3,23 +3,9 @@
 #ifndef SIM_WORLD_ENDING_EVIDENCE_INTENT_H
 #define SIM_WORLD_ENDING_EVIDENCE_INTENT_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "sim/world/ending/rules/intent.h"
 
 struct sim_world;
-
-enum sim_intent {
-    SIM_INTENT_NO_QUORUM,
-    SIM_INTENT_REFUSED_START,
-    SIM_INTENT_SEVERAL_CLUSTERS,
-    SIM_INTENT_FAILED_REQUESTS,
-    SIM_INTENT_IDLE_FAULT,
-    SIM_INTENT_IDLE_TRIGGER,
-    SIM_INTENT_SKIPPED_ASSERTION,
-    SIM_INTENT_IGNORED_OPTION,
-    SIM_INTENT_EXPIRED_WAIT,
-    SIM_INTENT_COUNT
-};
 
 /* Ends with NULL. */
 extern const char *const sim_intent_names[SIM_INTENT_COUNT + 1];

@@ -1,32 +1,39 @@
-/* Decides whether a run may end with a cluster that no longer serves, or with a member that has refused to start.
- *
- * A scenario may mean either. It declares that or, unless it is strict, makes an assertion once the members are lost.
- * An earlier one says nothing about this outcome. A member that the final healing restarts is not lost, and neither
- * is one that has only just begun to start. */
+/* Observes the members that are down or still starting, and reports what rules/fate.h decides. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/world/ending/evidence/state.h"
-#include "sim/world/steps/steps.h"
 
-enum { START_ELECTIONS = 2 };
-
-static bool is_lost(const struct sim_machine *machine)
+struct ending_fate served_observe_fate(const struct sim_machine *member)
 {
-    const struct sim_world *world = machine->world;
-    if (!machine->is_alive) {
-        return !sim_member_comes_back(machine);
-    }
-    uint64_t age_ns = world->now_ns - world->served->members[machine->number].started_ns;
-    return machine->as_member.is_booting && age_ns > START_ELECTIONS * world->options.cluster.election_ns;
+    const struct sim_world *world = member->world;
+    return (struct ending_fate){.has_started = member->has_started,
+                                .is_alive = member->is_alive,
+                                .is_booting = member->as_member.is_booting,
+                                .is_wiped = member->is_wiped,
+                                .was_killed = member->killed_by != SIM_DOOM_NONE,
+                                .end = member->end,
+                                .is_removed = served_removal_of(member) == SIM_REMOVED,
+                                .started_ns = world->served->members[member->number].started_ns,
+                                .election_ns = world->options.cluster.election_ns,
+                                .runs_servers = sim_world_can(world, SIM_CAN_PROCESSES),
+                                .has_driver = world->target->hooks != NULL,
+                                .survives_crashes = sim_world_can(world, SIM_CAN_CRASH)};
+}
+
+bool sim_member_comes_back(const struct sim_machine *machine)
+{
+    struct ending_fate fate = served_observe_fate(machine);
+    return ending_comes_back(&fate);
 }
 
 uint64_t sim_served_lost_members(const struct sim_world *world)
 {
     uint64_t lost = 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
-        lost |= (uint64_t)is_lost(world->machines[number]) << (number - 1);
+        struct ending_fate fate = served_observe_fate(world->machines[number]);
+        lost |= (uint64_t)ending_is_lost(&fate, world->now_ns) << (number - 1);
     }
     return lost;
 }
@@ -34,74 +41,40 @@ uint64_t sim_served_lost_members(const struct sim_world *world)
 void sim_served_observed(struct sim_world *world, uint64_t lost)
 {
     struct sim_served *served = world->served;
-    served->assertion_count++;
-    served->asserted_lost = (served->asserted_lost | lost) & sim_served_lost_members(world);
+    served->history.assertion_count++;
+    served->history.asserted_lost = (served->history.asserted_lost | lost) & sim_served_lost_members(world);
 }
 
-static bool is_outage_asserted(const struct sim_world *world)
-{
-    const struct sim_served *served = world->served;
-    bool has_lost_since = (sim_served_lost_members(world) & ~served->asserted_lost) != 0;
-    bool had_lost_half = 2 * (uint32_t)__builtin_popcountll(served->asserted_lost) >= world->member_count;
-    return served->assertion_count > 0 && (!has_lost_since || had_lost_half);
-}
-
-void served_check_outage(struct sim_world *world)
-{
-    const struct sim_served *served = world->served;
-    bool is_stalled = served->has_stalled &&
-                      (check_plan_of(world->check).unsupported & CHECK_BIT(PROGRESS)) &&
-                      served_guarantees_service(world);
-    /* A trial of --exhaust has its own rule: see steps/service.c. */
-    if (!(served->lacks_quorum || is_stalled) || world->has_probed_write || sim_steps_have_fault(world)) {
-        return;
-    }
-    const char *what =
-        is_stalled ? "the cluster did not serve after healing" : "no quorum was alive after healing";
-    if (world->options.tolerance_lossy) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits",
-                          what);
-    } else if (!served_maybe_waive(world, SIM_INTENT_NO_QUORUM, is_outage_asserted(world), what)) {
-        check_fact_missing(world->check, CHECK_FACT_SERVED,
-                           "%s, so recovery and the final state are unchecked. If that is intended, declare "
-                           "intends = { \"no_quorum\" }",
-                           what);
-    }
-}
-
-/* A scenario that configures a member itself may mean it to have wrong options. */
-static bool is_scripted(const struct sim_machine *machine)
-{
-    const struct sim_boot *boot = &machine->as_member.boot;
-    return machine->world->options.cluster.start_none || boot->has_peers || boot->token || boot->discovery ||
-           boot->srv || boot->name || boot->url;
-}
-
-/* Returns what the scenario has done to keep a starting member waiting, or NULL. */
-static const char *find_start_hindrance(const struct sim_machine *member)
+static struct ending_start observe_start(const struct sim_machine *member)
 {
     const struct sim_world *world = member->world;
     const struct sim_boot *boot = &member->as_member.boot;
-    bool is_first_start = member->as_member.member_id == RAFT_NONE;
-    if (sim_intends(world, SIM_INTENT_REFUSED_START)) {
-        return "which the scenario intends";
-    }
-    if (is_first_start && (boot->has_peers || boot->discovery || boot->srv || boot->name || boot->url)) {
-        return "with bootstrap settings from the scenario";
-    }
-    if (member->held_until_ns > world->now_ns) {
-        return "while the scenario was delaying one of its threads";
-    }
-    return NULL;
+    return (struct ending_start){
+        .is_first = member->as_member.member_id == RAFT_NONE,
+        .is_by_hand = world->options.cluster.start_none,
+        .has_own_token = boot->token != NULL,
+        .has_own_peers = boot->has_peers,
+        .has_own_discovery = boot->discovery != NULL,
+        .has_own_srv = boot->srv != NULL,
+        .has_own_name = boot->name != NULL,
+        .has_own_url = boot->url != NULL,
+        .is_held = member->held_until_ns > world->now_ns,
+        .is_loss_asserted = (world->served->history.asserted_lost & ending_bit(member->number)) != 0,
+    };
 }
 
 void sim_served_never_started(const struct sim_machine *member)
 {
+    static const char *const clauses[] = {
+        [ENDING_DELAY_INTENDED] = "which the scenario intends",
+        [ENDING_DELAY_BY_SETTINGS] = "with bootstrap settings from the scenario",
+        [ENDING_DELAY_BY_HOLD] = "while the scenario was delaying one of its threads",
+    };
     struct sim_world *world = member->world;
-    const char *hindrance = find_start_hindrance(member);
-    if (hindrance) {
+    enum ending_delay delay = ending_rule_on_delay(observe_start(member), served_observe_scenario(world));
+    if (delay != ENDING_DELAY_UNEXPLAINED) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
-                    "a member never finished its start, %s", hindrance);
+                    "a member never finished its start, %s", clauses[delay]);
         return;
     }
 
@@ -117,22 +90,16 @@ void sim_served_never_started(const struct sim_machine *member)
 
 void served_check_refusals(struct sim_world *world)
 {
-    if (world->options.tolerance_exceeded || sim_steps_have_fault(world)) {
-        return;
-    }
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
-        bool has_refused = machine->has_started && !machine->is_alive && !machine->is_wiped &&
-                           (machine->end == MEMBER_END_BOOTSTRAP || machine->end == MEMBER_END_OPTIONS);
-        if (!has_refused || !is_lost(machine)) {
-            continue;
-        }
+        struct ending_fate fate = served_observe_fate(machine);
+        enum ending_refusal refusal =
+            ending_rule_on_refusal(&fate, observe_start(machine), served_observe_scenario(world));
 
-        bool seems_intended = is_scripted(machine) || (world->served->asserted_lost >> (number - 1) & 1);
-        if (sim_intends(world, SIM_INTENT_REFUSED_START)) {
+        if (refusal == ENDING_REFUSAL_INTENDED) {
             check_fact_waived(world->check, CHECK_FACT_PROCESSES,
                               "a member refused to start, which the scenario intends");
-        } else if (!seems_intended || !sim_intent_is_inferred(world)) {
+        } else if (refusal == ENDING_REFUSAL_UNEXPLAINED) {
             check_evidence_count(world->check, CHECK_EVIDENCE_GAVE_UP_START, "", 1);
             check_fact_missing(world->check, CHECK_FACT_PROCESSES,
                                "%s refused to start and stays down (%s). If that is intended, declare "

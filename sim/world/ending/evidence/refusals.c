@@ -1,6 +1,3 @@
-/* A streak is a series of failed requests of one kind, through one member or through several, without a success between
- * them. It is a finding once it has lasted for 30 election timeouts, and at least 30 s, in which no fault was in force,
- * all voters ran, and the leader stayed. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/refusals.h"
 
@@ -8,28 +5,19 @@
 #include "sim/check/deferred.h"
 #include "sim/world/data/durations.h"
 #include "sim/world/ending/evidence/state.h"
-#include "sim/world/ending/recovery/state.h"
+#include "sim/world/ending/rules/recovery.h"
+#include "sim/world/ending/rules/streak.h"
 #include "sim/world/faults/spans.h"
+#include "sim/world/member_options.h"
 #include "sim/world/roster.h"
 
 #include <assert.h>
 #include <inttypes.h>
 
-/* TCP's retransmissions and a client's reconnections back off for as long as a fault has lasted, up to this time. */
-#define BACKOFF_MAX_NS UINT64_C(120000000000)
-
-enum { STREAK_UNITS = 30, WAIT_UNITS = 2, FAILURES_MIN = 3 };
 enum { KIND_COUNT = WIRE_REQUEST_KIND_COUNT + KV_TXN + 1 };
 
-struct served_streak {
-    uint64_t since_ns;
-    raft_term term;
-    uint32_t count;
-    bool has_succeeded; /* Before the streak. */
-};
-
 /* Member 0 stands for the clients with several endpoints. */
-static struct served_streak *streak_of(const struct sim_world *world, uint32_t member,
+static struct ending_streak *streak_of(const struct sim_world *world, uint32_t member,
                                        const struct wire_request *request)
 {
     uint32_t kind = request->kind;
@@ -51,28 +39,10 @@ uint64_t sim_refusals_suspects(const struct sim_world *world)
     uint64_t suspects = 0;
     for (uint32_t member = 1; member <= world->member_count; member++) {
         if (streak_of(world, member, &put)->count > 0) {
-            suspects |= recovery_bit(member);
+            suspects |= ending_bit(member);
         }
     }
     return suspects;
-}
-
-/* These errors come from a member, and say nothing about the request. */
-static bool is_refusal(enum base_status status)
-{
-    return status == BASE_TOO_MANY_REQUESTS || status == BASE_NO_LEADER || status == BASE_NOT_LEADER ||
-           status == BASE_LEADER_CHANGED || status == BASE_PROPOSAL_DROPPED || status == BASE_STOPPED ||
-           status == BASE_TIMEOUT_LEADER_FAIL || status == BASE_TIMEOUT_CONNECTION_LOST;
-}
-
-/* A client that was never served may have a wrong address or certificate, and one with a short deadline proves nothing. */
-static bool is_unanswered(const struct sim_machine *client, const struct sim_call *call,
-                          enum base_status status)
-{
-    struct sim_world *world = client->world;
-    bool has_waited = world->now_ns - call->began_ns >= WAIT_UNITS * recovery_unit_ns(world);
-    bool was_served = served_client_at(world->served, client->number)->was_served;
-    return was_served && (status == BASE_UNAVAILABLE || (status == BASE_TIMEOUT && has_waited));
 }
 
 /* Returns the leader's term if all voters run and the client's endpoints must serve it; otherwise 0. */
@@ -96,12 +66,15 @@ static raft_term healthy_term(const struct sim_machine *client)
         if (proxy != 0 && !sim_machine_at(world, proxy)->is_alive) {
             return 0;
         }
-        endpoints |= recovery_bit(endpoint);
+        endpoints |= ending_bit(endpoint);
     }
     struct sim_roster roster = sim_roster_of(world, leader);
-    bool may_redirect = !sim_world_can(world, SIM_CAN_REVISIONS) && !(endpoints & recovery_bit(leader));
-    if ((uint32_t)__builtin_popcountll(roster.voters) < roster.voter_count || (endpoints & ~roster.voters) ||
-        may_redirect) {
+    struct ending_access_path path = {.leader = leader,
+                                      .running_voters = roster.voters,
+                                      .voter_count = roster.voter_count,
+                                      .endpoints = endpoints,
+                                      .does_each_forward = sim_world_can(world, SIM_CAN_REVISIONS)};
+    if (!ending_must_serve(path)) {
         return 0;
     }
 
@@ -110,8 +83,7 @@ static raft_term healthy_term(const struct sim_machine *client)
     return status.raft.hard_state.term;
 }
 
-/* Returns the time from which no fault explains a failure, which may lie in the future. */
-static uint64_t fault_free_since_ns(const struct sim_world *world, bool needs_connections)
+static struct ending_fault_free observe_faults(const struct sim_world *world)
 {
     uint64_t since_ns = 0;
     for (uint32_t member = 1; member <= world->member_count; member++) {
@@ -120,26 +92,19 @@ static uint64_t fault_free_since_ns(const struct sim_world *world, bool needs_co
         }
     }
 
+    struct ending_fault_free fault_free = {since_ns, since_ns};
     uint32_t count = 0;
     const struct sim_fault_span *periods = sim_fault_periods(world, &count);
     for (uint32_t slot = 0; slot < count; slot++) {
-        uint64_t end_ns = periods[slot].to_ns;
-        if (end_ns > world->now_ns || !sim_fault_periods_are_all(world)) {
-            return UINT64_MAX;
-        }
-        if (needs_connections) {
-            uint64_t length_ns = end_ns - periods[slot].from_ns;
-            end_ns += length_ns < BACKOFF_MAX_NS ? length_ns : BACKOFF_MAX_NS;
-        }
-        if (end_ns > since_ns) {
-            since_ns = end_ns;
-        }
+        /* If the record has dropped faults, any of them may still be in force. */
+        uint64_t to_ns = sim_fault_periods_are_all(world) ? periods[slot].to_ns : UINT64_MAX;
+        ending_fault_free_add(&fault_free, periods[slot].from_ns, to_ns, world->now_ns);
     }
-    return since_ns;
+    return fault_free;
 }
 
 static void report(struct sim_world *world, uint32_t member, const struct wire_request *request,
-                   const struct served_streak *streak, enum base_status status)
+                   const struct ending_streak *streak, enum base_status status)
 {
     const char *kind = sim_access_of(request) == SIM_ACCESS_READ ? "reads" : "writes";
     struct check_finding *finding =
@@ -154,31 +119,30 @@ static void report(struct sim_world *world, uint32_t member, const struct wire_r
     check_defer(world->check, finding);
 }
 
-static void extend(const struct sim_machine *client, const struct sim_call *call, uint32_t member,
-                   enum base_status status)
+static void see_failure(const struct sim_machine *client, const struct sim_call *call, uint32_t member,
+                        enum base_status status)
 {
     struct sim_world *world = client->world;
-    struct served_streak *streak = streak_of(world, member, &call->request->request);
-    raft_term term = healthy_term(client);
-    bool is_healthy =
-        term != 0 && fault_free_since_ns(world, status != BASE_TOO_MANY_REQUESTS) <= call->began_ns;
-    if (!is_healthy) {
-        streak->count = 0;
+    struct ending_failed_call failed = {
+        .status = status,
+        .began_ns = call->began_ns,
+        .was_client_served = served_client_at(world->served, client->number)->was_served,
+        .has_opaque_errors = !sim_world_can(world, SIM_CAN_REVISIONS),
+        .unit_ns = ending_unit_ns(sim_longest_election_ns(world)),
+        .data_allowance_ns = sim_data_allowance_ns(world),
+    };
+    if (!ending_streak_counts(failed, world->now_ns)) {
         return;
     }
 
-    if (streak->count == 0 || streak->term != term || fault_free_since_ns(world, false) > streak->since_ns) {
-        *streak = (struct served_streak){.since_ns = call->began_ns,
-                                         .term = term,
-                                         .has_succeeded = streak->has_succeeded};
+    raft_term term = healthy_term(client);
+    struct ending_fault_free fault_free = {0};
+    if (term != 0) { /* Listing the faults is expensive. */
+        fault_free = observe_faults(world);
     }
-    streak->count++;
 
-    uint64_t limit_ns = STREAK_UNITS * recovery_unit_ns(world) + sim_data_allowance_ns(world);
-    bool is_repeated = streak->count >= FAILURES_MIN && world->now_ns - streak->since_ns >= limit_ns;
-    bool is_valid =
-        streak->has_succeeded || sim_world_can(world, SIM_CAN_REVISIONS); /* A driver's errors are opaque. */
-    if (is_valid && (is_repeated || world->now_ns - call->began_ns >= limit_ns)) {
+    struct ending_streak *streak = streak_of(world, member, &call->request->request);
+    if (ending_streak_extend(streak, failed, term, fault_free, world->now_ns)) {
         report(world, member, &call->request->request, streak, status);
     }
 }
@@ -200,9 +164,9 @@ void sim_refusals_see(const struct sim_machine *client, const struct sim_call *c
     }
     if (response->status == BASE_OK) {
         served_client_at(world->served, client->number)->was_served = true;
-        *streak_of(world, member, request) = (struct served_streak){.has_succeeded = true};
+        *streak_of(world, member, request) = (struct ending_streak){.has_succeeded = true};
         streak_of(world, sim_member_of(world, response->member_id), request)->count = 0;
-    } else if (is_refusal(response->status) || is_unanswered(client, call, response->status)) {
-        extend(client, call, member, response->status);
+    } else {
+        see_failure(client, call, member, response->status);
     }
 }

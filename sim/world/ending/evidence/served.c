@@ -1,17 +1,10 @@
-/* Decides whether the cluster served.
- *
- * The evidence is a successful write of the scenario's workload, or a successful read if no write failed. Faultline's
- * final write shows only that the cluster works, so it counts only if no request of the scenario had an outcome.
- *
- * A scenario may break its cluster on purpose. It says so with `intends` or `tolerance`. Unless it is strict, it may
- * instead assert the outcome, with an expectation that follows the bootstrap and the first request. */
+/* Records what the clients were served, and reports what rules/served.h decides. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/served.h"
 
 #include "sim/base/memory.h"
 #include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
-#include "sim/check/workloads/writes.h"
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/ending/recovery/recovery.h"
 #include "sim/world/faults/counts.h"
@@ -40,21 +33,6 @@ void sim_served_free(struct sim_served *served)
     free(served);
 }
 
-enum sim_access sim_access_of(const struct wire_request *request)
-{
-    if (request->kind == WIRE_KV || request->kind == WIRE_OPERATION) {
-        return check_request_writes(request) ? SIM_ACCESS_WRITE : SIM_ACCESS_READ;
-    }
-    if (request->kind == WIRE_LEASE_GRANT || request->kind == WIRE_LEASE_REVOKE) {
-        return SIM_ACCESS_WRITE;
-    }
-    if (request->kind == WIRE_LEASE_KEEPALIVE || request->kind == WIRE_LEASE_TIME_TO_LIVE ||
-        request->kind == WIRE_LEASE_LEASES) {
-        return SIM_ACCESS_READ;
-    }
-    return SIM_ACCESS_NONE;
-}
-
 bool sim_client_is_probe(const struct sim_world *world, uint32_t client)
 {
     return client != 0 && (client == world->prober || client == world->final_reads.client);
@@ -64,14 +42,14 @@ void sim_served_starting(const struct sim_machine *member)
 {
     struct sim_served *served = member->world->served;
     struct served_member *own = &served->members[member->number];
-    served->has_started = true;
+    served->history.has_started = true;
     own->started_ns = member->world->now_ns;
     own->started_empty = !member->has_started || member->is_wiped;
     if (own->started_empty) {
         own->epoch = served->epoch;
         own->applied = 0;
         own->recovered_ns = member->as_member.restore ? member->world->now_ns : 0;
-        served->is_start_asserted = false;
+        served->history.is_start_asserted = false;
     }
 }
 
@@ -94,52 +72,29 @@ void sim_served_restored(const struct sim_machine *member)
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)
 {
     if (access != SIM_ACCESS_NONE && !sim_client_is_probe(world, client)) {
-        world->served->has_sent = true;
+        world->served->history.has_sent = true;
     }
 }
 
-/* No fault makes a server give these replies to a valid request. */
-static bool is_invalid_request(enum base_status status)
-{
-    static const enum base_status statuses[] = {
-        BASE_REQUEST_TOO_LARGE, BASE_EMPTY_KEY,         BASE_EMPTY_RANGE,         BASE_VALUE_PROVIDED,
-        BASE_LEASE_PROVIDED,    BASE_DUPLICATE_KEY,     BASE_TOO_MANY_OPERATIONS, BASE_LEASE_TTL_TOO_LARGE,
-        BASE_INVALID,           BASE_PERMISSION_DENIED, BASE_AUTH_FAILED};
-    for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
-        if (statuses[i] == status) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool is_starting(const struct sim_world *world)
+static bool is_member_booting(const struct sim_world *world)
 {
     for (uint32_t number = 1; number <= world->member_count; number++) {
         if (world->machines[number]->is_alive && world->machines[number]->as_member.is_booting) {
             return true;
         }
     }
-    return world->led_count == 0 && world->now_ns < 2 * world->options.cluster.election_ns;
+    return false;
 }
 
-/* Do the scenario's own conditions explain the failure? A timeout of a driver's client may as well mean that this
- * client is broken, so there only a fault does, and only one that came before the reply. */
-void served_note_failure(const struct sim_world *world, struct served_outcomes *outcomes,
-                         enum base_status status)
+struct ending_failure served_observe_failure(const struct sim_world *world, enum base_status status)
 {
-    bool is_our_client = !sim_world_can(world, SIM_CAN_PROCESSES) || sim_world_can(world, SIM_CAN_ETCD);
-    bool is_late =
-        status == BASE_TIMEOUT || status == BASE_TIMEOUT_CONNECTION_LOST || status == BASE_UNAVAILABLE;
-    if (is_invalid_request(status)) {
-        outcomes->is_broken = true;
-    } else if ((is_our_client && (is_late || status == BASE_NO_SPACE)) || sim_has_fault(world)) {
-        outcomes->was_hindered = true;
-    } else if (is_our_client) {
-        outcomes->is_broken |= status == BASE_LEASE_NOT_FOUND || status == BASE_KEY_NOT_FOUND;
-    } else {
-        outcomes->is_broken |= !is_starting(world);
-    }
+    return (struct ending_failure){.status = status,
+                                   .runs_servers = sim_world_can(world, SIM_CAN_PROCESSES),
+                                   .speaks_etcd = sim_world_can(world, SIM_CAN_ETCD),
+                                   .has_fault = sim_has_fault(world),
+                                   .is_member_booting = is_member_booting(world),
+                                   .has_had_leader = world->led_count > 0,
+                                   .election_ns = world->options.cluster.election_ns};
 }
 
 void sim_served_returned(struct sim_world *world, struct sim_served_call call,
@@ -153,11 +108,12 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
         sim_recovery_note_reply(world, call, response);
     }
 
-    struct served_outcomes *outcomes = call.access == SIM_ACCESS_WRITE ? &served->writes : &served->reads;
+    struct ending_outcomes *outcomes =
+        call.access == SIM_ACCESS_WRITE ? &served->history.writes : &served->history.reads;
     if (response->status != BASE_OK) {
         outcomes->has_failed = true;
-        if (!served->writes.has_succeeded) {
-            served_note_failure(world, outcomes, response->status);
+        if (!served->history.writes.has_succeeded) {
+            ending_note_failure(outcomes, served_observe_failure(world, response->status), world->now_ns);
         }
         return;
     }
@@ -174,13 +130,13 @@ void sim_served_contacted(struct sim_world *world)
 
 void sim_served_stalled(struct sim_world *world)
 {
-    world->served->has_stalled = true;
+    world->served->history.has_stalled = true;
 }
 
 void sim_served_asserted(struct sim_world *world)
 {
-    world->served->is_start_asserted = true;
-    world->served->is_request_asserted = world->served->has_sent;
+    world->served->history.is_start_asserted = true;
+    world->served->history.is_request_asserted = world->served->history.has_sent;
     world->served->asserted_ns = world->now_ns;
 }
 
@@ -191,104 +147,91 @@ bool sim_served_is_fault_asserted(const struct sim_world *world, enum sim_fault_
 
 void sim_served_lost_quorum(struct sim_world *world)
 {
-    world->served->lacks_quorum = true;
+    world->served->history.lacks_quorum = true;
 }
 
 bool sim_served_has_workload(const struct sim_world *world)
 {
-    return world->served->has_sent || world->served->was_contacted;
+    return world->served->history.has_sent || world->served->was_contacted;
 }
 
-bool served_maybe_waive(struct sim_world *world, enum sim_intent intent, bool is_asserted, const char *what)
+/* Returns false without an excuse. */
+static bool maybe_waive(struct check *check, const char *what, enum ending_excuse excuse)
 {
-    const char *reason = NULL;
-    if (world->options.tolerance_exceeded) {
-        reason = "which the scenario's tolerance permits";
-    } else if (sim_intends(world, intent)) {
-        reason = "which the scenario intends";
-    } else if (is_asserted && sim_intent_is_inferred(world)) {
-        reason = "and the scenario asserts the outcome";
-    } else {
+    static const char *const clauses[] = {
+        [ENDING_TOLERATED] = ", which the scenario's tolerance permits",
+        [ENDING_INTENDED] = ", which the scenario intends",
+        [ENDING_ASSERTED] = ", and the scenario asserts the outcome",
+        [ENDING_PROGRESS_DISABLED] = ", and the progress checker is disabled",
+        [ENDING_HINDERED] = " under the scenario's faults and limits, only Faultline's own final write",
+    };
+    if (excuse == ENDING_NO_EXCUSE) {
         return false;
     }
-    check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, %s", what, reason);
+
+    check_fact_waived(check, CHECK_FACT_SERVED, "%s%s", what, clauses[excuse]);
     return true;
 }
 
-static void conclude_unserved(struct sim_world *world, const char *what)
+static void report(struct check *check, struct ending_ruling ruling, const char *consequence)
 {
-    const struct sim_served *served = world->served;
-    bool is_asserted = served->has_sent ? served->is_request_asserted : served->is_start_asserted;
-    /* Without a quorum no request succeeds, so that intent implies the other. */
-    bool is_about_quorum = !served->has_sent || sim_intends(world, SIM_INTENT_NO_QUORUM);
-    enum sim_intent intent = is_about_quorum ? SIM_INTENT_NO_QUORUM : SIM_INTENT_FAILED_REQUESTS;
-    if (served_maybe_waive(world, intent, is_asserted, what)) {
-        return;
-    }
-    const struct served_outcomes *failed = served->writes.has_failed ? &served->writes : &served->reads;
-    struct check_plan plan = check_plan_of(world->check);
-    bool is_progress_disabled = !((plan.running | plan.unsupported) & CHECK_BIT(PROGRESS));
-    /* Only that checker's own finding is waived: a quorum that lives, and does not serve. */
-    if (is_progress_disabled && served->has_stalled) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the progress checker is disabled", what);
-    } else if (failed->was_hindered && !failed->is_broken && world->has_probed_write &&
-               sim_intent_is_inferred(world)) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED,
-                          "%s under the scenario's faults and limits, only Faultline's own final write",
-                          what);
-    } else {
-        check_fact_missing(world->check, CHECK_FACT_SERVED,
-                           "%s, so nothing was checked; replay with -v to see why. " REMEDY, what,
-                           sim_intent_names[intent]);
-    }
-}
+    static const char *const texts[] = {
+        [ENDING_IDLE_WITHOUT_MEMBERS] = "the scenario started no member",
+        [ENDING_IDLE_AFTER_FAULTS] = "the scenario has no workload, and no write followed its faults",
+        [ENDING_IDLE_WITHOUT_GUARANTEE] =
+            "the scenario has no workload, and the driver declares no guarantee",
+        [ENDING_WRITES_FAILED] = "no write succeeded",
+        [ENDING_READS_FAILED] = "no request succeeded",
+        [ENDING_UNANSWERED] = "no request was answered",
+        [ENDING_NEVER_SERVED] = "the cluster never served",
+        [ENDING_STALLED] = "the cluster did not serve after healing",
+        [ENDING_QUORUM_LOST] = "no quorum was alive after healing",
+    };
 
-/* A driver may run a program that is no store, and so has no use for the final write. */
-bool served_guarantees_service(const struct sim_world *world)
-{
-    uint64_t guarantees = world->target->guarantees;
-    return guarantees == 0 || (guarantees & ~(CHECK_BIT(ASSERTION) | CHECK_BIT(EXPECT))) != 0;
-}
-
-static void conclude_workload(struct sim_world *world)
-{
-    const struct sim_served *served = world->served;
-    struct check *check = world->check;
-    if (served->writes.has_succeeded || (served->reads.has_succeeded && !served->writes.has_failed)) {
+    const char *what = texts[ruling.outcome];
+    if (ruling.outcome == ENDING_SERVED) {
         check_fact_shown(check, CHECK_FACT_SERVED);
-    } else if (served->writes.has_failed) {
-        conclude_unserved(world, "no write succeeded");
-    } else if (served->reads.has_failed) {
-        conclude_unserved(world, "no request succeeded");
-    } else if (world->has_probed_write) {
+    } else if (ruling.outcome == ENDING_SERVED_FINAL_WRITE) {
         check_fact_shown(check, CHECK_FACT_SERVED);
         check_skipped(check, CHECK_EVIDENCE_SKIPPED_WORKLOAD, "", "");
-    } else if (!served->has_sent && !served->has_started) {
-        check_fact_waived(check, CHECK_FACT_SERVED, "the scenario started no member");
-    } else if (!served->has_sent && world->led_count > 0 && sim_has_fault(world)) {
-        check_fact_waived(check, CHECK_FACT_SERVED,
-                          "the scenario has no workload, and no write followed its faults");
-    } else if (!served->has_sent && world->led_count > 0 && !served_guarantees_service(world)) {
-        check_fact_waived(check, CHECK_FACT_SERVED,
-                          "the scenario has no workload, and the driver declares no guarantee");
-    } else if (world->options.tolerance_exceeded) {
-        conclude_unserved(world, "no request was answered");
-    } else {
-        conclude_unserved(world, "the cluster never served");
+    } else if (ruling.outcome < ENDING_WRITES_FAILED) {
+        check_fact_waived(check, CHECK_FACT_SERVED, "%s", what);
+    } else if (!maybe_waive(check, what, ruling.excuse)) {
+        check_fact_missing(check, CHECK_FACT_SERVED, "%s, so %s. " REMEDY, what, consequence,
+                           sim_intent_names[ruling.remedy]);
     }
+}
+
+static bool maybe_waive_clusters(struct sim_world *world, bool is_asserted)
+{
+    enum ending_excuse excuse =
+        ending_excuse_of(served_observe_scenario(world), SIM_INTENT_SEVERAL_CLUSTERS, is_asserted);
+    return maybe_waive(world->check, "the members formed several clusters", excuse);
+}
+
+struct ending_run served_observe_run(const struct sim_world *world)
+{
+    return (struct ending_run){.scenario = served_observe_scenario(world),
+                               .history = world->served->history,
+                               .plan = check_plan_of(world->check),
+                               .guarantees = world->target->guarantees,
+                               .member_count = world->member_count,
+                               .lost = sim_served_lost_members(world),
+                               .has_had_leader = world->led_count > 0,
+                               .has_fault = sim_has_fault(world),
+                               .has_written = world->has_probed_write};
 }
 
 void sim_served_conclude(struct sim_world *world)
 {
-    struct served_cluster split[2];
+    struct ending_identity split[2];
     if (world->member_count ==
         0) { /* Applications and services alone: their final states are the evidence. */
         check_fact_shown(world->check, CHECK_FACT_SERVED);
         return;
     }
     if (served_find_split(world, split) &&
-        !served_maybe_waive(world, SIM_INTENT_SEVERAL_CLUSTERS, world->served->is_start_asserted,
-                            "the members formed several clusters")) {
+        !maybe_waive_clusters(world, world->served->history.is_start_asserted)) {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
                            "the members formed several clusters: m%" PRIu32 " leads %" PRIx64
                            ", and m%" PRIu32 " leads %" PRIx64 ". " REMEDY,
@@ -297,9 +240,8 @@ void sim_served_conclude(struct sim_world *world)
     }
     uint32_t rivals[2];
     if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) &&
-        !served_maybe_waive(world, SIM_INTENT_SEVERAL_CLUSTERS,
-                            world->served->is_start_asserted && world->options.cluster.start_none,
-                            "the members formed several clusters")) {
+        !maybe_waive_clusters(world, world->served->history.is_start_asserted &&
+                                         world->options.cluster.start_none)) {
         check_fact_missing(
             world->check, CHECK_FACT_SERVED,
             "the members formed several clusters: m%" PRIu32 " and m%" PRIu32
@@ -307,9 +249,9 @@ void sim_served_conclude(struct sim_world *world)
             "function, or declare several_leaders",
             rivals[0], rivals[1]);
     }
-    conclude_workload(world);
-    if (world->led_count > 0) {
-        served_check_outage(world);
-    }
+
+    struct ending_run run = served_observe_run(world);
+    report(world->check, ending_rule_on_workload(&run), "nothing was checked; replay with -v to see why");
+    report(world->check, ending_rule_on_outage(&run), "recovery and the final state are unchecked");
     served_check_refusals(world);
 }

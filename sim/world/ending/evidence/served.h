@@ -3,13 +3,11 @@
 #ifndef SIM_WORLD_ENDING_EVIDENCE_SERVED_H
 #define SIM_WORLD_ENDING_EVIDENCE_SERVED_H
 
+#include "sim/world/ending/rules/access.h"
 #include "sim/world/faults/table.h"
 #include "sim/world/world.h"
 
 struct sim_machine;
-
-/* What a request does to the service's data. Administration, such as asking for a status, is no workload. */
-enum sim_access { SIM_ACCESS_NONE, SIM_ACCESS_READ, SIM_ACCESS_WRITE };
 
 struct sim_served_call {
     uint32_t client; /* Its machine; 0 for a tool, since each run of one has endpoints of its own. */
@@ -23,7 +21,6 @@ struct sim_served_call {
 struct sim_served *sim_served_new(void);
 void sim_served_free(struct sim_served *served);
 
-enum sim_access sim_access_of(const struct wire_request *request);
 /* Is it one of Faultline's own clients, which make the final write and reads? */
 bool sim_client_is_probe(const struct sim_world *world, uint32_t client);
 
@@ -55,7 +52,7 @@ void sim_served_observed(struct sim_world *world, uint64_t lost);
 void sim_served_lost_quorum(struct sim_world *world);
 /* Finds two members of a driver's cluster that both say that they lead. */
 bool sim_served_find_rivals(const struct sim_world *world, uint32_t out[2]);
-/* Will the final healing restart this member? Defined in heal.c. */
+/* Will the final healing restart this member? */
 bool sim_member_comes_back(const struct sim_machine *machine);
 
 /* Has a client or program of the scenario used any member? */

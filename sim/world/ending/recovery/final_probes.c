@@ -1,6 +1,4 @@
-/* Checks at the end of a run that each member of a real server has recovered. Such a member can report a leader and a
- * current log, and yet refuse its clients. On a core, the checkers see each refusal's cause, so its members
- * are probed only if a measurement has left their recovery open. */
+/* Sends the probes that show, at the end of a run, whether each member has recovered. rules/probing.h has their rules. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/recovery/state.h"
 
@@ -9,6 +7,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/ending/convergence.h"
+#include "sim/world/ending/rules/probing.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/member_options.h"
 
@@ -17,21 +16,18 @@
 
 /* In thousandths of the period. A round interval could fall in step with a member that flaps. */
 enum { INTERVAL_THOUSANDTHS = 171, RETRY_THOUSANDTHS = 10 };
-enum { TIMEOUT_UNITS = 3, SLOWDOWN_MAX = 3 };
 
-/* The clients of a measurement would have given up. These wait, since some members are always that slow. */
-static bool is_late(const struct sim_world *world, uint32_t member, enum sim_access access,
-                    uint64_t latency_ns)
+static struct ending_wait wait_of(const struct recovery_call *call)
 {
+    const struct sim_world *world = call->member->world;
     const struct sim_recovery *recovery = world->served->recovery;
-    if (latency_ns <= TIMEOUT_UNITS * recovery_unit_ns(world) ||
-        (recovery_slow_before(world, access, recovery->failed_ns) & recovery_bit(member))) {
-        return false;
-    }
-
-    uint64_t own_ns = recovery->streams[access][member].fastest_before_ns;
-    uint64_t usual_ns = own_ns != 0 ? own_ns : recovery->fastest_ns[access];
-    return usual_ns != 0 && latency_ns > SLOWDOWN_MAX * usual_ns;
+    uint32_t member = call->member->number;
+    uint64_t sent_ns = recovery->record.streams[call->access][member].probes[call->slot].sent_ns;
+    return (struct ending_wait){.member = member,
+                                .access = call->access,
+                                .age_ns = world->now_ns - sent_ns,
+                                .fastest_ns = recovery->final.fastest_ns[call->access][member],
+                                .failed_ns = recovery->failed_ns};
 }
 
 static void forget_call(struct sim_recovery *recovery, struct recovery_call *call)
@@ -50,24 +46,21 @@ static void take_reply(struct recovery_call *call, enum base_status status)
     struct sim_world *world = call->member->world;
     struct sim_recovery *recovery = world->served->recovery;
     uint32_t member = call->member->number;
-    const struct recovery_probe *probe = &recovery->streams[call->access][member].probes[call->slot];
+    struct ending_recovery facts = recovery_observe(world);
+    struct ending_wait wait = wait_of(call);
 
-    uint64_t latency_ns = world->now_ns - probe->sent_ns;
-    if (status == BASE_OK && is_late(world, member, call->access, latency_ns)) {
+    if (status == BASE_OK && ending_probe_is_late(&facts, wait)) {
         status = BASE_TIMEOUT;
     }
     if (status == BASE_OK) {
-        recovery_keep_shortest(&recovery->final.fastest_ns[call->access][member], latency_ns);
+        ending_keep_shortest(&recovery->final.fastest_ns[call->access][member], wait.age_ns);
     }
-
-    /* A short lapse would meet only one of the regular probes. */
-    bool follows_success = call->slot > 0 && probe[-1].ended_ns != UINT64_MAX && probe[-1].status == BASE_OK;
-    if (status != BASE_OK && follows_success) {
-        recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * RETRY_THOUSANDTHS;
-    }
-
     world->is_out_of_space |= status == BASE_NO_SPACE;
     sim_recovery_returned(world, member, call->access, call->slot, status);
+
+    if (ending_probe_may_begin_lapse(&recovery->record.streams[call->access][member], call->slot)) {
+        recovery->final.next_ns = world->now_ns + sim_recovery_period_ns(world) / 1000 * RETRY_THOUSANDTHS;
+    }
     forget_call(recovery, call);
 }
 
@@ -103,18 +96,11 @@ static void send_probe(struct sim_world *world, uint32_t member, enum sim_access
     }
 }
 
-/* Whether a member is working on a probe at its own pace. Further probes could overload one that is always slow, and
- * would then fail only because of each other. A member that has stalled gets no such consideration. */
 static bool is_any_working(const struct sim_world *world)
 {
-    const struct sim_recovery *recovery = world->served->recovery;
-    for (const struct recovery_call *call = recovery->final.calls; call; call = call->next) {
-        uint32_t member = call->member->number;
-        uint64_t age_ns = world->now_ns - recovery->streams[call->access][member].probes[call->slot].sent_ns;
-        uint64_t fastest_ns = recovery->final.fastest_ns[call->access][member];
-
-        bool is_at_own_pace = fastest_ns == 0 || age_ns <= SLOWDOWN_MAX * fastest_ns;
-        if (is_at_own_pace && !is_late(world, member, call->access, age_ns)) {
+    struct ending_recovery facts = recovery_observe(world);
+    for (const struct recovery_call *call = world->served->recovery->final.calls; call; call = call->next) {
+        if (ending_probe_is_in_work(&facts, wait_of(call))) {
             return true;
         }
     }
@@ -129,7 +115,7 @@ static void send_waiting(struct sim_world *world)
     for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
         while (waiting[access] != 0 && !(world->target->hooks && is_any_working(world))) {
             uint32_t member = (uint32_t)__builtin_ctzll(waiting[access]) + 1;
-            waiting[access] &= ~recovery_bit(member);
+            waiting[access] &= ~ending_bit(member);
             send_probe(world, member, access);
         }
     }
@@ -153,14 +139,10 @@ void sim_final_probes_send(struct sim_world *world, bool with_writes)
     send_waiting(world);
 }
 
-/* The voters of the cluster that took the final write, unless there is nothing to recover from. */
-static uint64_t members_to_probe(const struct sim_world *world, uint64_t converged)
+/* The converged voters of the cluster that was sent the final write. */
+static uint64_t written_voters(const struct sim_world *world, uint64_t converged)
 {
-    const struct sim_recovery *recovery = world->served->recovery;
-    bool is_checked = (check_plan_of(world->check).running & CHECK_BIT(PROGRESS)) != 0;
-    bool needs_probes = sim_world_can(world, SIM_CAN_PROCESSES) || recovery->has_probes;
-    if (!needs_probes || !sim_has_registers(world) || !is_checked || !world->has_probed_write ||
-        sim_fault_total(world) == 0) {
+    if (world->prober == 0) {
         return 0;
     }
 
@@ -169,23 +151,29 @@ static uint64_t members_to_probe(const struct sim_world *world, uint64_t converg
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *member = world->machines[number];
         const struct raft_conf_state *configuration =
-            (converged & recovery_bit(number)) ? world->target->configuration(member) : NULL;
+            (converged & ending_bit(number)) ? world->target->configuration(member) : NULL;
         if (configuration && member->as_member.cluster_id == first->as_member.cluster_id &&
             raft_id_set_has(&configuration->voters, member->as_member.member_id)) {
-            voters |= recovery_bit(number);
+            voters |= ending_bit(number);
         }
     }
-    voters &= sim_members_serving(world);
-
-    bool is_confirmed =
-        recovery->confirmed_faults == sim_fault_total(world) && (voters & ~recovery->confirmed) == 0;
-    return is_confirmed ? 0 : voters;
+    return voters & sim_members_serving(world);
 }
 
 bool sim_final_probes_begin(struct sim_world *world, uint64_t converged)
 {
     struct sim_recovery *recovery = world->served->recovery;
-    uint64_t members = members_to_probe(world, converged);
+    struct ending_probing probing = {
+        .runs_servers = sim_world_can(world, SIM_CAN_PROCESSES),
+        .has_registers = sim_has_registers(world),
+        .is_progress_checked = (check_plan_of(world->check).running & CHECK_BIT(PROGRESS)) != 0,
+        .has_written = world->has_probed_write,
+        .fault_count = sim_fault_total(world),
+        .has_measured = recovery->has_probes,
+        .confirmed = recovery->confirmed,
+        .confirmed_faults = recovery->confirmed_faults,
+    };
+    uint64_t members = ending_members_to_probe(probing, written_voters(world, converged));
     if (members == 0) {
         return false;
     }
@@ -210,37 +198,20 @@ struct sim_recovery_answer sim_final_probes_ask(struct sim_world *world, uint64_
     return sim_recovery_ask(world, recovery->final.question);
 }
 
-/* Slowness explains a late answer or an election, but not a refusal that comes at once. */
 uint64_t sim_final_probes_slow(const struct sim_world *world, struct sim_recovery_answer answer)
 {
-    const struct sim_recovery *recovery = world->served->recovery;
-    uint64_t slow = 0;
-    for (uint32_t member = 1; member <= world->member_count; member++) {
-        for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
-            const struct recovery_stream *stream = &recovery->streams[access][member];
-            for (uint32_t slot = 0; slot < stream->count; slot++) {
-                const struct recovery_probe *probe = &stream->probes[slot];
-                bool is_slow = probe->ended_ns - probe->sent_ns >= world->options.cluster.election_ns / 10;
-                bool is_election = probe->status == BASE_NO_LEADER || probe->status == BASE_LEADER_CHANGED;
-                if (probe->sent_ns >= recovery->final.question.repaired_ns && (is_slow || is_election)) {
-                    slow |= recovery_bit(member);
-                }
-            }
-        }
-    }
-    return slow & answer.unrecovered;
+    struct ending_recovery facts = recovery_observe(world);
+    uint64_t repaired_ns = world->served->recovery->final.question.repaired_ns;
+    return answer.unrecovered & ending_slow_members(&facts, repaired_ns, world->options.cluster.election_ns);
 }
 
-/* A goroutine's hold cannot be ended. That of a leader hinders every member. */
 static uint64_t held_members(struct sim_world *world)
 {
     uint64_t held = 0;
     for (uint32_t member = 1; member <= world->member_count; member++) {
-        held |= world->machines[member]->held_until_ns > world->now_ns ? recovery_bit(member) : 0;
+        held |= world->machines[member]->held_until_ns > world->now_ns ? ending_bit(member) : 0;
     }
-
-    uint32_t leader = sim_leader(world);
-    return leader != 0 && (held & recovery_bit(leader)) ? UINT64_MAX : held;
+    return held;
 }
 
 void sim_final_probes_restart(struct sim_world *world)
@@ -259,7 +230,8 @@ void sim_final_probes_decide(struct sim_world *world, struct sim_recovery_answer
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "the store was out of space, so the final probes deleted a key instead of writing one");
     }
-    uint64_t excused = sim_final_probes_slow(world, answer) & held_members(world);
+    uint64_t excused = sim_final_probes_slow(world, answer) &
+                       ending_hindered_by_holds(held_members(world), sim_leader(world));
     if (excused != 0) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member did not answer in time while the scenario was still holding a goroutine");

@@ -3,21 +3,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/recovery/state.h"
 
+#include "sim/world/ending/rules/probing.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/network/flow_control.h"
 
-enum { HARMLESS_DELAYS_PER_ELECTION = 20 };
-
-static bool is_fast(const struct sim_world *world, const struct sim_link_options *link)
-{
-    uint64_t harmless_ns = world->options.cluster.election_ns / HARMLESS_DELAYS_PER_ELECTION;
-    return link->bandwidth_bytes == 0 && sim_reach_longest(&link->latency) <= harmless_ns;
-}
-
 static bool restore_link(const struct sim_world *world, struct sim_link_options *link)
 {
-    if (is_fast(world, link)) {
+    if (ending_link_is_harmless(link->bandwidth_bytes, sim_reach_longest(&link->latency),
+                                world->options.cluster.election_ns)) {
         return false;
     }
 
@@ -81,10 +75,10 @@ bool sim_recovery_remove_hindrances(struct sim_world *world)
                      members_under(world, SIM_KIND_BAD_LINK);
 
     for (uint32_t member = 1; member <= world->member_count; member++) {
-        if (disks & recovery_bit(member)) {
+        if (disks & ending_bit(member)) {
             restore_disk(world, member);
         }
-        if (clocks & recovery_bit(member)) {
+        if (clocks & ending_bit(member)) {
             restore_clock(world, member);
         }
     }

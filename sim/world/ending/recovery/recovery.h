@@ -1,38 +1,14 @@
-/* The definition of recovery, for c:measure_failure and for the end of a run.
- *
- * Probes send reads and writes to single members, at a fixed rate, so that a stall fails as many of them as a refusal of
- * the same length. A member has recovered once it has served the kinds of request that
- * it served before the fault, for a whole period and without a lapse since:
- *
- *     x x x ok ok x x ok ok ok x ok ok ok ok
- *                     ^ recovered here, if the last success was sent a period later
- *
- * A lapse is two failures among four consecutive requests of one kind, so a single failure is none. */
+/* Records the probes of c:measure_failure and of the end of a run, and reports what rules/recovery.h decides. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RECOVERY_RECOVERY_H
 #define SIM_WORLD_ENDING_RECOVERY_RECOVERY_H
 
 #include "sim/world/ending/evidence/served.h"
-
-/* Sets of members have bit n - 1 for member n. */
-struct sim_recovery_question {
-    uint64_t members;
-    uint64_t failed_ns; /* Probes that ended before this show what the members served before the fault. */
-    uint64_t repaired_ns;
-};
-
-struct sim_recovery_answer {
-    uint64_t unrecovered;
-    uint64_t unrecovered_reads; /* Those of them whose reads have not shown it. */
-    uint64_t failing;           /* Those of them that are not merely waiting for the period to pass. */
-    uint64_t had_served;        /* Members with a successful probe before the fault, and no slow one. */
-    uint64_t recovered_ns;      /* The start of the last member's period, if all have recovered. */
-};
+#include "sim/world/ending/rules/recovery.h"
 
 struct sim_recovery *sim_recovery_new(void);
 void sim_recovery_free(struct sim_recovery *recovery);
 
-/* 10 s, or five election timeouts if those are longer. */
 uint64_t sim_recovery_period_ns(const struct sim_world *world);
 bool sim_recovery_has_probes(const struct sim_world *world);
 /* Whether the network is configured to lose or corrupt packets. */

@@ -1,0 +1,50 @@
+/* Decides what it means that a member is down, or still starting, at the end of a run.
+ *
+ * A member that the final healing restarts is not lost, and neither is one that has only just begun to start. A scenario
+ * may mean a member to refuse its start. It declares that or, unless it is strict, configures the member itself or makes
+ * an assertion once the member is lost. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_ENDING_RULES_FATE_H
+#define SIM_WORLD_ENDING_RULES_FATE_H
+
+#include "core/member/member.h"
+#include "sim/world/ending/rules/intent.h"
+
+struct ending_fate {
+    bool has_started, is_alive, is_booting, is_wiped;
+    bool was_killed;
+    enum member_end end;
+    bool is_removed; /* The removal was acknowledged. */
+    uint64_t started_ns;
+    uint64_t election_ns;
+    bool runs_servers, has_driver, survives_crashes; /* Properties of the target. */
+};
+
+/* The scenario's part in a member's start. */
+struct ending_start {
+    bool is_first;
+    bool is_by_hand; /* The scenario starts every member itself. */
+    bool has_own_token, has_own_peers, has_own_discovery, has_own_srv, has_own_name, has_own_url;
+    bool is_held; /* The scenario delays one of its threads. */
+    bool is_loss_asserted;
+};
+
+enum ending_refusal { ENDING_NO_OBJECTION, ENDING_REFUSAL_INTENDED, ENDING_REFUSAL_UNEXPLAINED };
+enum ending_delay {
+    ENDING_DELAY_UNEXPLAINED,
+    ENDING_DELAY_INTENDED,
+    ENDING_DELAY_BY_SETTINGS,
+    ENDING_DELAY_BY_HOLD
+};
+
+/* Whether the final healing restarts the member: a fault ended it, not a decision of its own, and it has its data. */
+bool ending_comes_back(const struct ending_fate *fate);
+bool ending_is_lost(const struct ending_fate *fate, uint64_t now_ns);
+/* Whether the final reads should have examined the member. `is_replaced`: a newer cluster has taken the place of its own. */
+bool ending_is_missed(const struct ending_fate *fate, bool is_replaced);
+enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_start start,
+                                           struct ending_scenario scenario);
+/* What the scenario has done to keep a starting member waiting. */
+enum ending_delay ending_rule_on_delay(struct ending_start start, struct ending_scenario scenario);
+
+#endif
