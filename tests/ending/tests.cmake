@@ -1,0 +1,4 @@
+# SPDX-License-Identifier: Apache-2.0
+# The decisions at the end of a run, and at the end of a campaign, against models that know the truth.
+faultline_test(ending . SOURCES campaign_rig.c law.c test_conclusion.c test_convergence.c test_expect.c test_fate.c test_inputs.c
+    test_recovery.c test_served.c test_split.c test_stall_notes.c test_streak.c test_usage.c test_waiting.c)
