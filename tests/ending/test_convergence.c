@@ -3,6 +3,7 @@
 #include "sim/world/ending/rules/stall.h"
 #include "tests/ending/law.h"
 
+#include <assert.h>
 #include <criterion/criterion.h>
 
 enum { APPLIED = 100 };
@@ -55,6 +56,7 @@ static void add_cluster(struct model *model, uint64_t id)
 {
     struct ending_member *members = &census->members[census->member_count + 1];
     *model = (struct model){.size = law_between(3, 7)};
+    assert(model->size >= 3);
     for (uint32_t slot = 0; slot < model->size; slot++) {
         add_id(&model->configuration.voters, add_follower(id, &model->configuration)->id);
         model->members |= ending_bit(census->member_count);

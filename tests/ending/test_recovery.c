@@ -226,7 +226,8 @@ Test(ending_recovery, members_that_all_flap_are_blamed_only_if_they_were_clearly
         }
 
         uint64_t steady = story == PEER_IS_STEADY ? ending_bit(peer) : 0;
-        play(~steady, kind, REPAIRED_NS, story == ALL_DEAD ? DEAD : "xx" FLAPPING "??");
+        play(~steady, kind, REPAIRED_NS, story == ALL_DEAD ? DEAD : "xx" FLAPPING);
+        play(~steady, kind, REPAIRED_NS + 20 * SECOND, law_coin() ? "??" : "");
         play(steady, kind, REPAIRED_NS, STEADY);
         play(UINT64_MAX, other_kind, REPAIRED_NS, STEADY);
 
