@@ -10,7 +10,7 @@ unstarted='cluster = { start = "none" },'
 
 test_case "Faultline's own write is no workload, and neither is a status"
 runs 3 'no write succeeded' 'c:await_healthy() c:client():put("", "v")'
-runs 3 'no request succeeded' 'c:await_healthy() c:client():get("k", { rev = 99 }) c:client():status(1)'
+runs 3 'no request succeeded' 'sleep(4*s) c:client():get("k", { rev = 99 }) c:client():status(1)'
 runs 0 '1 held' "$served"
 lacks 'left out'
 
