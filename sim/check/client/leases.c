@@ -336,8 +336,12 @@ static void check_not_revoked(struct check_clients *clients, const struct seen_c
         check_clients_limit(clients, CHECK_BIT(LEASE), CHECK_OUTDATED_LOOKUP);
         return;
     }
-    const char *rule = check_text(clients, "lease %s after its revocation%s",
-                                  is_renewal ? "renewed" : "found", is_stale ? " in an old term" : "");
+    const char *rule = "lease found after its revocation";
+    if (is_stale) {
+        rule = "lease renewed after its revocation in an old term";
+    } else if (is_renewal) {
+        rule = "lease renewed after its revocation";
+    }
     struct check_finding *finding =
         check_request_finding(clients, CHECK_LEASE, request, rule,
                               check_text(clients, "ok, TTL %" PRId64 " s", response->ttl_s));
