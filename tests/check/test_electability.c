@@ -128,3 +128,40 @@ Test(check_electability, every_state_of_a_growing_cluster_agrees_with_the_model)
     }
     cr_assert(answers[false] > 1000 && answers[true] > 1000);
 }
+
+Test(check_electability, an_outgoing_voter_can_win)
+{
+    struct raft_conf_state joint = configuration(0x2, 0);
+    joint.voters_outgoing = set_of(0x1);
+    struct check_elector running[] = {elector(1, &joint, 2, 12), elector(2, &joint, 2, 9)};
+    cr_assert(check_must_elect(running, 2, &joint));
+    cr_assert_not(check_must_elect(running, 1, &joint), "it needs the incoming voter");
+}
+
+Test(check_electability, a_member_that_has_not_applied_its_addition_votes_but_cannot_win)
+{
+    const struct raft_conf_state empty = {0}, old = configuration(0x1, 0), newest = configuration(0x3, 0);
+    const struct raft_conf_state *const views[] = {NULL, &empty, &old};
+
+    for (size_t view = 0; view < sizeof views / sizeof views[0]; view++) {
+        struct check_elector running[] = {elector(2, views[view], 2, 9), elector(1, &newest, 2, 12)};
+        cr_assert(check_must_elect(running, 2, &newest));
+
+        running[0].last_index = 13;
+        cr_assert_not(check_must_elect(running, 2, &newest));
+
+        running[0].is_log_known = false;
+        cr_assert(check_must_elect(running, 2, &newest), "it needs no member that is down");
+    }
+}
+
+Test(check_electability, without_logs_a_learner_needs_no_quorum)
+{
+    const struct raft_conf_state old = configuration(0x4, 0x2), newest = configuration(0x1, 0x2);
+    const struct check_elector running[] = {{.id = 1, .configuration = &newest},
+                                            {.id = 2, .configuration = &old}};
+    cr_assert(check_must_elect(running, 2, &newest));
+
+    const struct raft_conf_state promoted = configuration(0x3, 0);
+    cr_assert_not(check_must_elect(running, 2, &promoted));
+}
