@@ -21,6 +21,8 @@ runs 1 'its endpoints also lead to' "$alone c:client { endpoints = { 1, 2 } }:pu
 runs 1 'its endpoints also lead to' "$served m:crash() m:wipe() cli:get('k')
     c:bootstrap { only = { m.id }, member = { [m.id] = { peers = { m.id } } } } sleep(4*s)
     m:pause() for _ = 1, 3 do cli:get('k') end"
+runs 1 'and before that by' "$served for i = 1, 3 do c[i]:crash() end c[1]:wipe()
+    c:bootstrap { only = { 1 }, member = { { peers = { 1 } } } } sleep(4*s) for _ = 1, 3 do cli:get('k') end"
 
 test_case "a member without its data stays down, and is listed unless it was removed"
 runs 0 'left out a member that was down' "$served m:crash() m:wipe()"
