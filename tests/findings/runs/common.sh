@@ -10,7 +10,9 @@ pair() {
     test_case "$words"
 
     command_gives 1 "^[a-z-]*: .*$words" "$player" "$flaw" "$@"
-    grep -m 1 "^[a-z-]*: .*$words" out >>"$work/findings" || true
+    # A likely cause moves the details to a line of their own.
+    { grep -m 1 "^[a-z-]*: .*$words" out && sed -n 's/^details: //p' out; } | paste -s -d ' ' - >>"$work/findings"
+
     command_gives 0 held "$player" "$remedy" "$@"
 }
 
