@@ -99,6 +99,13 @@ law.each("nobody is blamed once a member has exited or left", { KINDS, { "exits"
     has("a member exited or left", model.gaps)
   end)
 
+law.each("a member that was down before the audit excuses nobody", { KINDS }, function(kind)
+  local model = new_cluster(kind, 3)
+  model.c[3].alive = false
+  function model.refuses(m) return m.id == 2 and "unavailable" end
+  is("m2 serves no write", model.audit "serve")
+end)
+
 law.each("only the survivors of an outage must run", { { "crash", "power_off" } }, function(fault)
   local model = new_cluster(choose(KINDS), 3)
   function model.refuses() return not model.c[2].alive and "unavailable" end

@@ -155,3 +155,16 @@ law.each("an empty list announces the steps, and a wrong one is refused", { KIND
   is({ catch_up = 0, serve = 0, idle = 0, lead = 0, minority = 0 }, model.steps)
   is({ "wrong steps", "wrong steps" }, { model.audit "led", model.audit { steps = { lead = true } } })
 end)
+
+law.times("an audit that can take no step is incomplete", 1, function()
+  local model = new_cluster("driver", 3, "registers leases delete cas revisions has_one_leader has_own_copies")
+  function model.reports_commit() return false end
+  is({ "incomplete", {} }, { model.audit(), model.steps })
+end)
+
+law.each("turns need the simulation, failover and registers", { { "", "native", "failover", "registers" } },
+  function(obstacle)
+    local model = new_cluster("driver", 3, "transfer " .. obstacle)
+    model.offers.native = obstacle == "native"
+    is(obstacle == "" and "passed" or "incomplete", model.audit "lead")
+  end)

@@ -41,7 +41,7 @@ law.each("a read precedes the write, but may wait for it", { { "never", "until a
     return operation == "get" and (when == "always" or when == "until a write" and not model.counts.put) and "no"
   end
   has(when == "always" and "m1 serves no read" or "passed", model.turn(first(model, 2), { read = "k" }))
-  is("get", order[1])
+  is({ "get", when == "never" and "put" or "get" }, { order[1], order[#order] })
 end)
 
 law.rows("a member is asked again after an early sync, half a timeout after an error, or if it stays silent", {

@@ -81,6 +81,7 @@ scenario "laws" { run = function()
       if not holds then print(("BROKEN: %s; given %s"):format(show(problem), show(inputs))) end
       expect(holds, declared.name)
     end
+    sleep(1*us) -- A scenario has a limit on its instructions between two waits.
   end
 end }
 

@@ -58,13 +58,13 @@ law.each("new numbers put a key in doubt if a checker sees the result",
     is({ is_session or name == "get_own", 1 }, { host.doubted == "k", #host.unlearned })
   end)
 
-law.each("a wrong value reaches the checkers, unless it is unknown and its reply is new too", { PROTOCOLS, BOTH, BOTH },
-  function(protocol, is_of_other_key, is_usual)
+law.each("a wrong value reaches the checkers, unless it is unknown and its reply is new too",
+  { PROTOCOLS, BOTH, { "none", "other_id", "zero_counter" } }, function(protocol, is_of_other_key, change)
     local store, host = new_store(protocol)
     host.ask("put", "k", "wrong and longer")
     if is_of_other_key then host.ask("put", "other", "wrong") end
-    store.values.k, store.twists = "wrong", { twist(is_usual and "none" or "other_id") }
-    is((is_of_other_key or is_usual) and "=wrong" or "failed", host.ask("get", "k"))
+    store.values.k, store.twists = "wrong", { twist(change) }
+    is((is_of_other_key or change == "none") and "=wrong" or "failed", host.ask("get", "k"))
   end)
 
 law.rows("an absence that may be an error is confirmed, or put in doubt", {
@@ -102,6 +102,7 @@ law.each("the first boot takes only learned replies, and reports none", { PROTOC
   local store, host = new_store(protocol)
   store.twists, host.is_trial = { twist "other_id" }, true
   is({ "failed", {} }, { host.ask("put", "k", "v"), host.unlearned })
+  is("=v", host.ask("get", "k"))
 end)
 
 law.each("the line that a warning suggests declares its reply",
@@ -128,4 +129,12 @@ law.each("only a message of gRPC cannot tell a missing value from an empty one",
   host.ask("put", "k", "v")
   store.values.k = ""
   is(protocol == "grpc" and "failed" or "=", host.ask("get", "k"))
+end)
+
+law.times("a driver's own `put` confirms an absence only if it returns true", 1, function()
+  local store, host = new_store(choose(PROTOCOLS))
+  host.ask("put", "k", "v")
+  store.values.k, store.twists = nil, { twist "other_id" }
+  function host.driver.put(_, key, value) store.values[key] = value end
+  is("failed", host.ask("get", "k"))
 end)

@@ -116,3 +116,10 @@ law.rows("a 303 is itself the reply if its target has no result", {
   host.follow("put", to("/r", 303), to("//m4", status))
   is(wanted, host.task.reply.status)
 end)
+
+law.times("a relative location after an empty path starts at the root", 1, function()
+  local host = new_host { get = "POST :80 {key}" }
+  host.script(to "g")
+  host.ask("get", "k")
+  is("http://m1:80/g", host.requests[2].url)
+end)

@@ -104,3 +104,35 @@ law.each("--faults none leaves out only the random row", { { "none", "wipe" } },
   is(faults == "none" and "held" or "refused", world.check(faults ~= "none" and RANDOM))
   for _, row in ipairs(ROWS) do is(row == RANDOM and faults == "none", not world.rows[row]) end
 end)
+
+-- Each copy prints its lines at fixed times, without a store.
+local function scripted(lines)
+  return new_world("lock", function(p)
+    for copy, mark, time in lines:gmatch "(a%d)([@:])(%d+)" do
+      if copy == p.name and tonumber(time) >= p.now() then
+        p.sleep(time - p.now())
+        p.print(mark == "@" and "became leader" or "working")
+      end
+    end
+    p.sleep(math.huge)
+  end)
+end
+
+local function start_copies(world)
+  return world.modules.copies.start(world.c, { command = {}, acquired = "^became", working = "^working", within = 10 })
+end
+
+law.rows("a fault is aimed at the holder or at a tenure's first action, not at a stale one", {
+  { "a1@1 a1:1 a2@2 a2:2 a1:6 a2:7", "a2" }, { "a1@1 a1:1 a2@2 a2:2 a1@6 a1:6 a2:7", "a1" },
+  { "a1@1 a2@2 a2:2 a2:3 a1:6 a2:7", "a1" },
+}, function(lines, wanted)
+  local world = scripted(lines)
+  is(wanted, world.modules.copies.at_next_step(start_copies(world), function() end).name)
+end)
+
+law.each("a known flaw during a wait earns a second wait", { BOTH }, function(has_flaw)
+  local world = scripted("a1@1 a1:1 a2@3 a2:3 a3@20 a3:20" .. (has_flaw and " a1:8" or ""))
+  local run = start_copies(world)
+  world.known["loss not noticed"] = true
+  is(has_flaw and "held" or "no failover", world.verdict_of(world.modules.copies.await_work, run, "", { run.apps[3] }))
+end)

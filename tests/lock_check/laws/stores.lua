@@ -93,3 +93,14 @@ law.each("a lock gets a second wait only after a failure of the store", { BOTH }
   end)
   is(has_failed and "held" or "no failover", world.check("the holder dies", { steps = 1 }))
 end)
+
+law.times("a compaction is repeated until it succeeds", 1, function()
+  local world = new_world "client"
+  local run, failures = world.modules.programs.new_run(world.c, {}), random(3)
+  world.modules.store.observer(run).compact = function()
+    failures = failures - 1
+    return failures < 0
+  end
+  world.modules.store.compact(run)
+  is(-1, failures)
+end)
