@@ -146,6 +146,7 @@ static uint32_t formats_of(const char *path)
                    {SIM_FORMAT_EXPORT, "{:index 0, ", ""},
                    {SIM_FORMAT_EXPORT, "sequenceDiagram\n", ""},
                    {SIM_FORMAT_EXPORT, "{\"level\":\"debug\",", "\"tag\":\"trace\""},
+                   {SIM_FORMAT_EXPORT, "{\"level\":\"warn\",", "\"ts\":1000000000.000000000000000001,"},
                    {SIM_FORMAT_EXPORT, "(?<host>", ""}};
     struct stat facts;
     if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_size == 0) {
