@@ -7,3 +7,5 @@ faultline_test_script(faults_netem "script" faults/netem.sh $<TARGET_FILE:faultl
 faultline_test_script(faults_research_etcd "server;unsanitized" faults/research_etcd.sh $<TARGET_FILE:faultline>)
 faultline_test_script(faults_tcp "script" faults/tcp.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(faults_tcp_etcd "server;unsanitized" faults/tcp_etcd.sh $<TARGET_FILE:faultline>)
+faultline_test_script(faults_effects "script" faults/effects.sh $<TARGET_FILE:faultline>)
+faultline_test(faults disk SOURCES ../../sim/disk_rig.c ../../sim/host_files.c test_reach.c)
