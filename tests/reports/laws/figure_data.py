@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: Apache-2.0
+"""figure_data.py PROGRAM: gnuplot gets the values that an experiment recorded, and its failures are reported.
+
+A shell script takes gnuplot's place; rendering.sh runs the real one."""
+import json
+import os
+import random
+import re
+import shutil
+
+from harness import SEED, execute, faultline, has, lacks, main, read, same, write
+
+SVG = 'echo "<svg></svg>" >"${1%.gp}.svg"'
+PDF = 'printf "%s" >"${1%%.gp}.pdf"'
+FACTOR = random.Random(SEED).randint(2, 99)
+
+
+def sweep(figures, status=0, grid="x = { 1, 2, 3 }, k = { 1, 2 }", expect="", body="", gnuplot=f"{SVG}; {PDF % ''}", more=(), **environment):
+    """Each run records y = FACTOR * x * k. Returns what the sweep prints."""
+    write("bin/gnuplot", f"#!/bin/sh\n{gnuplot}\n")
+    os.chmod("bin/gnuplot", 0o755)
+    listed = ", ".join(f"{{ name = '{name}', {options} }}" for name, options in figures.items())
+    write("e.lua", f"""experiment 'e' {{ grid = {{ {grid} }}, seeds = 2, cluster = {{ members = 1 }}, figure = {{ {listed} }},
+        expect = {{ {expect} }}, run = function(c, p)
+          record('y', {FACTOR} * (tonumber(p.x) or 1) * (tonumber(p.k) or 1)) record('zero', 0) {body} end }}""")
+    return faultline(status, "sweep", "e.lua", "-o", "out", "--jobs", 1, *more, PATH=f"{os.getcwd()}/bin:{os.environ['PATH']}", **environment)
+
+
+def script(name):
+    return read(f"out/e_{name}.gp")
+
+
+def blocks(name, columns=slice(2)):
+    """The rows of each block of data that has any."""
+    texts = re.findall(r"<< EOD\n(.*?)EOD", script(name), re.S)
+    return [[tuple(map(float, row.split()[columns])) for row in text.splitlines() if row] for text in texts if text.strip()]
+
+
+def line(k, xs=(1, 2, 3)):
+    return [(x, FACTOR * x * k) for x in xs]
+
+
+def y_ranges(name):
+    """Those of the panels, which precede the key."""
+    return [tuple(map(float, ends)) for ends in re.findall(r"set yrange \[(.*):(.*)\]", script(name).split("unset border")[0])]
+
+
+def test_a_figure_has_the_points_that_it_selects():
+    sweep({"all": "x = 'x', y = 'y'", "row": "x = 'x', y = 'y', where = { k = 2 }", "column": "x = 'x', y = 'y', where = { x = 2 }",
+           "panels": "x = 'x', y = 'y', panels = 'k'", "flat": "x = 'x', y = 'zero'", "log": "x = 'x', y = 'mean of gap', log_y = true",
+           "cdf": "kind = 'cdf', x = 'y'", "tail": "kind = 'cdf', x = 'y', log_y = true", "top": "kind = 'cdf', x = 'y', y_range = { 0.5, 1 }"},
+          body="record('gap', (p.x - 1) * (c:seed() == 1 and 1 or 99))")
+    same(blocks("all"), [line(1), line(2)])
+    same(blocks("row"), [line(2)])
+    same(blocks("column"), [line(1, [2]), line(2, [2])])
+    same(blocks("log"), [[(2, 50), (3, 100)]] * 2)
+    has(script("log"), "2 50 NaN NaN")
+
+    same(y_ranges("all"), [])
+    (low, high), = y_ranges("panels")
+    assert low < FACTOR and 6 * FACTOR < high
+    (low, high), = y_ranges("flat")
+    assert low < 0 < high
+    same((y_ranges("cdf"), y_ranges("top")), ([(0, 1)], [(0.5, 1)]))
+    assert all(low > 0 for low, _ in y_ranges("tail"))
+
+
+def test_only_published_values_of_the_drawn_statistic_are_marked():
+    rows = [f"of = 'y', near = {FACTOR}", f"of = 'y', stat = 'mean', near = {FACTOR}", "of = 'zero', near = 0",
+            "of = 'y', over = { x = 2 }, near = 0.5", "of = 'y', min = 1", "of = 'y', near = -1, parts = 'negative'"]
+    sweep({"line": "x = 'x', y = 'y', log_y = true", "cdf": "kind = 'cdf', x = 'y', log_x = true, where = { x = 1 }"}, grid="x = { 1, 2 }",
+          expect=", ".join(f"{{ published = true, where = {{ x = 1 }}, {row} }}" for row in rows))
+    same(blocks("line"), [line(1, [1, 2]), line(1, [1])])
+    same(blocks("cdf")[1:], [[(FACTOR, 0.5)]])
+
+
+def test_published_curves_lie_over_their_own_points():
+    write("paper.csv", "x,y\n" + "".join(f"{x},{x + 7}\n" for x in range(1, 51)))
+    curves = "x = 'x', y = 'y', curves = { { file = 'paper.csv', title = 'one', where = { k = 2 } }, { file = 'paper.csv', title = 'both' } }"
+    sweep({"panels": f"{curves}, panels = 'k'", "other": f"{curves}, where = {{ k = 1 }}", "bars": f"{curves}, kind = 'bar'"})
+
+    paper = [(x, x + 7) for x in range(1, 51)]
+    same(blocks("panels"), [line(1), line(2), paper, paper, paper])
+    same(re.findall(r"title ['\"](one|both)", script("panels")), ["one", "both"])
+    same(blocks("other"), [line(1), paper])
+    same(blocks("bars")[2:], [[(0, 8), (1, 9), (2, 10)]] * 2)
+
+    (own_x, own_mark), (common_x, common_mark) = re.findall(r"using (\S+):2 with points pt (\d+)", script("bars"))
+    assert own_x.startswith("($1+") and common_x == "1" and own_mark == common_mark
+
+
+def test_legends_titles_and_panels():
+    title = "Many " + "lengthy " * 12 + "words"
+    common = "x = 'x', y = 'y'"
+    sweep({"unit": f"{common}, by = 'delay', title = '{title}'", "own": f"{common}, by = 'delay', by_label = 'seconds', title = 'A {'w' * 90}'",
+           "page": "kind = 'cdf', x = 'y', panels = 'x'"}, grid="x = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11 }, delay = { 0.02 }, k = { 1, 2 }", more=["--seeds", 1])
+    has(script("unit"), "'delay=20 ms k=2'")
+    has(script("own"), "'delay=0.02 k=2'")
+    lacks(script("unit"), "set xtics (")
+
+    title_lines = re.findall(r"'([^'\n]*(?:lengthy|words)[^'\n]*)'", script("unit"))
+    assert len(title_lines) > 1 and " ".join(title_lines) == title, title_lines
+    has(script("own"), "A " + "w" * 90)
+    same(script("page").count("\nset xlabel"), 11)
+
+
+def test_a_band_stays_on_a_logarithmic_axis():
+    over_time = "kind = 'time', y = 'v', log_y = true"
+    sweep({"fine": f"{over_time}, step = 0.1", "coarse": f"{over_time}, step = 1"}, grid="x = { 1 }", more=["--seeds", 3],
+          body="for i = 0, 59 do record('v', c:seed() - (i < 30 and 1 or 0)) sleep(0.1) end")
+    same(set(blocks("coarse", slice(1, 4))[0]), {(1, 1, 2), (2, 1, 3)})
+    has(script("fine"), " every ")
+    lacks(script("coarse"), " every ")
+
+
+def test_an_empty_figure_says_why():
+    for options, reason in [("kind = 'time', y = 'rare', where = { x = 2 }", 'no run that recorded "rare" at its points'),
+                            ("kind = 'time', y = 'zero', log_y = true", "for a logarithmic axis"),
+                            ("x = 'x', y = 'zero', log_y = true", "no value above 0")]:
+        os.makedirs(reason)
+        os.chdir(reason)
+        has(sweep({"a": options}, status=2 if "rare" in reason else 3, grid="x = { 1, 2 }", body="if p.x == 1 then record('rare', 1) end"), reason)
+
+
+def test_each_outcome_of_gnuplot():
+    def draw(gnuplot, status):
+        return sweep({"a": "x = 'x', y = 'y'"}, status, "x = { 1 }", gnuplot=f"rm -f e_a.svg e_a.pdf; {gnuplot}")
+
+    for before, after in ("", ") 12"), ("7" * 9000, ""):
+        draw(f"{SVG}; {PDF % (before + '/CreationDate (D:2027Z' + after)}", 0)
+        same(read("out/e_a.pdf"), before + "/CreationDate (D:0000Z" + after)
+
+    has(draw(f"{SVG}; {PDF % ''}; kill $$", 3), "gnuplot failed")
+    has(draw(SVG, 3), "cannot update the figure")
+    has(draw(PDF % "", 3), "cannot update the figure")
+
+
+def test_a_page_draws_its_figures_with_an_empty_tmpdir():
+    sweep({"a": "x = 'x', y = 'y'"}, grid="x = { 1 }", more=["--html", "e.html"], gnuplot=f"{SVG}; {PDF % ''}; pwd >>'{os.getcwd()}/folders'", TMPDIR="")
+    has(read("folders"), "/tmp/faultline-")
+
+
+def test_a_table_quotes_formulas_but_no_numbers():
+    sweep({"a": "kind = 'cdf', x = 'y'"}, grid="k = { '-1', '-a' }")
+    has(read("out/e.csv"), "'-a")
+    lacks(read("out/e.csv"), "'-1")
+
+    os.symlink("gone", "link")
+    write("file", "")
+    for folder in "link", "file", "a/" * 1500:
+        has(faultline(2, "sweep", "e.lua", "-o", folder), "cannot create the folder")
+
+
+def test_systems_are_named_by_as_much_of_their_paths_as_tells_them_apart():
+    sweep({"a": "x = 'x', y = 'y'"}, grid="x = { 1 }")
+    paths = ["one/same.db", "two/same.db", "three/unique.db", "four/.db"]
+    for path in paths:
+        os.mkdir(os.path.dirname(path))
+        shutil.copy("out/results.db", path)
+    faultline(0, "report", *paths, "-o", "all.html", PATH=f"{os.getcwd()}/bin")
+    for name in "one/same.db", "two/same.db", "unique", "four/.db":
+        has(read("all.html"), f">{name}<")
+
+
+def test_only_complete_stored_figures_are_drawn():
+    sweep({"a": "x = 'x', y = 'y'"}, grid="x = { 1 }", gnuplot=f"{SVG}; {PDF % ''}; echo >>'{os.getcwd()}/calls'")
+    figures = [{"kind": "bar", "x": "x", "y": "y"}, {"kind": "time"}, {"kind": "line", "x": "x"}, {"kind": "pie", "x": "x", "y": "y"}]
+    execute("out/results.db", f"UPDATE word SET word = '{json.dumps(figures)}' WHERE kind = 'figures'")
+    shutil.copy("out/results.db", "other.db")
+    write("calls", "")
+    faultline(0, "report", "out/results.db", "other.db", "-o", "all.html", PATH=f"{os.getcwd()}/bin")
+    same(read("calls"), "\n")
+
+
+def test_only_a_misspelt_metric_gets_a_suggestion():
+    printed = sweep({"a": "x = 'x', y = 'zerro'", "b": "x = 'x', y = 'delay1'"}, 2, "x = { 1 }", body="record('delay1', 1) record('delay2', 1)")
+    same(re.findall(r'figure: found "(\w+)", did you mean "(\w+)"', printed), [("zerro", "zero")])
+
+
+def test_experiments_of_different_files_have_their_own_tables():
+    for name, line_number in ("a", 1), ("b", 1), ("c", 2):
+        write(f"{name}.lua", "\n" * line_number + f"experiment '{name}' {{ seeds = 1, grid = {{ x = {{ 1, 2 }} }}, run = function() record('y', 1) end }}")
+    faultline(0, "sweep", ".", "--jobs", 1, "--html", "all.html")
+    same(read("all.html").split('<h2 id="experiments">')[1].split("<h2")[0].count("<section"), 3)
+
+
+main(globals())
