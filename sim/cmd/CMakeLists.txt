@@ -14,6 +14,7 @@ target_sources(faultline PRIVATE
     cluster_files.c
     commit.c
     completion.c
+    completion_values.c
     compose.c
     core.c
     core_checks.c
@@ -30,6 +31,8 @@ target_sources(faultline PRIVATE
     folder.c
     guesses.c
     help.c
+    help_api.c
+    help_page.c
     init.c
     init_description.c
     init_examples.c
@@ -72,3 +75,14 @@ target_sources(faultline PRIVATE
     wal.c
     workflow.c
 )
+
+# The build writes the completions, and a program outside the source tree would not find these names then.
+set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
+file(GLOB page_names RELATIVE ${scenarios}/manual CONFIGURE_DEPENDS ${scenarios}/manual/[a-z]*.md)
+file(GLOB driver_names RELATIVE ${scenarios}/servers CONFIGURE_DEPENDS ${scenarios}/servers/*/driver.lua)
+foreach(names page_names driver_names)
+    list(TRANSFORM ${names} REPLACE "[./].*" "")
+    list(JOIN ${names} " " ${names})
+endforeach()
+set_property(SOURCE completion_values.c TARGET_DIRECTORY faultline PROPERTY
+    COMPILE_DEFINITIONS "CMD_PAGE_NAMES=\"${page_names}\"" "CMD_DRIVER_NAMES=\"${driver_names}\"")

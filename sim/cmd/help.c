@@ -3,13 +3,13 @@
 #include "reports/report.h"
 #include "sim/base/console.h"
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/find.h"
+#include "sim/cmd/help_api.h"
+#include "sim/cmd/help_page.h"
 #include "sim/cmd/init_examples.h"
 #include "sim/cmd/manual.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/define.h"
 #include "sim/script/reference.h"
-#include "sim/script/script.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -53,8 +53,9 @@ static void print_overview(void)
     sim_console_print_page(stdout, "\n"
            "faultline COMMAND -h           the usual options of a command; --help has all\n"
            "faultline help manual|PAGE     the path of the manual, or of a page such as getting-started\n"
+           "faultline help PAGE#SECTION    that section, on a terminal\n"
            "faultline help options         shared options, which help COMMAND --brief only names\n"
-           "faultline help api             the scenario API\n"
+           "faultline help api [NAME]      the scenario API, or on a terminal, one function\n"
            "faultline help lua             type definitions for the Lua language server\n"
            "faultline help man             the manual page\n"
            "faultline help bash|zsh|fish   shell completion\n\n");
@@ -64,72 +65,6 @@ static void print_overview(void)
     printf("3 not judged (simulator failure, timeout or incomplete campaign).\n");
 }
 
-/* Everything a scenario can say, grouped by what it belongs to. */
-static void print_api(void)
-{
-    uint32_t count = 0;
-    const struct script_api_line *lines = script_api(&count);
-    const char *of = NULL;
-    for (uint32_t i = 0; i < count; i++) {
-        if (!of || strcmp(of, lines[i].of) != 0) {
-            of = lines[i].of;
-            printf("%s%s\n", i == 0 ? "" : "\n", of[0] == '\0' ? "globals" : of);
-        }
-        (void)sim_console_print(stdout, 47, "  %-44s %s", lines[i].written, lines[i].text);
-    }
-}
-
-static void print_api_options(void)
-{
-    uint32_t count = 0;
-    const struct script_api_line *lines = script_api_options(&count);
-    const char *of = "";
-    for (uint32_t i = 0; i < count; i++) {
-        if (strcmp(of, lines[i].of) != 0) {
-            of = lines[i].of;
-            printf("\noptions of %s\n", of);
-        }
-        (void)sim_console_print(stdout, 47, "  %-44s %s", lines[i].written, lines[i].text);
-    }
-}
-
-/* Earlier releases had these pages, and their names still lead to the subject. */
-static const struct {
-    const char *old_name;
-    const char *name;
-} renamed_pages[] = {{"assertions", "scenarios"},     {"bug-reports", "debugging"}, {"commands", "README"},
-                     {"deployment", "tls-and-users"}, {"servers", "etcd"},          {"systems", "campaigns"},
-                     {"own-cluster", "production"}};
-
-/* Takes a page as messages name it, "verdicts#two-runs-differ", or by its path, as earlier releases did. */
-static bool maybe_print_page(const char *topic)
-{
-    static const char folder[] = "scenarios/manual/";
-    char name[128];
-    const char *page = strcmp(topic, "manual") == 0 ? "README" : topic;
-    if (strncmp(page, folder, strlen(folder)) == 0) {
-        page += strlen(folder);
-    }
-
-    size_t size = strcspn(page, ".#/");
-    for (size_t i = 0; i < sizeof renamed_pages / sizeof renamed_pages[0]; i++) {
-        const char *old_name = renamed_pages[i].old_name;
-        if (size == strlen(old_name) && strncmp(page, old_name, size) == 0) {
-            page = renamed_pages[i].name;
-            size = strlen(page);
-            break;
-        }
-    }
-
-    (void)snprintf(name, sizeof name, "manual/%.*s.md", (int)size, page);
-    const char *path = cmd_find_scenarios(name);
-    if (access(path, R_OK) != 0) {
-        return false;
-    }
-    puts(path);
-    return true;
-}
-
 int cmd_help(struct cmd_line *line)
 {
     const char *topic = line->word_count > 0 ? line->words[0] : NULL;
@@ -137,9 +72,13 @@ int cmd_help(struct cmd_line *line)
         print_overview();
         return CMD_HELD;
     }
+    /* Scripts read the whole API and a page's path from a pipe. */
+    bool is_for_reader = isatty(STDOUT_FILENO);
     if (strcmp(topic, "api") == 0) {
-        print_api();
-        print_api_options();
+        if (is_for_reader && line->word_count > 1) {
+            return cmd_help_print_api_entry(line->words[1]);
+        }
+        cmd_help_print_api();
         return CMD_HELD;
     }
     if (strcmp(topic, "lua") == 0) {
@@ -174,7 +113,13 @@ int cmd_help(struct cmd_line *line)
         }
         return CMD_HELD;
     }
-    if (maybe_print_page(topic)) {
+    const char *page = cmd_help_find_page(topic);
+    const char *anchor = strchr(topic, '#');
+    if (page && anchor && is_for_reader) {
+        return cmd_help_print_section(page, anchor + 1);
+    }
+    if (page) {
+        puts(page);
         return CMD_HELD;
     }
     fprintf(stderr,

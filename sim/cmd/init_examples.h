@@ -1,4 +1,4 @@
-/* The examples that `init --example` copies. The first four start Faultline's four jobs, and each has a flaw to find. */
+/* The examples that `init --example` copies. Those with a question start Faultline's four jobs, and each has a flaw to find. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_INIT_EXAMPLES_H
 #define SIM_CMD_INIT_EXAMPLES_H

@@ -34,7 +34,7 @@ static struct group find_group(const char *name)
 }
 
 /* Whether some option has the type NAME_options. */
-static bool is_value_of_option(const char *name)
+bool script_reference_is_table(const char *name)
 {
     char type[NAME_BYTES_MAX];
     uint32_t count = 0;
@@ -65,8 +65,15 @@ static struct group group_of_call(const struct script_api_line *call)
     (void)snprintf(name, sizeof name, "%s_%s", class, call->name);
     struct group group = find_group(name);
     bool has_no_arguments = strstr(call->written, "()") != NULL; /* m:delete() is not cli:delete(key, {…}). */
-    return group.count > 0 || has_no_arguments || is_value_of_option(call->name) ? group
+    return group.count > 0 || has_no_arguments || script_reference_is_table(call->name) ? group
                                                                                  : find_group(call->name);
+}
+
+const struct script_api_line *script_reference_options(const struct script_api_line *call, uint32_t *count)
+{
+    struct group group = group_of_call(call);
+    *count = group.count;
+    return group.lines;
 }
 
 /* `true`, `3*s` and `64*KiB` show their type; a bare number, `nil` or a table does not. */
@@ -180,7 +187,7 @@ static uint32_t print_tables(FILE *out)
     const struct script_api_line *lines = script_api_options(&count);
     for (uint32_t i = 0; i < count;) {
         struct group group = find_group(lines[i].of);
-        if (is_value_of_option(lines[i].of)) {
+        if (script_reference_is_table(lines[i].of)) {
             fprintf(out, "\n## Options of `%s`\n\n", lines[i].of);
             print_group(group, "", out);
             option_count += group.count;

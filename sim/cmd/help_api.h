@@ -1,0 +1,10 @@
+/* `faultline help api [NAME]`: the scenario API on the console. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_HELP_API_H
+#define SIM_CMD_HELP_API_H
+
+void cmd_help_print_api(void);
+/* Prints each function, table or option of that name, as in "isolate" or "c:isolate". Returns the exit status. */
+int cmd_help_print_api_entry(const char *name);
+
+#endif
