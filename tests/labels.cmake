@@ -119,6 +119,8 @@ faultline_label(always_in_ci "verdicts_.*" "gates_.*" script_golden search_audit
 # These are about figures, documents or other people's code, and the sanitizers would only slow them.
 faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")
 faultline_label(unsanitized server_init)
+# `origin` needs objcopy to keep the symbol table, which it does not for clang.
+faultline_label(sanitized_by_gcc origin)
 
 get_directory_property(labels FAULTLINE_LABELS)
 list(JOIN labels "\n" labels)

@@ -39,10 +39,8 @@ sh scenarios/install.sh --tests
 if ! sh scenarios/servers/download.sh etcd && [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
     exit 2
 fi
-# Many tests start Python for each check, and a version manager's shim costs five times as much as Python itself.
-python=$(python3 -c 'import sys; print(sys.executable)')
-[ "$python" = "$(command -v python3)" ] || PATH=$(dirname "$python"):$PATH
-export GOCACHE="$PWD/build/go-cache" # Servers that tests download share it with go_build of helpers.sh.
+# shellcheck source=tests/harness/environment.sh
+. tests/harness/environment.sh
 logs=build-tests/run
 # shellcheck source=tests/harness/tally.sh
 . tests/harness/tally.sh
@@ -84,10 +82,14 @@ sample_key() {
     find core sim -name '*.c' | LC_ALL=C sort | xargs cat | sha1sum | cut -d ' ' -f 1
 }
 
-# sample_of FOLDER [sanitized]: a pattern for the tests that the changes and the commit choose.
-sample_of() {
-    changed_files "${FAULTLINE_BASE:-}" | grep -v '\.md$' |
-        python3 -B tests/selection/sample.py "$1" "$(sample_key)" ${2:+"$2"} || echo .
+# The laws meet other generated inputs on each commit. harness/limited.sh prints this seed after a failure.
+export FAULTLINE_LAW_SEED="${FAULTLINE_LAW_SEED:-$((0x$(sample_key | cut -c 1-7) + 1))}"
+
+# run_sample FOLDER extended|sanitized: run the tests that places.csv, the changes and the commit choose.
+run_sample() {
+    sample=$(changed_files "${FAULTLINE_BASE:-}" | grep -v '\.md$' |
+        python3 -B tests/selection/sample.py "$1" "$(sample_key)" "$2") || return
+    run_ctest "$1" -j "$jobs" -R "$sample"
 }
 
 step_tests() {
@@ -101,8 +103,11 @@ step_tests() {
 
 step_extended() {
     release || return
-    is_deep || set -- -R "$(sample_of build-tests)"
-    check extended run_ctest build-tests -j "$jobs" -L extended "$@"
+    if is_deep; then
+        check extended run_ctest build-tests -j "$jobs" -L extended
+    else
+        check extended run_sample build-tests extended
+    fi
 }
 
 step_scenarios() {
@@ -157,15 +162,14 @@ step_determinism() {
 
 step_sanitizers() {
     step_clang || return
-    left_out='mutant|determinism|layering|unsanitized'
     if ! is_deep; then
-        left_out="$left_out|sanitized_when_deep"
-        set -- -R "$(sample_of build-clang sanitized)"
+        check sanitizers run_sample build-clang sanitized
+        return
     fi
-    check sanitizers run_ctest build-clang -j "$jobs" -LE "$left_out" -E '^origin$' "$@"
-    is_deep || return 0
+    left_out='mutant|determinism|layering|unsanitized'
+    check sanitizers run_ctest build-clang -j "$jobs" -LE "$left_out|sanitized_by_gcc"
 
-    # gcc also checks for pointer overflow. And `origin` needs objcopy to keep the symbol table, which it does not for clang.
+    # gcc also checks for pointer overflow.
     build build-sanitized all gcc -DCMAKE_BUILD_TYPE=Debug -DFAULTLINE_SANITIZE=address,undefined -DFAULTLINE_EDIT_BUILD=ON &&
         check sanitizers-gcc run_ctest build-sanitized -j "$jobs" -LE "$left_out"
 }

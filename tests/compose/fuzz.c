@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include "sim/base/random.h"
 #include "sim/deployment/compose/compose.h"
+#include "tests/harness/law_seed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,7 +75,7 @@ int main(int argc, char **argv)
     }
     uint64_t seed_count = getenv("FAULTLINE_DEEP") ? 200000 : 3000;
     uint64_t read_count = 0;
-    for (uint64_t seed = 1; seed <= seed_count; seed++) {
+    for (uint64_t seed = law_seed(); seed < law_seed() + seed_count; seed++) {
         struct sim_random random;
         char error[COMPOSE_ERROR_MAX] = "";
         sim_random_init(&random, seed, 0, 0, SIM_FOR_WORLD);

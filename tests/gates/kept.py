@@ -85,7 +85,8 @@ class Kept(unittest.TestCase):
             return None if stages and is_late else (campaign.returncode, out.read())
 
     def test_a_failure_stays(self):
-        for seed in range(10 if IS_DEEP else 1):
+        first = int(os.environ.get("FAULTLINE_LAW_SEED", "1")) - 1
+        for seed in range(first, first + (10 if IS_DEEP else 1)):
             draw = random.Random(seed)
             for number, (kind, (_, stages)) in enumerate(KINDS.items()):
                 for disturbance in DISTURBANCES if IS_DEEP or stages else [DISTURBANCES[number % 3]]:

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include "sim/base/random.h"
 #include "sim/deployment/kubernetes/kubernetes.h"
+#include "tests/harness/law_seed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -109,7 +110,7 @@ int main(int argc, char **argv)
     }
     uint64_t seed_count = getenv("FAULTLINE_DEEP") ? 100000 : 2000;
     uint64_t read_count = 0;
-    for (uint64_t seed = 1; seed <= seed_count; seed++) {
+    for (uint64_t seed = law_seed(); seed < law_seed() + seed_count; seed++) {
         struct sim_random random;
         char error[COMPOSE_ERROR_MAX] = "";
         sim_random_init(&random, seed, 0, 0, SIM_FOR_WORLD);

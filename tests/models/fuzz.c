@@ -7,6 +7,7 @@
 #include "sim/check/histories/txn_import.h"
 #include "sim/check/utf8.h"
 #include "tests/models/store.h"
+#include "tests/harness/law_seed.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -248,7 +249,7 @@ int main(int argc, char **argv)
     uint64_t verdicts[CHECK_TXN_MALFORMED + 1] = {0};
     FILE *sink = fopen("/dev/null", "w");
     assert(sink);
-    for (uint64_t seed = 1; seed <= count; seed++) {
+    for (uint64_t seed = law_seed(); seed < law_seed() + count; seed++) {
         sim_random_init(&random_numbers, seed, 1, 0, SIM_FOR_SCRIPT);
         struct store_options options = {.model = seed % (CHECK_TXN_BANK + 1),
                                         .seed = seed,

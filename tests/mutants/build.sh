@@ -43,7 +43,9 @@ case $file in
         my ($text) = grep { index($_, $old) >= 0 } map { read_file($_) } @ARGV or die "the build does not embed that file\n";
         substr($text, index($text, $old), length $old) = $new;
         print $text =~ s/(\w+)_size = \d+/$1_size = sizeof $1 - 1/r' "$source/$file" "$out/patched/$file" {} + >"$out/patched/text.c"
-    "${CC:-cc}" -c -o "$out/patched/text.o" "$out/patched/text.c"
+    # shellcheck disable=SC2046 # These are separate options.
+    "${CC:-cc}" -I "$source" $(sed -n 's/^FAULTLINE_LUA_CFLAGS:INTERNAL=//p' "$build/CMakeCache.txt" | tr ';' ' ') \
+        -c -o "$out/patched/text.o" "$out/patched/text.c"
     ;;
 *)
     # A patched header may affect any library source.

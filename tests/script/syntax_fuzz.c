@@ -8,6 +8,7 @@
 #include "sim/base/random.h"
 #include "sim/script/state.h"
 #include "sim/script/syntax/tree.h"
+#include "tests/harness/law_seed.h"
 
 #include <assert.h>
 #include <ftw.h>
@@ -212,7 +213,7 @@ int main(int argc, char **argv)
     qsort(samples, sample_count, sizeof samples[0], compare_texts); /* A folder's order is the host's. */
     uint64_t count = strtoull(argv[2], NULL, 10);
     uint64_t valid_count = 0;
-    for (uint64_t seed = 1; seed <= count; seed++) {
+    for (uint64_t seed = law_seed(); seed < law_seed() + count; seed++) {
         valid_count += compare_damaged(seed);
     }
     printf("%zu files agree, and %llu of %llu damaged texts were Lua\n", file_count,

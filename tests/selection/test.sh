@@ -36,30 +36,75 @@ python3 - <<'END' || fail "wrong lines"
 from reached import Lines
 lines = Lines(".")
 child, parent = lines.reached("child"), lines.reached("parent")
-assert {line for (_, line), number in lines.numbers.items() if (child & ~parent) >> number & 1} >= {8, 9}
-assert parent >> lines.numbers["sim/main.c", 11] & 1
+only_child = child["sim/main.c"] & ~parent["sim/main.c"]
+assert only_child >> 8 & 1 and only_child >> 9 & 1
+assert parent["sim/main.c"] >> 11 & 1
 END
 
 test_case "each set has the tests that reach the most for their time, and those that it must have"
 python3 - <<'END' || fail "wrong choice"
 from choose import Test, choose
-def test(name, seconds, first, count, *labels):
-    return Test(name, seconds, (2 ** count - 1) << first, frozenset(labels))
-tests = [test("broad", 10, 0, 900), test("slow twin", 90, 0, 900), test("cheap", 0.5, 0, 1), test("rare", 20, 900, 80),
-         test("feature", 5, 0, 10, "sim/image"), test("etcd", 9, 0, 10, "always", "unsanitized"), test("docs", 9, 0, 0, "always_in_ci")]
-quick, ci, sanitized = ({test.name for test in chosen} for chosen in choose(tests, 1000))
-assert quick == {"broad", "cheap", "feature", "etcd"}, quick
-assert ci == quick | {"rare", "docs"}, ci
-assert sanitized == {"broad", "cheap", "rare"}, sanitized
+def test(name, seconds, first, count, *labels, conditions=0):
+    return Test(name, seconds, (2 ** count - 1) << first, conditions, frozenset(labels))
+tests = [test("broad", 10, 0, 900), test("slow twin", 11, 0, 900), test("cheap", 0.5, 0, 1), test("rare", 20, 900, 80),
+         test("deciding", 20, 0, 10, conditions=0xff), test("etcd", 9, 0, 10, "always", "unsanitized"),
+         test("docs", 9, 0, 0, "always_in_ci"), test("parser", 2, 0, 1, "always_sanitized")]
+quick, ci, sanitized = ({test.name for test in chosen} for chosen in choose(tests, {"quick": 35, "ci": 45, "sanitized": 60}))
+assert quick == {"broad", "cheap", "etcd"}, quick
+assert ci == {"deciding", "docs"}, ci
+assert sanitized == {"broad", "rare", "parser"}, sanitized
 END
 
-test_case "each row of places.csv is a test"
-ctest --test-dir "$build" -N | sed -n 's/^ *Test *#[0-9]*: //p' >names
-sed '1d; s/,.*//' "$here/places.csv" | grep -vxFf names >out && fail "these tests are gone; remove their rows"
+test_case "each test has a cost, and the sums are within their budgets"
+python3 - "$build" <<'END' >out 2>&1 || fail "tests/selection/places.csv is wrong"
+import sys
+from concerned import list_tests
+from places import find_errors, read_rows
+sys.exit("\n".join(find_errors(read_rows(), list_tests(sys.argv[1]))) or None)
+END
+
+test_case "a missing cost, a sum above the budget and a lost place are refused"
+python3 - <<'END' || fail "wrong errors"
+from pathlib import Path
+from concerned import Listed
+from places import BUDGETS_S, Row, find_errors, read_rows, write_rows
+def errors(row, *labels):
+    write_rows({"a": row} if row else {}, "rows.csv")
+    return " ".join(find_errors(read_rows("rows.csv"), [Listed("a", (), frozenset(labels))]))
+assert "no recorded cost" in errors(None)
+for name, budget in BUDGETS_S.items():
+    place = name.replace("sanitized", "sampled")
+    assert errors(Row(place, name == "sanitized", budget)) == ""
+    assert "above their budget" in errors(Row(place, name == "sanitized", budget + 0.1))
+assert "asks for ci" in errors(Row("sampled", False, 5), "always_in_ci") and errors(Row("quick", False, 5), "always_in_ci") == ""
+assert "sanitizers" in errors(Row("ci", False, 5), "always_sanitized")
+for rest in ["quick,no,", "quick,no,0.0", "quick,no", "quick,no,nan", "never,no,1"]:
+    Path("rows.csv").write_text(f"test,place,sanitized,cpu_s\na,{rest}\n")
+    try:
+        raise AssertionError(read_rows("rows.csv"))
+    except SystemExit as error:
+        assert "rows.csv:2" in str(error)
+END
+
+test_case "edit.sh has tests for each source folder within its budget, and unit tests for a checker"
+python3 - "$build" <<'END' || fail "wrong tests"
+import sys
+from concerned import ROOT, list_tests
+from edit import BUDGET_S, select_for_source
+from places import read_rows
+rows = read_rows()
+tests = [test for test in list_tests(sys.argv[1]) if test.name in rows]
+for folder in {file.parent.relative_to(ROOT) for layer in ("core", "sim", "reports") for file in (ROOT / layer).rglob("*.[cl]*")}:
+    chosen, _ = select_for_source(tests, rows, folder)
+    assert 0 < sum(rows[test.name].seconds for test in chosen) <= BUDGET_S + 0.001, folder
+assert "check_client" in [test.name for test in select_for_source(tests, rows, "sim/check/client")[0]]
+END
 
 test_case "the key decides the sample, and every test is drawn by some key"
 python3 - <<'END' || fail "wrong sample"
-from sample import draw
+from functools import partial
+import sample
+draw = partial(sample.draw, budget_s=2)
 costs = {f"t{number}": 1.0 for number in range(24)}
 samples = [draw(costs, {}, str(key)) for key in range(80)]
 assert samples[0] == draw(costs, {}, "0")
@@ -85,21 +130,4 @@ meets scenarios/servers/claims/stalls.lua cluster_stalls
 meets sim/script/syntax/parser.c script_syntax_fuzz
 meets tests/verdicts/recovery/drivers.sh verdicts_recovery
 
-test_case "a drawn mutant lacks one operand, and the key decides the sample"
-PYTHONPATH=$here/../mutants python3 - "$here/../.." <<'END' || fail "wrong mutants"
-import sys
-from draw import draw, removals
-def removed(text, language):
-    return [text[start:end] for start, end in removals(text, language)]
-assert removed('if (p && p->n > f(1, "&&") && !q) { assert(a || b); } /* a && b */\n', ".c") == ['&& p->n > f(1, "&&")', "&& !q"]
-assert removed("local is_on = a == 1 or not f(b)\ng() -- a and b\n", ".lua") == ["a == 1 or", "or not f(b)"]
-first, again, other = (draw(sys.argv[1], key, 9, {"audit": ["sim/script/audit"]}) for key in "112")
-assert first == again != other and len(set(first)) == 9
-END
-
-test_case "CI always runs the tests of verdicts and gates"
-python3 "$here/sample.py" "$build" 1 </dev/null >out
-sed -n 's/^\(verdicts_[a-z_]*\|gates_[a-z]*\),\(ci\|sampled\),.*/\1/p' "$here/places.csv" >required
-has verdicts_plants required
-while read -r name; do has "[(|]${name}[|)]"; done <required
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # law.sh BUILD COMPILER [MUTANT|FLAW…]: what shrink writes fails on the flawed build, and holds on the sound one.
 # For a server, it also fails on a third build, which has the flaw but other names for its files.
-# FAULTLINE_DEEP=1 draws more mutants and flaws, in an order that $KEY chooses. Searches begin at the seed $FIRST.
+# FAULTLINE_DEEP=1 draws more mutants and flaws, in an order that FAULTLINE_LAW_SEED chooses. Searches begin at that seed.
 set -eu
 # shellcheck source=tests/harness/use_bash.sh
 . "$(dirname "$0")/../harness/use_bash.sh"
@@ -27,10 +27,11 @@ build_renamed() {
 build_renamed raft "$root"/tests/server/raft/*.c
 cp ./*.lua renamed
 ln -s "$root/scenarios" "$root/tests" .
-seeds=${FIRST:-1}..$((${FIRST:-1} + 299))
+first=${FAULTLINE_LAW_SEED:-1}
+seeds=$first..$((first + 299))
 
 # draw COUNT: that many lines of the input.
-draw() { while read -r line; do echo "$(echo "${KEY:-}$line" | md5sum) $line"; done | sort | awk -v n="$1" 'NR <= n { print $3 }'; }
+draw() { while read -r line; do echo "$(echo "$first$line" | md5sum) $line"; done | sort | awk -v n="$1" 'NR <= n { print $3 }'; }
 
 # obeys_law SOUND-ARGUMENT…: for the last failure.
 obeys_law() {
@@ -85,7 +86,7 @@ for name in $chosen; do
         obeys_law --seeds 20
     else
         faultline=$build/faultline
-        gives 1 violated run failures.lua --server driver.lua --server-args "flaw=$name" --seed "${FIRST:-1}" --fail-fast --jobs 1
+        gives 1 violated run failures.lua --server driver.lua --server-args "flaw=$name" --seeds "$seeds" --fail-fast --jobs 1
         obeys_law --server driver.lua --seeds 5
         gives 1 violated run small.lua --server renamed/driver.lua --server-args "flaw=$name" --fail-fast --jobs 1
     fi

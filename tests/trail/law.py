@@ -64,7 +64,7 @@ def check(transport, storage, value, writer, reached, cut):
     assert not re.search(f"{cut} +receive data", trace)
 
 
-first = int(os.environ.get("FAULTLINE_SEED", "1"))
+first = int(os.environ.get("FAULTLINE_LAW_SEED", "1"))
 for seed in range(first, first + len(TRANSPORTS) * (10 if os.environ.get("FAULTLINE_DEEP") else 1)):
     draw = random.Random(seed)
     case = (TRANSPORTS[seed % len(TRANSPORTS)], list(STATES)[(seed + seed // 12) % len(STATES)],

@@ -18,7 +18,8 @@ from pathlib import Path
 PROGRAM = os.path.abspath(sys.argv[1])
 SCRIPT = Path(__file__).resolve().parent / "recorded" / "inputs.lua"
 KINDS = "load request point rare fault injector mode metric option assertion sometimes".split()
-SEEDS = range(1, 101 if os.environ.get("FAULTLINE_DEEP") == "1" else 5)
+FIRST_SEED = 4 * int(os.environ.get("FAULTLINE_LAW_SEED", "1")) - 3
+SEEDS = range(FIRST_SEED, FIRST_SEED + (100 if os.environ.get("FAULTLINE_DEEP") == "1" else 4))
 ROW = re.compile(r"^  (held|violated|not judged|wrong) +(.*?)  \(\d+ seeds?", re.MULTILINE)
 
 

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
 #include "sim/etcd/config/file.h"
+#include "tests/harness/law_seed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -59,7 +60,7 @@ static bool fuzz(const char *path, const char *sample)
     static char text[TEXT_BYTES];
     unsigned seed_count = getenv("FAULTLINE_DEEP") ? 200000 : 3000;
     unsigned read_count = 0;
-    for (unsigned seed = 1; seed <= seed_count; seed++) {
+    for (unsigned seed = (unsigned)law_seed(); seed < law_seed() + seed_count; seed++) {
         struct sim_random random;
         sim_random_init(&random, seed, 0, 0, SIM_FOR_WORLD);
         memcpy(text, sample, strlen(sample) + 1);

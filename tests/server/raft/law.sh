@@ -11,10 +11,10 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 build_raft "$2"
 
 test_case "a sound server holds in every packaging, and a flawed one in none"
-first=4 last=6
-[ "${FAULTLINE_DEEP:-}" != 1 ] || first=1 last=200
-command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" $first $last
-command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" 7 8 grpc
+first=${FAULTLINE_LAW_SEED:-4} count=3
+[ "${FAULTLINE_DEEP:-}" != 1 ] || count=200
+command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" "$first" $((first + count - 1))
+command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" $((first + count)) $((first + count + 1)) grpc
 
 test_case "strings supply the leader, each member's copy and deletions to the audit"
 echo 'return require "packaging" { driver = "all-strings", followers = "forward" }' >all.lua
