@@ -129,9 +129,11 @@ static void put_sufficient(const struct writer *writer)
     }
 
     heading(writer, "Which faults suffice");
-    if (!has_reduction(explanation)) {
-        fprintf(writer->out, "No rerun failed with fewer than the run's %" PRIu32 " fault%s%s\n", count,
-                count == 1 ? "" : "s", count > LISTED_MAX ? "." : ":");
+    if (!has_reduction(explanation) && count == 1) {
+        fputs("The failure occurred only with this fault:\n", writer->out);
+    } else if (!has_reduction(explanation)) {
+        fprintf(writer->out, "The failure occurred only with all %" PRIu32 " faults%s\n", count,
+                count > LISTED_MAX ? "." : ":");
     } else if (count == 0) {
         fputs("The violation needs no fault. Without any, ", writer->out);
         put_counts(writer, &explanation->reduced);

@@ -654,7 +654,7 @@ function cluster:bootstrap(options) end
 ---@return faultline.discovery
 function cluster:discovery() end
 
----`c:start(m)`: start one member; the same as m:start() and m:restart()
+---`c:start(m)`: start one member, with the settings of the latest c:bootstrap
 function cluster:start(m) end
 
 ---`c:await_leader{other_than=, within=}`: wait for a leader and return it

@@ -26,7 +26,7 @@ enum column {
 };
 
 const struct campaign_lock_row campaign_lock_headings[CAMPAIGN_CHECK_COUNT] = {
-    [CAMPAIGN_LOCK_CHECK] = {"fault", {"seeds", "none worked", "two worked", "restarts"}, "verdict"},
+    [CAMPAIGN_LOCK_CHECK] = {"fault", {"seeds", "no holder", "two holders", "restarts"}, "verdict"},
     [CAMPAIGN_CLIENT_CHECK] = {"fault", {"seeds", "unhealthy", "store down", "restarts"}, "verdict"}};
 
 bool campaign_is_lock_row(const struct campaign_tally *tally)

@@ -546,7 +546,7 @@ static void print_reservations(FILE *out, const struct campaign *campaign)
     size_t open = counts[CAMPAIGN_OPEN];
     size_t known = counts[CAMPAIGN_PARTS];
     if (open > 0) {
-        fprintf(out, "no agreement is shown at %zu point%s counted as held: run more seeds, or use --until-sure\n",
+        fprintf(out, "undecided: %zu point%s counted as held; run more seeds, or use --until-sure\n",
                 open, open == 1 ? "" : "s");
     }
     if (known > 0) {

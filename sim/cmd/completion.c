@@ -57,19 +57,21 @@ static void bash_options(FILE *out, const struct cmd *command)
 /* bash splits --server=etcd into three words. */
 static void bash_end(FILE *out)
 {
-    static const char *const after[] = {
-        [CMD_VALUES_WORD] = "' ;;\n",
-        [CMD_VALUES_WORD_OR_FILE] = "' files=-f; compopt -o filenames 2>/dev/null || true ;;\n",
-        [CMD_VALUES_COMMA_LIST] = "' prefix=${word%\"${word##*,}\"} word=${word##*,} ;;\n"};
+    static const char *const after[] = {[CMD_VALUES_WORD] = "' ;;\n",
+                                        [CMD_VALUES_WORD_OR_FILE] =
+                                            "' files=-f; compopt -o filenames 2>/dev/null || true ;;\n",
+                                        [CMD_VALUES_COMMA_LIST] =
+                                            "' prefix=${word%\"${word##*,}\"} word=${word##*,} ;;\n"};
 
-    (void)fputs("    *) words= ;;\n"
-                "    esac\n"
-                "    local word=${COMP_WORDS[COMP_CWORD]#=} before=${COMP_WORDS[COMP_CWORD - 1]} prefix= files=\n"
-                "    [ \"$before\" != = ] || before=${COMP_WORDS[COMP_CWORD - 2]}\n"
-                "    COMPREPLY=()\n"
-                "    case $COMP_CWORD:${COMP_WORDS[1]}:$before in\n"
-                "    1:*) ;;\n",
-                out);
+    (void)fputs(
+        "    *) words= ;;\n"
+        "    esac\n"
+        "    local word=${COMP_WORDS[COMP_CWORD]#=} before=${COMP_WORDS[COMP_CWORD - 1]} prefix= files=\n"
+        "    [ \"$before\" != = ] || before=${COMP_WORDS[COMP_CWORD - 2]}\n"
+        "    COMPREPLY=()\n"
+        "    case $COMP_CWORD:${COMP_WORDS[1]}:$before in\n"
+        "    1:*) ;;\n",
+        out);
     print_words(out, "    2:help:help) words='", cmd_values_print_topics, "' ;;\n");
     print_words(out, "    3:help:api) words='", cmd_values_print_api_names, "' ;;\n");
 
@@ -132,7 +134,8 @@ static void zsh_end(FILE *out)
 {
     print_words(out, "help)\n    (( CURRENT != 3 )) || compadd ", cmd_values_print_topics, "\n");
     print_words(out, "    [[ $CURRENT:$words[3] != 4:api ]] || compadd", cmd_values_print_api_names, "\n");
-    (void)fputs("    return ;;\nesac\nshift words\n(( CURRENT-- ))\n_arguments $options '*:path:_files'\n", out);
+    (void)fputs("    return ;;\nesac\nshift words\n(( CURRENT-- ))\n_arguments $options '*:path:_files'\n",
+                out);
 }
 
 static void fish_command(FILE *out, const struct cmd *command)
@@ -179,14 +182,15 @@ static void fish_options(FILE *out, const struct cmd *command)
 
 static void fish_end(FILE *out)
 {
-    print_words(out, "complete -c faultline -n '__fish_prev_arg_in help' -f -a '", cmd_values_print_topics, "'\n");
-    print_words(out, "complete -c faultline -n '__fish_prev_arg_in api' -f -a '", cmd_values_print_api_names, "'\n");
+    print_words(out, "complete -c faultline -n '__fish_prev_arg_in help' -f -a '", cmd_values_print_topics,
+                "'\n");
+    print_words(out, "complete -c faultline -n '__fish_prev_arg_in api' -f -a '", cmd_values_print_api_names,
+                "'\n");
 }
 
 static const struct shell shells[] = {
     {"bash", "_faultline()\n{\n    local words='", bash_command,
-     " --help --version'\n    [ \"$COMP_CWORD\" = 1 ] || case ${COMP_WORDS[1]} in\n", bash_options,
-     bash_end},
+     " --help --version'\n    [ \"$COMP_CWORD\" = 1 ] || case ${COMP_WORDS[1]} in\n", bash_options, bash_end},
     {"zsh", "#compdef faultline\nlocal -a commands options\ncommands=(\n", zsh_command,
      ")\nif (( CURRENT == 2 )); then\n    _describe command commands\n    return\nfi\ncase $words[2] in\n",
      zsh_options, zsh_end},

@@ -69,7 +69,8 @@ static void print_calls(struct query *query)
     uint32_t count = 0;
     const struct script_api_line *calls = script_api(&count);
     for (uint32_t i = 0; i < count; i++) {
-        if (strcmp(calls[i].name, query->name) != 0 || (query->owner && !is_called_on(&calls[i], query->owner))) {
+        if (strcmp(calls[i].name, query->name) != 0 ||
+            (query->owner && !is_called_on(&calls[i], query->owner))) {
             continue;
         }
         begin_entry(query);
@@ -93,8 +94,8 @@ static void print_options(struct query *query)
     for (uint32_t i = 0; i < count; i++) {
         bool has_owner = !query->owner || strcmp(options[i].of, query->owner) == 0;
         bool is_named = !has_calls && has_owner && strcmp(options[i].name, query->name) == 0;
-        bool is_in_named_table =
-            !query->owner && strcmp(options[i].of, query->name) == 0 && script_reference_is_table(query->name);
+        bool is_in_named_table = !query->owner && strcmp(options[i].of, query->name) == 0 &&
+                                 script_reference_is_table(query->name);
         if (!is_named && !is_in_named_table) {
             continue;
         }
@@ -144,7 +145,8 @@ int cmd_help_print_api_entry(const char *name)
         return CMD_HELD;
     }
 
-    fprintf(stderr, "faultline help: found %s, expected a function or option that faultline help api lists", name);
+    fprintf(stderr, "faultline help: found %s, expected a function or option that faultline help api lists",
+            name);
     const char *nearest = nearest_call(query.name);
     if (nearest) {
         fprintf(stderr, "; did you mean %s?", nearest);

@@ -105,7 +105,8 @@ static bool read_page(const char *path, struct page *page)
     if (!data) {
         return false;
     }
-    *page = (struct page){.text = campaign_resize(data, size + 1), .lines = campaign_alloc((size + 1) * sizeof *page->lines)};
+    *page = (struct page){.text = campaign_resize(data, size + 1),
+                          .lines = campaign_alloc((size + 1) * sizeof *page->lines)};
     page->text[size] = '\0';
 
     bool is_in_code = false;

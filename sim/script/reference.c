@@ -65,8 +65,9 @@ static struct group group_of_call(const struct script_api_line *call)
     (void)snprintf(name, sizeof name, "%s_%s", class, call->name);
     struct group group = find_group(name);
     bool has_no_arguments = strstr(call->written, "()") != NULL; /* m:delete() is not cli:delete(key, {…}). */
-    return group.count > 0 || has_no_arguments || script_reference_is_table(call->name) ? group
-                                                                                 : find_group(call->name);
+    return group.count > 0 || has_no_arguments || script_reference_is_table(call->name)
+               ? group
+               : find_group(call->name);
 }
 
 const struct script_api_line *script_reference_options(const struct script_api_line *call, uint32_t *count)

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Run the examples of the README and the manual: manual.py PROGRAM [PAGE... | --tutorials]
+"""Run the examples of the manual, or of the named pages: manual.py PROGRAM [PAGE... | --tutorials]
 
 Each page runs top to bottom in its own temporary directory, which has a copy of scenarios/
 without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. A tutorial
 starts in an empty directory instead, with an installation on PATH: the one that PROGRAM belongs
 to, such as an unpacked archive, or else a new one of its build folder.
+The README starts as its reader does after the build: in a new home folder, and with neither Faultline nor
+an unpacked etcd on PATH. A block's `export PATH=` lasts for the later blocks.
 The words after a code block's opening fence say what to do with it:
 
   sh               run with `sh -e`
@@ -111,6 +113,14 @@ class Session:
         for name in ("CI", "FAULTLINE_OUTPUT", "GITHUB_ACTIONS", "MAKEFLAGS", "MAKELEVEL"):  # These add lines.
             self.environment.pop(name, None)
 
+    def start_as_newcomer(self, program: Path) -> None:
+        # A link would lead the program to the servers of the real source directory.
+        (self.work / "build/faultline").unlink()
+        shutil.copy(program, self.work / "build/faultline")
+        (self.work / "home").mkdir()
+        self.environment = {name: value for name, value in self.environment.items() if not name.startswith(("FAULTLINE_", "XDG_"))}
+        self.environment |= {"HOME": str(self.work / "home"), "PATH": os.defpath}
+
     def shell(self, command: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(["sh", "-ec", command], cwd=self.work, env=self.environment, check=False,
                               stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace")
@@ -122,6 +132,8 @@ class Session:
         if result.returncode != status:
             raise Failure(f"exit status {result.returncode}, expected {status}\n{result.stdout}{result.stderr}")
         self.executed += 1
+        for line in re.findall(r"^export PATH=.*", command, re.M):
+            self.environment["PATH"] = self.shell(f'{line}; printf %s "$PATH"').stdout
         return result.stdout
 
     def check_flags(self, script: str) -> None:
@@ -199,12 +211,14 @@ def main() -> int:
     tutorials = list_tutorials(index)
     pages = tutorials if arguments == ["--tutorials"] else [Path(argument).resolve() for argument in arguments]
     with tempfile.TemporaryDirectory() as shared:
-        for page in pages or [ROOT / "README.md", *sorted(MANUAL.glob("*.md"))]:
+        for page in pages or sorted(MANUAL.glob("*.md")):
             errors += check_listing(page, index)
             with tempfile.TemporaryDirectory() as name:
                 work, prefix = Path(name), Path(shared) / "usr"
                 folder = install(program, prefix) if page in tutorials else imitate_source(program, work)
                 session = Session(folder, work)
+                if page == ROOT / "README.md":
+                    session.start_as_newcomer(program)
                 errors += check_page(page, session)
             print(f"{page.name}: {session.executed} examples passed, {session.skipped} not run")
     print(*errors, sep="\n")

@@ -81,5 +81,11 @@ if chromium --version >/dev/null 2>&1; then
     has 'manual/five-failures.html' results
     best exit+code 3 >results
     has 'manual/results.html' results
+
+    test_case "a question finds a section that lacks some of its words, and punctuation is no syntax"
+    best 'what+is+the+maximum+number+of+nodes,+xyzzy%3F' 4 >results
+    has 'manual/limitations.html#size-limits' results
+    best 'c:cut%5E+~asymmetric' 4 >results
+    has 'manual/faults.html#asymmetric' results
 fi
 finish

@@ -53,7 +53,7 @@ done
 test_case "a lock is one case, and a file may have both tables"
 write_client '2 fenced' 'acquired = "^became", name = "lock"'
 echo 'client_check { "./worker", "2", working = "^working", outage = 5 }' >>case.lua
-checks 0 'none worked' --filter majority
+checks 0 'no holder' --filter majority
 has 'unhealthy'
 
 test_case "a program that is unhealthy without a fault is not judged, in any row"

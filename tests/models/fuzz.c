@@ -6,8 +6,8 @@
 #include "sim/base/random.h"
 #include "sim/check/histories/txn_import.h"
 #include "sim/check/utf8.h"
-#include "tests/models/store.h"
 #include "tests/harness/law_seed.h"
+#include "tests/models/store.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -110,7 +110,7 @@ def build(work: Path) -> Path:
         "use_directory_urls": False,
         # Pygments marks the tokens, and style.css colours them. Without Pygments, code stays plain.
         "markdown_extensions": [{"codehilite": {"guess_lang": False}}],
-        "theme": {"name": None, "custom_dir": str(THEME), "search_index_only": True},
+        "theme": {"name": None, "custom_dir": str(THEME)},
     }
     (work / "mkdocs.yml").write_text(json.dumps(configuration), encoding="utf-8")
     subprocess.run(["mkdocs", "build", "--quiet"], cwd=work, check=True)
@@ -121,7 +121,9 @@ def build(work: Path) -> Path:
     for section in sections:
         section["text"] = SPLIT_NAME.sub(r"\1", section["text"])
     (site / INDEX_SCRIPT).write_text(f"var sections = {json.dumps(sections)};\n", encoding="utf-8")
-    for unused in (index, *site.glob("sitemap.xml*")):
+
+    # Of MkDocs' own search, only Lunr stays, since the rest needs a web server.
+    for unused in (index, site / "search/main.js", site / "search/worker.js", *site.glob("sitemap.xml*")):
         unused.unlink()
     return site
 

@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces the manual's index with the results for `?q=`. `sections` is MkDocs' search index, which has an entry for each
-// page and each heading. A section must contain every word. A word counts most in a heading, and the manual comes first.
+// page and each heading. ranking.js orders them.
 "use strict";
 
 const MOST_RESULTS = 30;
 const EXCERPT_LENGTH = 220;
 const TO_ROOT = "../../";
 
-function score(section, words) {
-    const heading = section.title.toLowerCase();
-    const text = section.text.toLowerCase();
-    let sum = 0;
-    for (const word of words) {
-        const inText = text.split(word).length - 1;
-        if (inText === 0 && !heading.includes(word)) {
-            return 0;
+// The part of the text that has the most of the query's words.
+function excerpt(text, query) {
+    const lowerText = text.toLowerCase();
+    const wanted = keywordsOf(query).map(stemOf);
+    let best = { start: 0, count: 0 };
+    for (let start = 0; start < text.length; start += EXCERPT_LENGTH / 4) {
+        const count = wanted.filter(stem => lowerText.slice(start, start + 3 / 4 * EXCERPT_LENGTH).includes(stem)).length;
+        if (count > best.count) {
+            best = { start, count };
         }
-        sum += Math.log(1 + inText);
-        sum += heading.includes(word) ? 3 : 0;
-        sum += section.location.split("#")[0].includes(word) ? 1 : 0;
     }
-    return section.location.startsWith("scenarios/manual/") ? 2 * sum : sum;
+    return `…${text.slice(best.start, best.start + EXCERPT_LENGTH)}…`;
 }
 
 function append(parent, tag, text) {
@@ -30,27 +28,22 @@ function append(parent, tag, text) {
 }
 
 function showResults(query) {
-    const words = query.toLowerCase().split(/\s+/);
     const pageTitles = new Map(sections.map(section => [section.location, section.title]));
-    const results = sections
+    const headed = sections
         .filter(section => section.location.includes("#"))
-        .map(section => ({ section, score: score(section, words) }))
-        .filter(result => result.score > 0)
-        .sort((a, b) => b.score - a.score);
+        .map(section => ({ ...section, page: pageTitles.get(section.location.split("#")[0]) }));
+    const results = rank(headed, buildIndex(headed), query).slice(0, MOST_RESULTS);
 
     document.querySelector("input").value = query;
     document.querySelector(".sections").replaceChildren();
     const main = document.querySelector("main");
     main.replaceChildren();
-    append(main, "h1", `Sections with “${query}”: ${results.length}`);
+    append(main, "h1", `Best sections for “${query}”: ${results.length}`);
 
-    for (const { section } of results.slice(0, MOST_RESULTS)) {
-        const page = pageTitles.get(section.location.split("#")[0]);
-        const title = page === section.title ? page : `${page}: ${section.title}`;
+    for (const section of results) {
+        const title = section.page === section.title ? section.page : `${section.page}: ${section.title}`;
         append(append(main, "h3", ""), "a", title).href = TO_ROOT + section.location;
-
-        const start = Math.max(0, section.text.toLowerCase().indexOf(words[0]) - EXCERPT_LENGTH / 4);
-        append(main, "p", `…${section.text.slice(start, start + EXCERPT_LENGTH)}…`);
+        append(main, "p", excerpt(section.text, query));
     }
 }
 

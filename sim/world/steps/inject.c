@@ -132,8 +132,13 @@ static void announce(struct sim_machine *machine, const struct sim_trial_fault *
                    sim_step_fault_name(fault->kind), step->machine, when, step->number, what);
 
     char text[400];
-    (void)snprintf(text, sizeof text, "%s %s step %" PRIu32 ": %s", sim_step_fault_name(fault->kind), when,
-                   step->number, what);
+    if (step->kind == SIM_STEP_END && step->number > 1) {
+        (void)snprintf(text, sizeof text, "%s after its last step, number %" PRIu32,
+                       sim_step_fault_name(fault->kind), step->number - 1);
+    } else {
+        (void)snprintf(text, sizeof text, "%s %s step %" PRIu32 ": %s", sim_step_fault_name(fault->kind),
+                       when, step->number, what);
+    }
     sim_emit_text(machine->world, SIM_EVENT_FAULT, machine->number, NULL, base_bytes_of(text));
 }
 
