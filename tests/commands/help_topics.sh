@@ -27,7 +27,7 @@ for heading, text in zip(headings, printed):
 END
 
 test_case "the start of a name is enough, and a wrong name lists the sections"
-command_gives 0 '^#* Nothing was checked' on_terminal 'verdicts.md#nothing-was'
+command_gives 0 '^#* Nothing was checked' on_terminal 'scenarios/manual/verdicts.md#nothing-was'
 command_gives 2 '^  #nothing-was-checked$' on_terminal 'verdicts#no-such-section'
 
 test_case "a function comes with its options, and without other functions"
