@@ -143,6 +143,17 @@ law.each("a member without a commit index needs a copy", { { "", "has_own_copies
   is(lacks == "" and "passed" or "incomplete", model.audit "catch_up")
 end)
 
+law.each("a status that briefly lacks its index does not end a catch-up", { BOTH }, function(is_stuck)
+  local model, gap = new_cluster("driver", 3), random(2, 4)
+  local asked = 0
+  function model.native.commit_lag(m)
+    if m.id ~= 2 or not model.mark then return 100, 100 end
+    asked = asked + 1
+    if asked ~= gap then return (is_stuck or asked < gap) and 99 or 100, 100 end
+  end
+  is(not is_stuck, model.audit "catch_up" == "passed")
+end)
+
 law.each("only real etcd gets new clients for a second audit", { KINDS }, function(kind)
   local model = new_cluster(kind, 3)
   is({ "passed", "passed" }, { model.audit "serve", model.audit "serve" })

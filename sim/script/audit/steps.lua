@@ -33,14 +33,11 @@ end
 
 -- --- catch_up ---
 
----@type fun(audit: audit): fun(m: faultline.member): integer, integer
+---@type fun(audit: audit): fun(m: faultline.member): integer?, integer?
 local function mark_positions(audit)
   if audit.has_driver then
     native.mark_commits()
-    return function(m)
-      local commit, due = native.commit_lag(m)
-      return commit or 0, due or 0
-    end
+    return native.commit_lag
   end
 
   local due = 0
@@ -58,11 +55,14 @@ end
 
 ---@param audit audit
 ---@param m faultline.member
----@param position_of fun(m: faultline.member): integer, integer
+---@param position_of fun(m: faultline.member): integer?, integer? returns nothing while its status has no index
 ---@param nudge function
 local function await_position(audit, m, position_of, nudge)
+  -- A status without an index does not show that a member has caught up, so its last position counts.
+  local position, due = 0, 0
   local function has_caught_up()
-    local position, due = position_of(m)
+    local reported, marked = position_of(m)
+    if reported then position, due = reported, marked end
     return position >= due, ("it is at index %d, and a peer was at %d"):format(position, due)
   end
   if audit:await(has_caught_up, audit.election) then return end
@@ -74,11 +74,11 @@ local function await_position(audit, m, position_of, nudge)
   assert(not audit.slowdown and not audit.outage, "a member catches up without another fault of the audit")
   audit.slowdown = slow_links(audit, m)
   for _ = 1, audit.EXTENSIONS_MAX do
-    local before = position_of(m)
+    local before = position
     is_done, detail = audit:await(has_caught_up)
-    if is_done or position_of(m) <= before then break end
+    if is_done or position <= before then break end
   end
-  if not is_done then audit:fail(m, "does not catch up", detail) end
+  if not is_done and position_of(m) then audit:fail(m, "does not catch up", detail) end
   audit:undo_faults()
 end
 
