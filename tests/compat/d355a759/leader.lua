@@ -1,0 +1,16 @@
+-- leader.lua: the leader fails, and its successor keeps the writes and extends the leases.
+scenario "the leader crashes" { strict = true, seeds = 10, run = function(c)
+  local old = c:await_leader()
+  local client = c:client { endpoints = c:followers() }
+  expect(client:put("owner", "a", { lease = client:grant(5*s) })) -- The client never renews it.
+  sleep(3*s)
+  expect(client:put("color", "red"))
+
+  old:crash()
+  c:await_leader { other_than = old }
+  expect(client:get("color") == "red", "the acknowledged write survives")
+
+  sleep(3*s)
+  expect(client:get("owner") == "a", "the new leader starts the TTL again")
+  eventually(function() return client:get("owner") == nil end, { within = 10*s })
+end }
