@@ -260,13 +260,20 @@ faultline_test_script(claim_mutants "scenarios;mutant" mutants/claims.sh ${PROJE
 faultline_test_script(mutant_catalogue "core;mutant" mutants/catalogue.sh)
 faultline_test_script(readme "scenarios;script" readme.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>
     ${PROJECT_SOURCE_DIR}/README.md)
-faultline_test_script(manual "scenarios;script;unsanitized" readme.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
+# Each page is a test, so that CI can sample them, beginning with those that have changed.
+file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/manual/[a-z]*.md)
+foreach(page ${pages})
+    cmake_path(GET page STEM name)
+    faultline_test_script(manual_${name} "scenarios/manual;scenarios/manual/${name}.md;unsanitized" readme.sh ${PROJECT_SOURCE_DIR}
+        $<TARGET_FILE:faultline> ${page})
+endforeach()
 faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(installed "core;layering" install/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(selection "scenarios;unsanitized" selection/test.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(mutant_switches "scenarios;unsanitized" mutants/switches_test.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER}
     ${FAULTLINE_LUA_CFLAGS} ${FAULTLINE_LUA_LDFLAGS})
+faultline_test_script(released_inputs "campaign;unsanitized" compat/inputs.sh $<TARGET_FILE:faultline>)
 faultline_test_script(tally "scenarios;unsanitized" harness/tally_test.sh)
 faultline_test_script(cores_libraft "sim;script" cores/libraft.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(setup "scenarios" install/setup.sh ${PROJECT_SOURCE_DIR})

@@ -12,7 +12,7 @@ function(faultline_label label)
     endif()
 endfunction()
 
-# The tests to run after a change in a source folder. Each set takes less than a CPU-minute.
+# The tests to run after a change in a source folder. edit.sh runs as many as its budget allows.
 faultline_label(core/base "base_.*" purity)
 faultline_label(core/client "client_(call|connection|keeper|lock|random|watcher)" script_golden)
 faultline_label(core/kv "kv_.*")
@@ -27,8 +27,8 @@ faultline_label(sim/campaign exhaust_parsers campaign "campaign_.*" asked findin
 faultline_label(sim/check "check_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cluster "cluster_(bootstrap|broken|damage|evidence|logs|remedies)")
-faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults commands_options commands_parser campaign_guesses results results_last suites_command results_outputs sweep trace server_commands)
-faultline_label(sim/compat installed released)
+faultline_label(sim/cmd cli help commands_help_topics "input_.*" bundle campaign_defaults commands_options commands_parser campaign_guesses results results_last suites_command results_outputs sweep trace server_commands)
+faultline_label(sim/compat installed released released_inputs)
 faultline_label(sim/deployment "compose_(containers|differential|environment|files|forms|fuzz|public|specification)"
     "kubernetes_reader.*")
 faultline_label(sim/debug debug_moment debug_stack_list gdb_protocol debugger_gdb debugger_walks_subject)
@@ -57,7 +57,7 @@ faultline_label(reports/page page view browser)
 faultline_label(reports/plot campaign_series figures rendering sweep)
 faultline_label(reports/systems systems experiments_comparison)
 
-# The slower tests of narrower subjects. A change there moves them to the front of CI's sample.
+# The tests of narrower subjects. A change there moves them to the front of CI's sample.
 faultline_label(sim/server/trail "trail_.*")
 faultline_label(scenarios/ci ci)
 faultline_label(scenarios/compose "compose_(campaigns|orders|rules)")
@@ -68,16 +68,17 @@ faultline_label(scenarios/servers drivers_shipped etcd_get "(clients|verdicts|wo
 faultline_label(scenarios/servers/claims "cluster_.*" etcd_claims verdicts_brief)
 faultline_label(scenarios/servers/claims/stalls.lua cluster_stalls)
 faultline_label(scenarios/servers/etcd etcd_bugs "catalogue_(excuses|fuzzer|unrelated)")
+faultline_label(scenarios/manual/site site)
 faultline_label(scenarios/suites "suites_.*")
 faultline_label(scenarios/swarm faults_fuzzers "search_.*" "turns_.*")
-faultline_label(sim/script/audit search_audit gates_audits turns_calls)
+faultline_label(sim/script/audit "audit_.*" search_audit gates_audits turns_calls)
 faultline_label(sim/script/lock_check "lock_check_.*")
 faultline_label(sim/campaign/exhaust "exhaust_.*")
 faultline_label(sim/campaign/modes "cluster_.*" verdicts_brief)
 faultline_label(sim/campaign/next_steps.c commands_suggestions)
-faultline_label(sim/campaign/timeline "findings_.*" results_etcd results_kept)
-faultline_label(sim/check/client "clients_(drivers|others)" client_mutants verdicts_etcd)
-faultline_label(sim/check/finding findings_signatures)
+faultline_label(sim/campaign/timeline "findings_(causes|five_failures|moved_lines|observed|programs|signatures|timelines)" results_etcd results_kept)
+faultline_label(sim/check/client "check_(client.*|pairs|permission|keys_only)" "clients_(drivers|others)" client_mutants verdicts_etcd)
+faultline_label(sim/check/finding "findings_(kinds|runs_.*|signatures)")
 faultline_label(sim/check/liveness verdicts_progress)
 faultline_label(sim/check/models "models_.*")
 faultline_label(sim/check/raft/observed drivers_raft_defects findings_observed)
@@ -97,24 +98,32 @@ faultline_label(sim/server/containers "compose_(campaigns|environment|members_re
 faultline_label(sim/etcd "etcd_(calibration|config_fuzz|downgrade|driver|rules|scenarios|wal_file)" server_load verdicts_etcd)
 faultline_label(sim/server/exits "verdicts_(exit_matrix|exit_messages|removal)")
 faultline_label(sim/server/kubernetes "kubernetes_(access|cases|pods|starts)")
-faultline_label(sim/drivers "drivers_(contract|hooks|templates_(forms|grpc|parser|replies|starts))" "(clients|verdicts|workloads)_drivers")
+faultline_label(sim/drivers "drivers_(contract|hooks|laws_.*|templates_(forms|grpc|parser|replies|starts))" "(clients|verdicts|workloads)_drivers")
 faultline_label(sim/server/machine server_accounting etcd_differential)
 faultline_label(sim/server/syncs server_syncs)
-faultline_label(sim/world/ending "verdicts_(endings|progress|recovery|removal)")
+faultline_label(sim/world/ending "ending_.*" "verdicts_(endings|progress|recovery|removal)")
 faultline_label(sim/world/network "faults_tcp.*" calibrate)
 faultline_label(sim/world/plant verdicts_plants)
 faultline_label(sim/world/steps "exhaust_.*")
 
-# selection/choose.py places the tests by the lines of C that they reach. These check something else, so they keep a place.
-# In the README's command: real etcd, and the digests of the emulation.
-faultline_label(always etcd_scenarios server_digests)
-# In CI: the documents, the released interfaces, the structure of the tree, and the records of digests and verdicts.
-faultline_label(always_in_ci readme links code_map editor guarantees released installed outside layering purity labels
-    mutant_catalogue browser rendering faults_digests verdicts_recorded site from_git suites_tutorial search_lists)
-# In CI too: what --cluster tells an operator about her data.
-faultline_label(always_in_ci cluster_damage cluster_evidence cluster_remedies)
-# And all tests of verdicts and gates.
-faultline_label(always_in_ci "verdicts_.*" "gates_.*" script_golden search_audit search_trials suites_results)
+# selection/choose.py places the tests by the conditions and lines that they reach. These check something else, so they keep a place.
+# In the README's command: real etcd, the digests of the emulation, and the budget itself.
+faultline_label(always etcd_scenarios server_digests selection)
+# Also the models of the decisions, and the pairs of cases for each kind of finding.
+faultline_label(always "audit_.*" "ending_.*" "(drivers|lock_check)_laws_.*" "check_(client|finding|linear|pairs)" findings_kinds findings_runs_cores)
+# In CI: the README, the released interfaces, the structure of the tree, and the records of digests and outputs.
+faultline_label(always_in_ci readme links code_map guarantees released released_inputs installed outside layering purity labels
+    mutant_catalogue mutant_switches faults_digests script_golden cli search_lists)
+# In CI too: what --cluster tells an operator about her data, and the laws of packagings, trails and known findings.
+faultline_label(always_in_ci cluster_damage cluster_evidence cluster_remedies server_raft_law trail_law gates_accepted)
+
+# Under the sanitizers: each parser of outside input, and then a run of each kind of target.
+faultline_label(always_sanitized "(check|compose|csv|etcd_config|history|kubernetes_reader|script|script_syntax|txn)_fuzz"
+    bundle check_import check_unpack clients_decoders cluster_logs cluster_broken commands_parser "drivers_templates_(grpc|parser)"
+    etcd_wal_file exhaust_parsers gdb_protocol lenient_json reports_db "server_(functions|http|image_archives|tls)" sim_snapshot_file
+    sim_trace verdicts_known wal_damage wire_decode)
+faultline_label(always_sanitized check_pairs sim_world cores_tools etcd_driver audit_bindings server_application_points compose_environment
+    kubernetes_services suites_ctest)
 
 # These are about figures, documents or other people's code, and the sanitizers would only slow them.
 faultline_label(unsanitized calibrate claims readme links browser teaching "cores_(adapters|etcd|installed|libraft)")

@@ -87,7 +87,7 @@ export FAULTLINE_LAW_SEED="${FAULTLINE_LAW_SEED:-$((0x$(sample_key | cut -c 1-7)
 
 # run_sample FOLDER extended|sanitized: run the tests that places.csv, the changes and the commit choose.
 run_sample() {
-    sample=$(changed_files "${FAULTLINE_BASE:-}" | grep -v '\.md$' |
+    sample=$(changed_files "${FAULTLINE_BASE:-}" | grep -v '/README\.md$' |
         python3 -B tests/selection/sample.py "$1" "$(sample_key)" "$2") || return
     run_ctest "$1" -j "$jobs" -R "$sample"
 }

@@ -91,9 +91,13 @@ def imitate_source(program: Path, work: Path) -> Path:
     return work / "build"
 
 
+def is_installed(program: Path) -> bool:
+    return (program.parent.parent / "share/faultline").is_dir()
+
+
 def install(program: Path, prefix: Path) -> Path:
     """Returns the installed program's folder."""
-    if (program.parent.parent / "share/faultline").is_dir():
+    if is_installed(program):
         return program.parent
     if not prefix.exists():
         subprocess.run(["cmake", "--install", program.parent, "--prefix", prefix], check=True,
@@ -115,8 +119,9 @@ class Session:
 
     def start_as_newcomer(self, program: Path) -> None:
         # A link would lead the program to the servers of the real source directory.
-        (self.work / "build/faultline").unlink()
-        shutil.copy(program, self.work / "build/faultline")
+        if not is_installed(program):
+            (self.work / "build/faultline").unlink()
+            shutil.copy(program, self.work / "build/faultline")
         (self.work / "home").mkdir()
         self.environment = {name: value for name, value in self.environment.items() if not name.startswith(("FAULTLINE_", "XDG_"))}
         self.environment |= {"HOME": str(self.work / "home"), "PATH": os.defpath}

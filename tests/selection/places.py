@@ -10,7 +10,7 @@ PLACES = Path(__file__).with_name("places.csv")
 PLACE_NAMES = ("quick", "ci", "sampled")
 
 # In recorded CPU-seconds. The tests of "sanitized" run a second time, and then cost several times as much.
-BUDGETS_S = {"quick": 300, "ci": 360, "sanitized": 50}
+BUDGETS_S = {"quick": 300, "ci": 360, "sanitized": 135}
 # A test that is this cheap always runs, since it checks much that lines and conditions do not show.
 CHEAP_S = 1.0
 NOT_SANITIZED = {"unsanitized", "sanitized_by_gcc", "mutant", "determinism", "layering"}
