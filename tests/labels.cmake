@@ -23,7 +23,7 @@ faultline_label(core/wal wal "wal_.*" sim_disk_wal)
 faultline_label(core/wire "wire_.*")
 faultline_label(sim/base "sim_(affinity|dist|heap|pcg_fallback|pool|random)" csv_fuzz input_curves campaign_cpu_count linux_marks)
 faultline_label(sim/bench cli)
-faultline_label(sim/campaign exhaust_parsers campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
+faultline_label(sim/campaign "ending_(conclusion|expect|inputs)" exhaust_parsers reports_console campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cluster "cluster_(bootstrap|broken|damage|evidence|logs|remedies)")
@@ -48,14 +48,14 @@ faultline_label(sim/target script_golden cores_legal_raft etcd_scenarios workloa
 faultline_label(sim/trace "sim_(event_text|record|trace)" trace)
 faultline_label(sim/world "sim_(clock|fault_spans|queue|world)" "faults_.*" script_golden exhaust_cores)
 faultline_label(sim/yaml "compose_(files|forms|fuzz)" "kubernetes_reader.*" etcd_config_fuzz)
-faultline_label(reports/activity activity activity_servers failure_modes rendering)
-faultline_label(reports/ci reports consumers ci)
-faultline_label(reports/db reports_db results campaign_storage shards trend)
-faultline_label(reports/export exports perfetto tla)
-faultline_label(reports/html reports page view browser)
+faultline_label(reports/activity activity "reports_(activity_ranges|event_exports)" activity_servers failure_modes rendering)
+faultline_label(reports/ci reports "reports_(campaign_formats|job_summary)" consumers ci)
+faultline_label(reports/db reports_db reports_stored_results results campaign_storage shards trend)
+faultline_label(reports/export exports "reports_(event_exports|raft_trace)" perfetto tla)
+faultline_label(reports/html reports "reports_(campaign_formats|writers)" page view browser)
 faultline_label(reports/page page view browser)
-faultline_label(reports/plot campaign_series figures rendering sweep)
-faultline_label(reports/systems systems experiments_comparison)
+faultline_label(reports/plot campaign_series "reports_(figure_data|writers)" figures rendering sweep)
+faultline_label(reports/systems systems reports_stored_results experiments_comparison)
 
 # The tests of narrower subjects. A change there moves them to the front of CI's sample.
 faultline_label(sim/server/trail "trail_.*")
@@ -110,7 +110,8 @@ faultline_label(sim/world/steps "exhaust_.*")
 # In the README's command: real etcd, the digests of the emulation, and the budget itself.
 faultline_label(always etcd_scenarios server_digests selection)
 # Also the models of the decisions, and the pairs of cases for each kind of finding.
-faultline_label(always "audit_.*" "ending_.*" "(drivers|lock_check)_laws_.*" "check_(client|finding|linear|pairs)" findings_kinds findings_runs_cores)
+faultline_label(always "audit_.*" "ending_.*" "(drivers|lock_check)_laws_.*" "check_(client|finding|linear|pairs)" findings_kinds findings_runs_cores
+    "reports_.*" faults_effects)
 # In CI: the README, the released interfaces, the structure of the tree, and the records of digests and outputs.
 faultline_label(always_in_ci readme links code_map guarantees released released_inputs installed outside layering purity labels
     mutant_catalogue mutant_switches faults_digests script_golden cli search_lists)

@@ -38,12 +38,14 @@ local bugs = {
   {
     id = "#14370", title = "A single member loses an acknowledged write", fixed = { "3.4.21", "3.5.5" },
     symptoms = { "durability: acknowledged write lost" }, reproductions = { "14370-lost-write.lua" },
+    detection = "0.1 on 3.4.16",
     breaks = { "several.at-once" },
   },
   {
     id = "#15220", title = "A progress notification overtakes events", fixed = { "3.4.25", "3.5.8" },
     symptoms = { "watch: progress notification overtook an event", "watch: current watch canceled" },
     cause = causes.requested_progress, reproductions = { "15220-early-progress.lua", "15220-canceled-watch.lua" },
+    detection = "0.2 on 3.4.23",
   },
   {
     id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
@@ -83,6 +85,7 @@ local bugs = {
     id = "#18089", title = "A watch misses a deletion at the compaction revision", fixed = { "3.4.34", "3.5.16" },
     symptoms = { "watch: missed event" }, cause = causes.compacted_delete,
     reproductions = { "18089-missed-delete.lua" },
+    detection = "0.9 on 3.4.23",
   },
   {
     id = "#18667", title = "Members disagree about a transaction that reads at a revision", fixed = { "3.7.0" },
