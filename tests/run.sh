@@ -136,7 +136,7 @@ step_fuzz() {
     step_clang && check build-fuzzers cmake --build build-clang -j "$jobs" --target fuzz || return
     is_deep && runs=2000000 || runs=100000
     for fuzzer in raft_fuzz wire_fuzz; do
-        check $fuzzer "build-clang/tests/$fuzzer" -runs=$runs -seed=1
+        check $fuzzer "build-clang/tests/$fuzzer" -runs="$runs" -seed=1
     done
 }
 
