@@ -70,4 +70,12 @@ has 'No run diagram: this page has none for an external core' page.html
 
 test_case "a workload that sends nothing is unused"
 runs 3 'generated request' "$put c:workload('transactions', {}):stop()" 'strict = true,'
+test_case "a load's longest latency is exact, so that a bound just below it fails"
+write_case 'c:await_leader()
+local load = c:load { rate = 50, mix = { put = 1 }, record = "latency" }
+sleep(1*s); load:stop(); sleep(1*s)
+record("longest", load:latency(1))'
+gives 0 '1 held' run case.lua --seeds 5 --jobs 1 --db load.db
+is "seeds whose maximum is the recorded one" 5 "$(sqlite3 load.db "SELECT count(*) FROM (SELECT 1 FROM measured GROUP BY seed
+    HAVING max(value) FILTER (WHERE metric = 'latency') = max(value) FILTER (WHERE metric = 'longest'))")"
 finish

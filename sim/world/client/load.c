@@ -25,7 +25,7 @@ enum { ZIPF_RANKS = 65536, ZIPF_ROWS = ZIPF_RANKS + 16, LOCKS_MAX = 4, KEYS_A_LO
 /* Latencies by size: 16 parts of each power of two, so a quantile is right to 6 %. */
 struct load_histogram {
     uint64_t count;
-    uint64_t shortest_ns;
+    uint64_t shortest_ns, longest_ns;
     uint32_t buckets[LATENCY_STEPS * LATENCY_PARTS];
 };
 
@@ -190,6 +190,9 @@ static void add_latency(struct load_histogram *histogram, uint64_t latency_ns)
 {
     if (histogram->count == 0 || latency_ns < histogram->shortest_ns) {
         histogram->shortest_ns = latency_ns;
+    }
+    if (latency_ns > histogram->longest_ns) {
+        histogram->longest_ns = latency_ns;
     }
     histogram->count++;
     histogram->buckets[bucket_of(latency_ns)]++;
@@ -475,7 +478,10 @@ void sim_load_counts(const struct sim_load *load, struct sim_load_counts *out)
 static uint64_t quantile_ns(const struct load_histogram *histogram, uint32_t quantile_ppm)
 {
     uint64_t rank = histogram->count * quantile_ppm / 1000000;
-    rank -= rank > 0 && rank == histogram->count; /* The quantile 1 is the last. */
+    if (rank == histogram->count) { /* Scenarios bound the maximum, so it must not be rounded down. */
+        return histogram->longest_ns;
+    }
+
     uint64_t seen = 0;
     for (uint32_t bucket = 0; bucket < LATENCY_STEPS * LATENCY_PARTS; bucket++) {
         seen += histogram->buckets[bucket];
