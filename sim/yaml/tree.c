@@ -290,7 +290,8 @@ static const struct yaml_node *parse_node(struct parsing *parsing, int depth)
         const char *name = (const char *)parsing->event.data.alias.anchor;
         const json_t *slot = json_object_get(parsing->anchors, name);
         if (!slot) {
-            fail(parsing, line_of(parsing), "found the alias *%.100s before the end of its anchor", name);
+            /* The name may be an unquoted password that starts with an asterisk. */
+            fail(parsing, line_of(parsing), "found an alias before the end of its anchor");
         }
         return parsing->anchored[json_integer_value(slot)];
     }

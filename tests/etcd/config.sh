@@ -96,7 +96,7 @@ refuses '1: auto-compaction-retention: .*cannot unmarshal' 'auto-compaction-rete
 refuses '[12]: .*local name .*one' 'name: one\ninitial-cluster: two=http://10.0.0.1:2380'
 refuses '3: listen-peer-urls: .*TLS' 'peer-cert-file: a.crt\npeer-key-file: a.key\nlisten-peer-urls: https://10.0.0.1:2380'
 refuses '2: ExecStart: expected etcd itself' '[Service]\nExecStart=/bin/sh start.sh'
-refuses '1: found the alias .a before the end' 'a: &a [*a]'
+refuses '1: found an alias before the end' 'a: &a [*a]'
 refuses '1: election-timeout: etcd .* invalid value "1s"' 'ETCD_ELECTION_TIMEOUT=1s'
 refuses '2: election-timeout: .* 5 times' 'heartbeat-interval: 100\nelection-timeout: 200'
 refuses '1: auto-compaction-mode: .*daily' 'auto-compaction-mode: daily'
