@@ -12,7 +12,8 @@
 -- A finding about a key in doubt is not judged; see advice.c. No reply counts as "had no effect", because servers use
 -- one status for both "not the leader" and "leadership lost".
 local shared = ...
-local assert, learned = shared.native.assert, shared.learned
+local native, learned = shared.native, shared.learned
+local assert = native.assert
 local template, shapes, replies = shared.load("template"), shared.load("shapes"), shared.load("replies")
 
 ---@class driver.reply_meaning
