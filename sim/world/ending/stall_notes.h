@@ -12,8 +12,8 @@ enum { SIM_STALL_KINDS_MAX = 64, SIM_STALL_STATE_BYTES = 160, SIM_STALL_ROW_BYTE
 struct sim_stall_traffic {
     uint32_t from, to;
     uint64_t type;
-    raft_index index; /* Of the latest, */
-    uint32_t count;   /* and how many in a row have had it. */
+    raft_index index; /* The latest message's index. */
+    uint32_t count;   /* How many messages in a row have had that index. */
 };
 
 /* Zeros are a valid start. Kinds beyond the limit are not counted. */

@@ -21,7 +21,7 @@ struct served_member {
 
 struct served_client {
     struct ending_client last;
-    uint64_t written_ns; /* Of its last successful write. */
+    uint64_t written_ns; /* When the client's last write succeeded. */
     bool was_served;
 };
 

@@ -8,7 +8,7 @@
 struct sim_applied_configuration {
     const struct raft_conf_state *state; /* Borrowed until the member's next step; NULL if it knows none. */
     raft_index applied;                  /* The member had applied at least this entry. */
-    bool is_forgotten;                   /* Its running process uses other voters. */
+    bool is_forgotten;                   /* The member's running process uses other voters. */
 };
 
 struct ending_restart {

@@ -16,7 +16,7 @@ struct ending_probe {
 struct ending_stream {
     struct ending_probe *probes;
     uint32_t count, capacity;
-    uint64_t fastest_before_ns; /* Of any client, before the first fault; 0 without one. */
+    uint64_t fastest_before_ns; /* The shortest latency of any client before the first fault, or 0. */
 };
 
 /* Zeros are a valid start. */
@@ -29,7 +29,7 @@ struct ending_record {
     bool has_retried_before; /* An attempt failed after the first of those. */
     uint32_t leader_before;
 
-    /* Of all clients and probes so far. */
+    /* These fields cover all clients and probes so far. */
     uint64_t served_ever[SIM_ACCESS_COUNT];
     uint64_t fastest_ns[SIM_ACCESS_COUNT];
 };

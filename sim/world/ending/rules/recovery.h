@@ -33,8 +33,8 @@ struct sim_recovery_question {
 
 struct sim_recovery_answer {
     uint64_t unrecovered;
-    uint64_t unrecovered_reads; /* Those of them whose reads have not shown it. */
-    uint64_t failing;           /* Those of them that are not merely waiting for the period to pass. */
+    uint64_t unrecovered_reads; /* The unrecovered members whose reads are not sustained. */
+    uint64_t failing;           /* The unrecovered members that do not serve at present. */
     uint64_t had_served;        /* Members with a successful probe before the fault, and no slow one. */
     uint64_t recovered_ns;      /* The start of the last member's period, if all have recovered. */
 };

@@ -13,7 +13,7 @@ struct kind {
     const char *name; /* For a general operation, its function. */
     enum wire_request_kind request;
     enum kv_op_kind operation; /* For WIRE_KV. */
-    uint64_t guarantee;        /* That only such requests test; else 0. */
+    uint64_t guarantee;        /* The guarantee that only such requests test, or 0. */
 };
 
 static const struct kind kinds[ENDING_WORKLOAD_COUNT] = {

@@ -38,7 +38,7 @@ struct ending_workload {
     bool was_refused; /* Every time; only for administrative requests. */
     bool is_asserted; /* Since its first request. */
     struct ending_outcomes outcomes;
-    uint64_t failed_ns;   /* Of the last failure. */
+    uint64_t failed_ns;   /* When the last request failed. */
     uint32_t doubt_count; /* Failures whose client had written successfully since the one before. */
 };
 
@@ -70,7 +70,7 @@ struct ending_uses {
     bool covers_driver; /* Otherwise, the rest is empty. */
     enum ending_use writes;
     uint64_t declared; /* The guarantees that a checker could have tested. */
-    uint64_t due;      /* Those of them that the run should have tested. */
+    uint64_t due;      /* The declared guarantees that the run should have tested. */
 };
 
 /* Returns ENDING_WORKLOAD_COUNT if the request belongs to no workload. */
