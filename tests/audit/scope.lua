@@ -154,6 +154,16 @@ law.each("a status that briefly lacks its index does not end a catch-up", { BOTH
   is(not is_stuck, model.audit "catch_up" == "passed")
 end)
 
+law.times("a member that was behind and then reports no index leaves the audit incomplete", 1, function()
+  local model, asked = new_cluster("driver", 3), 0
+  function model.native.commit_lag(m)
+    if m.id ~= 2 or not model.mark then return 100, 100 end
+    asked = asked + 1
+    if asked == 1 then return 99, 100 end
+  end
+  is("incomplete", model.audit "catch_up")
+end)
+
 law.each("only real etcd gets new clients for a second audit", { KINDS }, function(kind)
   local model = new_cluster(kind, 3)
   is({ "passed", "passed" }, { model.audit "serve", model.audit "serve" })

@@ -78,7 +78,10 @@ local function await_position(audit, m, position_of, nudge)
     is_done, detail = audit:await(has_caught_up)
     if is_done or position <= before then break end
   end
-  if not is_done and position_of(m) then audit:fail(m, "does not catch up", detail) end
+  if not is_done then
+    if position_of(m) then audit:fail(m, "does not catch up", detail) end
+    audit:skip(("the catch-up of %s, whose status lost its commit index"):format(m.name))
+  end
   audit:undo_faults()
 end
 
