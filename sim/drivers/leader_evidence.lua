@@ -35,6 +35,19 @@ local function election() return shared.members[1].election end
 ---@return number
 local function silence_ends_at() return led_at + SILENT_ELECTIONS * election() end
 
+---A deposed leader's late reply also makes it a rival. The final checks must ask it again before they count two leaders.
+---@type fun(scope: driver.scope): boolean?
+local function is_final_rival(scope) return healed_at and scope.is_rival end
+
+---@return boolean
+local function has_final_rival()
+  if not healed_at then return false end
+  for _, scope in pairs(running) do
+    if is_final_rival(scope) then return true end
+  end
+  return false
+end
+
 ---@return number
 local function evidence_expires_at()
   if not learned.probe then
@@ -42,7 +55,7 @@ local function evidence_expires_at()
     return evidence.has_formed() and math.huge or 0
   end
 
-  if not leader then return 0 end
+  if not leader or has_final_rival() then return 0 end
   if has_log and learned.probe == "put" then return (leader.lonely_at or math.huge) + LONELY_ELECTIONS * election() end
   return leader.lonely_at or leader.confirmed_at + election()
 end
@@ -176,7 +189,7 @@ function evidence.send_probe(scope) tasks.spawn(scope, probe, searched_at) end
 local function is_worth_probing(scope)
   if not scope.is_ready or scope.is_probed then return false end
   local would_announce = has_log and learned.probe == "put" and scope ~= announcers[#announcers]
-  return not would_announce or native.now() >= silence_ends_at()
+  return not would_announce or is_final_rival(scope) or native.now() >= silence_ends_at()
 end
 
 function evidence.search()
@@ -214,7 +227,7 @@ function evidence.poll()
 
   healed_at = healed_at or has_healed and native.now()
   local is_needed_at_end = healed_at and not (leader and leader.confirmed_at >= healed_at) and not is_calm()
-  if is_watched or is_needed_at_end then evidence.search() else publish() end
+  if is_watched or is_needed_at_end or has_final_rival() then evidence.search() else publish() end
 end
 
 ---@type fun(scope: driver.scope): boolean? nil if the server shows no evidence

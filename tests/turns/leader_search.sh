@@ -39,6 +39,20 @@ for options in '' silent follower_reads; do on "verbose $options" 0 '1 held' run
 test_case "otherwise a write does, but only when the script asks"
 on 'verbose silent follower_reads' 0 'the member that accepts writes$' run case.lua --seeds 3 --jobs 1 --param writes=true
 
+test_case "a deposed leader's late reply does not make it a second leader at the end"
+script 'local late = c:client { endpoints = a, timeout = 60 * E }
+a:on("^request PUT late", function() c:hold(a, late) end)
+local write = late:async("put", "late", "v")
+sleep(E / 2)
+local cut = c:inject("isolate", { on = a })
+sleep(4 * E)
+cut:undo()
+sleep(3 * E)
+expect(c:client { endpoints = c:await_leader { other_than = a } }:put("key", "v"))
+c:release(a, late)
+expect(write:await())'
+for options in '' silent follower_reads 'silent follower_reads'; do on "verbose $options" 0 '1 held' run case.lua --seeds 3 --jobs 1; done
+
 test_case "a trigger on a role keeps asking, and a row says what was seen"
 script 'local has_fired
 at("role:leader", { member = { b, pivot } }, function() has_fired = true end)

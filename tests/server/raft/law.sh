@@ -16,6 +16,9 @@ first=${FAULTLINE_LAW_SEED:-4} count=3
 command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" "$first" $((first + count - 1))
 command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" $((first + count)) $((first + count + 1)) grpc
 
+test_case "in this seed, a deposed leader acknowledges the final write"
+command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" 37002394 37002394
+
 test_case "strings supply the leader, each member's copy and deletions to the audit"
 echo 'return require "packaging" { driver = "all-strings", followers = "forward" }' >all.lua
 echo 'scenario "audit" { seeds = 1, run = function(c)
