@@ -11,13 +11,13 @@ from switches import Switches
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "selection"))
 from measurements import read_measurements
-from places import sampled_tests
+from places import tests_of_every_run
 
 
 def measured_in_ci(build):
     """The measurements of the tests that every CI run has."""
-    sampled = sampled_tests()
-    measurements = {test: found for test, found in read_measurements(build).items() if test not in sampled}
+    counted = tests_of_every_run()
+    measurements = {test: found for test, found in read_measurements(build).items() if test in counted}
     if not measurements:
         print(f"mutants: found no measurement in {build}; run tests/selection/measure.sh", file=sys.stderr)
         sys.exit(2)

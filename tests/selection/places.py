@@ -61,8 +61,8 @@ def first_row(labels, seconds):
     return Row(place, "always_sanitized" in labels, seconds)
 
 
-def sampled_tests():
-    return {name for name, row in read_rows().items() if row.place == "sampled"}
+def tests_of_every_run():
+    return {name for name, row in read_rows().items() if row.place != "sampled"}
 
 
 def spent_seconds(rows):
