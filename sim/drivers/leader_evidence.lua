@@ -35,7 +35,7 @@ local function election() return shared.members[1].election end
 ---@return number
 local function silence_ends_at() return led_at + SILENT_ELECTIONS * election() end
 
----A deposed leader's late reply also makes it a rival. The final checks must ask it again before they count two leaders.
+---A deposed leader's late reply also makes it a rival. The final checks ask it again before they count two leaders.
 ---@type fun(scope: driver.scope): boolean?
 local function is_final_rival(scope) return healed_at and scope.is_rival end
 
