@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# build.sh BUILD MUTANT FOLDER [--compile]: build FOLDER/faultline with one mutant applied, or only its objects.
+# build.sh BUILD MUTANT FOLDER: build FOLDER/faultline with one mutant applied.
 #
 # Compiles only the patched file and relinks with BUILD's own commands. The patched object precedes
 # the libraries, so the linker never extracts the original. BUILD and the source tree are not modified.
@@ -54,4 +54,4 @@ case $file in
     ;;
 esac
 
-[ "${4:-}" = --compile ] || exec sh "$here/link.sh" "$build" "$out" faultline
+exec sh "$here/link.sh" "$build" "$out"

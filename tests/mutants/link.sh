@@ -1,15 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# link.sh BUILD FOLDER PROGRAM: link that program of BUILD into FOLDER, with the objects in FOLDER/patched.
+# link.sh BUILD FOLDER: link the program of BUILD into FOLDER, with the objects in FOLDER/patched.
 set -eu
-build=$1 out=$2 program=$3
+build=$1 out=$2 program=faultline
 rm -f "$out/$program"
 
 cd "$build"
 if [ -f build.ninja ]; then
     link=$(ninja -t commands -s "$program" | sed -e 's/^: && //' -e 's/ && .*//')
 else
-    [ "$program" = faultline ] || { echo "link.sh: $program needs a build with Ninja" >&2 && exit 2; }
     link=$(cat CMakeFiles/faultline.dir/link.txt)
 fi
 # Link-time optimisation takes half a minute, but slim libraries cannot be linked without it.
