@@ -213,9 +213,7 @@ endif()
 include(sim/cmd/libraries.cmake)
 
 option(FAULTLINE_QUICK_BUILD "Optimise only the code in which runs spend their time" OFF)
-if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
-    include(sim/cmd/quick_build.cmake)
-endif()
+include(sim/cmd/optimisation.cmake)
 
 if(NOT PROJECT_IS_TOP_LEVEL)
     return()

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# How much each file is optimised.
 # FAULTLINE_QUICK_BUILD optimises only where runs spend their time, so that the first result comes sooner.
 # The lists come from `perf record` of the fuzzers and of `faultline bench`; any other file gets -Og.
 
@@ -13,16 +14,35 @@ string(JOIN "|" warm "^sim/(base|disk|trace|target|check(/liveness|/observe|/raf
 string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|etcd/config|explain|image|shrink|suites|world/plant)/"
     "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|host|kubernetes|members)/")
 
-set(warm_level -O2)
-set(other_level -Og)
-if(FAULTLINE_SANITIZE) # Instrumented code is slow to optimise, and clang's -Og is -O1.
-    set(warm_level -O1)
-    set(other_level -O0)
-    target_compile_options(faultline_core PRIVATE -O1)
+set(targets faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
+    faultline_deployment faultline_kubernetes faultline_symbols)
+
+if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
+    set(warm_options -O2 -fno-lto)
+    set(other_options -Og -fno-lto)
+    set(cold_options -O0 -fno-lto)
+    if(FAULTLINE_SANITIZE) # Instrumented code is slow to optimise, and clang's -Og is -O1.
+        if(CMAKE_C_COMPILER_ID STREQUAL "Clang" AND FAULTLINE_SANITIZE MATCHES "address")
+            list(APPEND cold_options -fsanitize-address-outline-instrumentation) # The same checks compile faster as calls.
+        endif()
+        set(warm_options -O1 -fno-lto)
+        set(other_options ${cold_options})
+        target_compile_options(faultline_core PRIVATE -O1)
+    endif()
+
+    # Users skip the analyses behind the warnings, which take time. The tests' builds check for them.
+    foreach(target ${targets})
+        target_compile_options(${target} PRIVATE -pipe $<$<NOT:$<BOOL:${FAULTLINE_EDIT_BUILD}>>:-w>)
+    endforeach()
+    set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
+else()
+    # Link-time optimisation compiles a file a second time, which cold code does not repay.
+    set(warm_options "")
+    set(other_options "")
+    set(cold_options -fno-lto)
 endif()
 
-foreach(target faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
-        faultline_deployment faultline_kubernetes faultline_symbols)
+foreach(target ${targets})
     get_target_property(sources ${target} SOURCES)
     get_target_property(folder ${target} SOURCE_DIR)
     foreach(source ${sources})
@@ -31,15 +51,12 @@ foreach(target faultline faultline_sim faultline_server faultline_reports faultl
         if(name MATCHES "${hot}")
             continue()
         elseif(name MATCHES "${warm}")
-            set(level ${warm_level})
+            set(options ${warm_options})
         elseif(name MATCHES "${cold}")
-            set(level -O0)
+            set(options ${cold_options})
         else()
-            set(level ${other_level})
+            set(options ${other_options})
         endif()
-        set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${level} -fno-lto)
+        set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${options})
     endforeach()
-    # Users skip the analyses behind the warnings, which take time. The tests' builds check for them.
-    target_compile_options(${target} PRIVATE -pipe $<$<NOT:$<BOOL:${FAULTLINE_EDIT_BUILD}>>:-w>)
 endforeach()
-set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
