@@ -7,7 +7,7 @@ local TTL = 3*s
 ---@param c faultline.cluster
 local function begin(c)
   local client = common.begin(c)
-  if offers("revisions") then expect(client:put("leased", "v", { lease = assert(client:grant(TTL)) })) end
+  if offers("revisions") then expect(client:put("leased", unique_value "v", { lease = assert(client:grant(TTL)) })) end
   if offers("model") then sleep(1*s) end
 end
 

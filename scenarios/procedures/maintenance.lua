@@ -26,7 +26,7 @@ scenario "the history is compacted" {
   cluster = { members = 1, compaction_batch = offers("processes") and 1 or nil },
   run = function(c)
     local client = common.begin(c)
-    expect(client:put("old1", "overwritten"))
+    expect(client:put("old1", unique_value "overwritten"))
     local revision = client:delete("old2")
     sleep(E / 4)
     c:explore()

@@ -33,7 +33,7 @@ local function await_service(c)
   c:await_healthy()
   if offers("leader") or #c == 1 or not offers("registers") then return end
   local client = c:client {}
-  eventually(function() return client:put("first", "v") end, { every = E / 4 })
+  eventually(function() return client:put("first", unique_value()) end, { every = E / 4 })
 end
 
 scenario "members start, name one leader and serve" {
@@ -42,10 +42,10 @@ scenario "members start, name one leader and serve" {
   run = function(c)
     await_service(c)
     if not offers("registers") then return end
-    local client = c:client { endpoints = c:leader() }
-    expect(client:put("k", "v"))
+    local client, value = c:client { endpoints = c:leader() }, unique_value()
+    expect(client:put("k", value))
     sleep(E) -- A value that is read back shows that the driver works, even if the server's reads lag.
-    await_value(client, "k", "v")
+    await_value(client, "k", value)
   end,
 }
 
@@ -58,7 +58,7 @@ scenario "every member performs each operation" {
     for _, m in ipairs(c:members()) do
       local client, key = c:client { endpoints = m }, "key-" .. m.name
       await_value(client, key, nil)
-      for _, value in ipairs { "first", "2.second" } do
+      for _, value in ipairs { unique_value(), unique_value() .. ".second" } do
         expect(client:put(key, value))
         await_value(client, key, value)
       end
@@ -68,10 +68,11 @@ scenario "every member performs each operation" {
         expect(client:delete(key), "deleting an absent key succeeds")
       end
       if offers("cas") then
-        eventually(function() return swap(client, previous, m.name) end, { every = E / 4 })
-        expect(not swap(client, previous, "wrong"), "cas returns false if the value differs")
-        await_value(client, "swap", m.name)
-        previous = m.name
+        local value = unique_value()
+        eventually(function() return swap(client, previous, value) end, { every = E / 4 })
+        expect(not swap(client, previous, unique_value()), "cas returns false if the value differs")
+        await_value(client, "swap", value)
+        previous = value
       end
     end
   end,
@@ -106,12 +107,13 @@ scenario "leases are renewed, expire and are revoked" {
     local client = c:client {}
     local short, long = client:grant(3), client:grant(600)
     expect(short and long, "grant succeeds")
-    expect(client:put("short", "v", { lease = short }) and client:put("long", "v", { lease = long }))
+    local value = unique_value()
+    expect(client:put("short", value, { lease = short }) and client:put("long", unique_value(), { lease = long }))
     for _ = 1, 4 do
       sleep(1*s)
       expect(short:keepalive())
     end
-    await_value(client, "short", "v")
+    await_value(client, "short", value)
     expect(long:revoke())
     await_value(client, "long", nil)
     eventually(function() return client:get("short") == nil end, { every = 1*s, within = 60*s })
@@ -124,7 +126,7 @@ scenario "members restart after SIGTERM and after a crash" {
   needs = { "crash" }, seeds = 1,
   run = function(c)
     await_service(c)
-    if offers("registers") then expect(c:client {}:put("kept", "v")) end
+    if offers("registers") then expect(c:client {}:put("kept", unique_value())) end
     sleep(1*s)
     local m = c:followers()[1] or c[1]
     m:stop()
@@ -147,11 +149,14 @@ if offers("revisions") then return end
 
 ---@param c faultline.cluster
 ---@param key string
+---@return string? value
 local function write(c, key)
   c:await_healthy()
   if not offers("registers") then return end
   local client = c:client { endpoints = c:await_leader(), reconnect = 1*s }
-  eventually(function() return client:put(key, "v") end, { every = E / 4 })
+  local value = unique_value()
+  eventually(function() return client:put(key, value) end, { every = E / 4 })
+  return value
 end
 
 ---@type fun(c: faultline.cluster, m: faultline.member, key: string, value: string?)
@@ -232,12 +237,12 @@ scenario "a member is added, and others are removed" {
     .. "add_before_start and stop_before_remove",
   needs = { "change", "replication" }, seeds = 1,
   run = function(c)
-    write(c, "before")
+    local before = write(c, "before")
     local initial = c:members()
     local added, err = c:add_member()
     expect(added, err)
     write(c, "grown")
-    read(c, added, "before", "v")
+    read(c, added, "before", before)
     -- Removed members are stopped, so the quorum would be lost if half of them still counted.
     for i = #initial, #initial // 2 + 1, -1 do
       expect(c:remove_member(initial[i]))
@@ -255,7 +260,7 @@ scenario "a backup is restored" {
     write(c, "early")
     local source = c:await_leader()
     expect(c:backup(source)) -- The next one must not repeat it.
-    write(c, "saved")
+    local saved = write(c, "saved")
     sleep(E)
     local backup, err = c:backup(source)
     expect(backup, err)
@@ -263,7 +268,7 @@ scenario "a backup is restored" {
     destroy(c:members())
     expect(c:restore(backup))
     write(c, "restored")
-    for _, m in ipairs(c:members()) do read(c, m, "saved", "v") end
+    for _, m in ipairs(c:members()) do read(c, m, "saved", saved) end
     read(c, c[1], "later", nil)
   end,
 }
@@ -272,14 +277,14 @@ scenario "a survivor is forced into a new cluster" {
   note = "with m.mode == \"force\", start must keep the data and make the member a cluster of one",
   needs = { "force" }, seeds = 1,
   run = function(c)
-    write(c, "kept")
+    local kept = write(c, "kept")
     sleep(E)
     local survivor = c:await_leader()
     destroy(c:followers())
     survivor:crash()
     expect(c:force_new_cluster(survivor))
     write(c, "forced")
-    read(c, survivor, "kept", "v")
+    read(c, survivor, "kept", kept)
   end,
 }
 

@@ -19,7 +19,7 @@ local function roll(c, binary)
   local status = c:exec { "etcdctl", "endpoint", "status", "--write-out=json" }
   local _, count = status.stdout:gsub('"version":"' .. version_of(c, binary):gsub("%p", "%%%0") .. '"', "")
   expect(count == #c:members(), "every member runs " .. binary)
-  expect(c:client():put("version", binary))
+  expect(c:client():put("version", unique_value()))
 end
 
 ---@param c faultline.cluster

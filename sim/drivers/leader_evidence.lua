@@ -169,7 +169,8 @@ end
 ---@type fun(task: driver.task, began_at: number)
 local function probe(task, began_at)
   local scope, name, former = task.scope, learned.probe or "put", leader
-  local answer = shared.ask(task, scope.member, math.max(election(), 1), name, PROBE_KEY, name == "put" and "x" or nil)
+  local value = name == "put" and native.unique_value() or nil
+  local answer = shared.ask(task, scope.member, math.max(election(), 1), name, PROBE_KEY, value)
   scope.is_probed = false
   evidence.see_reply(scope, name, evidence.outcome_of(task, answer.is_ok, answer.kind), true)
   if answer.is_ok and not (learned.probe or leader) then return_to_earlier_announcer() end

@@ -16,6 +16,7 @@
 #include "sim/server/protocols/grpc.h"
 #include "sim/server/roles.h"
 #include "sim/server/tls/stream.h"
+#include "sim/world/client/values.h"
 
 #include <stdlib.h>
 
@@ -528,6 +529,20 @@ static int skip(lua_State *lua)
     return 0;
 }
 
+static int unique_value(lua_State *lua)
+{
+    uint32_t value = sim_unique_value(scope_of(lua)->run->world, SIM_VALUES_OF_BUILT_IN_CALLS);
+    (void)lua_pushfstring(lua, "%d", (int)value);
+    return 1;
+}
+
+static int unique_word(lua_State *lua)
+{
+    char text[SIM_VALUE_TEXT_MAX];
+    (void)lua_pushstring(lua, sim_unique_word(scope_of(lua)->run->world, text));
+    return 1;
+}
+
 static int note(lua_State *lua)
 {
     check_limit(scope_of(lua)->run->world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s",
@@ -597,6 +612,8 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"finish_hook", driver_finish_hook},
                                    {"skip", skip},
                                    {"note", note},
+                                   {"unique_value", unique_value},
+                                   {"unique_word", unique_word},
                                    {"wants_attempts", wants_attempts},
                                    {"report_attempt", report_attempt},
                                    {"save_trial", driver_save_trial},

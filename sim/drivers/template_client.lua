@@ -134,8 +134,9 @@ local function confirms_absence(name, m, key)
   local found, absent = table.unpack(client.KINDS[name])
   assert(name == "get", "only a read that needs a quorum is confirmed")
   native.note("an absent key looks like a failure, so it counted only if the member served other requests around it")
-  client.note_write(WITNESS_KEY, "x")
-  return perform("put", m, WITNESS_KEY, "x") == true
+  local value = native.unique_value()
+  client.note_write(WITNESS_KEY, value)
+  return perform("put", m, WITNESS_KEY, value) == true
     and replies.match(absent, send(name, m, key)) ~= nil
     and meaning.find_value(found, send(name, m, WITNESS_KEY), WITNESS_KEY) ~= nil
 end

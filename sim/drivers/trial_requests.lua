@@ -11,17 +11,11 @@ local requests = { TIMEOUT = 5, LAG_MAX = 3 }
 local SAMPLE_COUNT = 5
 local VAGUENESS = { line = 1, close = 2, silence = 3 } -- Ranks the ends of replies.
 
-local word_count = 0
 ---@type driver.reply[] those that hold no value
 local valueless = {}
 
----Words differ in length, so that no shape keeps a length. None is a prefix of another.
 ---@type fun(prefix: string): string
-local function new_word(prefix)
-  word_count = word_count + 1
-  local letters = tostring(word_count):gsub("%d", function(digit) return string.char(digit:byte() + 49) end)
-  return prefix .. letters .. ("x"):rep(word_count % 7) .. "z"
-end
+local function new_word(prefix) return prefix .. native.unique_word() end
 
 ---@type driver.answer[] the writes since a read has last shown the effect of one
 requests.unseen_writes = {}

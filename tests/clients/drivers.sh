@@ -48,18 +48,21 @@ on_replicas 1 '^store: members disagree: key "k" has no value on m2' '' --server
 test_case "a copy may lag behind a write that commits during the final reads, but not behind an earlier one"
 cp replica_driver.lua plain.lua
 cat >replica_driver.lua <<'LUA'
-local driver, landed_at = require "plain", math.huge
+local driver, landed_at, probed = require "plain", math.huge, nil
 local put, get, get_own = driver.put, driver.get, driver.get_own
 table.insert(driver.guarantees, "history")
-function driver.put(m, key, value) return value == "late" and get(m, key) and fail("lost") or put(m, key, value) end
+function driver.put(m, key, value)
+  if key:find "probe" then probed = value end
+  return value == "late" and get(m, key) and fail("lost") or put(m, key, value)
+end
 function driver.get(m, key)
   local value = get(m, key)
-  if key ~= "k" then return key:find "probe" and "healed" or value end -- The server rewrites its files in place.
+  if key ~= "k" then return key:find "probe" and probed or value end -- The server rewrites its files in place.
   return now() >= landed_at and "late" or value
 end
 function driver.get_own(m, key)
   local value = get_own(m, key)
-  if key ~= "k" then return key:find "probe" and "healed" or value end
+  if key ~= "k" then return key:find "probe" and probed or value end
   landed_at = math.min(landed_at, now())
   return m.id == 3 and now() < landed_at + 2 and "v" or "late"
 end

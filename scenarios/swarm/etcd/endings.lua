@@ -6,6 +6,7 @@ local api = require "etcd.api"
 local changes = require "faults.changes"
 local faults = require "faults"
 local new_value = require "programs.new_value"
+local padded_value = require "programs.padded_value"
 local stage = require "programs.stage"
 local state_audit = require "etcd.state_audit"
 local traffic = require "etcd.traffic"
@@ -172,7 +173,7 @@ function endings.comeback(swarm)
     if on:write(on.leader) and c:promote(learner) then c:remove_member(leaver) end
   end)
   sleep(9.5*s)
-  on.clients[on.leader.name]:async("put", "large", ("x"):rep(8*KiB)) -- Only a write of several pages tears.
+  on.clients[on.leader.name]:async("put", "large", padded_value(8*KiB)) -- Only a write of several pages tears.
 
   changes.come_back(on, victim, { victim }, function() sleep(1*s) end, "before:syscall fdatasync /wal/")
   c:await_healthy { within = 60*s }

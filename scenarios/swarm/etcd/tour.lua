@@ -1,15 +1,21 @@
 -- Uses every option of the requests about keys, leases and watches once, one request at a time. The checkers then know
 -- the whole state, and so the only right reply. It avoids what only finds etcd's known bugs.
 
+local new_value = unique_value
+
 local FIRST, END = "tour/", "tour0"
 local A, B, C, D, ABSENT = "tour/a", "tour/b", "tour/c", "tour/d", "tour/none"
 
 -- Each sort target gives another order, without ties.
 ---@param cli faultline.client
+---@return string[] values in ascending order
 local function fill(cli)
-  for _, put in ipairs { { B, "1" }, { C, "2" }, { A, "5" }, { C, "3" }, { C, "6" }, { B, "4" } } do
-    cli:put(put[1], put[2], { prev_kv = true })
+  local values = {}
+  for rank = 1, 6 do values[rank] = new_value() end
+  for _, put in ipairs { { B, 1 }, { C, 2 }, { A, 5 }, { C, 3 }, { C, 6 }, { B, 4 } } do
+    cli:put(put[1], values[put[2]], { prev_kv = true })
   end
+  return values
 end
 
 ---@param cli faultline.client
@@ -48,21 +54,24 @@ local function transact(cli)
   local all, previous = { "range", FIRST, END }, { prev_kv = true }
   local is_there, is_new = { A, "version", ">", 0 }, { D, "version", "=", 0 }
   cli:txn { compare = { is_there, is_new }, success = {
-    { "put", D, "7", previous }, { "txn", { compare = { is_new }, success = { { "put", A, "8", previous } } } }, all,
+    { "put", D, new_value(), previous },
+    { "txn", { compare = { is_new }, success = { { "put", A, new_value(), previous } } } }, all,
   } }
   cli:txn { compare = { is_there, is_new }, failure = { { "delete", D, previous }, { "put", C, "" }, all } }
   cli:delete(ABSENT, nil, previous)
-  cli:put(ABSENT, "x", { ignore_lease = true })
+  cli:put(ABSENT, new_value(), { ignore_lease = true })
 end
 
 ---@param cli faultline.client
 local function use_leases(cli)
   local first, second = cli:grant(1*hour), cli:grant(2*hour)
   if not (first and second) then return end
-  cli:txn { success = { { "put", A, "9", { lease = first } }, { "put", B, "10", { lease = first } } } }
+  cli:txn { success = {
+    { "put", A, new_value(), { lease = first } }, { "put", B, new_value(), { lease = first } },
+  } }
   cli:put(C, nil, { lease = first, ignore_value = true, prev_kv = true })
-  cli:put(A, "11", { ignore_lease = true })
-  cli:put(B, "12", { lease = second })
+  cli:put(A, new_value(), { ignore_lease = true })
+  cli:put(B, new_value(), { lease = second })
   compare(cli, "lease", { 0, first, second })
   for _, lease in ipairs { first, second } do
     lease:keepalive()
@@ -79,7 +88,8 @@ end
 ---@param cli faultline.client
 ---@param watch? faultline.watch
 local function write_in_order(cli, watch)
-  local reply = cli:txn { success = { { "put", B, "13" }, { "put", C, "14" }, { "put", A, "15" } } }
+  local puts = { { "put", B, new_value() }, { "put", C, new_value() }, { "put", A, new_value() } }
+  local reply = cli:txn { success = puts }
   local keys = {}
   while reply and watch and #keys < 3 do
     local event = watch:next { within = 1*s }
@@ -112,12 +122,12 @@ return function(cli)
   end
   watch { prev_kv = true }
   watch { filter = "noput" }
-  fill(cli)
+  local values = fill(cli)
   read(cli, start)
   compare(cli, "version", { 0, 1, 2, 3 })
   compare(cli, "create", { 0, start + 1, start + 2 })
   compare(cli, "mod", { 0, start + 5, start + 6, start + 7 })
-  compare(cli, "value", { "", "4", "40", "6" })
+  compare(cli, "value", { "", values[4], values[4] .. "0", values[6] })
   transact(cli)
   use_leases(cli)
   watch { prev_kv = true, filter = "nodelete" } -- These two catch up from the store.

@@ -4,8 +4,10 @@
 #include "sim/world/inside.h"
 
 #include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 
-enum { RANGE_SIZE = 1000000 };
+enum { RANGE_SIZE = 1000000, FINAL_START = 957000, FINAL_SIZE = 40000, WORD_LENGTHS = 7 };
 
 uint32_t sim_unique_value(struct sim_world *world, enum sim_value_range range)
 {
@@ -14,4 +16,25 @@ uint32_t sim_unique_value(struct sim_world *world, enum sim_value_range range)
                                                            [SIM_VALUES_OF_LOADS] = 4730000};
     static_assert(sizeof world->value_counts == sizeof starts, "each range has a count");
     return starts[range] + ++world->value_counts[range] % RANGE_SIZE;
+}
+
+struct base_bytes sim_final_value(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX])
+{
+    if (!sim_world_can(world, SIM_CAN_PROCESSES)) {
+        return base_bytes_of("healed");
+    }
+
+    uint32_t count = ++world->value_counts[SIM_VALUES_OF_BUILT_IN_CALLS];
+    (void)snprintf(text, SIM_VALUE_TEXT_MAX, "%" PRIu32, FINAL_START + count % FINAL_SIZE);
+    return base_bytes_of(text);
+}
+
+const char *sim_unique_word(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX])
+{
+    uint32_t count = ++world->value_counts[SIM_VALUES_OF_BUILT_IN_CALLS];
+    (void)snprintf(text, SIM_VALUE_TEXT_MAX, "%" PRIu32 "%.*sz", count, (int)(count % WORD_LENGTHS), "xxxxxx");
+    for (char *digit = text; *digit <= '9'; digit++) {
+        *digit = (char)(*digit - '0' + 'a');
+    }
+    return text;
 }

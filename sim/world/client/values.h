@@ -7,11 +7,13 @@
 #ifndef SIM_WORLD_CLIENT_VALUES_H
 #define SIM_WORLD_CLIENT_VALUES_H
 
+#include "core/base/bytes.h"
+
 #include <stdint.h>
 
 struct sim_world;
 
-enum { SIM_VALUE_DIGITS = 7 };
+enum { SIM_VALUE_DIGITS = 7, SIM_VALUE_TEXT_MAX = 20 };
 enum sim_value_range {
     SIM_VALUES_OF_SCRIPT,
     SIM_VALUES_OF_BUILT_IN_CALLS,
@@ -20,5 +22,13 @@ enum sim_value_range {
 };
 
 uint32_t sim_unique_value(struct sim_world *world, enum sim_value_range range);
+
+/* Returns the value of a write in the final checks, which may point into `text`. A server gets six digits, and a core a
+ * fixed word of that size, so that the seeds of earlier releases keep their timing. */
+struct base_bytes sim_final_value(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX]);
+
+/* Returns `text`, with the end of a key or value for a driver's first boot. The shape of a reply must keep neither a
+ * value's digits nor its length, so these words have only letters, and differ in length. None is a prefix of another. */
+const char *sim_unique_word(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX]);
 
 #endif

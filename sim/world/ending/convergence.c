@@ -5,6 +5,7 @@
 #include "sim/check/liveness/electability.h"
 #include "sim/target/hooks.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/client/values.h"
 #include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/state.h"
@@ -164,9 +165,10 @@ void sim_final_write_send(struct sim_world *world, const struct ending_cluster *
         world->prober = sim_client_new(world, &options);
     }
     char url[32];
+    char value[SIM_VALUE_TEXT_MAX];
     struct wire_request request = {
         .kind = WIRE_KV,
-        .op = {.kind = KV_PUT, .key = sim_probe_key(world), .value = base_bytes_of("healed")},
+        .op = {.kind = KV_PUT, .key = sim_probe_key(world), .value = sim_final_value(world, value)},
     };
     if (!sim_has_registers(world)) {
         request = sim_operation_probe(world);

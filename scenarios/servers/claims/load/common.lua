@@ -16,7 +16,7 @@ function common.begin(c)
     spawn(function()
       local client = c:client { endpoints = m, timeout = 2*s, reconnect = 1*s }
       for i = 1, 12 do
-        client:put(m.name .. "-" .. i, "v" .. i)
+        client:put(m.name .. "-" .. i, unique_value("v" .. i))
         sleep(random() * E)
       end
     end)
@@ -38,7 +38,7 @@ end
 function common.expect_service(c, members)
   if offers("failover") and #members > #c // 2 then
     local began, client = now(), c:client { endpoints = members, timeout = E, reconnect = 1*s }
-    eventually(function() return client:put("probe", "x") end, { every = E / 5 })
+    eventually(function() return client:put("probe", unique_value "x") end, { every = E / 5 })
     record("time_to_write", now() - began)
   end
   sleep(2*E)

@@ -19,7 +19,7 @@ local function depend_on_disk(c, member)
   local quorum, stale, followers = { c:await_leader() }, {}, c:followers()
   for _, m in ipairs(followers) do table.insert(m ~= member and #stale < #followers // 2 and stale or quorum, m) end
   c:partition(quorum, stale)
-  c:client { endpoints = quorum, timeout = 5*E }:put("witnessed", "v")
+  c:client { endpoints = quorum, timeout = 5*E }:put("witnessed", unique_value "v")
   for _, m in ipairs(quorum) do m:power_off() end
   c:heal()
   member:restart()

@@ -28,7 +28,7 @@ scenario "a lease outlasts its leader, then expires" {
     local client = c:client { endpoints = rest, timeout = E }
     local owner = c:client { endpoints = rest }
     local lease, granted = owner:grant(math.ceil(4*E)), now()
-    expect(lease and owner:put("leased", "v", { lease = lease }))
+    expect(lease and owner:put("leased", unique_value "v", { lease = lease }))
     common.kill { leader }
     repeat sleep(E / 4) until client:get("leased") == nil or now() > granted + 30*E
     record("lease_life", now() - granted)

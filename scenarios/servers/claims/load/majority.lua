@@ -24,7 +24,8 @@ scenario "a lost cluster is restored from a backup" {
   needs = { "backup" }, seeds = common.SEEDS,
   run = function(c)
     c:await_healthy()
-    expect(c:client { endpoints = c[1] }:put("kept", "v"))
+    local value = unique_value "v"
+    expect(c:client { endpoints = c[1] }:put("kept", value))
     sleep(E)
     local backup, err
     for _, m in ipairs(c:members()) do -- A driver may take backups only on some of them.
@@ -34,6 +35,6 @@ scenario "a lost cluster is restored from a backup" {
     common.kill(c:members())
     local restored = c:restore(backup)
     expect(restored, "the backup is restored")
-    expect(c:client { endpoints = restored }:get("kept") == "v")
+    expect(c:client { endpoints = restored }:get("kept") == value)
   end,
 }

@@ -50,7 +50,7 @@ all.changed_permissions = {
     local function change(method, ...)
       root[method](root, ...)
       user:get("access/e")
-      user:put("access/e", method)
+      user:put("access/e", new_value())
     end
     root:grant_permission("bob", "read", "access/a", "access/c")
     root:grant_permission("bob", "write", "access/b", "access/d")

@@ -2,6 +2,7 @@
 
 local api = require "etcd.api"
 local new_value = require "programs.new_value"
+local padded_value = require "programs.padded_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -46,7 +47,7 @@ all.watch_backlog = {
     local absent = { table.unpack(on.followers, 1, #on.followers // 2) }
     for _, m in ipairs(absent) do m:pause() end
     slow:pause()
-    for _ = 1, 4 do cli:put("backlog/large", ("x"):rep(48*KiB)) end -- Fills the stream's window.
+    for _ = 1, 4 do cli:put("backlog/large", padded_value(48*KiB)) end -- Fills the stream's window.
     for _ = 0, WATCH_BATCH_REVISIONS // 150 do
       api.batch(cli, 150, function(i)
         local puts = { { "put", "backlog/a" .. i % 3, new_value() }, { "put", "backlog/b", new_value() } }
@@ -125,9 +126,9 @@ all.large_events = {
   run = function(on)
     local cli = on:patient_client(on.leader)
     if not api.has_flag(on.c, "max-request-bytes") then
-      api.refuses("a request above its limit", cli:put("backlog/huge", ("x"):rep(1537*KiB)))
+      api.refuses("a request above its limit", cli:put("backlog/huge", padded_value(1537*KiB)))
     end
-    for i = 1, 3 do cli:put("backlog/" .. i, tostring(i):rep(700*KiB)) end
+    for i = 1, 3 do cli:put("backlog/" .. i, padded_value(700*KiB)) end
     local fragmented = watch(cli, { prev_kv = true, fragment = true })
     local revision = cli:delete("backlog/", "backlog0")
     local has_arrived = revision and api.drain(fragmented, revision)

@@ -7,6 +7,7 @@ local faults = require "faults"
 local interleavings = require "programs.interleavings"
 local names = require "names"
 local new_value = require "programs.new_value"
+local padded_value = require "programs.padded_value"
 local schema = require "etcd.requests.schema"
 local values = require "etcd.requests.values"
 
@@ -196,7 +197,7 @@ all.full_store = {
     administration.remove_learners(on.c)
 
     -- etcd compares the size of its last commit, so a burst of writes overshoots the quota.
-    api.batch(cli, 8, function(i) return "put", "full/" .. i, ("x"):rep(on.swarm.world.cluster.quota // 6) end)
+    api.batch(cli, 8, function(i) return "put", "full/" .. i, padded_value(on.swarm.world.cluster.quota // 6) end)
     sleep(on.swarm.world.cluster.commit_interval or 200*ms)
     local is_full = not cli:put(KEY, new_value())
     for _ = 1, 2 * ROUNDS do contend(on, m, "key", focus, false) end

@@ -2,6 +2,7 @@
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
+local new_value = require "programs.new_value"
 local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -107,7 +108,8 @@ all.learner_in_minority = {
     if not learner and #(on:patient_client(on.leader):members() or {}) ~= #on.followers + 1 then return false end
     learner = learner or administration.add(c, { learner = true })
     if stage.await(E, function() return learner.role == "learner" end) then
-      api.refuses("a write on a learner", c:client { endpoints = learner, timeout = E / 4 }:put("learner", "x"))
+      local client = c:client { endpoints = learner, timeout = E / 4 }
+      api.refuses("a write on a learner", client:put("learner", new_value()))
       api.refuses("a transfer to a learner", c:move_leader(learner))
     end
     local is_reached = sequences.all.paused_leader.run(on)

@@ -2,6 +2,7 @@
 
 local api = require "etcd.api"
 local new_value = require "programs.new_value"
+local padded_value = require "programs.padded_value"
 local tour = require "etcd.tour"
 
 local refuses, accepts, base64 = api.refuses, api.accepts, api.base64
@@ -16,7 +17,7 @@ local all = {}
 ---@param what string
 ---@param ... any[] operations
 local function refuses_everywhere(cli, what, ...)
-  local operations = { { "put", "refused/before", what }, ... }
+  local operations = { { "put", "refused/before", new_value() }, ... }
   refuses(what, cli:txn { success = operations })
   refuses(what, cli:txn { compare = NEVER, failure = operations })
   refuses(what, cli:txn { success = { { "txn", { compare = NEVER, failure = operations } } } })
@@ -147,7 +148,7 @@ all.over_quota = {
   state = "a write exceeded the quota", voters = 1,
   applies = function(swarm) return swarm.world.cluster.quota and not api.is_overridden(swarm.c, "quota-backend") end,
   run = function(on)
-    local cli, put = on:patient_client(on.leader), { "put", "large", ("x"):rep(on.swarm.world.cluster.quota) }
+    local cli, put = on:patient_client(on.leader), { "put", "large", padded_value(on.swarm.world.cluster.quota) }
     local requests = { put, { "txn", { success = { put } } }, { "txn", { compare = NEVER, failure = { put } } } }
     for _, request in ipairs(requests) do
       local result, err = cli:async(table.unpack(request)):await()

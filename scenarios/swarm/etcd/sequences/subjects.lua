@@ -66,7 +66,9 @@ function subjects.leases(_, cli, _, own)
   end
   local function verify()
     own:leases()
-    if revoked then api.refuses("a put with a revoked lease", own:put("leased/late", "x", { lease = revoked.id })) end
+    if revoked then
+      api.refuses("a put with a revoked lease", own:put("leased/late", new_value(), { lease = revoked.id }))
+    end
     for _, lease in ipairs { first, second, third or nil } do
       own:lease(lease.id):ttl { keys = true }
       api.accepts("the revocation of a live lease", own:lease(lease.id):revoke())

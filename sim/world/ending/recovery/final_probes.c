@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/client/values.h"
 #include "sim/world/ending/convergence.h"
 #include "sim/world/ending/rules/probing.h"
 #include "sim/world/faults/spans.h"
@@ -77,12 +78,13 @@ static void on_reply(void *context, const struct wire_response *response, bool i
 static void send_probe(struct sim_world *world, uint32_t member, enum sim_access access)
 {
     struct sim_recovery *recovery = world->served->recovery;
+    char value[SIM_VALUE_TEXT_MAX];
     struct wire_request request = {.kind = WIRE_KV, .op = {.kind = KV_RANGE, .key = sim_probe_key(world)}};
     if (access == SIM_ACCESS_WRITE && world->is_out_of_space) {
         request.op.kind = KV_DELETE_RANGE;
     } else if (access == SIM_ACCESS_WRITE) {
         request.op.kind = KV_PUT;
-        request.op.value = base_bytes_of("healed");
+        request.op.value = sim_final_value(world, value);
     }
 
     struct recovery_call *call = sim_allocate(sizeof *call);
