@@ -242,9 +242,10 @@ Test(ending_convergence, a_member_outside_the_configuration_counts_unless_it_was
 
 Test(ending_convergence, each_cluster_converges_by_itself)
 {
+    enum { CLUSTERS_MAX = 7 };
     while (law_next()) {
-        struct model models[ENDING_CLUSTERS_MAX];
-        uint32_t count = law_between(2, ENDING_CLUSTERS_MAX);
+        struct model models[CLUSTERS_MAX];
+        uint32_t count = law_between(2, CLUSTERS_MAX);
         begin(&models[0]);
         uint64_t all = models[0].members;
         for (uint32_t slot = 1; slot < count; slot++) {

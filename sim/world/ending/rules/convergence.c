@@ -42,9 +42,6 @@ static void add_member(struct ending_clusters *clusters, uint32_t number)
     while (slot < clusters->count && clusters->views[slot].id != members[number].cluster_id) {
         slot++;
     }
-    if (slot == ENDING_CLUSTERS_MAX) {
-        return;
-    }
 
     struct ending_cluster *cluster = &clusters->views[slot];
     if (slot == clusters->count) {

@@ -9,8 +9,6 @@
 #include "sim/world/ending/rules/configuration.h"
 #include "sim/world/ending/rules/member_set.h"
 
-enum { ENDING_CLUSTERS_MAX = 4 };
-
 struct ending_member {
     raft_id id; /* RAFT_NONE until it was added or has run. */
     uint64_t cluster_id;
@@ -62,7 +60,7 @@ struct ending_cluster {
 
 struct ending_clusters {
     struct ending_census census;
-    struct ending_cluster views[ENDING_CLUSTERS_MAX]; /* In the order of their first members. */
+    struct ending_cluster views[SIM_MEMBERS_MAX]; /* In the order of their first members. */
     uint32_t count;
     uint64_t applied; /* The sum of their lowest applied indexes. */
 };
