@@ -14,6 +14,12 @@ runs 3 'no request succeeded' 'sleep(4*s) c:client():get("k", { rev = 99 }) c:cl
 runs 0 '1 held' "$served"
 lacks 'left out'
 
+test_case "nor are the reads of c:await_healthy, but a test of refused reads still needs no intent"
+runs 3 'no request succeeded' 'c:await_healthy() c:client():get("k", { rev = 99 })'
+runs 3 'no write succeeded' 'c:await_healthy() expect(c:leader()) c:client():put("", "v")'
+runs 0 '1 held' 'c:await_healthy() expect(c:client():get("k", { rev = 99 }) == false)' 'strict = true,'
+runs 0 '1 held' 'c:await_healthy() c:isolate(c[1]) c:client { endpoints = 1 }:get("k")' 'strict = true,'
+
 test_case "several clusters need an intent, and must not share a client"
 runs 3 'the members formed several clusters' "$alone" "$unstarted"
 runs 0 '1 held' "$alone" "$unstarted intends = { 'several_clusters' },"

@@ -7,6 +7,7 @@
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/ending/evidence/served.h"
 #include "sim/script/needs.h"
 
 #include <stdio.h>
@@ -363,8 +364,9 @@ static int ask_next(lua_State *lua, int status, lua_KContext context)
     } else if ((sim_voters(run->world) & script_member_bit(healthy->asked)) == 0) {
         request.op.flags = KV_SERIALIZABLE; /* All that a learner serves. */
     }
-    return script_wait_call(lua, "c:await_healthy", script_cluster_admin(lua, run), healthy->asked, &request,
-                            answered);
+    sim_machine_number admin = script_cluster_admin(lua, run);
+    sim_served_checking_health(run->world, admin);
+    return script_wait_call(lua, "c:await_healthy", admin, healthy->asked, &request, answered);
 }
 
 int script_cluster_await_healthy(lua_State *lua)

@@ -69,10 +69,27 @@ void sim_served_restored(const struct sim_machine *member)
                                                              .started_empty = true};
 }
 
+void sim_served_checking_health(struct sim_world *world, uint32_t client)
+{
+    world->served->health_client = client;
+}
+
+static bool is_health_read(const struct sim_served *served, uint32_t client, enum sim_access access)
+{
+    return access == SIM_ACCESS_READ && client != 0 && client == served->health_client;
+}
+
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)
 {
-    if (access != SIM_ACCESS_NONE && !sim_client_is_probe(world, client)) {
-        world->served->history.has_sent = true;
+    struct sim_served *served = world->served;
+    if (access == SIM_ACCESS_NONE || sim_client_is_probe(world, client)) {
+        return;
+    }
+
+    served->history.has_sent = true;
+    if (!served->has_own_request && !is_health_read(served, client, access)) {
+        served->has_own_request = true;
+        served->history.is_request_asserted = false;
     }
 }
 
@@ -110,6 +127,9 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
 
     struct ending_outcomes *outcomes =
         call.access == SIM_ACCESS_WRITE ? &served->history.writes : &served->history.reads;
+    if (is_health_read(served, call.client, call.access)) {
+        outcomes = &served->health_reads;
+    }
     if (response->status != BASE_OK) {
         outcomes->has_failed = true;
         if (!served->history.writes.has_succeeded) {
@@ -211,8 +231,14 @@ static bool maybe_waive_clusters(struct sim_world *world, bool is_asserted)
 
 struct ending_run served_observe_run(const struct sim_world *world)
 {
+    struct ending_history history = world->served->history;
+    history.was_healthy = world->served->health_reads.has_succeeded;
+    if (!history.reads.has_succeeded && !history.reads.has_failed) {
+        history.reads = world->served->health_reads;
+    }
+
     return (struct ending_run){.scenario = served_observe_scenario(world),
-                               .history = world->served->history,
+                               .history = history,
                                .plan = check_plan_of(world->check),
                                .guarantees = world->target->guarantees,
                                .member_count = world->member_count,

@@ -30,6 +30,8 @@ void sim_served_starting(const struct sim_machine *member);
 void sim_served_forced(const struct sim_machine *member);
 /* It starts on a backup that the scenario restored by hand. */
 void sim_served_restored(const struct sim_machine *member);
+/* The reads of this client are those of c:await_healthy, and not the scenario's own. */
+void sim_served_checking_health(struct sim_world *world, uint32_t client);
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access);
 /* May find a violation. */
 void sim_served_returned(struct sim_world *world, struct sim_served_call call,

@@ -34,6 +34,9 @@ struct sim_served {
     struct ending_streak *streaks; /* See refusals.c; NULL until it is needed. */
     uint32_t epoch;
     struct ending_history history;
+    uint32_t health_client; /* Sends the reads of c:await_healthy. */
+    struct ending_outcomes health_reads;
+    bool has_own_request; /* The scenario has sent a request besides those reads. */
     bool was_contacted;
     struct ending_workload workloads[ENDING_WORKLOAD_COUNT];
     bool has_generator;  /* c:load or c:workload was called, */

@@ -1,7 +1,8 @@
 /* Decides whether the cluster served.
  *
  * The evidence is a successful write of the scenario's workload, or a successful read if no write failed. Faultline's
- * final write shows only that the cluster works, so it counts only if no request of the scenario had an outcome.
+ * final write shows only that the cluster works, so it counts only if no request of the scenario had an outcome. The reads
+ * of c:await_healthy likewise count only if no read of the scenario had one.
  *
  * A scenario may break its cluster on purpose (intent.h). An assertion then counts only if it follows the bootstrap and the
  * first request. For a cluster that no longer serves at the end, it must follow the loss of the members. */
@@ -18,6 +19,7 @@ struct ending_history {
     struct ending_outcomes reads, writes; /* These cover the scenario's workload. */
     bool has_started;                     /* Any member. */
     bool has_sent;
+    bool was_healthy; /* A read of c:await_healthy has succeeded. */
     bool has_stalled;
     /* An assertion says nothing about what comes after it. */
     bool is_start_asserted;   /* One has followed the last start of an empty member, */
