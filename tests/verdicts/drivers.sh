@@ -27,7 +27,23 @@ on_kv 0 '1 excused exit: its disk lost or corrupted' "$rot; cli:get('k'); m:rest
 on_kv 1 'note: bits were flipped on m1, in k at byte 0' "$rot; cli:get('k')"
 has 'bits rot in k at byte 0'
 
-# Missing evidence.
+test_case "a request may arrive in pieces"
+variant 'function d.put(m, key, value)
+  local socket = tcp(m, 7000):send("PUT " .. key .. " ")
+  sleep(0.1)
+  return socket:send(value .. "\n"):read_line() == "OK"
+end'
+on_kv 0 '1 held' 'expect(cli:put("k", "v")); expect(cli:get("k") == "v")'
+
+test_case "each write of the final checks has a value of its own, which a report follows"
+variant 'local get, first = d.get, {}
+function d.get(m, key) local value = get(m, key); first[key] = first[key] or value; return first[key] end'
+on_kv 1 'acknowledges "957' 'm:crash()'
+lacks 'too common'
+gives 1 '"631' server d.lua
+variant ''
+
+test_case "missing evidence, and crashes"
 on_kv 3 'no member could serve the final reads' "expect(cli:put('a', 'v')); $failed_put" --server-args=--die-on-error
 on_kv 3 'impossible after healing' 'cli:put("k", "v")' --server-args=--fail-puts --checks safety
 variant 'd.guarantees = { "history" }'

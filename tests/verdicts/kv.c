@@ -79,7 +79,13 @@ static void serve(int client)
     char verb[8] = "";
     char key[80] = "";
     char value[80] = "";
-    if (read(client, line, sizeof line - 1) <= 0 || sscanf(line, "%7s %79s %79s", verb, key, value) < 2) {
+    while (!strchr(line, '\n')) {
+        if (read(client, line + strlen(line), sizeof line - 1 - strlen(line)) <= 0) {
+            return;
+        }
+    }
+
+    if (sscanf(line, "%7s %79s %79s", verb, key, value) < 2) {
         return;
     }
     for (char *slash; (slash = strchr(key, '/'));) {
