@@ -238,6 +238,16 @@ static bool runs_default_server_fuzzer(const struct run *run)
            plan->path_count == 1 && strcmp(plan->paths[0], default_scenarios(run)) == 0;
 }
 
+/* The status of a scenario or a fault that the user has chosen says nothing about a driver's first boot. */
+static bool tests_whole_server(const struct run *run)
+{
+    const struct campaign_plan_options *plan = &run->plan.options;
+    bool runs_five_failures = plan->path_count == 1 && strstr(plan->paths[0], "servers/claims");
+    bool has_selection = plan->filter || plan->scenario || plan->tag || plan->claim;
+    bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
+    return (runs_default_server_fuzzer(run) || runs_five_failures) && !has_selection && is_ordinary;
+}
+
 static void prepare(struct run *run)
 {
     if (runs_default_server_fuzzer(run)) {
@@ -544,6 +554,9 @@ int cmd_run_finish(struct run *run, struct cmd_line *arguments, bool is_read)
             }
             prepare(run);
             status = run_campaign(run);
+            if (status == CMD_HELD && tests_whole_server(run)) {
+                status = cmd_server_check_first_boot(&run->plan);
+            }
         }
     }
     report_db_lock_release(&run->db_lock);

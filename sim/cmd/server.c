@@ -93,8 +93,7 @@ static int act(struct request *request, const struct cmd_line *arguments)
         plan->seed_first = plan->seed_last = 1;
     }
     sim_budget_set(request->plan.seed_ns);
-    return cmd_plan_use_core(&request->plan, "server") ? cmd_server_checks_run(plan, request->plan.seed_ns)
-                                                       : CMD_WRONG;
+    return cmd_plan_use_core(&request->plan, "server") ? cmd_server_checks_run(&request->plan) : CMD_WRONG;
 }
 
 int cmd_server(struct cmd_line *line)

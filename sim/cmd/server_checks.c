@@ -9,6 +9,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/finding/prose.h"
+#include "sim/check/signature.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"
@@ -35,7 +36,10 @@ struct suite {
     uint64_t line_count;
     uint32_t repeat_count;
     bool has_diverged;
-    bool is_terminal; /* Standard error. */
+    bool is_first_boot; /* The boot is the only check, and has replaced no other. */
+    bool has_known;     /* The last run had a finding that --known accepts. */
+    bool is_unjudged;   /* The check that has failed. */
+    bool is_terminal;   /* Standard error. */
 };
 
 static void on_log(void *context, const char *machine, const char *line)
@@ -80,8 +84,7 @@ static void print_failure(const struct suite *suite, const struct script_scenari
     const struct sim_hooks *hooks = suite->plan->target->hooks;
     bool is_first_boot = hooks && hooks->continue_first_boot;
     cmd_server_print_hint(&suite->attempts, outcome,
-                          is_first_boot ? "the server failed in the first boot, before this check"
-                                        : check->note);
+                          is_first_boot ? "the server failed in the first boot" : check->note);
     if (text.doubt[0] != '\0') {
         printf("       not judged: %s\n", text.doubt);
     }
@@ -109,6 +112,15 @@ static void announce(const struct suite *suite, const struct script_scenario *ch
     fprintf(stderr, "run    %s%s", check->name, suite->is_terminal ? "" : "\n");
 }
 
+static bool has_known_finding(const struct suite *suite, const struct script_scenario *check,
+                              const struct script_outcome *outcome)
+{
+    const struct sim_target *target = suite->plan->target;
+    const struct check_subject subject = {check->name, check->file, target->name};
+    return suite->is_first_boot && outcome->verdict == SCRIPT_VIOLATED && outcome->finding &&
+           check_known_accepts(target->checks.known, outcome->finding, &subject) != CHECK_MATCH_NONE;
+}
+
 /* Runs the seed twice. Prints a line unless the check holds. */
 static enum script_verdict run_seed(struct suite *suite, const struct script_scenario *check, uint64_t seed)
 {
@@ -118,7 +130,12 @@ static enum script_verdict run_seed(struct suite *suite, const struct script_sce
         announce(suite, check);
     }
     run_once(suite, check, seed, NULL, &outcomes[0]);
+    suite->has_known = has_known_finding(suite, check, &outcomes[0]);
+    if (suite->has_known) {
+        outcomes[0].verdict = SCRIPT_HELD;
+    }
     for (uint32_t i = 0; i < outcomes[0].limit_count && outcomes[0].verdict == SCRIPT_HELD; i++) {
+        suite->has_known |= outcomes[0].limits[i].kind == CHECK_LIMIT_KNOWN;
         if (strcmp(outcomes[0].limits[i].text, SERVER_OFFLINE_OPERATION) == 0) {
             outcomes[0].verdict = SCRIPT_UNJUDGED;
             (void)snprintf(outcomes[0].error, sizeof outcomes[0].error, SERVER_OFFLINE_OPERATION);
@@ -165,8 +182,9 @@ static int run_checks(struct suite *suite)
             verdict = run_seed(suite, check, seed);
         } while (verdict == SCRIPT_HELD && seed++ < suite->plan->seed_last);
         if (verdict == SCRIPT_HELD) {
-            printf("ok     %s\n", check->name);
+            printf("%-7s%s\n", suite->has_known ? "known" : "ok", check->name);
         } else if (verdict != SCRIPT_INAPPLICABLE) {
+            suite->is_unjudged = verdict == SCRIPT_UNJUDGED;
             return verdict == SCRIPT_WRONG ? CMD_WRONG : CMD_VIOLATED;
         }
     }
@@ -199,31 +217,66 @@ void cmd_print_trial(const struct sim_target *target, FILE *out)
     }
 }
 
-int cmd_server_checks_run(const struct campaign_plan_options *plan, uint64_t seed_ns)
+/* Runs the scenarios of a shipped file as checks. */
+static int run_file(struct suite *suite, const char *path, uint64_t seed_ns)
 {
     char error[SCRIPT_TEXT_MAX];
-    char names[CAMPAIGN_CHECKERS_TEXT_MAX];
-    struct suite suite = {.plan = plan, .is_terminal = isatty(STDERR_FILENO)};
-    const struct server_observer observer = {.context = &suite,
+    const struct sim_target *target = suite->plan->target;
+    const struct server_observer observer = {.context = suite,
                                              .log = on_log,
                                              .unsupported = on_unsupported,
                                              .attempted = on_attempt};
-    suite.file = script_open_for(plan->target, cmd_find_scenarios("servers/checks.lua"), NULL, 0, error);
-    if (!suite.file) {
+    suite->is_terminal = isatty(STDERR_FILENO);
+    suite->file = script_open_for(target, cmd_find_scenarios(path), NULL, 0, error);
+    if (!suite->file) {
         fprintf(stderr, "faultline server: %s\n", error);
         return CMD_WRONG;
     }
-    printf("%s; checkers: %s\n", plan->target->name,
-           campaign_checkers_names(sim_target_checkers(plan->target).running, names));
-    cmd_print_trial(plan->target, stdout);
-    server_observe(plan->target, &observer);
+
+    server_observe(target, &observer);
     campaign_watch_init(&(struct campaign_watch){
         .run_ns = seed_ns, .interrupt = script_interrupt, .may_wait = true, .status = CMD_UNJUDGED});
-    int status = run_checks(&suite);
+    int status = run_checks(suite);
+
+    script_worlds_free(suite->worlds);
+    server_observe(target, NULL);
+    script_close(suite->file);
+    return status;
+}
+
+int cmd_server_check_first_boot(struct cmd_plan *plan)
+{
+    if (!driver_maybe_repeat_first_boot(&plan->target)) {
+        return CMD_HELD;
+    }
+
+    struct campaign_plan_options options = plan->options;
+    options.seed_first = options.seed_last = 1;
+    options.param_count = 0;
+    options.faults = plan->target.faults = NULL;
+    plan->target.is_fuzzing = false;
+
+    /* A boot is suspect only after the driver has read a value. */
+    struct suite suite = {.plan = &options, .is_first_boot = true, .attempts.has_found_value = true};
+    int status = run_file(&suite, "servers/first-boot.lua", plan->seed_ns);
+    server_arguments_release(&suite.unsupported);
+    return suite.is_unjudged ? CMD_UNJUDGED : status;
+}
+
+int cmd_server_checks_run(struct cmd_plan *plan)
+{
+    char names[CAMPAIGN_CHECKERS_TEXT_MAX];
+    printf("%s; checkers: %s\n", plan->target.name,
+           campaign_checkers_names(sim_target_checkers(&plan->target).running, names));
+    cmd_print_trial(&plan->target, stdout);
+
+    struct suite suite = {.plan = &plan->options};
+    int status = run_file(&suite, "servers/checks.lua", plan->seed_ns);
+    if (status == CMD_HELD) {
+        status = cmd_server_check_first_boot(plan);
+    }
+
     print_summary(&suite);
-    script_worlds_free(suite.worlds);
-    server_observe(plan->target, NULL);
-    script_close(suite.file);
     server_arguments_release(&suite.unsupported);
     return status;
 }

@@ -107,6 +107,7 @@ function grpc.call(host, given_port, path, request, options)
 
   local name, handle = (id == 0 and host or "m" .. id) .. ":" .. port, tasks.handle(native.open_channel(id, port, tls))
   table.insert(task.owned, handle)
+  task.is_grpc = true
   tasks.wait(handle, name .. ": the handshake of HTTP/2", timeout)
   if handle.result or not native.call_unary(handle.id, path, bytes, REPLY_BYTES_MAX, table.unpack(metadata)) then
     fail_closed(handle, name, "the handshake of HTTP/2")

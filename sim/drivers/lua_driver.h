@@ -15,15 +15,17 @@ struct driver_trial {
     bool is_running;
     bool is_repeated;        /* Each run is this boot again, in place of its scenario. */
     bool has_failed;         /* The server has exited or stopped serving, so that no scenario could run. */
+    bool is_suspect;         /* The boot may end in a finding if it is repeated with checks. */
     uint32_t stalled_victim; /* Writes never resumed after this member was cut off; else 0. */
     bool stalled_at_first_cut;
     uint32_t first_victim; /* Of a further attempt; else 0. */
     uint64_t seed;
     struct server_arguments learned; /* JSON, with which each Lua state starts. */
-    struct server_arguments result;  /* Replaces it after the trial. */
+    struct server_arguments result;  /* Changes places with it after the trial. */
     struct server_arguments report;
-    struct server_arguments logs[SIM_MEMBERS_MAX + 1]; /* Each member's first and last lines. */
-    uint64_t election_ns;                              /* 0 unless it replaces the driver's. */
+    struct server_arguments logs[SIM_MEMBERS_MAX + 1];  /* Each member's first and last lines. */
+    uint64_t election_ns;                               /* 0 unless it replaces the driver's. */
+    uint64_t initial_election_ns, initial_capabilities; /* Of the target, before the trial. */
     bool has_leader;
     bool reads_log;
     bool has_stale_reads;
@@ -273,8 +275,8 @@ int driver_end_trial(lua_State *lua);
 int driver_mark_healthy(lua_State *lua);
 /* native.note_operand(a key or value that the trial sends) */
 int driver_note_operand(lua_State *lua);
-/* native.report_stall(rule, detail, member): a finding of `progress`. */
-int driver_report_stall(lua_State *lua);
+/* native.report_flaw(rule, detail, member, checker): a finding, if a run repeats the boot. */
+int driver_report_flaw(lua_State *lua);
 /* For a run that has repeated the boot. */
 void driver_conclude_first_boot(const struct driver_run *run);
 /* native.answer_trial(what a further boot has found so far, as a number) */

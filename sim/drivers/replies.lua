@@ -120,6 +120,13 @@ function replies.note_unlearned(name, kind, reply, key, values)
   return text
 end
 
+---@param match driver.match of the reply to a read, whose key had an acknowledged value
+function replies.note_unconfirmed_absence(match)
+  local form = shapes.text(match.shape, match.numbers):match("^.*%S") or ""
+  native.note(("stale reads may be hidden: a stored key got the reply for an absent one, which counted as a failure. "
+    .. "If no failure gets that reply, add: replies = { absent = %s }"):format(as_lua(form)))
+end
+
 ---@type fun(given: table?, method: string?)
 function replies.declare(given, method)
   for kind, forms in pairs(given and check.options(check.at("replies"), given, DECLARABLE) or {}) do

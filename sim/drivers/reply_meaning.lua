@@ -8,6 +8,7 @@
 --     has 0 for a constant, or differs  is unknown            the read is repeated on another member
 --
 -- (*) If successful writes have the same new numbers, such as a cluster's id, the absence counts, in doubt.
+-- An absence with the status of a server's error must be confirmed too, unless the driver declares it.
 --
 -- A finding about a key in doubt is not judged; see advice.c. No reply counts as "had no effect", because servers use
 -- one status for both "not the leader" and "leadership lost".
@@ -40,6 +41,48 @@ function meaning.note_write(key, value)
   values_of[key] = values_of[key] or {}
   values_of[key][value], is_written[value] = true, true
   replies.note_sent(value)
+end
+
+---@class driver.key_state
+---@field removals_begun integer deletions, and puts with a lease
+---@field removals_ended integer those that can have no further effect
+---@field stored_after? integer so many had ended before an acknowledged put began
+
+---@type table<string, driver.key_state>
+local states = {}
+---@type string[] in the order of their first acknowledgements
+local stored_keys = {}
+
+---@param name string "put" or "delete"
+---@param key string
+---@param has_lease? boolean
+---@return fun(is_acknowledged: boolean) finish to call unless the outcome is unknown
+function meaning.begin_write(name, key, has_lease)
+  states[key] = states[key] or { removals_begun = 0, removals_ended = 0 }
+  local state, ended_before = states[key], states[key].removals_ended
+  if name == "delete" or has_lease then state.removals_begun = state.removals_begun + 1 end
+
+  return function(is_acknowledged)
+    if name == "delete" then
+      state.removals_ended = state.removals_ended + 1
+    elseif is_acknowledged then
+      if not state.stored_after then table.insert(stored_keys, key) end
+      state.stored_after = math.max(state.stored_after or 0, ended_before)
+    end
+  end
+end
+
+---@type fun(key: string): boolean
+function meaning.must_exist(key)
+  return states[key] ~= nil and states[key].stored_after == states[key].removals_begun
+end
+
+---Returns the key that a stale member is most likely to have.
+---@type fun(other_than: string): string?
+function meaning.oldest_key(other_than)
+  for _, key in ipairs(stored_keys) do
+    if key ~= other_than and meaning.must_exist(key) then return key end
+  end
 end
 
 ---@param match driver.match of a write's doubtful success
@@ -130,8 +173,8 @@ function meaning.of_read(name, reply, key, is_checked)
   -- No client can have seen a value of a key that was never written. A member's own copy needs no quorum to answer.
   if not values_of[key] or name ~= "get" then return "absence", absence end
 
-  -- A stale member cannot confirm an absence, because the confirming write fails or brings it up to date.
-  local has_error_status = shapes.http_status(reply) >= 500
+  -- A stale member may be unable to confirm an absence, so a doubt is better where the checkers can take one.
+  local has_error_status = shapes.http_status(reply) >= 500 and not replies.is_declared(absent, reply)
   local is_like_success = absence.distance == shapes.NEAR and not has_error_status
   for _, number in ipairs(shapes.new_numbers(absence)) do
     is_like_success = is_like_success and is_of_success[number]

@@ -94,17 +94,27 @@ end
 ---@field kind? string as in driver.failure, like `reason`
 ---@field [string] any the request's operands, and what driver.task has of the exchange
 
+---Tells the client of templates which keys must exist; see reply_meaning.lua.
+---@type fun(name: string, key: string?, has_lease: boolean?): function?
+local function begin_write(name, key, has_lease)
+  if shared.template_client and key and (name == "put" or name == "delete") then
+    return shared.template_client.begin_write(name, key, has_lease)
+  end
+end
+
 ---@type fun(task: driver.task, id: integer, timeout: number, name: string, key: string, value: string?): driver.answer
 function shared.ask(task, id, timeout, name, key, value)
   if value and shared.template_client then shared.template_client.note_write(key, value) end
+  local finish = begin_write(name, key)
   local ok, result = call(task, function()
     return (driver[name](shared.connection_for(name, members[id]), key, value))
   end, native.now() + timeout)
 
   local answer = { name = name, member = id, key = key, value = value, ended_at = native.now() }
   answer.is_ok = ok and (name == "get" or name == "get_own" or result == true)
+  if finish and answer.is_ok then finish(true) end
   if ok then answer.result = result else answer.kind, answer.reason = result.kind, result.reason end
-  for field in ("sent received reply reply_end is_unsupported is_malformed"):gmatch("%S+") do
+  for field in ("sent received reply reply_end is_unsupported is_malformed is_grpc"):gmatch("%S+") do
     answer[field] = task[field]
   end
   if shared.is_trial then shared.load("trial_requests").see_answer(answer) end
@@ -564,7 +574,9 @@ local function serve(task)
     if request.limit and request.name ~= "get" and native.now() > request.made_at + members[1].election then
       native.note(("requests waited in a client, which sends a member at most %d at once"):format(request.limit))
     end
+    local finish = begin_write(request.name, request.key, request.lease ~= 0)
     local status, result = perform(task, request)
+    if finish and status ~= "timeout" and status ~= "unavailable" then finish(status == "ok") end
     if status ~= "ok" and request.refusal then
       native.note_refusal(scope.member, request.name == "get", request.refusal)
     end

@@ -3,7 +3,7 @@
 --
 --     text       literal bytes, {PLACEHOLDER}, and the lists <allSTEXT> and <othersSTEXT>, whose S is the separator
 --     command    text, which is split into words after it was filled
---     request    METHOD :PORT/PATH BODY, GRPC :PORT/SERVICE/METHOD JSON, or :PORT LINE
+--     request    METHOD :PORT/PATH BODY, GRPC[S] :PORT/SERVICE/METHOD JSON, or :PORT LINE
 --
 -- Each placeholder of a request has a place, which is fixed at parsing and decides how its value is escaped.
 local shared = ...
@@ -12,7 +12,7 @@ local assert = native.assert
 local template = {}
 
 local MEMBER_NAMES = { "id", "index", "name", "address", "count" }
-local METHODS = { "GET", "PUT", "POST", "PATCH", "DELETE", "GRPC" }
+local METHODS = { "GET", "PUT", "POST", "PATCH", "DELETE", "GRPC", "GRPCS" }
 local SHELL_WORDS = { ["&"] = true, ["&&"] = true, ["|"] = true, ["||"] = true, [";"] = true }
 local TEXT_BYTES_MAX = 65536
 
@@ -29,6 +29,7 @@ local TEXT_BYTES_MAX = 65536
 ---@field item template.text
 
 ---@class template.request
+---@field has_tls? boolean it was written as GRPCS, and its method is GRPC
 ---@field method? string nil for a line protocol
 ---@field port template.text
 ---@field path template.text
@@ -263,7 +264,8 @@ function template.parse_request(what, text, is_write)
   check.count(what .. ": port", digits, 65535)
   local sample = template.fill(request.body, m, { key = "k", value = "v", number = 1, serial = 1 })
   check.that(place ~= "json" or pcall(native.json_decode, sample), what, body, "valid JSON")
-  if method == "GRPC" then
+  if method == "GRPC" or method == "GRPCS" then
+    request.method, request.has_tls = "GRPC", method == "GRPCS" or nil
     shared.load("grpc").check_path(what, path)
     check.that(place == "json" and body:find("^{"), what, body, 'fields by number, as in {"1":"{key}"}')
     shared.load("protobuf").encode_json(what, sample)

@@ -7,7 +7,7 @@ local template, shapes, learned = shared.load("template"), shared.load("shapes")
 local replies, transport = shared.load("replies"), shared.load("template_transport")
 local meaning = shared.load("reply_meaning")
 local is_written = meaning.is_written
-local client = { KINDS = meaning.KINDS, note_write = meaning.note_write }
+local client = { KINDS = meaning.KINDS, note_write = meaning.note_write, begin_write = meaning.begin_write }
 
 local WITNESS_KEY = "faultlinewitness"
 
@@ -57,7 +57,7 @@ local function send(name, m, key, value)
   for header, parts in pairs(headers) do fields[header] = template.fill(parts, m, values) end
   if request.method == "GRPC" then
     local message = shared.protobuf.encode_json(name, body)
-    task.reply = from_grpc(shared.grpc.call(m, port, path, message, { headers = fields }))
+    task.reply = from_grpc(shared.grpc.call(m, port, path, message, { headers = fields, tls = request.has_tls }))
     return task.reply
   end
 
@@ -128,21 +128,28 @@ local function write(name, m, key, value)
   tasks.raise("fail", describe_failure(name, reply, key))
 end
 
----For a reply that may also be a failure. The member must repeat it between a write and a read that it performs.
+---For a reply that may also be a failure. The member must repeat it between two requests that it serves. A read of
+---an old key is tried first, because a write fails on a stale member, or brings that member up to date.
 ---@type fun(name: string, m: table, key: string): boolean
 local function confirms_absence(name, m, key)
   local found, absent = table.unpack(client.KINDS[name])
   assert(name == "get", "only a read that needs a quorum is confirmed")
   native.note("an absent key looks like a failure, so it counted only if the member served other requests around it")
-  local value = native.unique_value()
-  client.note_write(WITNESS_KEY, value)
-  return perform("put", m, WITNESS_KEY, value) == true
-    and replies.match(absent, send(name, m, key)) ~= nil
-    and meaning.find_value(found, send(name, m, WITNESS_KEY), WITNESS_KEY) ~= nil
+  local witness = meaning.oldest_key(key)
+  local function serves_witness() return meaning.find_value(found, send(name, m, witness), witness) ~= nil end
+
+  if not (witness and serves_witness()) then
+    local value = native.unique_value()
+    witness = WITNESS_KEY
+    client.note_write(witness, value)
+    if perform("put", m, witness, value) ~= true then return false end
+  end
+  return replies.match(absent, send(name, m, key)) ~= nil and serves_witness()
 end
 
 ---@type fun(name: string, m: table, key: string): string?
 local function read(name, m, key)
+  local has_existed = meaning.must_exist(key)
   local reply = send(name, m, key)
   local outcome, match, value = meaning.of_read(name, reply, key, tasks.current(name).scope.is_session)
   if outcome == "failure" then tasks.raise("redirect", describe_failure(name, reply, key)) end
@@ -157,8 +164,15 @@ local function read(name, m, key)
   if outcome == "doubtful absence" then
     native.note_doubt(key, advice)
   elseif outcome == "unconfirmed absence" then
+    local would_be_stale = has_existed and meaning.must_exist(key) and not shared.driver.stale_reads
     local is_ok, is_confirmed = aside(confirms_absence, name, m, key)
-    if not (is_ok and is_confirmed) then tasks.raise("redirect", "the read failed, or the key is absent") end
+    if is_ok and is_confirmed then return nil end
+
+    if would_be_stale then
+      native.log(("driver: m%d gave the reply for an absent key to a read of %s"):format(m.id, network.quote(key)))
+      replies.note_unconfirmed_absence(match)
+    end
+    tasks.raise("redirect", "the read failed, or the key is absent")
   end
   return nil
 end
@@ -181,6 +195,7 @@ function client.install(driver)
   for _, name in ipairs { "put", "get", "delete", "get_own" } do
     if type(driver[name]) == "string" then
       requests[name] = template.parse_request(check.at(name), driver[name], name == "put")
+      check.that(driver.tls or not requests[name].has_tls, check.at(name), "GRPCS", "it only with tls = true")
       driver[name], shared.is_template[name] = operations[name], true
       first = first or requests[name]
     end

@@ -1,7 +1,8 @@
 /* The simulation of a driver's trial boot, in which trial.lua is the only client.
  *
  * The command learns from a boot in which nothing is checked. An ordinary run can then repeat that boot with its checkers
- * and sinks: if the user asks for it, or if the server has failed before anything could be learned. */
+ * and sinks: if the user asks for it, if the server has failed before anything could be learned, or if the server has
+ * misbehaved later in the boot, and a command that tests it as a whole would otherwise pass. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
 #include "sim/drivers/lua_driver.h"
@@ -61,6 +62,7 @@ int driver_save_trial(lua_State *lua)
     trial->loses_state = flag_at(lua, 3, "loses_state");
     trial->has_stranger = flag_at(lua, 3, "has_stranger");
     trial->has_failed = flag_at(lua, 3, "has_failed");
+    trial->is_suspect = flag_at(lua, 3, "is_suspect");
     trial->stalled_at_first_cut = flag_at(lua, 3, "stalled_at_first_cut");
 
     (void)lua_getfield(lua, 3, "stalled_victim");
@@ -107,13 +109,16 @@ int driver_note_operand(lua_State *lua)
     return 0;
 }
 
-int driver_report_stall(lua_State *lua)
+int driver_report_flaw(lua_State *lua)
 {
+    static const char *const names[] = {"progress", "history", "durability", NULL};
+    static const enum check_judge checkers[] = {CHECK_PROGRESS, CHECK_HISTORY, CHECK_DURABILITY};
     const struct driver_run *run = driver_context(lua);
     uint32_t member = (uint32_t)luaL_checkinteger(lua, 3);
     if (run->file->trial.is_repeated) {
         struct check_finding *finding =
-            check_finding_new(CHECK_PROGRESS, run->world->now_ns, member, luaL_checkstring(lua, 1));
+            check_finding_new(checkers[luaL_checkoption(lua, 4, NULL, names)], run->world->now_ns, member,
+                              luaL_checkstring(lua, 1));
         check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member);
         check_finding_describe(finding, "%s", lua_tostring(lua, 2));
         check_report(run->world->check, finding);
@@ -406,6 +411,20 @@ static void retry_failover(struct server *server)
     trial->seed = 1;
 }
 
+static void repeat_in_each_run(struct driver_file *file)
+{
+    file->trial.is_repeated = true;
+    file->table.line = driver_post_line;
+    file->hooks.continue_first_boot = continue_first_boot;
+}
+
+static void swap_knowledge(struct driver_trial *trial)
+{
+    struct server_arguments learned = trial->learned;
+    trial->learned = trial->result;
+    trial->result = learned;
+}
+
 bool driver_learn(struct server *server, char *error)
 {
     struct driver_file *file = server->driver_state;
@@ -417,9 +436,7 @@ bool driver_learn(struct server *server, char *error)
 
     bool is_good = boot_members(server, "trial", server->target.default_members, error);
     if (server->options.repeats_first_boot || (is_good && trial->has_failed)) {
-        trial->is_repeated = true;
-        file->table.line = driver_post_line;
-        file->hooks.continue_first_boot = continue_first_boot;
+        repeat_in_each_run(file);
         return true;
     }
 
@@ -430,8 +447,11 @@ bool driver_learn(struct server *server, char *error)
         server_baseline_free(server);
     }
     if (trial->result.count > 0) {
-        replace_text(&trial->learned, trial->result.items[0]);
+        swap_knowledge(trial);
     }
+
+    trial->initial_capabilities = server->target.capabilities;
+    trial->initial_election_ns = server->target.default_election_ns;
     if (trial->has_leader) {
         server->target.capabilities |= SIM_CAN(LEADER);
     }
@@ -441,6 +461,25 @@ bool driver_learn(struct server *server, char *error)
     return is_good;
 }
 
+bool driver_maybe_repeat_first_boot(struct sim_target *target)
+{
+    if (!target->hooks) {
+        return false;
+    }
+    struct server *server = target->context;
+    struct driver_file *file = server->driver_state;
+    if (!file->trial.is_suspect || file->trial.is_repeated) {
+        return false;
+    }
+
+    swap_knowledge(&file->trial);
+    target->capabilities = file->trial.initial_capabilities;
+    target->default_election_ns = file->trial.initial_election_ns;
+    server->options.repeats_first_boot = true;
+    repeat_in_each_run(file);
+    return true;
+}
+
 const char *driver_trial_report(const struct sim_target *target)
 {
     if (!target->hooks) {
@@ -448,6 +487,7 @@ const char *driver_trial_report(const struct sim_target *target)
     }
     const struct driver_file *file = ((const struct server *)target->context)->driver_state;
     bool has_effect = file->trial.is_short_form || file->trial.has_leader || file->trial.has_stop_status ||
-                      file->trial.stalled_victim != 0 || file->server->learned_calls.count > 0;
+                      file->trial.is_suspect || file->trial.stalled_victim != 0 ||
+                      file->server->learned_calls.count > 0;
     return has_effect && file->trial.report.count > 0 ? file->trial.report.items[0] : NULL;
 }

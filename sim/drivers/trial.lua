@@ -8,8 +8,8 @@
 --
 -- A driver of functions that needs no evidence of its leader has only the first step and the stop.
 --
--- No guarantee depends on the result. Stale reads and lost state only choose the advice for a later finding. A server
--- may break in steps 3 and 4, so what is known is saved after each step. trial.c says when a run repeats this boot.
+-- No guarantee depends on the result. A server may break in steps 3 and 4, so what is known is saved after each step.
+-- A broken guarantee becomes a finding when a run repeats this boot; trial.c says when one does.
 local shared = ...
 local native, tasks, driver = shared.native, shared.tasks, shared.driver
 local learned, members = shared.learned, shared.members
@@ -47,6 +47,22 @@ local function guarantees(wanted)
     if name == wanted then return true end
   end
   return false
+end
+
+---@type fun(rule: string, detail: string, member: integer, checker: string)
+local function report_flaw(rule, detail, member, checker)
+  learned.flaw = learned.flaw or rule
+  native.report_flaw(rule, detail, member, checker)
+end
+
+---Ends a step. A member that never shows a write may use the reply for an absent key as its refusal.
+local function check_step()
+  local miss = requests.miss
+  if miss and shared.is_short and guarantees("history") and not (learned.stranger or learned.flaw) then
+    report_flaw("a read missed a write in the first boot", report.miss(miss.write, miss.read), miss.read.member,
+      "history")
+  end
+  if has_lost_member then learned.flaw = learned.flaw or "a member exited" end
 end
 
 -- --- steps 1 and 2 ---
@@ -248,7 +264,7 @@ local function learn_election(first)
     if not write then
       learned.stall = { victim = victim, is_first_cut = turn == 0, seconds = PATIENCE }
       if guarantees("failover") then
-        native.report_stall("no failover in the first boot", report.stall(), victim % #members + 1)
+        report_flaw("no failover in the first boot", report.stall(), victim % #members + 1, "progress")
       end
     end
     if write and (has_stalled or learned.refuses_writes) then
@@ -287,6 +303,10 @@ local function learn_durability(earlier)
   tasks.sleep(0.05)
   has_lost_member = false
   local write = find_writer()
+  if not (write or has_lost_member or learned.stall) and guarantees("progress") then
+    report_flaw("no recovery in the first boot",
+      ("after all members had restarted, none stored a value for %d s"):format(PATIENCE), earlier.member, "progress")
+  end
   if not write then return end
 
   learned.optional_calls = native.learn_optional_calls()
@@ -294,6 +314,10 @@ local function learn_durability(earlier)
   local reader = learned.stranger and earlier.member or write.member
   local _, read = await_value(reader, earlier, requests.LAG_MAX)
   learned.loses_state = read.is_ok and read.result == nil
+  if learned.loses_state and guarantees("durability") then
+    report_flaw("a restart of all members lost a write in the first boot", report.miss(earlier, read), reader,
+      "durability")
+  end
   if read.result and not learned.stall then native.mark_healthy() end
 end
 
@@ -308,9 +332,11 @@ local function learn_cluster(write)
   learn_early_refusals(write.member)
   if shared.announcement and not has_announcement then return report.no_announcement() end
   native.mark_healthy()
+  check_step()
   if not shared.first_victim then report.save() end
 
   if #members > 2 then learn_election(write) end
+  check_step()
   if not (learned.stall or has_lost_member) then native.mark_healthy() end
   if learned.failover then learned.optional_calls = native.learn_optional_calls() end
   report.save()
@@ -321,7 +347,7 @@ end
 local function has_stopped_serving(first)
   local failure = requests.unseen_writes[1]
   if has_lost_member or not guarantees("progress") or find_writer() or has_lost_member then return false end
-  native.report_stall("the cluster stopped serving in the first boot", report.stop(failure, PATIENCE), first.member)
+  report_flaw("the cluster stopped serving in the first boot", report.stop(failure, PATIENCE), first.member, "progress")
   return true
 end
 
@@ -350,7 +376,10 @@ function trial.run()
   learn_stop()
   if is_healthy then native.mark_healthy() end
   report.save()
-  if shared.is_short and (driver.tolerates or {}).crash ~= false then learn_durability(write) end
+  if shared.is_short and (driver.tolerates or {}).crash ~= false then
+    learn_durability(write)
+    check_step()
+  end
   report.save()
   native.end_trial()
 end

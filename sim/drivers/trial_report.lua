@@ -44,6 +44,13 @@ function report.stop(failure, seconds)
     failure.received and quote(failure.received) or failure.reason)
 end
 
+---@type fun(write: driver.answer, read: driver.answer): string
+function report.miss(write, read)
+  return ("m%d stored %s in key %s at %.3f s, but a read on m%d found %s at %.3f s"):format(write.member,
+    quote(write.value), quote(write.key), write.ended_at, read.member, read.result and quote(read.result) or "no value",
+    read.ended_at)
+end
+
 ---@alias trial.attempt { write: driver.answer, read: driver.answer? }
 
 ---Followers refuse alike, so a reply that differs from the others says most.
@@ -71,8 +78,8 @@ local function hint_for(answer, name, is_unanimous)
     return ("the path in `%s` must be /PACKAGE.SERVICE/METHOD, as the .proto file spells them"):format(name)
   end
   if not answer.sent then
-    return ("check the port in `%s`; the server must listen on 0.0.0.0 or {address}, not only on 127.0.0.1")
-      :format(name)
+    return ("check the port in `%s`; the server must listen on 0.0.0.0 or {address}, not only on 127.0.0.1%s")
+      :format(name, answer.is_grpc and ". A port with TLS needs GRPCS, and any other GRPC" or "")
   end
   if not answer.received then
     return "the server did not answer. Either it speaks another protocol on this port, or it cannot commit; check the "
@@ -199,6 +206,10 @@ function report.save()
     add("reads", "stale: one missed an acknowledged write")
   end
   if learned.loses_state then add("state", "lost when all members restart") end
+  facts.is_suspect = learned.flaw ~= nil
+  if learned.flaw and not learned.has_failed then
+    add("suspect", learned.flaw .. "; to check that, replay servers/first-boot.lua --seed 1")
+  end
   -- Allowing stale reads would not help a member that never shows a write.
   facts.has_stale_reads, facts.loses_state = learned.has_stale_reads and not learned.stranger, learned.loses_state
   native.save_trial(native.json_encode(learned), table.concat(rows), facts)

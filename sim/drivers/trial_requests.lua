@@ -20,6 +20,29 @@ local function new_word(prefix) return prefix .. native.unique_word() end
 ---@type driver.answer[] the writes since a read has last shown the effect of one
 requests.unseen_writes = {}
 
+---@type table<string, driver.answer> each key's last put, unless a deletion has followed
+local last_writes = {}
+---@type table<string, boolean> by value
+local is_acknowledged = {}
+
+---@type { write: driver.answer, read: driver.answer }? the first read that has missed an acknowledged put
+requests.miss = nil
+
+---The requests for one key never overlap. An unknown value may be a refusal that is not learned yet, and is no miss.
+---@param answer driver.answer
+local function look_for_miss(answer)
+  local key, write = answer.key, last_writes[answer.key]
+  if answer.name == "put" then
+    last_writes[key], is_acknowledged[answer.value] = answer, answer.is_ok
+  elseif answer.name == "delete" then
+    last_writes[key] = nil
+  elseif answer.name == "get" and answer.is_ok and write and write.is_ok and answer.result ~= write.value then
+    if answer.result == nil or is_acknowledged[answer.result] then
+      requests.miss = requests.miss or { write = write, read = answer }
+    end
+  end
+end
+
 ---Gives a replay the exchange, and the baseline of log lines the words that a server may echo.
 ---@param answer driver.answer
 function requests.see_answer(answer)
@@ -28,6 +51,7 @@ function requests.see_answer(answer)
   native.log(("driver: first boot: %s on m%d: %s ← %s")
     :format(answer.name, answer.member, quote(answer.sent or answer.key), reply))
   native.note_operand(answer.key .. " " .. (answer.value or ""))
+  if answer.key:find(shapes.KEY_PREFIX, 1, true) then look_for_miss(answer) end
   if answer.name == "put" or answer.name == "delete" then table.insert(requests.unseen_writes, answer) end
 end
 

@@ -46,4 +46,22 @@ runs 2 'part of a path' 'c[1]:disk { file = "wal", rot = 1 }'
 runs 2 'part of a path' 'c[1]:crash() c[1]:disk { remove = true }'
 runs 2 'auth = true' 'c:client { user = "a", password = "b" }'
 runs 2 'member and a port' 'c:client { endpoints = "m1:x" }'
+
+test_case "templates call gRPC over mutual TLS"
+cp "$etcd" secure
+cat >secure.lua <<'END'
+return {
+  tls = true, cluster = { members = 1 },
+  start = "./secure --listen-client-urls https://0.0.0.0:2379 --advertise-client-urls https://{name}:2379 --client-cert-auth"
+    .. " --cert-file /etc/tls/cert.pem --key-file /etc/tls/key.pem --trusted-ca-file /etc/tls/ca.pem",
+  put = 'GRPCS :2379/etcdserverpb.KV/Put {"1":"{key}","2":"{value}"}',
+  get = 'GRPCS :2379/etcdserverpb.KV/Range {"1":"{key}"}',
+}
+END
+write_case 'c:await_healthy() expect(c:client():put("k", "v")) expect(c:client():get("k") == "v")'
+gives 0 ' 1 held' run case.lua --server secure.lua
+sed s/GRPCS/GRPC/ secure.lua >plain.lua
+gives 2 'TLS needs GRPCS' run case.lua --server plain.lua
+sed 's/tls = true,//' secure.lua >plain.lua
+gives 2 'only with tls = true' run case.lua --server plain.lua
 finish

@@ -148,7 +148,8 @@ static void run_first_boot(struct script_run *run, const struct sim_hooks *hooks
             return;
         }
     }
-    check_facts_waived(sim_world_check(world), "the first boot checks only exits and progress");
+    check_facts_waived(sim_world_check(world),
+                       "the first boot checks only exits, progress and its own reads");
 }
 
 void script_life_run(struct script_run *run, struct script_stop *stop)

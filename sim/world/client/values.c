@@ -32,7 +32,8 @@ struct base_bytes sim_final_value(struct sim_world *world, char text[SIM_VALUE_T
 const char *sim_unique_word(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX])
 {
     uint32_t count = ++world->value_counts[SIM_VALUES_OF_BUILT_IN_CALLS];
-    (void)snprintf(text, SIM_VALUE_TEXT_MAX, "%" PRIu32 "%.*sz", count, (int)(count % WORD_LENGTHS), "xxxxxx");
+    (void)snprintf(text, SIM_VALUE_TEXT_MAX, "%" PRIu32 "%.*sz", count, (int)(count % WORD_LENGTHS),
+                   "xxxxxx");
     for (char *digit = text; *digit <= '9'; digit++) {
         *digit = (char)(*digit - '0' + 'a');
     }

@@ -25,6 +25,26 @@ short ./web.py 'PUT :8080/wrong/{key} value={value}' 'GET :8080/kv/{key}' 'clust
 plays 2 'faultline replay servers/first-boot.lua --seed 1 -v' ''
 gives 3 'first boot: put on m1: .*404' replay servers/first-boot.lua --seed 1 -v --server d.lua
 
+test_case "a flaw that only the first boot shows fails the tests of the whole server, with a line that replays it"
+"$2" -o store "$here/store.c"
+for flaw in 'drop:history: a read missed a write' 'forget:durability: a restart' 'hang:progress: no recovery' 'abort:assertion: m1 exited'; do
+    store "boot-${flaw%%:*}"
+    gives 1 "${flaw##*: }" server d.lua
+    lacks "get is wrong"
+    eval "gives 1 '^${flaw#*:}' $(sed -n 's/^ *replay: [^ ]*//p' out)"
+done
+gives 1 '^FAILS  the first boot' fuzz --server d.lua --seeds 1 --jobs 1
+gives 1 '^assertion: m1 exited' replay last
+echo 'assertion: *' >known.txt
+gives 0 '^known  the first boot' fuzz --server d.lua --seeds 1 --jobs 1 --known known.txt
+
+test_case "a user's scenario keeps its own verdict, and a driver may allow the flaw"
+store boot-drop
+plays 0 '^  suspect  *a read missed a write' 'expect(cli:put("k", "v"))'
+store boot-drop 'stale_reads = true'
+gives 0 '^ok' server d.lua
+lacks suspect
+
 test_case "a healthy boot holds"
 build_raft "$2"
 gives 0 '^held' replay servers/first-boot.lua --seed 1 --server driver.lua --server-args stop=3

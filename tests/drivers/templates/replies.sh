@@ -58,6 +58,16 @@ gives 2 'hint: .*listen on 0.0.0.0' server d.lua --server-args local
 test_case "if an absent key looks like a failure, a failed read is no finding, but a lost write is"
 plays 0 'an absent key looks like a failure' 'cli:put("flaky", "v"); expect(cli:get("flaky") ~= nil)' --server-args vague
 plays 1 'found no value' 'cli:put("lost", "v"); cli:get("lost")' --server-args vague
+plays 0 '1 held' 'cli:put("old", "v"); cli:put("flaky", "v"); expect(cli:get("flaky") ~= nil)' --server-args vague
+plays 0 '1 held' 'cli:put("dropped", "v"); cli:put("k", "v"); expect(cli:get("dropped") == nil)' --server-args vague
+lacks 'may be hidden'
+
+test_case "so is a stale read that a write would end; without another key to read, the report tells of it"
+stale='cli:put("stale", "v"); cli:get("stale")'
+plays 1 'found no value' "cli:put('old', 'v'); $stale" --server-args vague
+FAULTLINE_OUTPUT=short plays 0 "^warning: .*stale reads may be hidden.*replies = { absent = '500' }" "$stale" --server-args vague
+short ./web.py "$put" "$get" "$alone replies = { absent = '500' }"
+plays 1 'found no value' "$stale" --server-args vague
 
 test_case "words that no leader prints are a mistake"
 short ./web.py "$put" "$get" "$alone"'leads = "I lead"'

@@ -5,6 +5,7 @@
  *   http      speak HTTP, with /KEY             slash     redirect to /KEY/        303   answer a write with that
  *   status1   exit with 1 after SIGTERM         panic     and panic first          msgget  make that call
  *   numbered  an absent key's reply has a number, which differs for "lost"
+ *   boot-drop, boot-forget, boot-abort, boot-hang: flaws that only the keys of a first boot bring out
  *
  * $STORED is its acknowledgement. A key that begins with "odd" gets $ODD, and neither it nor "lost" is stored. After a
  * write of "poison", it panics when it stops, and after one of "msgget", it makes that call. */
@@ -12,6 +13,7 @@
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -22,7 +24,7 @@
 #include <unistd.h>
 
 static char **words;
-static bool panics;
+static bool panics, is_restarted_boot;
 
 static bool has(const char *word)
 {
@@ -81,7 +83,10 @@ static void put(int fd, const char *key, const char *value)
         reply(fd, 200, key, "OK");
     }
 
-    if (!is_odd && strcmp(key, "lost") != 0) {
+    static int boot_count;
+    bool is_of_boot = strstr(key, "faultlinekey") != NULL;
+    bool is_dropped = has("boot-drop") && is_of_boot && ++boot_count == 2 && is_restarted_boot;
+    if (!is_odd && strcmp(key, "lost") != 0 && !is_dropped) {
         int file = open(".new", O_WRONLY | O_CREAT | O_TRUNC, 0600);
         require(file >= 0 && dprintf(file, "%s", value) >= 0);
         sync_and_close(file);
@@ -130,6 +135,23 @@ static void serve(int fd)
     }
 }
 
+static void find_keys_of_boot(void)
+{
+    glob_t keys = {0};
+    is_restarted_boot = glob("faultlinekey*", 0, NULL, &keys) == 0;
+    for (size_t slot = 0; has("boot-forget") && slot < keys.gl_pathc; slot++) {
+        unlink(keys.gl_pathv[slot]);
+    }
+    globfree(&keys);
+
+    if (is_restarted_boot && has("boot-abort")) {
+        abort();
+    }
+    while (is_restarted_boot && has("boot-hang")) {
+        pause();
+    }
+}
+
 int main(int argc, char **argv)
 {
     words = argv;
@@ -144,6 +166,7 @@ int main(int argc, char **argv)
         require(chdir(argv[1]) == 0);
         sync_and_close(open("..", O_RDONLY));
     }
+    find_keys_of_boot();
 
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8080)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);

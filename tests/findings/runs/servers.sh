@@ -152,6 +152,12 @@ sed 's/has("--fail-puts")/& \&\& open(".used", O_CREAT | O_EXCL, 0600) < 0/' "$r
 echo "return { $alone start = './kv', put = ':7000 PUT {key} {value}', get = ':7000 GET {key}' }" >d.lua
 pair 'stopped serving in the first boot' first_boot --fail-puts --sound d.lua
 
+"$compiler" -o store "$root/tests/drivers/templates/store.c"
+echo "return { $alone start = './store', put = ':8080 PUT {key} {value}', get = ':8080 GET {key}' }" >d.lua
+pair 'a read missed a write in the first boot' first_boot boot-drop sound d.lua
+pair 'a restart of all members lost a write in the first boot' first_boot boot-forget sound d.lua
+pair 'no recovery in the first boot' first_boot boot-hang sound d.lua
+
 "$compiler" -o raft "$root"/tests/server/raft/*.c
 cp "$root"/tests/server/raft/*.lua .
 pair 'no failover in the first boot' first_boot flaw=elects-once '' driver.lua
