@@ -41,6 +41,9 @@ end
 ---@param scope driver.scope
 function trial.see_end(scope) has_lost_member = has_lost_member or not scope.is_session end
 
+---@return integer seconds after which a wait for the cluster ends; a driver may declare slow elections
+local function patience() return math.max(PATIENCE, math.ceil(10 * members[1].election)) end
+
 ---@type fun(wanted: string): boolean
 local function guarantees(wanted)
   for _, name in ipairs(driver.guarantees) do
@@ -81,7 +84,7 @@ end
 
 ---@return string? problem
 local function await_ready()
-  local deadline = native.now() + PATIENCE
+  local deadline = native.now() + patience()
   for id in ipairs(members) do
     while not (shared.running[id] and shared.running[id].is_ready) do
       if has_lost_member or native.now() > deadline then return report.not_ready(id, shared.running[id]) end
@@ -96,7 +99,7 @@ local function find_writer()
   local began, problem = native.now(), await_ready()
   if problem then return nil, problem end
 
-  local deadline = native.now() + PATIENCE
+  local deadline = native.now() + patience()
   while true do
     local attempts, pause = {}, math.max(0.1, (native.now() - began) / 10)
     for id in ipairs(members) do
@@ -192,7 +195,7 @@ end
 ---@type fun(victim: integer): driver.answer?
 local function write_without(victim)
   local began, id, stored = native.now(), victim, nil
-  while not stored and native.now() < began + PATIENCE do
+  while not stored and native.now() < began + patience() do
     repeat id = id % #members + 1 until id ~= victim
     tasks.spawn(tasks.current("put").scope, function()
       local write = put(id)
@@ -262,7 +265,7 @@ local function learn_election(first)
     local write = write_without(victim)
     local has_stalled = not write or write.ended_at - began > 0.1 + 3 * learned.latency
     if not write then
-      learned.stall = { victim = victim, is_first_cut = turn == 0, seconds = PATIENCE }
+      learned.stall = { victim = victim, is_first_cut = turn == 0, seconds = patience() }
       if guarantees("failover") then
         report_flaw("no failover in the first boot", report.stall(), victim % #members + 1, "progress")
       end
@@ -305,7 +308,7 @@ local function learn_durability(earlier)
   local write = find_writer()
   if not (write or has_lost_member or learned.stall) and guarantees("progress") then
     report_flaw("no recovery in the first boot",
-      ("after all members had restarted, none stored a value for %d s"):format(PATIENCE), earlier.member, "progress")
+      ("after all members had restarted, none stored a value for %d s"):format(patience()), earlier.member, "progress")
   end
   if not write then return end
 
@@ -347,7 +350,7 @@ end
 local function has_stopped_serving(first)
   local failure = requests.unseen_writes[1]
   if has_lost_member or not guarantees("progress") or find_writer() or has_lost_member then return false end
-  report_flaw("the cluster stopped serving in the first boot", report.stop(failure, PATIENCE), first.member, "progress")
+  report_flaw("the cluster stopped serving in the first boot", report.stop(failure, patience()), first.member, "progress")
   return true
 end
 

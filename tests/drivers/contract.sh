@@ -63,7 +63,8 @@ variant 'function d.connect(m) local s = tcp(m, 80):send("x"); sleep(0.05); retu
 plays 0 '1 held' 'c:await_healthy(); expect(not cli:put("k", "v"))'
 fuzzes 0 '2 held' 'function d.put(...) return put(...) and random(3) > 1 or fail("lost reply") end'
 fuzzes 1 'not linearizable' 'function d.put(...) return put(...) and random(3) > 1 or reject("wrongly") end'
-checks 0 '^ok.*each operation' 'function d.put(m, ...) if m.id ~= 3 then redirect(m.id == 1 and "m3:80" or nil) end return put(m, ...) end'
+checks 0 '^ok.*each operation' 'd.guarantees = { "history", "durability", "progress" } -- Only m3 writes.
+    function d.put(m, ...) if m.id ~= 3 then redirect(m.id == 1 and "m3:80" or nil) end return put(m, ...) end'
 # shellcheck disable=SC2016 # The wrapper expands it.
 printf '#!/usr/bin/env sh\nmkdir -p /data/a && exec "$(dirname "$0")/echo"\n' >run.sh
 wrapped='d.programs = { "./run.sh", "./echo", "mkdir", "dirname" }; function d.start() return { "run.sh" } end'

@@ -41,6 +41,8 @@ gives 0 '^known  the first boot' fuzz --server d.lua --seeds 1 --jobs 1 --known 
 test_case "a user's scenario keeps its own verdict, and a driver may allow the flaw"
 store boot-drop
 plays 0 '^  suspect  *a read missed a write' 'expect(cli:put("k", "v"))'
+store boot-hang 'election = 20'
+gives 1 'none stored a value for 200 s' replay servers/first-boot.lua --seed 1 --server d.lua
 store boot-drop 'stale_reads = true'
 gives 0 '^ok' server d.lua
 lacks suspect
