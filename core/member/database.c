@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/database.h"
 
+#include "core/base/crc32c.h"
 #include "core/member/answers.h"
 #include "core/member/self.h"
 
@@ -45,7 +46,10 @@ bool member_database_has_room(const struct member *member, uint64_t cost)
 
 /* --- its file: how large it is stands in it, and so much room is held for it --- */
 
-enum { TOKEN_CREATED = 1, TOKEN_ALLOCATED, TOKEN_WRITTEN, TOKEN_COMMITTED };
+enum { TOKEN_CREATED = 1, TOKEN_ALLOCATED, TOKEN_WRITTEN, TOKEN_COMMITTED, TOKEN_NAMED };
+
+/* The file holds its size, the last applied entry, and a checksum. Up to release 0.11.0, it held only the size. */
+enum { INDEX_OFFSET = 8, TERM_OFFSET = 16, CHECKSUM_OFFSET = 24, RECORD_BYTES = 28 };
 
 static const char file_name[] = "db";
 
@@ -57,8 +61,12 @@ void member_database_open(struct member *member)
     if (member->config.commit_interval_ns == 0) {
         return;
     }
-    if (disk->open(disk->context, file_name, &database->file, &size) != DISK_OK) {
+    bool is_new = disk->open(disk->context, file_name, &database->file, &size) != DISK_OK;
+    if (is_new) {
         database->file = disk->create(disk->context, TOKEN_CREATED, file_name);
+    }
+    disk->sync_directory(disk->context, TOKEN_NAMED, ""); /* An earlier process may have ended before this sync. */
+    if (is_new) {
         return;
     }
     uint8_t bytes[8];
@@ -69,6 +77,35 @@ void member_database_open(struct member *member)
     }
 }
 
+raft_index member_database_applied(const struct member *member)
+{
+    const struct disk *disk = member->disk;
+    uint8_t record[RECORD_BYTES];
+    size_t got = 0;
+    if (member->database.file == 0 ||
+        disk->read(disk->context, member->database.file, 0, record, sizeof record, &got) != DISK_OK ||
+        got != sizeof record ||
+        base_load_u32(record + CHECKSUM_OFFSET) != base_crc32c(0, record, CHECKSUM_OFFSET)) {
+        return 0;
+    }
+
+    raft_index index = base_load_u64(record + INDEX_OFFSET);
+    raft_term term = 0;
+    bool is_in_log =
+        raft_term_at(member->raft, index, &term) == RAFT_OK && term == base_load_u64(record + TERM_OFFSET);
+    return is_in_log ? index : 0;
+}
+
+static void encode_record(const struct member *member, uint8_t record[RECORD_BYTES])
+{
+    raft_term term = 0; /* Stays 0 if a snapshot has replaced the entry. */
+    (void)raft_term_at(member->raft, member->apply.applied, &term);
+    base_store_u64(record, member->database.bytes);
+    base_store_u64(record + INDEX_OFFSET, member->apply.applied);
+    base_store_u64(record + TERM_OFFSET, term);
+    base_store_u32(record + CHECKSUM_OFFSET, base_crc32c(0, record, CHECKSUM_OFFSET));
+}
+
 void member_database_done(struct member *member, uint64_t token, enum disk_status status)
 {
     static const char *const doings[] = {
@@ -76,6 +113,7 @@ void member_database_done(struct member *member, uint64_t token, enum disk_statu
         [TOKEN_ALLOCATED] = "db: allocate: found ",
         [TOKEN_WRITTEN] = "db: write: found ",
         [TOKEN_COMMITTED] = "db: sync: found ",
+        [TOKEN_NAMED] = "db: sync directory: found ",
     };
     if (status != DISK_OK) {
         struct wal_text text = {0};
@@ -102,8 +140,8 @@ void member_database_due(struct member *member)
     }
     database->commit_ns = 0;
     database->is_committing = true;
-    uint8_t bytes[8];
-    base_store_u64(bytes, database->bytes);
+    uint8_t bytes[RECORD_BYTES];
+    encode_record(member, bytes);
     disk->allocate(disk->context, TOKEN_ALLOCATED, database->file, database->bytes);
     disk->write(disk->context, TOKEN_WRITTEN, database->file, 0,
                 (struct base_bytes){.data = bytes, .size = sizeof bytes}, NULL, 0);

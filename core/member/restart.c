@@ -6,6 +6,7 @@
 
 #include "core/member/boot.h"
 #include "core/member/commit_index.h"
+#include "core/member/database.h"
 #include "core/member/self.h"
 #include "core/member/snapshots.h"
 #include "core/raft/conf_change.h"
@@ -235,6 +236,8 @@ static bool force_new_cluster(struct member *member, struct recovery *recovery)
     struct raft_hard_state *state = &recovery->hard_state;
     raft_index begin = member->snapshots.incoming.index;
     raft_index committed = state->commit > begin ? state->commit : begin;
+    raft_index applied = member_database_applied(member);
+    committed = applied > committed ? applied : committed;
     struct crowd crowd;
     crowd_of(member, committed, &crowd);
     committed = commit_as_sole_voter(member, committed, &crowd);

@@ -40,6 +40,21 @@ scenario "a survivor is forced that had not run for a minute before the blackout
   end,
 }
 
+-- The process ends before it syncs the commit index, and the power fails before the kernel's write-back.
+scenario "a forced survivor keeps what its database has committed" {
+  seeds = 20, cluster = { commit_interval = 100*ms },
+  run = function(c)
+    c:await_healthy()
+    local survivor = choose(c:members())
+    expect(c:client { endpoints = survivor }:put("k", "v"))
+    sleep(200*ms)
+    survivor:crash()
+
+    force_after_blackout(c, survivor)
+    expect(c:client { endpoints = survivor }:get("k") == "v", "the survivor keeps the write")
+  end,
+}
+
 -- What may happen to the survivor while the others commit.
 ---@type (fun(c: faultline.cluster, m: faultline.member))[]
 local DISTURBANCES = {
