@@ -21,19 +21,35 @@ struct fl_state guest_told_nothing(void)
                              .applied = UNKNOWN};
 }
 
+/* The last index that is durable once the step reaches `place`, since a blocking append completes before that. */
+static uint64_t durable_at(const struct guest *guest, uint32_t place)
+{
+    uint64_t durable = guest_store_durable(guest->store);
+    for (uint32_t i = guest->step_first; i < place; i++) {
+        const struct guest_effect *effect = guest_effects_at(&guest->effects, i);
+        if (effect->kind == GUEST_APPEND && !effect->waiter.done && effect->message.size > 0) {
+            const struct fl_entry *entries = effect->message.data;
+            durable = entries[effect->message.size / sizeof *entries - 1].index;
+        }
+    }
+    return durable;
+}
+
 /* A member's own snapshot applies the entries without a command that it covers, so their commit must be seen first.
  * One that covers entries which are not durable is left to the check of the contract. */
-static bool is_applying_snapshot(const struct guest *guest, const struct guest_effect *effect)
+static bool is_applying_snapshot(const struct guest *guest, uint32_t place)
 {
+    const struct guest_effect *effect = guest_effects_at(&guest->effects, place);
     return effect->kind == GUEST_SAVE && effect->to != UINT64_MAX &&
-           effect->snapshot.index <= guest_store_durable(guest->store);
+           effect->snapshot.index <= durable_at(guest, place);
 }
 
 /* Truncation counts too: a leader never truncates, so it must be seen to step down first. */
-static bool is_visible(const struct guest *guest, const struct guest_effect *effect)
+static bool is_visible(const struct guest *guest, uint32_t place)
 {
+    const struct guest_effect *effect = guest_effects_at(&guest->effects, place);
     return effect->kind == GUEST_SEND || effect->kind == GUEST_APPLY || effect->kind == GUEST_ANSWER ||
-           effect->kind == GUEST_TRUNCATE || is_applying_snapshot(guest, effect);
+           effect->kind == GUEST_TRUNCATE || is_applying_snapshot(guest, place);
 }
 
 /* The last log index that the effects from `place` on leave unchanged. */
@@ -88,7 +104,7 @@ void guest_told_put(struct guest *guest, const struct fl_state *state)
         if (is_new_vote(guest, effect)) {
             break;
         }
-        place = is_visible(guest, effect) ? i - 1 : place;
+        place = is_visible(guest, i - 1) ? i - 1 : place;
     }
     if (place < effects->count) {
         queue_early_report(guest, place, state);

@@ -42,6 +42,13 @@ echo 'scenario "no-ops" { seeds = 3, cluster = { members = 3, snapshot_entries =
 end }' >no_ops.lua
 core 0 '1 held' no_ops.lua
 
+test_case "a sole voter may win, commit and take a snapshot in one step"
+echo 'scenario "one step" { seeds = 3, cluster = { members = 1, snapshot_entries = 1 }, run = function(c)
+    expect(c:client():put("k", "v")); sleep(E)
+    c[1]:crash(); c[1]:restart()
+end }' >one_step.lua
+core 0 '1 held' one_step.lua
+
 test_case "flipped bits in the length and the records of the last write do not pass for a torn write"
 echo 'scenario "rot" { seeds = 300, cluster = { members = 3 }, tolerance = "exceeded", run = function(c)
     c:await_leader(); sleep(E / 10)
