@@ -5,17 +5,24 @@
 
 #include <criterion/criterion.h>
 
-enum { LEASE = 5, BACKUP = 4 };
+enum { LEASE = 5, EARLY_LEASE, LATE_LEASE, BACKUP = 4 };
+
+static void grant(int64_t lease, int64_t revision)
+{
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_GRANT, .ttl_s = 60}),
+              (struct wire_response){.lease = lease, .ttl_s = 60, .revision = revision});
+}
 
 static void open_and_lose_cluster(void)
 {
     box_open();
-    box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_GRANT, .ttl_s = 60}),
-              (struct wire_response){.lease = LEASE, .ttl_s = 60, .revision = 1});
+    grant(LEASE, 1);
     box_put("a", "old", 0, 2);
     box_put("a", "saved", 0, 3);
+    grant(EARLY_LEASE, 3);
     box_put("leased", "1", LEASE, BACKUP);
     (void)box_send(1, (struct wire_request){.kind = WIRE_BACKUP});
+    grant(LATE_LEASE, BACKUP);
     box_put("late", "1", 0, 5);
     for (uint32_t member = 1; member <= 3; member++) {
         check_down(box.check, ++box.now, member, false);
@@ -79,6 +86,21 @@ Test(clients_inheritance, a_restored_key_keeps_its_lease)
 {
     restore(0);
     box_get(1, "leased", NULL, 0, 0, 5);
+    box_expect(CHECK_LEASE, "lease ended early");
+}
+
+static void deny(int64_t lease)
+{
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_TIME_TO_LIVE, .lease = lease}),
+              (struct wire_response){.lease = lease, .ttl_s = -1, .revision = BACKUP});
+}
+
+Test(clients_inheritance, a_backup_has_the_earlier_leases_without_keys)
+{
+    restore(0);
+    deny(LATE_LEASE);
+    box_expect_silence();
+    deny(EARLY_LEASE);
     box_expect(CHECK_LEASE, "lease ended early");
 }
 

@@ -195,6 +195,20 @@ static void inherit_keys(struct check_clients *clients, struct seen_cluster *chi
     }
 }
 
+/* A lease without keys is inherited if its grant preceded an inherited revision. A grant at the last one may have
+ * followed the backup or the survivor's commit index. */
+static void inherit_live_leases(struct check_clients *clients, const struct seen_cluster *child)
+{
+    for (uint32_t slot = 0; slot < clients->leases.count; slot++) {
+        const struct seen_lease *lease = &clients->leases.at[slot];
+        bool is_live = lease->revocations == 0 && lease->gone_ns == 0 &&
+                       check_lease_earliest_end(clients, lease->promise) > clients->now;
+        if (is_live && lease->grant_revision > 0 && lease->grant_revision < child->inherited) {
+            check_inherit_lease(clients, child, lease->id);
+        }
+    }
+}
+
 static void inherit(struct check_clients *clients, struct seen_cluster *child,
                     const struct seen_request *request, const struct wire_response *response)
 {
@@ -219,6 +233,7 @@ static void inherit(struct check_clients *clients, struct seen_cluster *child,
     }
     check_revision_seen(clients, child->parent, child->inherited, check_witness_of(request, SEEN_IN_READ));
     inherit_keys(clients, child, doubtful == 0);
+    inherit_live_leases(clients, child);
     check_services_inherit(clients, child);
     if (generations->is_backup_compacted) {
         check_compaction_requested(clients, child->base);

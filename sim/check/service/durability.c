@@ -85,6 +85,64 @@ static void report_gone(struct check *check, uint64_t now, struct check_cluster 
                 cluster->id, cluster->history.acknowledged, note);
 }
 
+/* Returns NULL unless the cluster has had the lease. A request that only names a lease makes a record without a TTL. */
+static const struct check_lease_record *find_granted(const struct check_cluster *cluster, int64_t id)
+{
+    uint32_t slot = check_table_find(&cluster->lease.table, (uint64_t)id);
+    bool is_granted = slot != CHECK_TABLE_NONE && cluster->lease.records[slot].ttl_long_s > 0;
+    return is_granted ? &cluster->lease.records[slot] : NULL;
+}
+
+/* Whether the ancestor's lease has reached the heir, or was revoked in a cluster between them. */
+static bool has_inherited_lease(const struct check_cluster *heir, const struct check_cluster *ancestor,
+                                int64_t id)
+{
+    for (const struct check_cluster *cluster = heir; cluster != ancestor; cluster = cluster->parent) {
+        const struct check_lease_record *record = find_granted(cluster, id);
+        if (record && (cluster == heir || !record->is_present || record->is_free)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns an heir that has all of the cluster's revisions but not the lease, or NULL if any heir has both. */
+static const struct check_cluster *find_heir_without_lease(const struct check *check,
+                                                           const struct check_cluster *cluster, int64_t id)
+{
+    const struct check_cluster *found = NULL;
+    for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
+        const struct check_cluster *heir = check->clusters[slot];
+        if (heir->settled_count == 0 || !has_inherited_all(heir, cluster)) {
+            continue;
+        }
+        if (has_inherited_lease(heir, cluster, id)) {
+            return NULL;
+        }
+        found = heir;
+    }
+    return found;
+}
+
+/* A grant makes no revision, so a recovery can lose it and still have every acknowledged revision. */
+static void check_leases_survived(struct check *check, uint64_t now, const struct check_cluster *cluster)
+{
+    for (uint32_t slot = 0; slot < cluster->lease.count; slot++) {
+        const struct check_lease_record *lease = &cluster->lease.records[slot];
+        bool is_owed = lease->is_present && !lease->is_free && lease->promised_ttl_ns > 0;
+        const struct check_cluster *heir =
+            is_owed ? find_heir_without_lease(check, cluster, lease->id) : NULL;
+        if (heir) {
+            check_found(check, NULL, CHECK_DURABILITY, now, 0,
+                        "acknowledged write lost: cluster %" PRIx64 " is gone, but had granted lease %" PRIx64
+                        "; note: a %s replaced it with a cluster that lacks this lease; "
+                        "set checks = { durability = false } if this is intended",
+                        cluster->id, (uint64_t)lease->id, heir->is_restored ? "restore" : "forced restart");
+            return;
+        }
+    }
+}
+
 void check_durability_end(struct check *check, uint64_t now)
 {
     uint32_t settled = 0;
@@ -96,6 +154,8 @@ void check_durability_end(struct check *check, uint64_t now)
         if (settled > 0 && !has_survived(check, cluster) && cluster->history.acknowledged > 0 &&
             !check->options.is_exceeded) {
             report_gone(check, now, cluster);
+        } else if (cluster->settled_count == 0 && !check->options.is_exceeded) {
+            check_leases_survived(check, now, cluster);
         }
     }
 }

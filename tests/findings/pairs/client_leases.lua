@@ -340,10 +340,12 @@ trips("two holders: m1 gave", function()
   call("acquire", LEASE)()
   box.read "z"
   if unless "the first unlocks" then call("release", LEASE, { lease = 0 }) end
+  box.grant(100, 6)
   box.restore { revision = unless("the backup precedes the acquisition", 2, 1) }
   local early = unless "the second may have queued before" and call("acquire", 9)
   box.grant(100, 9)
-  local finish = early or call("acquire", unless("the second lease belongs to the old cluster", 9, 8))
+  local second = unless "the second lease belongs to the old cluster" and even_if("the backup has it", 6, 8) or 9
+  local finish = early or call("acquire", second)
   finish()
 end)
 

@@ -26,6 +26,7 @@ app 0 '1 held' 'sleep 0.5' 'c[1]:crash()' "$job"
 # A recovery ends the former cluster. That is a loss only if the new one lacks an acknowledged write.
 written='c:await_healthy() local k = c:client() expect(k:put("a", "1")) c:await_converged() local b = c:backup(c[1])'
 missed='c:isolate(c[1]) sleep(5) expect(c:client { endpoints = { 2 } }:put("b", "2"))'
+missed_grant='c:isolate(c[1]) sleep(5) local lease = assert(c:client { endpoints = { 2 } }:grant(10))'
 down='for i = 1, 3 do c[i]:crash() end c[2]:wipe() c[3]:wipe() c:heal()'
 force='c:force_new_cluster(c[1]) sleep(5)'
 for recovery in 'c:restore(b) sleep(5)' "$force" "$force c[1]:crash() $force"; do
@@ -34,6 +35,12 @@ for recovery in 'c:restore(b) sleep(5)' "$force" "$force c[1]:crash() $force"; d
     case $recovery in c:restore*) name=restore ;; *) name='forced restart' ;; esac
     has "note: a $name replaced it .*checks = { durability = false }"
     lacks lossy
+
+    # A grant is such a write, although it makes no revision. A lease that has ended since is no loss.
+    runs 0 '1 held' "expect(c:client():grant(3)) expect(c:client():grant(60)) $written $down $recovery"
+    runs 1 "had granted lease .*note: a $name" "$written $missed_grant $down $recovery"
+    runs 0 '1 held' "$written $missed_grant expect(lease:revoke()) $down $recovery"
+    runs 0 '1 held' "$written $missed_grant sleep(12) $down $recovery"
 done
 runs 1 'bootstrap: split brain' "$written c[1]:crash() c:isolate(c[1]) $force
     expect(c:client { endpoints = { 2 } }:put('b', '2')) for _ = 1, 6 do k:put('b', '3') end"
