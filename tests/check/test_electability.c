@@ -43,6 +43,20 @@ Test(check_electability, a_learner_that_missed_its_promotion_must_vote)
     cr_assert_not(check_must_elect(running, 2, &newest), "a later term beats a longer log");
 }
 
+Test(check_electability, the_newest_log_wins_by_a_change_that_is_in_use_but_not_applied)
+{
+    const struct raft_conf_state old = configuration(0x3, 0x4), promoted = configuration(0x7, 0);
+    struct check_elector running[] = {elector(2, &old, 2, 10), elector(3, &old, 2, 9),
+                                      elector(4, &old, 2, 10)};
+    cr_assert(check_wins_with_newest_log(running, 3, &running[0], &promoted));
+    cr_assert_not(check_wins_with_newest_log(running, 3, &running[0], &old), "it needs m1");
+    cr_assert_not(check_wins_with_newest_log(running, 3, &running[1], &promoted), "its log is behind");
+    cr_assert_not(check_wins_with_newest_log(running, 3, &running[2], &promoted), "it is no voter");
+
+    running[1].is_log_known = false;
+    cr_assert_not(check_wins_with_newest_log(running, 3, &running[0], &promoted));
+}
+
 Test(check_electability, without_logs_every_voter_needs_its_own_quorum)
 {
     const struct raft_conf_state old = configuration(0x3, 0x4), newest = configuration(0x7, 0);

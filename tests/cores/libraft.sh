@@ -40,6 +40,13 @@ gives 1 '^progress: .* no leader.* is learner' fuzz "$root/scenarios/swarm/walk.
     --seeds 40 --core ./libraft.so
 lacks 'not judged'
 
+test_case "a promotion that no survivor has applied counts if a voter uses it"
+unapplied=$root/tests/cores/unapplied-promotion.lua
+gives 1 '^progress: 2 of 3 voters .* no leader' run "$unapplied" --core ./libraft.so
+gives 0 '1 held' run "$unapplied" --param learner_hears=true --checks progress --core ./libraft.so # Bug 1 follows.
+lacks '12359\|no quorum'
+gives 0 '1 held' run "$unapplied" --param voter_hears=false --core ./libraft.so
+
 test_case "only 0.22 has the bugs 7 to 9"
 gives $((newer == 0)) "^3 scenarios: $newer held" run "$cores/libraft/findings-0.22.lua" --core ./libraft.so
 finish

@@ -245,13 +245,26 @@ static void core_state(const void *context, struct fl_state *state)
                                .applied = raft_last_applied(raft)};
 }
 
-__attribute__((visibility("default"))) const struct fl_core faultline_core = {.version = FL_CORE_VERSION,
-                                                                              .name = RELEASE_NAME,
-                                                                              .start = core_start,
-                                                                              .receive = core_receive,
-                                                                              .propose = requests_propose,
-                                                                              .read = requests_read,
-                                                                              .change = requests_change,
-                                                                              .transfer = requests_transfer,
-                                                                              .leave = core_leave,
-                                                                              .state = core_state};
+static void core_configuration(const void *context, struct fl_configuration *configuration)
+{
+    const struct raft *raft = &((const struct node *)context)->raft;
+    configuration->index = raft->configuration_uncommitted_index;
+    for (unsigned i = 0; i < raft->configuration.n; i++) {
+        if (raft->configuration.servers[i].role == RAFT_VOTER)
+            configuration->voters[configuration->voter_count++] = raft->configuration.servers[i].id;
+    }
+}
+
+__attribute__((visibility("default"))) const struct fl_core faultline_core = {
+    .version = FL_CORE_VERSION,
+    .name = RELEASE_NAME,
+    .start = core_start,
+    .receive = core_receive,
+    .propose = requests_propose,
+    .read = requests_read,
+    .change = requests_change,
+    .transfer = requests_transfer,
+    .leave = core_leave,
+    .state = core_state,
+    .configuration = core_configuration,
+};

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/electability.h"
 
+#include "core/raft/id_set.h"
 #include "sim/check/raft/observed/rules.h"
 #include "sim/check/state.h"
 
@@ -16,6 +17,21 @@ void check_elector_read_wal(const struct check *check, uint32_t member, struct c
 {
     elector->is_log_known = check->rules && check_rules_last_entry(check->rules, member, &elector->last_term,
                                                                    &elector->last_index);
+}
+
+static struct raft_id_set ids_of(const struct check_electorate *electorate)
+{
+    struct raft_id_set ids = {0};
+    for (uint32_t i = 0; i < electorate->count; i++) {
+        (void)raft_id_set_add(&ids, electorate->voters[i]->id);
+    }
+    return ids;
+}
+
+struct raft_conf_state check_voters_in_use(struct check *check, uint32_t member)
+{
+    const struct check_electorate *halves = check_member(check, member)->halves;
+    return (struct raft_conf_state){.voters = ids_of(&halves[0]), .voters_outgoing = ids_of(&halves[1])};
 }
 
 static bool is_voter(const struct raft_conf_state *configuration, raft_id id)
@@ -50,19 +66,21 @@ static bool is_quorum(const struct raft_id_set *supporters, const struct raft_co
            is_majority(supporters, &configuration->voters_outgoing);
 }
 
+/* Raft §5.4.1 */
+static bool is_up_to_date(const struct check_elector *candidate, const struct check_elector *voter)
+{
+    if (voter->last_term != candidate->last_term) {
+        return voter->last_term < candidate->last_term;
+    }
+    return voter->last_index <= candidate->last_index;
+}
+
 static bool must_grant(const struct election *election, const struct check_elector *voter,
                        const struct check_elector *candidate)
 {
     bool knows_its_removal = has_configuration(voter) && !is_member(voter->configuration, voter->id) &&
                              !is_member(election->newest, voter->id);
-    if (knows_its_removal) {
-        return false;
-    }
-
-    if (voter->last_term != candidate->last_term) { /* Raft §5.4.1 */
-        return voter->last_term < candidate->last_term;
-    }
-    return voter->last_index <= candidate->last_index;
+    return !knows_its_removal && is_up_to_date(candidate, voter);
 }
 
 static bool can_win(const struct election *election, const struct check_elector *candidate)
@@ -98,6 +116,20 @@ static bool has_stranded_voter(const struct election *election)
         }
     }
     return false;
+}
+
+bool check_wins_with_newest_log(const struct check_elector *electors, uint32_t count,
+                                const struct check_elector *candidate, const struct raft_conf_state *in_use)
+{
+    assert(count <= RAFT_MEMBERS_MAX);
+    struct raft_id_set supporters = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        if (!electors[i].is_log_known || !is_up_to_date(candidate, &electors[i])) {
+            return false;
+        }
+        supporters.ids[supporters.count++] = electors[i].id;
+    }
+    return check_is_listed(&in_use->voters, candidate->id) && is_quorum(&supporters, in_use);
 }
 
 bool check_must_elect(const struct check_elector *electors, uint32_t count,

@@ -25,6 +25,13 @@ struct check_elector {
 /* Sets the elector's last entry from the write-ahead log of a server, if the checkers can read that. */
 void check_elector_read_wal(const struct check *check, uint32_t member, struct check_elector *elector);
 
+/* Returns the voters that the member last reported to use, or none if they are unknown. */
+struct raft_conf_state check_voters_in_use(struct check *check, uint32_t member);
+
+/* Whether the candidate has the newest log, and the electors are a quorum of the voters that it uses. */
+bool check_wins_with_newest_log(const struct check_elector *electors, uint32_t count,
+                                const struct check_elector *candidate, const struct raft_conf_state *in_use);
+
 /* The electors must include a quorum of `newest`, the newest configuration that one of them has applied. */
 bool check_must_elect(const struct check_elector *electors, uint32_t count,
                       const struct raft_conf_state *newest);

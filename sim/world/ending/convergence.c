@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/convergence.h"
 
+#include "core/raft/id_set.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/liveness/electability.h"
 #include "sim/target/hooks.h"
@@ -36,13 +37,57 @@ static struct check_elector elector_of(const struct sim_world *world, uint32_t n
     return elector;
 }
 
-bool sim_cluster_must_elect(const struct sim_world *world, const struct ending_cluster *view)
+static void list_electors(const struct sim_world *world, const struct ending_cluster *view,
+                          struct check_elector electors[SIM_MEMBERS_MAX])
 {
-    struct check_elector electors[SIM_MEMBERS_MAX];
     for (uint32_t i = 0; i < view->live; i++) {
         electors[i] = elector_of(world, view->members[i]);
     }
-    return check_must_elect(electors, view->live, view->configuration);
+}
+
+/* An external core may use a change of membership that no running member has applied. Returns whether a member can win
+ * with the voters that it reports, and then sets `in_use` to those. */
+static bool find_winning_voters(const struct sim_world *world, const struct ending_cluster *view,
+                                struct raft_conf_state *in_use)
+{
+    if ((world->target->observations & CHECK_SEES_CONTRACT) == 0) {
+        return false;
+    }
+
+    struct check_elector electors[SIM_MEMBERS_MAX];
+    list_electors(world, view, electors);
+    for (uint32_t i = 0; i < view->live; i++) {
+        *in_use = check_voters_in_use(world->check, view->members[i]);
+        if (check_wins_with_newest_log(electors, view->live, &electors[i], in_use)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_cluster_must_elect(const struct sim_world *world, const struct ending_cluster *view)
+{
+    struct check_elector electors[SIM_MEMBERS_MAX];
+    list_electors(world, view, electors);
+    struct raft_conf_state in_use;
+    return find_winning_voters(world, view, &in_use) ||
+           check_must_elect(electors, view->live, view->configuration);
+}
+
+static void observe_unapplied_quorum(const struct sim_world *world, struct ending_cluster *view)
+{
+    struct raft_conf_state in_use;
+    if (view->has_quorum || view->voter_count == 0 || !find_winning_voters(world, view, &in_use)) {
+        return;
+    }
+
+    view->has_quorum = true;
+    view->voter_count = in_use.voters.count;
+    view->live_voter_count = 0;
+    for (uint32_t i = 0; i < view->live; i++) {
+        raft_id id = world->machines[view->members[i]]->as_member.member_id;
+        view->live_voter_count += raft_id_set_has(&in_use.voters, id);
+    }
 }
 
 static struct ending_member observe_member(struct sim_world *world, uint32_t number)
@@ -103,6 +148,9 @@ void sim_clusters_view(struct sim_world *world, struct ending_clusters *out)
     }
 
     ending_group(out);
+    for (uint32_t slot = 0; slot < out->count; slot++) {
+        observe_unapplied_quorum(world, &out->views[slot]);
+    }
     for (uint32_t slot = 0; slot < out->count && world->target->hooks; slot++) {
         observe_commits(world, out, &out->views[slot]);
     }

@@ -114,12 +114,11 @@ void sim_stall_report(struct sim_world *world, const struct ending_cluster *view
 
     struct check_finding *finding =
         check_finding_new(CHECK_PROGRESS, world->now_ns, ending_stall_member(view), NULL);
-    finding->detail =
-        check_finding_text(finding,
-                           "%" PRIu32 " of %" PRIu32 " voters have been connected for %" PRIu64
-                           " ms without faults%s, but %s%s",
-                           view->live_voter_count, view->configuration->voters.count, waited_ns / 1000000,
-                           has_progressed ? "" : " or progress", missing, applied);
+    finding->detail = check_finding_text(finding,
+                                         "%" PRIu32 " of %" PRIu32 " voters have been connected for %" PRIu64
+                                         " ms without faults%s, but %s%s",
+                                         view->live_voter_count, view->voter_count, waited_ns / 1000000,
+                                         has_progressed ? "" : " or progress", missing, applied);
     add_notes(world, view, record, finding);
     check_report(world->check, finding);
     sim_served_stalled(world);

@@ -128,6 +128,7 @@ static void measure(const struct ending_census *census, struct ending_cluster *c
         return;
     }
 
+    cluster->voter_count = cluster->configuration->voters.count;
     cluster->live_voter_count = count_live(census, cluster, &cluster->configuration->voters);
     cluster->has_quorum = is_quorum_live(census, cluster, cluster->configuration);
     for (uint32_t slot = 0; slot < cluster->live; slot++) {

@@ -41,7 +41,8 @@ struct ending_cluster {
     uint32_t members[SIM_MEMBERS_MAX];
     uint32_t newest; /* This member has applied most, so its configuration counts. */
     const struct raft_conf_state *configuration; /* NULL if that member knows none. */
-    uint32_t live_voter_count;
+    /* If only the voters that an external core reports have a quorum, these three describe them after the grouping. */
+    uint32_t voter_count, live_voter_count;
     bool has_quorum;
 
     /* These four cover only the members in the configuration. */
