@@ -24,6 +24,10 @@ static const struct {
 
 enum { DISK_CALL_COUNT = sizeof disk_calls / sizeof disk_calls[0] };
 
+static const char *const output_calls[] = {"write", "writev", "sendto", "sendmsg"};
+
+enum { OUTPUT_CALL_COUNT = sizeof output_calls / sizeof output_calls[0] };
+
 static uint64_t file_kinds(const char *path)
 {
     return sim_point_record(DISK_OTHER, strstr(path, "/wal") ? "wal" : strstr(path, ".snap") ? "snap" : "");
@@ -58,28 +62,37 @@ static void want_call(struct server_run *run, const char *name, bool with_socket
  * inferred after the fact, so a fault there may as well wait for the burst to end. */
 static void want_calls(struct server_run *run, const struct sim_point_match *match)
 {
-    static const char *const output_calls[] = {"write", "writev", "sendto", "sendmsg"};
     if (sim_is_print_call(match->call)) {
         want_call(run, "write", false);
         want_call(run, "writev", false);
         return;
     }
-    bool is_request = sim_is_request_call(match->call);
-    if (match->verb == SIM_VERB_SYSCALL && !is_request) {
+    if (match->verb == SIM_VERB_SYSCALL) {
         want_call(run, match->call, !strchr(match->path, '/'));
         return;
     }
     if (match->verb == SIM_VERB_RECEIVE) { /* A peer's message arrives between bursts. */
         return;
     }
-    bool is_traffic = is_request || match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_COMMIT;
-    for (size_t i = 0; i < sizeof output_calls / sizeof output_calls[0]; i++) {
+    bool is_traffic = match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_COMMIT;
+    for (size_t i = 0; i < OUTPUT_CALL_COUNT; i++) {
         want_call(run, output_calls[i], is_traffic);
     }
     for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
         if (disk_calls[i].verb == match->verb) {
             want_call(run, disk_calls[i].call, false);
         }
+    }
+}
+
+/* Only an application's machine passes after:request, so the members' traffic stays on the fast path. */
+static void hook_requests(const struct server_node *node)
+{
+    if (node->machine->role != SIM_ROLE_APPLICATION) {
+        return;
+    }
+    for (size_t i = 0; i < OUTPUT_CALL_COUNT; i++) {
+        linux_kernel_hook_call(node->kernel, output_calls[i], true);
     }
 }
 
@@ -91,6 +104,8 @@ void server_hook_calls(const struct server_node *node)
         for (uint32_t i = 0; i < list->count; i++) {
             if (list->items[i][0] == '\0') {
                 linux_kernel_hook_calls(node->kernel, true);
+            } else if (sim_is_request_call(list->items[i])) {
+                hook_requests(node);
             } else {
                 linux_kernel_hook_call(node->kernel, list->items[i], with_sockets);
             }
