@@ -77,6 +77,18 @@ checks 3 'the store itself did not take a write for 9 s' --fail-fast
 write_client 2 'registers = function() end, within = 9'
 checks 3 'the store itself did not answer for 9 s' --fail-fast
 
+test_case "Node.js need not search for its time zone at each restart, and keeps one that it is given"
+cp /bin/sh node
+cat >zone.lua <<'END'
+scenario "zone" { seeds = 1, run = function(c)
+  for wanted, app in pairs { UTC = {}, CET = { env = { TZ = "CET" } }, unset = { files = { ["/etc/localtime"] = "" } } } do
+    app[1], app[2], app[3], app.may_exit = "./node", "-c", "echo zone ${TZ-unset}", true
+    c:app(app):await("^zone " .. wanted)
+  end
+end }
+END
+gives 0 '1 held' run zone.lua --program ./node
+
 test_case "mistakes have a place and a cause"
 refuses() { write_client 2 "$1" && checks 2 "case.lua:1: .*$2" --fail-fast; }
 refuses '' 'client_check: found no sign of health'
