@@ -31,6 +31,9 @@ serves 0 held watch trusting 'the store restarts' "$small" # Our own cut must no
 serves 1 'no recovery' watch gapped 'the program starts first' "$small"
 has 'a change while the reply to request 1 of its start was late'
 serves 0 held watch sound 'the program starts first' "$small"
+serves 1 'no recovery' watch regapped 'the program is cut off' "$small"
+has 'a change while the reply to request 1 of its reconnection was late'
+serves 0 held watch sound 'the program is cut off' "$small"
 serves 1 'no recovery' register deaf 'the program is cut off' "$small"
 serves 0 ' [6-9]\.[0-9] s  *0 s  *0  held' register sound 'the program is cut off' "$small"
 serves 1 'no recovery' work hasty "the store's bootstrap fails" "$small"

@@ -7,6 +7,7 @@ hasty      gives up if its first request fails    deaf       ignores that its le
 eternal    registers without a lease              changes    is sound, but does not show the value that it starts with
 timid      gives up after ten unanswered requests brittle    gives up after ten requests that were reset
 trusting   has no timeout until a reply begins    gapped     reads the key, and then watches it from the present
+regapped   does so only after it has lost a watch
 """
 import binascii, json, os, socket, sys
 from time import sleep
@@ -82,7 +83,7 @@ def show(records):
 def watch():
     is_again = revision > 0
     request = {"key": KEY, "start_revision": revision + 1 if is_again and FLAW == "resuming" else 0}
-    if FLAW == "gapped":
+    if FLAW == "gapped" or (is_again and FLAW == "regapped"):
         show(ask("kv/range", key=KEY).get("kvs", []))
         for reply in send("watch", {"create_request": request}, None):
             show(event["kv"] for event in reply.get("events", []))

@@ -6,7 +6,7 @@ local at, max, min, now, offers, random, sleep = at, math.max, math.min, now, of
 
 local OUTAGE_PERIODS, SHORTEST_OUTAGE = 2, 60 -- Nothing shows after how many retries a client gives up.
 local LONGEST_RESTART_DELAY, POLL, RESET_INTERVAL, IN_FLIGHT = 5, 1, 1, 0.5
-local START_REQUESTS_MAX = 8
+local LATE_REPLIES_MAX = 8
 
 -- --- verdicts ---
 
@@ -169,6 +169,61 @@ local function restart_store(run)
   hang_store(run, true, "an outage in which the store accepted connections, and then reset them")
 end
 
+---Calls `interrupt`, after which a watcher must fetch the value, once for each request that may be its read. The key
+---changes while the reply is late, so a watch that does not continue from that read misses the change.
+---@type fun(run: client.run, occasion: string, interrupt: fun(run: client.run))
+local function change_during_reads(run, occasion, interrupt)
+  if offers "native" then return native.note_limit("a native run changes no key between a read and a watch") end
+
+  local is_store = {}
+  local count, chosen, delay -- `count` is nil until an interruption is over.
+  for _, machine in ipairs(run.store) do is_store[machine] = true end
+  at("after:request", { member = run.app }, function(_, event)
+    if not count or not is_store[event.peer] or run.sign.has_shown() then return end
+    count = count + 1
+    if count == chosen then delay = run.c:inject("delay", { on = run.store, to = run.app }) end
+  end)
+
+  ---@param number integer? of the request whose reply is late
+  local function begin_trial(number)
+    count = nil
+    client.begin_fault(run)
+    interrupt(run)
+    count, chosen, delay = 0, number, nil
+  end
+
+  begin_trial(nil)
+  if not require_health(run, "no recovery", "a forced " .. occasion) then return end
+
+  run.note = "a watch must begin at the revision of the program's read, or before that read"
+  if count > LATE_REPLIES_MAX then native.note_limit("the key changed at only the last requests of a " .. occasion) end
+  for number = count, max(1, count - LATE_REPLIES_MAX + 1), -1 do
+    begin_trial(number)
+    programs.wait(run, function() return delay or run.sign.has_shown() end)
+    chosen = nil
+
+    if delay then
+      sleep(IN_FLIGHT) -- The store must answer the request first.
+      run.sign.change()
+      delay:undo()
+      local cause = ("a change while the reply to request %d of its %s was late"):format(number, occasion)
+      if not require_health(run, "no recovery", cause) then return end
+    else
+      native.note_limit(
+        ("a request of the recorded %s did not come again, so the key did not change there"):format(occasion))
+    end
+  end
+end
+
+---The watcher loses its connections and misses a change, from which its watch cannot resume.
+---@type fun(run: client.run)
+local function force_reconnection(run)
+  local cut = run.c:inject("isolate", { on = run.app })
+  run.c:reset(run.app)
+  change_and_compact(run)
+  cut:undo()
+end
+
 ---After the first cut, the program's connections are gone. After the second, TCP may deliver what was sent meanwhile.
 ---@type fun(run: client.run)
 local function cut_off_program(run)
@@ -182,6 +237,7 @@ local function cut_off_program(run)
     cut:undo()
     client.check_recovery(run, "the partition")
   end
+  if run.sign.change then change_during_reads(run, "reconnection", force_reconnection) end
 end
 
 ---A watcher that does not read the key at its start can show only later changes.
@@ -209,46 +265,6 @@ local function interrupt_bootstrap(run)
   if not is_healthy then report(run, "no recovery", "the store's bootstrap", time) end
 end
 
----Restarts a watcher once for each request that may be its read, and changes the key while the reply is late.
----A watch that does not continue from that read then misses the change.
----@type fun(run: client.run)
-local function change_during_starts(run)
-  if offers "native" then return native.note_limit("a native run changes no key between a read and a watch") end
-
-  local is_store, count = {}, 0
-  local chosen, delay
-  for _, machine in ipairs(run.store) do is_store[machine] = true end
-  at("after:request", { member = run.app }, function(_, event)
-    if not is_store[event.peer] or run.sign.has_shown() then return end
-    count = count + 1
-    if count == chosen then delay = run.c:inject("delay", { on = run.store, to = run.app }) end
-  end)
-
-  client.begin_fault(run)
-  restart(run)
-  if not require_health(run, "no recovery", "its own restart") then return end
-
-  run.note = "a watch must begin at the revision of the program's read, or before that read"
-  if count > START_REQUESTS_MAX then native.note_limit("the key changed at only the last requests of a start") end
-  for number = count, max(1, count - START_REQUESTS_MAX + 1), -1 do
-    client.begin_fault(run)
-    count, chosen, delay = 0, number, nil
-    restart(run)
-    programs.wait(run, function() return delay or run.sign.has_shown() end)
-    chosen = nil
-
-    if delay then
-      sleep(IN_FLIGHT) -- The store must answer the request first.
-      run.sign.change()
-      delay:undo()
-      local cause = ("a change while the reply to request %d of its start was late"):format(number)
-      if not require_health(run, "no recovery", cause) then return end
-    else
-      native.note_limit("a request of the recorded start did not come again, so the key did not change there")
-    end
-  end
-end
-
 ---@type fun(run: client.run)
 local function start_before_store(run)
   client.prepare(run)
@@ -263,7 +279,7 @@ local function start_before_store(run)
 
   if not starts_well(run) then return report(run, "no recovery", "the store's start", now()) end
   if run.sign.change then require_recovery(run, "the store's start") end
-  if run.sign.reads_at_start then change_during_starts(run) end
+  if run.sign.reads_at_start then change_during_reads(run, "start", restart) end
 end
 
 ---@type check.obstacle

@@ -5,6 +5,7 @@
 --     eternal    its key has no lease                quiet      shows only the changes after its start
 --     forgetful  misses a change during an error     one_read   reads the key once after an error, but no more
 --     gap        misses a change between its first read and its watch
+--     regap      does so at its first read after a reset
 local law = require "law"
 local PACE = 0.5
 
@@ -24,6 +25,7 @@ function rounds.working(p)
 end
 
 function rounds.watches(p, is)
+  local reset_count = is.regap and #p.world.find("reset", p.name)
   local value = p.request("get", function() return p.world.values.k or "none" end)
   if not value then return false end
 
@@ -31,7 +33,8 @@ function rounds.watches(p, is)
   local misses = is.quiet and is_first or is.forgetful and p.has_failed and not is_first
   if value ~= p.seen and not misses then p.print("config is " .. value) end
   if is.one_read and p.has_failed then p.sleep(math.huge) end
-  p.seen = is.gap and is_first and p.world.values.k or value
+  local has_gap = is.gap and is_first or is.regap and not is_first and reset_count > p.reset_count
+  p.seen, p.reset_count = has_gap and p.world.values.k or value, reset_count
   return true
 end
 

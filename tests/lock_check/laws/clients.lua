@@ -17,6 +17,7 @@ law.rows("a flaw fails exactly the rows that provoke it", {
   { "", "" }, { "exits", "" }, { "quitter", "majority restart bootstrap cut first" }, { "fragile", "bootstrap first" },
   { "pinned", "leader partition", false, "no failover" }, { "quiet", "", "watches" }, { "gap", "first", "watches" },
   { "forgetful", "majority restart cut", "watches" }, { "one_read", "majority restart cut first", "watches" },
+  { "regap", "cut", "watches" },
 }, function(traits, failing, only_sign, rule)
   for _, sign in ipairs(only_sign and { only_sign } or SIGNS) do
     for row in pairs(ROWS) do
