@@ -350,7 +350,8 @@ end
 local function has_stopped_serving(first)
   local failure = requests.unseen_writes[1]
   if has_lost_member or not guarantees("progress") or find_writer() or has_lost_member then return false end
-  report_flaw("the cluster stopped serving in the first boot", report.stop(failure, patience()), first.member, "progress")
+  report_flaw("the cluster stopped serving in the first boot", report.stop(failure, patience()), first.member,
+    "progress")
   return true
 end
 

@@ -14,6 +14,14 @@ is "rows with that line" 1 "$(grep -c 'append rejected' out)"
 is "last messages" 2 "$(grep -c 'last message from m' out)"
 lacks 'note: audit\|stacks at the end\|log: .*became leader'
 
+test_case "and the data that a power loss took, although later faults followed"
+mkdir unsynced
+cp plain.lua unsynced
+sed 's/os.fsync(file.fileno())/&; open("notes", "a").write("x" * 5000)/' raft.py >unsynced/raft.py
+chmod +x unsynced/raft.py
+sed 's/^  late:crash()/  client:put("a", "b"); late:power_off(); late:restart()\n  for _ = 1, 9 do sleep(0.1); late:pause(); sleep(0.1); late:resume() end\n&/' behind.lua >loss.lua
+gives 1 'disk lost .* of /data/notes' run loss.lua --server unsynced/plain.lua --server-args short_memory
+
 test_case "lines are chosen by comparison, and a value is followed in base64"
 sed -i 's/cannot decode the saved state/all is well/; s/became leader/FATAL error/' raft.py
 gives 1 'log: .*all is well.*(3 times on m1 m2 m3' run all-restart.lua --server plain.lua --server-args 'short_read base64'

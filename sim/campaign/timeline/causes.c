@@ -582,14 +582,31 @@ static size_t step_to_suspects(struct walk *walk)
     return total + step_to_trigger_notes(walk, CAMPAIGN_SUSPECT_ROWS - total);
 }
 
+/* A driver's server may be unable to use what a power loss has left of its files, and stall only when a quorum needs that
+ * member. `shown` has the members, as bits, whose later loss has a row. */
+static bool is_last_loss_before_stall(const struct walk *walk, const struct sim_event *event, uint64_t *shown)
+{
+    bool is_loss = event->kind == SIM_EVENT_DISK_LOST && event->fields[2] > 0 && event->machine >= 1 &&
+                   event->machine <= SIM_MEMBERS_MAX;
+    if (!is_loss || walk->timeline->judge != CHECK_PROGRESS || !sim_trail_has_quotes(walk->timeline->trail)) {
+        return false;
+    }
+
+    uint64_t before = *shown;
+    *shown |= UINT64_C(1) << (event->machine - 1);
+    return *shown != before;
+}
+
 /* Damage to data and a holder's giving up act long afterwards, so their distance says nothing. Returns how many rows
  * they need. */
 static size_t step_to_lasting_causes(struct walk *walk)
 {
     size_t count = 0;
+    uint64_t shown = 0;
     for (size_t i = walk->count; i > 0 && count < CAMPAIGN_LASTING_ROWS; i--) {
         const struct campaign_kept *kept = walk->rows[i - 1].kept;
         if (kept->event.kind == SIM_EVENT_LEASE_GIVEN_UP ||
+            is_last_loss_before_stall(walk, &kept->event, &shown) ||
             (kept->period && sim_fault_row(kept->period->kind)->damages)) {
             walk->rows[i - 1].distance = 0;
             count++;
