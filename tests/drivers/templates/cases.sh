@@ -21,7 +21,7 @@ has 'reply: .\(ABSENT\|VALUE first\)'
 lacks '0\.0\.0\.0\|redirect()'
 plain "$named"' local get = d.get; function d.get(...) get(...) end'
 gives 1 "hint: .*the driver's get is wrong" server d.lua
-has 'reply: .VALUE v'
+has 'reply: .VALUE 631'
 
 test_case "the fuzzer restarts no member of a server in memory"
 kv 'memory flat-keys' 'tolerates = { crash = false }'
