@@ -59,7 +59,7 @@ pair 'did not return to service' refuses 'm.incarnation > 1' 'm.incarnation > 2'
 
 audit() { echo "client:put('k', 'w'); sleep(1); expect(c:audit { steps = { '$1' } })"; }
 pair 'does not catch up' driven true 'now() < 4' \
-    'function d.status(m) local r = old.status(m); if m.id == 2 and X then r.commit = 1 end; return r end' "$(audit catch_up)"
+    'function d.status(m) local r = old.status(m); if m.id == 2 then r.commit = X and 1 or m.cluster.commit end; return r end' "$(audit catch_up)"
 pair 'does not stay the leader' reports 'v + now() // 2' 'v + math.min(now() // 2, 2)' term "$(audit idle)"
 pair 'members disagree' driven true 'now() < 4' \
     'function d.get_own(m, key) return m.id == 2 and X and "v" or old.get_own(m, key) end' "$(audit catch_up)"
