@@ -82,6 +82,24 @@ condition("nats", "abandoned-catch-up", { absent = "m3", waited = 195, granted =
     }, 200)
   end)
 
+condition("nats", "longer-log-refuses", { absent = "m3", term = 4, index = 11, granted = "false", asked = 190 },
+  { absent = "m2", term = 2, index = 14, granted = "true", asked = 70 }, function(f)
+    return run_of({ member = "m1", step = "turn", absent = f.absent }, {
+      event(0, "m1", "start"), event(0, "m2", "start"), monitors(8, "m1"), monitors(8, "m2"),
+      log(f.asked, "m2", ("kv] Sending out voteRequest {term:9 lastTerm:%d lastIndex:%d"):format(f.term, f.index)),
+      log(191, "m1", "kv] Sending a voteResponse &{granted:" .. f.granted),
+      log(195, "m1", "kv] Sending out voteRequest {term:10 lastTerm:2 lastIndex:14"),
+      log(196, "m2", "kv] Sending a voteResponse &{granted:false"),
+    }, 200)
+  end)
+
+condition("nats", "short-snapshot", { absent = "m3", ran = 8, group = "_meta_" },
+  { absent = "m2", ran = 60, group = "kv" }, function(f)
+    return run_of({ member = "m1", step = "turn", absent = f.absent }, {
+      monitors(f.ran, "m2"), log(58, "m2", f.group .. "] Snapshot corrupt, too short"),
+    }, 200)
+  end)
+
 condition("nats", "misnumbered-log", { victim = "m2", failed = 199 }, { victim = "m1", failed = 100 }, function(f)
   return run_of({ member = "m1", step = "turn", absent = "m3" }, {
     event(0, "m2", "start"), monitors(8, "m2"), event(18, f.victim, "disk lost", { text = "S-R3F-kv/msgs/1.blk" }),

@@ -4,6 +4,7 @@
 -- these: a flipped bit, a power loss, a deposed leader.
 
 local ELECTION_TIME = 20 -- A cut-off leader accepts writes for at most that long before it has a successor.
+local STALL_TIME = 120 -- A turn waits that long for a write.
 local WRITE_BACK = 60 -- The kernel makes a write durable within that time.
 
 -- The line ends "than ours: 2:5 vs 1:9", and in later releases "than/equal to ours: [2:5] vs [1:9]".
@@ -558,6 +559,40 @@ local function is_log_misnumbered(run)
   return member ~= nil and run:select("disk lost", "%-" .. group_of(run, member) .. "/msgs/", member)[1] ~= nil
 end
 
+---Two members of the turn keep campaigning. One log ends in a later term, the other is longer, and neither gets a vote.
+---@type fun(run: table): boolean
+local function is_longer_log_refusing(run)
+  local candidates = {}
+  for _, start in ipairs(run.finding.step == "turn" and run:select("start") or {}) do
+    local request = table.remove(raft_lines(run, start.machine, "Sending out voteRequest"))
+    local reply = table.remove(raft_lines(run, start.machine, "Sending a voteResponse"))
+    local is_refusing = reply and reply.text:find "granted:false" and run.time - reply.time < STALL_TIME
+    if request and is_refusing and run.time - request.time < STALL_TIME and is_connected(run, start.machine) then
+      local term, index = request.text:match "lastTerm:(%d+) lastIndex:(%d+)"
+      table.insert(candidates, { term = tonumber(term), index = tonumber(index) })
+    end
+  end
+
+  for _, newer in ipairs(candidates) do
+    for _, longer in ipairs(candidates) do
+      if newer.term > longer.term and newer.index < longer.index then return true end
+    end
+  end
+  return false
+end
+
+---A needed member found its newest snapshot of the metadata incomplete, and has not run the bucket's replica since.
+---@type fun(run: table): boolean
+local function is_metadata_snapshot_short(run)
+  for _, line in ipairs(run:select("log", "_meta_%] Snapshot corrupt, too short")) do
+    local member = line.machine
+    local monitor = table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main", member))
+    local is_needed = member == run.finding.member or run.finding.step == "turn" and is_connected(run, member)
+    if is_needed and monitor and monitor.time < line.time and not has_lost_assignment(run, member) then return true end
+  end
+  return false
+end
+
 local STALLED = "progress: mN serves no write while a minority is cut off"
 local NOT_FOLLOWING = "progress: *is not ready or does not follow the leader"
 
@@ -579,6 +614,17 @@ return {
     id = "abandoned-catch-up", title = "A member never campaigns if its leader fails during its catch-up",
     symptoms = { STALLED },
     cause = is_catch_up_abandoned,
+  },
+  {
+    id = "longer-log-refuses", title = "A member refuses its vote to a newer log that is shorter than its own",
+    symptoms = { STALLED },
+    cause = is_longer_log_refusing,
+  },
+  {
+    id = "short-snapshot", title = "A member forgets its streams after a crash while it writes a snapshot",
+    symptoms = { STALLED },
+    consequences = { NOT_FOLLOWING },
+    cause = is_metadata_snapshot_short,
   },
   {
     id = "misnumbered-log", title = "A follower repairs its log for ever after a power loss has torn it",
