@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/conclusion.h"
 
+#include "sim/base/affixes.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/modes/advice.h"
@@ -44,11 +45,20 @@ static void add_scenario(struct campaign_conclusion *conclusion, const struct ca
     }
 }
 
+/* A first boot that the command has added can fail a campaign, but cannot pass one in place of its scenarios. */
+static bool is_passed_first_boot(const struct campaign *campaign, const struct campaign_tally *tally)
+{
+    return campaign->tallied > tally->runs &&
+           sim_ends_with(tally->scenario->file, "servers/first-boot.lua") &&
+           !campaign_verdict_fails(campaign_verdict_of(tally));
+}
+
 static bool has_checked_nothing(const struct campaign *campaign)
 {
     uint64_t inapplicable = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
-        inapplicable += campaign->tallies[i].inapplicable;
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        inapplicable += is_passed_first_boot(campaign, tally) ? tally->runs : tally->inapplicable;
     }
 
     /* `faultline merge` decides for a shard that was given no seed. */

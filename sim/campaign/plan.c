@@ -179,6 +179,13 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
     return is_good;
 }
 
+static bool add_first_boot(struct campaign_plan *plan, const struct campaign_plan_options *options,
+                           char error[SCRIPT_TEXT_MAX])
+{
+    const struct campaign_plan_options own = {.target = options->first_boot_target};
+    return add_file(plan, options->first_boot, true, &own, error);
+}
+
 static uint64_t seeds_of(const struct campaign_unit *unit)
 {
     return unit->seed_last - unit->seed_first + 1;
@@ -202,7 +209,10 @@ uint64_t campaign_unit_task_count(const struct campaign_plan *plan, const struct
 
 static bool takes_turns(const struct campaign_plan *plan, const struct campaign_plan_options *options)
 {
-    return sim_target_or_default(options->target)->is_fuzzing && plan->unit_count > 1 && !options->exhaust;
+    /* Units can alternate seed by seed only if they have the same seeds, and a first boot has just one. */
+    bool cannot_alternate = options->is_endless && options->first_boot;
+    bool wants_turns = sim_target_or_default(options->target)->is_fuzzing || cannot_alternate;
+    return wants_turns && plan->unit_count > 1 && !options->exhaust;
 }
 
 /* Tasks of all units together. When endless they go seed by seed, else each unit has its own. */
@@ -308,6 +318,9 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
     if (is_good && plan->unit_count == 0) {
         explain_nothing(plan, options, error);
         is_good = false;
+    }
+    if (is_good && options->first_boot) {
+        is_good = add_first_boot(plan, options, error);
     }
     plan->unused_tag = find_unused_tag(plan, options);
     if (is_good && plan->unused_tag && sim_target_or_default(options->target)->is_strict) {

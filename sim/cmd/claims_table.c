@@ -85,11 +85,12 @@ void cmd_print_claims_beside_model(const struct campaign *model, const struct ca
 }
 
 /* A file may define other scenarios for each target, by asking `offers`. */
-static bool has_same_scenarios(const struct campaign *a, const struct campaign *b)
+/* A first boot is the server's last unit. It has no claim, and no counterpart on the model. */
+static bool has_same_scenarios(const struct campaign *model, const struct campaign *server)
 {
-    bool is_same = a->tally_count == b->tally_count;
-    for (size_t i = 0; is_same && i < a->tally_count; i++) {
-        is_same = strcmp(a->tallies[i].scenario->name, b->tallies[i].scenario->name) == 0;
+    bool is_same = model->tally_count + (server->options->plan.first_boot != NULL) == server->tally_count;
+    for (size_t i = 0; is_same && i < model->tally_count; i++) {
+        is_same = strcmp(model->tallies[i].scenario->name, server->tallies[i].scenario->name) == 0;
     }
     return is_same;
 }
@@ -101,6 +102,7 @@ bool cmd_run_model(const struct campaign *server, struct campaign_options *optio
     options->plan.target = &sim_target_builtin;
     options->plan.is_endless = false;
     options->plan.exhaust = NULL;
+    options->plan.first_boot = NULL;
     (void)fflush(stdout);
     if (server->stopped != 0 || !campaign_run(model, options, error)) {
         return false;

@@ -242,7 +242,8 @@ static bool runs_default_server_fuzzer(const struct run *run)
 static bool tests_whole_server(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    bool runs_five_failures = plan->path_count == 1 && strstr(plan->paths[0], "servers/claims");
+    bool runs_five_failures =
+        plan->kind == CAMPAIGN_SCENARIOS && plan->path_count == 1 && strstr(plan->paths[0], "servers/claims");
     bool has_selection = plan->filter || plan->scenario || plan->tag || plan->claim;
     bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
     return (runs_default_server_fuzzer(run) || runs_five_failures) && !has_selection && is_ordinary;
@@ -360,7 +361,8 @@ static bool open_target(struct run *run)
     const char *name = run->command->name;
     return cmd_native_allows(options, name, run->campaign.verify ? "--verify" : NULL) &&
            cmd_native_allows(options, name, run->coverage_path ? "--coverage" : NULL) &&
-           cmd_plan_use_core(&run->plan, name) && (!options->native || cmd_native_begin(&run->plan, name));
+           cmd_plan_use_core(&run->plan, name) && (!options->native || cmd_native_begin(&run->plan, name)) &&
+           (!tests_whole_server(run) || cmd_plan_add_suspect_boot(&run->plan, name));
 }
 
 static bool sweeps_description(const struct run *run)
@@ -554,9 +556,6 @@ int cmd_run_finish(struct run *run, struct cmd_line *arguments, bool is_read)
             }
             prepare(run);
             status = run_campaign(run);
-            if (status == CMD_HELD && tests_whole_server(run)) {
-                status = cmd_server_check_first_boot(&run->plan);
-            }
         }
     }
     report_db_lock_release(&run->db_lock);

@@ -15,6 +15,7 @@
 #include "sim/cmd/last.h"
 #include "sim/cmd/server_hints.h"
 #include "sim/drivers/drivers.h"
+#include "sim/script/catalogue/catalogue.h"
 #include "sim/server/machine/arguments.h"
 #include "sim/server/server.h"
 #include "sim/target/hooks.h"
@@ -227,7 +228,7 @@ static int run_file(struct suite *suite, const char *path, uint64_t seed_ns)
                                              .unsupported = on_unsupported,
                                              .attempted = on_attempt};
     suite->is_terminal = isatty(STDERR_FILENO);
-    suite->file = script_open_for(target, cmd_find_scenarios(path), NULL, 0, error);
+    suite->file = script_open_for(target, path, NULL, 0, error);
     if (!suite->file) {
         fprintf(stderr, "faultline server: %s\n", error);
         return CMD_WRONG;
@@ -244,21 +245,47 @@ static int run_file(struct suite *suite, const char *path, uint64_t seed_ns)
     return status;
 }
 
-int cmd_server_check_first_boot(struct cmd_plan *plan)
+/* The plan's target has learned from the boot. So the server is opened again, just as a replay of the boot opens it. */
+bool cmd_plan_add_suspect_boot(struct cmd_plan *plan, const char *command)
 {
-    if (!driver_maybe_repeat_first_boot(&plan->target)) {
+    if (!driver_has_suspect_boot(&plan->target)) {
+        return true;
+    }
+
+    char error[SERVER_ERROR_MAX];
+    struct server_options server = cmd_server_options(&plan->options);
+    server.repeats_first_boot = true;
+    struct sim_target *target = server_open(&driver_products, &server, error);
+    if (!target) {
+        fprintf(stderr, "faultline %s: --server: %s\n", command, error);
+        return false;
+    }
+
+    cmd_choices_apply(&plan->choices, target);
+    target->is_fuzzing = false;
+    script_catalogue_share(target);
+    plan->options.first_boot = cmd_find_scenarios("servers/first-boot.lua");
+    plan->options.first_boot_target = target;
+    return true;
+}
+
+static int check_suspect_boot(struct cmd_plan *plan)
+{
+    if (!cmd_plan_add_suspect_boot(plan, "server")) {
+        return CMD_WRONG;
+    }
+    if (!plan->options.first_boot) {
         return CMD_HELD;
     }
 
     struct campaign_plan_options options = plan->options;
+    options.target = options.first_boot_target;
     options.seed_first = options.seed_last = 1;
     options.param_count = 0;
-    options.faults = plan->target.faults = NULL;
-    plan->target.is_fuzzing = false;
 
     /* A boot is suspect only after the driver has read a value. */
     struct suite suite = {.plan = &options, .is_first_boot = true, .attempts.has_found_value = true};
-    int status = run_file(&suite, "servers/first-boot.lua", plan->seed_ns);
+    int status = run_file(&suite, options.first_boot, plan->seed_ns);
     server_arguments_release(&suite.unsupported);
     return suite.is_unjudged ? CMD_UNJUDGED : status;
 }
@@ -271,9 +298,9 @@ int cmd_server_checks_run(struct cmd_plan *plan)
     cmd_print_trial(&plan->target, stdout);
 
     struct suite suite = {.plan = &plan->options};
-    int status = run_file(&suite, "servers/checks.lua", plan->seed_ns);
+    int status = run_file(&suite, cmd_find_scenarios("servers/checks.lua"), plan->seed_ns);
     if (status == CMD_HELD) {
-        status = cmd_server_check_first_boot(plan);
+        status = check_suspect_boot(plan);
     }
 
     print_summary(&suite);

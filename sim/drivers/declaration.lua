@@ -342,6 +342,7 @@ local function plan_trial(members)
   local is_scalable = driver.protocol or shared.is_template.start and shared.template_start.depends_on_size()
   native.plan_trial(native.json_encode(shared.learned), {
     is_wanted = is_wanted, is_short_form = shared.is_short, has_templates = has_templates,
+    has_join = driver.join ~= nil,
     has_open_size = is_wanted and is_plain and is_scalable and not (driver.cluster or {}).members,
   })
 end

@@ -10,8 +10,7 @@ extern const struct server_products driver_products;
 
 /* What a driver's trial boot has learned, as lines for people; NULL if it had none. */
 const char *driver_trial_report(const struct sim_target *target);
-/* Returns false unless the server may have misbehaved in that boot. Otherwise each further run of this copy of the target
- * repeats the boot with checks, in place of its scenario. */
-bool driver_maybe_repeat_first_boot(struct sim_target *target);
+/* Whether the server may have misbehaved in that boot, in a way that this target's runs do not repeat. */
+bool driver_has_suspect_boot(const struct sim_target *target);
 
 #endif

@@ -186,6 +186,20 @@ static void end_member(struct server_node *node)
     }
 }
 
+/* In a first boot, m1 has served before such a member starts, whether or not a poll has found m1 ready yet. */
+static bool is_in_first_join(const struct server_node *node)
+{
+    const struct driver_trial *trial = &run_of(node)->file->trial;
+    return trial->is_running && trial->has_join && node->machine->number > 1 && node->served_hash == 0;
+}
+
+/* A shell or a runtime turns a fatal signal into a status above 128. */
+static bool has_reported_crash(const struct server_node *node)
+{
+    return server_crash_is_recent(&node->crash, node->world->now_ns) ||
+           server_is_crash_signal(node->exit_status - 128);
+}
+
 /* A server may refuse a bootstrap that the scenario has spoilt. Otherwise, one that never gets going has probably been given a wrong command. */
 static enum member_end explain_exit(struct server_node *node, struct server_exit_words *out)
 {
@@ -195,12 +209,16 @@ static enum member_end explain_exit(struct server_node *node, struct server_exit
     if (node->exit_signal == 0 && !node->crash.is_final && driver_is_misconfigured(run, node->machine)) {
         return MEMBER_END_BOOTSTRAP;
     }
-    if (!node->container && node->exit_signal == 0 && !node->machine->is_leaving && !run->was_ready &&
+
+    bool is_joining = is_in_first_join(node);
+    bool doubts_command = is_joining ? !has_reported_crash(node) : !run->was_ready;
+    if (!node->container && node->exit_signal == 0 && !node->machine->is_leaving && doubts_command &&
         node->machine->life == 1 && sim_disk_damage(node->machine->disk)->error_count == 0 &&
         !server_has_unsupported(node)) {
         sim_world_halt(node->world, SIM_HALT_USAGE,
-                       "%s: start: %s exited with status %d before any member was ready%s. Last output: %s",
+                       "%s: start: %s exited with status %d before %s%s. Last output: %s",
                        run->file->sources.items[0].path, node->machine->name, node->exit_status,
+                       is_joining ? "it had joined; check `join`" : "any member was ready",
                        node->exit_status == 0 ? " (a server must stay in the foreground)" : "",
                        line && line[0] ? line : "none");
     }

@@ -12,6 +12,7 @@ struct driver_trial {
     bool is_wanted;
     bool is_short_form;
     bool has_templates; /* For requests, which are useless without the shapes of their replies. */
+    bool has_join;      /* The other members start once m1 has stored a value. */
     bool is_running;
     bool is_repeated;        /* Each run is this boot again, in place of its scenario. */
     bool has_failed;         /* The server has exited or stopped serving, so that no scenario could run. */
@@ -23,9 +24,8 @@ struct driver_trial {
     struct server_arguments learned; /* JSON, with which each Lua state starts. */
     struct server_arguments result;  /* Changes places with it after the trial. */
     struct server_arguments report;
-    struct server_arguments logs[SIM_MEMBERS_MAX + 1];  /* Each member's first and last lines. */
-    uint64_t election_ns;                               /* 0 unless it replaces the driver's. */
-    uint64_t initial_election_ns, initial_capabilities; /* Of the target, before the trial. */
+    struct server_arguments logs[SIM_MEMBERS_MAX + 1]; /* Each member's first and last lines. */
+    uint64_t election_ns;                              /* 0 unless it replaces the driver's. */
     bool has_leader;
     bool reads_log;
     bool has_stale_reads;

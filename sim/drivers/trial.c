@@ -2,7 +2,7 @@
  *
  * The command learns from a boot in which nothing is checked. An ordinary run can then repeat that boot with its checkers
  * and sinks: if the user asks for it, if the server has failed before anything could be learned, or if the server has
- * misbehaved later in the boot, and a command that tests it as a whole would otherwise pass. */
+ * misbehaved later in the boot, and the command tests it as a whole. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
 #include "sim/drivers/lua_driver.h"
@@ -42,6 +42,7 @@ int driver_plan_trial(lua_State *lua)
     file->trial.is_wanted = flag_at(lua, 2, "is_wanted");
     file->trial.is_short_form = flag_at(lua, 2, "is_short_form");
     file->trial.has_templates = flag_at(lua, 2, "has_templates");
+    file->trial.has_join = flag_at(lua, 2, "has_join");
     file->hooks.has_open_size = flag_at(lua, 2, "has_open_size");
     return 0;
 }
@@ -450,8 +451,6 @@ bool driver_learn(struct server *server, char *error)
         swap_knowledge(trial);
     }
 
-    trial->initial_capabilities = server->target.capabilities;
-    trial->initial_election_ns = server->target.default_election_ns;
     if (trial->has_leader) {
         server->target.capabilities |= SIM_CAN(LEADER);
     }
@@ -461,23 +460,13 @@ bool driver_learn(struct server *server, char *error)
     return is_good;
 }
 
-bool driver_maybe_repeat_first_boot(struct sim_target *target)
+bool driver_has_suspect_boot(const struct sim_target *target)
 {
     if (!target->hooks) {
         return false;
     }
-    struct server *server = target->context;
-    struct driver_file *file = server->driver_state;
-    if (!file->trial.is_suspect || file->trial.is_repeated) {
-        return false;
-    }
-
-    swap_knowledge(&file->trial);
-    target->capabilities = file->trial.initial_capabilities;
-    target->default_election_ns = file->trial.initial_election_ns;
-    server->options.repeats_first_boot = true;
-    repeat_in_each_run(file);
-    return true;
+    const struct driver_file *file = ((const struct server *)target->context)->driver_state;
+    return file->trial.is_suspect && !file->trial.is_repeated;
 }
 
 const char *driver_trial_report(const struct sim_target *target)

@@ -15,6 +15,7 @@
 #include <string.h>
 
 static const struct sim_target *covered;
+static const struct sim_target *also_covered; /* The same system, opened again; or NULL. */
 static sim_log_parser log_parser;
 static struct script_sources sources;
 static struct script_bugs affecting;
@@ -175,7 +176,7 @@ bool script_catalogue_open(const struct sim_target *target, const char *path, si
     script_sources_release(&sources);
     memset(&sources, 0, sizeof sources);
     script_bugs_release(&affecting);
-    covered = NULL;
+    covered = also_covered = NULL;
     if (!script_source_add(&sources, path, NULL, error)) {
         return false;
     }
@@ -188,9 +189,16 @@ bool script_catalogue_open(const struct sim_target *target, const char *path, si
     return covered != NULL;
 }
 
+void script_catalogue_share(const struct sim_target *target)
+{
+    also_covered = target;
+}
+
 bool script_catalogue_covers(const struct sim_target *target)
 {
-    return covered && target && target->context == covered->context;
+    return covered && target &&
+           (target->context == covered->context ||
+            (also_covered && target->context == also_covered->context));
 }
 
 const struct script_bugs *script_catalogue_bugs(const struct sim_target *target)

@@ -19,6 +19,8 @@ extern const unsigned char script_catalogue_matching[]; /* matching.lua */
  * On failure, writes file, line and cause to `error`. */
 bool script_catalogue_open(const struct sim_target *target, const char *path, sim_log_parser parse,
                            char error[SCRIPT_TEXT_MAX]);
+/* The open catalogue, if any, also covers this target, which is the same system opened again. */
+void script_catalogue_share(const struct sim_target *target);
 /* `target` may be NULL. */
 bool script_catalogue_covers(const struct sim_target *target);
 /* The entries that affect the target's version, or all if that is unknown. NULL without a catalogue. */

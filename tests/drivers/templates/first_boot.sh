@@ -33,10 +33,48 @@ for flaw in 'drop:history: a read missed a write' 'forget:durability: a restart'
     lacks "get is wrong"
     eval "gives 1 '^${flaw#*:}' $(sed -n 's/^ *replay: [^ ]*//p' out)"
 done
-gives 1 '^FAILS  the first boot' fuzz --server d.lua --seeds 1 --jobs 1
+
+# agrees STATUS SUMMARY ARGUMENT…: a campaign, its reports and the readers of its results file give one verdict.
+agrees() {
+    verdict=$1 summary=$2
+    shift 2
+    gives "$verdict" "$summary" "$@" --server d.lua --seeds 1 --json r.json --junit r.xml --html r.html --db r.db
+    for report in r.json r.xml r.html; do
+        grep -q 'servers/first-boot.lua' $report || fail "$report lacks the first boot"
+    done
+    grep -q "^ \"status\": $verdict" r.json || fail "r.json has another status"
+    [ "$(grep -c '<failure' r.xml)" = $((verdict == 1)) ] || fail "r.xml has another verdict"
+    gives "$verdict" "$summary" "$1" --resume --db r.db
+    gives "$verdict" "$summary" merge r.db -o merged.db
+    gives "$verdict" "$summary" report merged.db -o r.html
+    rm merged.db
+}
+
+test_case "the status, the summary line and every report agree about that boot"
+echo '[scenario: the first boot] assertion: *' >known.txt
+agrees 0 '^known findings' fuzz --jobs 1 --known known.txt
+agrees 1 '^2 scenarios: 1 held, 1 did not' fuzz --jobs 2
 gives 1 '^assertion: m1 exited' replay last
-echo 'assertion: *' >known.txt
-gives 0 '^known  the first boot' fuzz --server d.lua --seeds 1 --jobs 1 --known known.txt
+lacks 'warning: the'
+
+test_case "campaigns with other seeds have the same boot, which counts once"
+gives 1 'violated  *the first boot' fuzz --server d.lua --seeds 2..2 --jobs 1 --db other.db
+gives 1 '^2 scenarios: 1 held, 1 did not (3 runs)' merge r.db other.db -o both.db
+
+test_case "the five failures have that boot too, but it cannot pass in their place"
+gives 1 'violated  *the first boot  (1 seed' run --brief --server d.lua --jobs 1 --time 60s --fail-fast
+agrees 3 'no scenario applies' run --brief --jobs 1 --known known.txt
+
+test_case "a crash in a join is a finding, and a plain exit is a mistake, whenever the first member is found ready"
+for pace in '' late; do
+    joins() { short "./store $pace {join}" ':8080 PUT {key} {value}' ':8080 GET {key}' "join = '$1'"; }
+    joins quit
+    plays 2 'exited with status 1 before it had joined' ''
+    for crash in abort 'panic quit'; do
+        joins "$crash"
+        plays 1 '^assertion: m[23] exited' ''
+    done
+done
 
 test_case "a user's scenario keeps its own verdict, and a driver may allow the flaw"
 store boot-drop

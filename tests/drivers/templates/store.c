@@ -5,6 +5,8 @@
  *   http      speak HTTP, with /KEY             slash     redirect to /KEY/        303   answer a write with that
  *   status1   exit with 1 after SIGTERM         panic     and panic first          msgget  make that call
  *   numbered  an absent key's reply has a number, which differs for "lost"
+ *   late      start after a second              quit      then exit with 1, after a panic with that word
+ *   abort     or abort
  *   boot-drop, boot-forget, boot-abort, boot-hang: flaws that only the keys of a first boot bring out
  *
  * $STORED is its acknowledgement. A key that begins with "odd" gets $ODD, and neither it nor "lost" is stored. After a
@@ -158,6 +160,15 @@ int main(int argc, char **argv)
     panics = has("panic");
     signal(SIGPIPE, SIG_IGN);
     signal(SIGTERM, has("status1") ? stop : SIG_DFL);
+    if (has("late")) {
+        sleep(1);
+    }
+    if (has("quit")) {
+        stop(0);
+    }
+    if (has("abort")) {
+        abort();
+    }
     if (has("msgget")) {
         msgget(IPC_PRIVATE, 0);
     }
