@@ -9,8 +9,8 @@
 
 /* Tests the plan's server on the plan's seeds, and prints one line per check. Returns an exit status. */
 int cmd_server_checks_run(struct cmd_plan *plan);
-/* Sets the options' first_boot and its target, if the server may have misbehaved in a driver's first boot. Returns false
- * after printing an error. */
+/* Sets the options' first_boot and its target, if the server may have misbehaved in a driver's first boot.
+ * Returns false after printing an error. */
 bool cmd_plan_add_suspect_boot(struct cmd_plan *plan, const char *command);
 /* Runs a seed twice more, then prints where the runs diverge and what may cause it. Removes the
  * target's observer. */
