@@ -40,6 +40,22 @@ scenario "a survivor is forced that had not run for a minute before the blackout
   end,
 }
 
+-- Up to release 0.11.0, the file had only its first eight bytes.
+scenario "a forced survivor opens the database of an earlier release" {
+  seeds = 4, cluster = { commit_interval = 100*ms },
+  run = function(c)
+    c:await_healthy()
+    local survivor = choose(c:members())
+    expect(c:client { endpoints = survivor }:put("k", "v"))
+    sleep(2*s)
+    survivor:crash()
+    survivor:disk { truncate = 8, file = "/db" }
+
+    force_after_blackout(c, survivor)
+    expect(c:client { endpoints = survivor }:get("k") == "v", "the survivor keeps the write")
+  end,
+}
+
 -- The process ends before it syncs the commit index, and the power fails before the kernel's write-back.
 scenario "a forced survivor keeps what its database has committed" {
   seeds = 20, cluster = { commit_interval = 100*ms },
