@@ -74,10 +74,11 @@ condition("nats", "lost-assignment, in a turn", { absent = "m3" }, { absent = "m
   }, 200)
 end)
 
-condition("nats", "abandoned-catch-up", { absent = "m3", waited = 195, granted = "false" },
-  { absent = "m2", waited = 100, granted = "true" }, function(f)
+condition("nats", "abandoned-catch-up", { absent = "m3", waited = 165, granted = "false", campaigned = 60 },
+  { absent = "m2", waited = 70, granted = "true", campaigned = 170 }, function(f)
     return run_of({ member = "m1", step = "turn", absent = f.absent }, {
       event(0, "m2", "start"), monitors(8, "m2"), log(f.waited, "m2", "kv] Not switching to candidate, catching up"),
+      log(f.campaigned, "m2", "kv] Sending out voteRequest {term:9 lastTerm:2 lastIndex:14"),
       log(198, "m2", "kv] Sending a voteResponse &{granted:" .. f.granted),
     }, 200)
   end)

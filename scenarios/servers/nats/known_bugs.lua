@@ -545,11 +545,16 @@ local function still_logging(run, pattern)
   end
 end
 
----The member still waits for the entries of a leader that is gone, and refuses its vote to the only candidate.
+---The member still waits for the entries of a leader that is gone, and refuses its vote to the only candidate. Each
+---request for a vote restarts its timer, so its last timeout can lie far back.
 ---@type fun(run: table): boolean
 local function is_catch_up_abandoned(run)
-  local member = still_logging(run, "Not switching to candidate, catching up")
-  return member ~= nil and member == still_logging(run, "Sending a voteResponse .*granted:false")
+  local member = still_logging(run, "Sending a voteResponse .*granted:false")
+  local timeout = member and table.remove(raft_lines(run, member, "Not switching to candidate, catching up"))
+  if not timeout or run.time - timeout.time >= STALL_TIME then return false end
+
+  local campaign = table.remove(raft_lines(run, member, "Sending out voteRequest"))
+  return not campaign or campaign.time < timeout.time
 end
 
 ---A power loss took entries from a follower's log, whose store now gives each new entry another index.
