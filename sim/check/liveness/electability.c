@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/electability.h"
 
-#include "core/raft/id_set.h"
 #include "sim/check/raft/observed/rules.h"
 #include "sim/check/state.h"
 
@@ -19,11 +18,21 @@ void check_elector_read_wal(const struct check *check, uint32_t member, struct c
                                                                    &elector->last_index);
 }
 
+/* A set is in ascending order. */
 static struct raft_id_set ids_of(const struct check_electorate *electorate)
 {
     struct raft_id_set ids = {0};
     for (uint32_t i = 0; i < electorate->count; i++) {
-        (void)raft_id_set_add(&ids, electorate->voters[i]->id);
+        raft_id id = electorate->voters[i]->id;
+        if (check_is_listed(&ids, id)) {
+            continue;
+        }
+
+        uint32_t slot = ids.count++;
+        for (; slot > 0 && ids.ids[slot - 1] > id; slot--) {
+            ids.ids[slot] = ids.ids[slot - 1];
+        }
+        ids.ids[slot] = id;
     }
     return ids;
 }
