@@ -65,7 +65,8 @@ void member_database_open(struct member *member)
     if (is_new) {
         database->file = disk->create(disk->context, TOKEN_CREATED, file_name);
     }
-    disk->sync_directory(disk->context, TOKEN_NAMED, ""); /* An earlier process may have ended before this sync. */
+    /* An earlier process may have ended before this sync. */
+    disk->sync_directory(disk->context, TOKEN_NAMED, "");
     if (is_new) {
         return;
     }
@@ -109,10 +110,8 @@ static void encode_record(const struct member *member, uint8_t record[RECORD_BYT
 void member_database_done(struct member *member, uint64_t token, enum disk_status status)
 {
     static const char *const doings[] = {
-        [TOKEN_CREATED] = "db: create: found ",
-        [TOKEN_ALLOCATED] = "db: allocate: found ",
-        [TOKEN_WRITTEN] = "db: write: found ",
-        [TOKEN_COMMITTED] = "db: sync: found ",
+        [TOKEN_CREATED] = "db: create: found ",       [TOKEN_ALLOCATED] = "db: allocate: found ",
+        [TOKEN_WRITTEN] = "db: write: found ",        [TOKEN_COMMITTED] = "db: sync: found ",
         [TOKEN_NAMED] = "db: sync directory: found ",
     };
     if (status != DISK_OK) {
