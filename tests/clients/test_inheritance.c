@@ -5,7 +5,7 @@
 
 #include <criterion/criterion.h>
 
-enum { LEASE = 5, EARLY_LEASE, LATE_LEASE, BACKUP = 4 };
+enum { LEASE = 5, EARLY_LEASE, LATE_LEASE, REVOKED_EARLY, REVOKED_LATE, MAYBE_REVOKED, BACKUP = 4 };
 
 static void grant(int64_t lease, int64_t revision)
 {
@@ -13,16 +13,28 @@ static void grant(int64_t lease, int64_t revision)
               (struct wire_response){.lease = lease, .ttl_s = 60, .revision = revision});
 }
 
+static void revoke_lease(int64_t lease, int64_t revision)
+{
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_REVOKE, .lease = lease}),
+              (struct wire_response){.revision = revision});
+}
+
 static void open_and_lose_cluster(void)
 {
     box_open();
     grant(LEASE, 1);
+    grant(REVOKED_EARLY, 1);
+    grant(REVOKED_LATE, 1);
+    grant(MAYBE_REVOKED, 1);
     box_put("a", "old", 0, 2);
     box_put("a", "saved", 0, 3);
     grant(EARLY_LEASE, 3);
+    revoke_lease(REVOKED_EARLY, 3);
+    (void)box_send(1, (struct wire_request){.kind = WIRE_LEASE_REVOKE, .lease = MAYBE_REVOKED});
     box_put("leased", "1", LEASE, BACKUP);
     (void)box_send(1, (struct wire_request){.kind = WIRE_BACKUP});
     grant(LATE_LEASE, BACKUP);
+    revoke_lease(REVOKED_LATE, BACKUP);
     box_put("late", "1", 0, 5);
     for (uint32_t member = 1; member <= 3; member++) {
         check_down(box.check, ++box.now, member, false);
@@ -102,6 +114,43 @@ Test(clients_inheritance, a_backup_has_the_earlier_leases_without_keys)
     box_expect_silence();
     deny(EARLY_LEASE);
     box_expect(CHECK_LEASE, "lease ended early");
+}
+
+static void confirm(enum wire_request_kind kind, int64_t lease)
+{
+    box_reply(box_send(1, (struct wire_request){.kind = kind, .lease = lease, .ttl_s = 60}),
+              (struct wire_response){.lease = lease, .ttl_s = 60, .granted_s = 60, .revision = BACKUP});
+}
+
+Test(clients_inheritance, a_backup_has_the_earlier_revocations)
+{
+    restore(0);
+    confirm(WIRE_LEASE_TIME_TO_LIVE, REVOKED_LATE);
+    confirm(WIRE_LEASE_TIME_TO_LIVE, MAYBE_REVOKED);
+    deny(REVOKED_EARLY);
+    box_expect_silence();
+    confirm(WIRE_LEASE_TIME_TO_LIVE, REVOKED_EARLY);
+    box_expect(CHECK_LEASE, "lease found after its revocation");
+}
+
+Test(clients_inheritance, a_forced_member_keeps_the_earlier_revocations)
+{
+    check_forced(box.check, box.now, 1);
+    confirm(WIRE_LEASE_KEEPALIVE, REVOKED_LATE);
+    confirm(WIRE_LEASE_KEEPALIVE, MAYBE_REVOKED);
+    box_expect_silence();
+    confirm(WIRE_LEASE_KEEPALIVE, REVOKED_EARLY);
+    box_expect(CHECK_LEASE, "lease renewed after its revocation");
+}
+
+Test(clients_inheritance, a_revoked_id_may_be_granted_again)
+{
+    restore(0);
+    confirm(WIRE_LEASE_GRANT, REVOKED_EARLY);
+    confirm(WIRE_LEASE_KEEPALIVE, REVOKED_EARLY);
+    box_put("again", "1", REVOKED_EARLY, 5);
+    box_get(1, "again", "1", REVOKED_EARLY, 5, 5);
+    box_expect_silence();
 }
 
 Test(clients_inheritance, an_old_member_may_pass_on_later_writes)

@@ -209,6 +209,18 @@ static void inherit_live_leases(struct check_clients *clients, const struct seen
     }
 }
 
+/* A lease stays revoked if its acknowledged revocation preceded an inherited revision. */
+static void inherit_revocations(struct check_clients *clients, const struct seen_cluster *child)
+{
+    for (uint32_t slot = 0; slot < clients->leases.count; slot++) {
+        struct seen_lease *lease = &clients->leases.at[slot];
+        if (lease->cluster == child->parent && lease->revoked_stamp != 0 && lease->gone_revision > 0 &&
+            lease->gone_revision < child->inherited) {
+            lease->cluster = child;
+        }
+    }
+}
+
 static void inherit(struct check_clients *clients, struct seen_cluster *child,
                     const struct seen_request *request, const struct wire_response *response)
 {
@@ -234,6 +246,7 @@ static void inherit(struct check_clients *clients, struct seen_cluster *child,
     check_revision_seen(clients, child->parent, child->inherited, check_witness_of(request, SEEN_IN_READ));
     inherit_keys(clients, child, doubtful == 0);
     inherit_live_leases(clients, child);
+    inherit_revocations(clients, child);
     check_services_inherit(clients, child);
     if (generations->is_backup_compacted) {
         check_compaction_requested(clients, child->base);

@@ -25,13 +25,17 @@ void check_durability_settled(struct check *check, uint64_t now, struct check_me
     }
 }
 
+/* A forced restart that is repeated on the way to the heir may not have got as far as applying its log. */
+static bool was_interrupted(const struct check_cluster *cluster, const struct check_cluster *heir)
+{
+    return cluster != heir && !cluster->is_restored && cluster->begun_revision == 0;
+}
+
 /* Whether restores and forced restarts have carried all of the ancestor's acknowledged writes to the heir. */
 static bool has_inherited_all(const struct check_cluster *heir, const struct check_cluster *ancestor)
 {
     for (const struct check_cluster *cluster = heir; cluster->parent; cluster = cluster->parent) {
-        /* A forced restart that is repeated may not have got as far as applying its log. */
-        bool is_repeated = cluster != heir && !cluster->is_restored && cluster->begun_revision == 0;
-        if (!is_repeated && cluster->begun_revision < ancestor->history.acknowledged) {
+        if (!was_interrupted(cluster, heir) && cluster->begun_revision < ancestor->history.acknowledged) {
             return false;
         }
         if (cluster->parent == ancestor) {
@@ -143,6 +147,57 @@ static void check_leases_survived(struct check *check, uint64_t now, const struc
     }
 }
 
+/* Returns the entry of the ancestor's log up to which its grants and revocations have reached the heir. */
+static raft_index last_inherited_entry(const struct check_cluster *heir, const struct check_cluster *ancestor)
+{
+    raft_index last = UINT64_MAX;
+    for (const struct check_cluster *cluster = heir; cluster != ancestor; cluster = cluster->parent) {
+        /* A restore starts a new log, so the indexes of later recoveries say nothing about the ancestor's. */
+        if (cluster->is_restored || (!was_interrupted(cluster, heir) && cluster->lease.inherited < last)) {
+            last = cluster->lease.inherited;
+        }
+    }
+    return last;
+}
+
+/* Returns an heir that has all of the cluster's revisions and got the revoked lease back, or NULL if any did not. */
+static const struct check_cluster *find_heir_with_revoked_lease(const struct check *check,
+                                                                const struct check_cluster *cluster,
+                                                                const struct check_revocation *revocation)
+{
+    const struct check_cluster *found = NULL;
+    for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
+        const struct check_cluster *heir = check->clusters[slot];
+        if (heir->settled_count == 0 || !has_inherited_all(heir, cluster)) {
+            continue;
+        }
+        raft_index last = last_inherited_entry(heir, cluster);
+        if (last < revocation->granted || last >= revocation->revoked) {
+            return NULL;
+        }
+        found = heir;
+    }
+    return found;
+}
+
+/* A recovery that keeps a grant must keep its acknowledged revocation, which makes no revision without keys. */
+static void check_revocations_survived(struct check *check, uint64_t now, const struct check_cluster *cluster)
+{
+    for (uint32_t slot = 0; slot < cluster->lease.revocation_count; slot++) {
+        const struct check_revocation *revocation = &cluster->lease.revocations[slot];
+        const struct check_cluster *heir = find_heir_with_revoked_lease(check, cluster, revocation);
+        if (heir) {
+            check_found(check, NULL, CHECK_DURABILITY, now, 0,
+                        "acknowledged write lost: cluster %" PRIx64 " is gone, but had revoked lease %" PRIx64
+                        "; note: a %s brought this lease back; "
+                        "set checks = { durability = false } if this is intended",
+                        cluster->id, (uint64_t)revocation->id,
+                        heir->is_restored ? "restore" : "forced restart");
+            return;
+        }
+    }
+}
+
 void check_durability_end(struct check *check, uint64_t now)
 {
     uint32_t settled = 0;
@@ -156,6 +211,7 @@ void check_durability_end(struct check *check, uint64_t now)
             report_gone(check, now, cluster);
         } else if (cluster->settled_count == 0 && !check->options.is_exceeded) {
             check_leases_survived(check, now, cluster);
+            check_revocations_survived(check, now, cluster);
         }
     }
 }

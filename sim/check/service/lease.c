@@ -26,6 +26,7 @@ void check_lease_release(struct check_lease *lease)
 {
     check_table_release(&lease->table);
     free(lease->records);
+    free(lease->revocations);
     *lease = (struct check_lease){0};
 }
 
@@ -45,6 +46,8 @@ void check_lease_reset(struct check_lease *lease)
     lease->lag_ns = 0;
     lease->sweep_ns = 0;
     lease->margin_ns = INT64_MAX;
+    lease->inherited = 0;
+    lease->revocation_count = 0;
 }
 
 static struct check_lease_record *find(const struct check_lease *lease, int64_t id)
@@ -366,6 +369,7 @@ static void note_work(struct check *check, uint64_t now, struct check_member *me
 void check_lease_adopt(struct check_lease *lease, const struct check_lease *parent, raft_index index,
                        uint64_t now)
 {
+    lease->inherited = index;
     for (uint32_t slot = 0; slot < parent->count; slot++) {
         const struct check_lease_record *before = &parent->records[slot];
         bool was_there = before->granted <= index && (before->is_present || before->revoked > index);
@@ -426,11 +430,13 @@ void check_lease_inherit(const struct check *check, uint64_t now, struct check_m
         const struct check_lease_record *before = find(&member->cluster->parent->lease, request->lease);
         granted(check, now, lease, entry->index, request->lease, request->ttl_s);
         make(lease, request->lease)->is_free = before && before->is_free; /* Its end was asked for. */
+        lease->inherited = entry->index;
     } else if (request->kind == WIRE_LEASE_REVOKE) {
         struct check_lease_record *record = make(lease, request->lease);
         record->is_present = false;
         record->revoked = entry->index;
         record->gone_ns = now;
+        lease->inherited = entry->index;
     } else if (request->kind == WIRE_LEASE_CHECKPOINT) {
         written_down(lease, now, request);
     }
@@ -623,6 +629,22 @@ static void judge_done(struct check *check, uint64_t now, uint32_t client, struc
     }
 }
 
+static void record_revocation(struct check_lease *lease, int64_t id)
+{
+    const struct check_lease_record *record = find(lease, id);
+    if (!record) {
+        return;
+    }
+
+    if (lease->revocation_count == lease->revocation_capacity) {
+        lease->revocation_capacity = check_grown(lease->revocation_capacity, lease->revocation_count + 1);
+        lease->revocations =
+            check_resize(lease->revocations, lease->revocation_capacity, sizeof lease->revocations[0]);
+    }
+    lease->revocations[lease->revocation_count++] =
+        (struct check_revocation){.id = id, .granted = record->granted, .revoked = record->revoked};
+}
+
 void check_lease_return(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
                         const struct wire_request *request, const struct wire_response *response,
                         struct check_cluster *cluster)
@@ -639,6 +661,7 @@ void check_lease_return(struct check *check, uint64_t now, uint32_t client, cons
         promised(check, now, client, call, cluster, response->lease ? response->lease : id, ttl_s);
     } else if (request->kind == WIRE_LEASE_REVOKE && is_ok) {
         judge_done(check, now, client, cluster, request->kind, id);
+        record_revocation(&cluster->lease, id);
     } else if (is_ok && response->ttl_s > 0 &&
                (request->kind == WIRE_LEASE_KEEPALIVE ||
                 (request->kind == WIRE_LEASE_TIME_TO_LIVE && !check->options.is_lease_unfenced))) {

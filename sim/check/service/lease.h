@@ -34,6 +34,13 @@ struct check_lease_record {
     uint64_t unnoted_work_ns; /* As late_work_ns, for a checkpoint. */
 };
 
+/* An acknowledged revocation. Unlike the lease's record, it outlasts another grant of the id. */
+struct check_revocation {
+    int64_t id;
+    raft_index granted; /* 0 if the cluster began with the lease. */
+    raft_index revoked;
+};
+
 struct check_lease {
     struct check_table table; /* Id to slot. */
     struct check_lease_record *records;
@@ -55,6 +62,11 @@ struct check_lease {
     uint64_t lag_ns; /* and what the one before it took. */
     uint64_t sweep_ns; /* When to look for overdue leases next. */
     int64_t margin_ns; /* Smallest seen; INT64_MAX none. */
+
+    raft_index inherited; /* A recovery has kept the parent's grants and revocations up to this entry. */
+    struct check_revocation *revocations;
+    uint32_t revocation_count;
+    uint32_t revocation_capacity;
 };
 
 void check_lease_release(struct check_lease *lease);

@@ -27,6 +27,8 @@ app 0 '1 held' 'sleep 0.5' 'c[1]:crash()' "$job"
 written='c:await_healthy() local k = c:client() expect(k:put("a", "1")) c:await_converged() local b = c:backup(c[1])'
 missed='c:isolate(c[1]) sleep(5) expect(c:client { endpoints = { 2 } }:put("b", "2"))'
 missed_grant='c:isolate(c[1]) sleep(5) local lease = assert(c:client { endpoints = { 2 } }:grant(10))'
+granted='local lease = assert(c:client { endpoints = { 2 } }:grant(20))'
+missed_revocation='c:isolate(c[1]) sleep(5) expect(lease:revoke())'
 down='for i = 1, 3 do c[i]:crash() end c[2]:wipe() c[3]:wipe() c:heal()'
 force='c:force_new_cluster(c[1]) sleep(5)'
 for recovery in 'c:restore(b) sleep(5)' "$force" "$force c[1]:crash() $force"; do
@@ -41,6 +43,12 @@ for recovery in 'c:restore(b) sleep(5)' "$force" "$force c[1]:crash() $force"; d
     runs 1 "had granted lease .*note: a $name" "$written $missed_grant $down $recovery"
     runs 0 '1 held' "$written $missed_grant expect(lease:revoke()) $down $recovery"
     runs 0 '1 held' "$written $missed_grant sleep(12) $down $recovery"
+
+    # So is an acknowledged revocation, even if the lease that came back has expired since.
+    runs 1 "had revoked lease .*note: a $name" "$granted $written $missed_revocation $down $recovery sleep(30)"
+    runs 0 '1 held' "$granted $written $missed_revocation $down $recovery" 'tolerance = "lossy",'
+    runs 0 '1 held' "$granted expect(lease:revoke()) $written $down $recovery"
+    runs 0 '1 held' "$granted $written c:isolate(c[1]) sleep(30) expect(not lease:revoke()) $down $recovery"
 done
 runs 1 'bootstrap: split brain' "$written c[1]:crash() c:isolate(c[1]) $force
     expect(c:client { endpoints = { 2 } }:put('b', '2')) for _ = 1, 6 do k:put('b', '3') end"
