@@ -53,6 +53,23 @@ enum { INDEX_OFFSET = 8, TERM_OFFSET = 16, CHECKSUM_OFFSET = 24, RECORD_BYTES = 
 
 static const char file_name[] = "db";
 
+static void read_record(const struct disk *disk, struct member_database *database)
+{
+    uint8_t record[RECORD_BYTES];
+    size_t got = 0;
+    if (disk->read(disk->context, database->file, 0, record, sizeof record, &got) != DISK_OK ||
+        got < INDEX_OFFSET) {
+        return;
+    }
+
+    database->bytes = base_load_u64(record);
+    if (got == sizeof record &&
+        base_load_u32(record + CHECKSUM_OFFSET) == base_crc32c(0, record, CHECKSUM_OFFSET)) {
+        database->opened_index = base_load_u64(record + INDEX_OFFSET);
+        database->opened_term = base_load_u64(record + TERM_OFFSET);
+    }
+}
+
 void member_database_open(struct member *member)
 {
     struct member_database *database = &member->database;
@@ -67,42 +84,30 @@ void member_database_open(struct member *member)
     }
     /* An earlier process may have ended before this sync. */
     disk->sync_directory(disk->context, TOKEN_NAMED, "");
-    if (is_new) {
-        return;
-    }
-    uint8_t bytes[8];
-    size_t got = 0;
-    if (disk->read(disk->context, database->file, 0, bytes, sizeof bytes, &got) == DISK_OK &&
-        got == sizeof bytes) {
-        database->bytes = base_load_u64(bytes);
+    if (!is_new) {
+        read_record(disk, database);
     }
 }
 
 raft_index member_database_applied(const struct member *member)
 {
-    const struct disk *disk = member->disk;
-    uint8_t record[RECORD_BYTES];
-    size_t got = 0;
-    if (member->database.file == 0 ||
-        disk->read(disk->context, member->database.file, 0, record, sizeof record, &got) != DISK_OK ||
-        got != sizeof record ||
-        base_load_u32(record + CHECKSUM_OFFSET) != base_crc32c(0, record, CHECKSUM_OFFSET)) {
-        return 0;
-    }
-
-    raft_index index = base_load_u64(record + INDEX_OFFSET);
+    const struct member_database *database = &member->database;
     raft_term term = 0;
     bool is_in_log =
-        raft_term_at(member->raft, index, &term) == RAFT_OK && term == base_load_u64(record + TERM_OFFSET);
-    return is_in_log ? index : 0;
+        raft_term_at(member->raft, database->opened_index, &term) == RAFT_OK && term == database->opened_term;
+    return is_in_log ? database->opened_index : 0;
 }
 
 static void encode_record(const struct member *member, uint8_t record[RECORD_BYTES])
 {
+    /* A restarted member applies its log again, and may not get as far as before without a leader. */
+    raft_index earlier = member_database_applied(member);
+    raft_index applied = member->apply.applied > earlier ? member->apply.applied : earlier;
     raft_term term = 0; /* Stays 0 if a snapshot has replaced the entry. */
-    (void)raft_term_at(member->raft, member->apply.applied, &term);
+    (void)raft_term_at(member->raft, applied, &term);
+
     base_store_u64(record, member->database.bytes);
-    base_store_u64(record + INDEX_OFFSET, member->apply.applied);
+    base_store_u64(record + INDEX_OFFSET, applied);
     base_store_u64(record + TERM_OFFSET, term);
     base_store_u32(record + CHECKSUM_OFFSET, base_crc32c(0, record, CHECKSUM_OFFSET));
 }

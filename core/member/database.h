@@ -9,7 +9,7 @@
 /* With `commit_interval_ns` there is a file. Its disk may hang apart from the log's: then
  * nothing is applied here, while Raft goes on (etcd: backend.batchInterval). */
 void member_database_open(struct member *member);
-/* Returns the last entry that the file has applied (etcd: the consistent index), or 0 if the recovered log lacks it. */
+/* Returns the last entry that the file had applied at the start (etcd: the consistent index), or 0 if the log lacks it. */
 raft_index member_database_applied(const struct member *member);
 /* One of our operations on it is complete. */
 void member_database_done(struct member *member, uint64_t token, enum disk_status status);

@@ -218,6 +218,8 @@ struct member_database {
     disk_file file;                               /* 0: its commits cost nothing. */
     uint64_t commit_ns;                           /* When the next one is due; 0: nothing has changed. */
     bool is_committing;                           /* Nothing is applied meanwhile. */
+    raft_index opened_index;                      /* The file's last applied entry at the start; 0: none. */
+    raft_term opened_term;
 };
 
 /* --- compaction by itself --- */

@@ -71,6 +71,29 @@ scenario "a forced survivor keeps what its database has committed" {
   end,
 }
 
+-- Without a quorum, a restarted member applies its log only up to the stored commit index, which may lack the write.
+scenario "a survivor that restarts before it is forced keeps what its database has committed" {
+  seeds = 20, cluster = { commit_interval = 100*ms },
+  run = function(c)
+    c:await_healthy()
+    local survivor = choose(c:members())
+    expect(c:client { endpoints = survivor }:put("k", "v"))
+    sleep(200*ms)
+    for _, m in ipairs(c:members()) do m:power_off() end
+
+    for _ = 1, random(2) do
+      survivor:restart()
+      sleep(5*s)
+      survivor:crash()
+    end
+    for _, m in ipairs(c:members()) do
+      if m ~= survivor then m:wipe() end
+    end
+    expect(c:force_new_cluster(survivor))
+    expect(c:client { endpoints = survivor }:get("k") == "v", "the survivor keeps the write")
+  end,
+}
+
 -- What may happen to the survivor while the others commit.
 ---@type (fun(c: faultline.cluster, m: faultline.member))[]
 local DISTURBANCES = {
