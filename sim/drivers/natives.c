@@ -550,6 +550,14 @@ static int note(lua_State *lua)
     return 0;
 }
 
+/* native.exempt_read(why a reply was kept from the checkers) */
+static int exempt_read(lua_State *lua)
+{
+    check_limit(scope_of(lua)->run->world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(HISTORY), "%s",
+                luaL_checkstring(lua, 1));
+    return 0;
+}
+
 static const struct server_observer *observer_of(lua_State *lua)
 {
     return ((const struct driver_run *)driver_context(lua))->file->server->observer;
@@ -612,6 +620,7 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"finish_hook", driver_finish_hook},
                                    {"skip", skip},
                                    {"note", note},
+                                   {"exempt_read", exempt_read},
                                    {"unique_value", unique_value},
                                    {"unique_word", unique_word},
                                    {"wants_attempts", wants_attempts},

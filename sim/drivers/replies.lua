@@ -120,11 +120,17 @@ function replies.note_unlearned(name, kind, reply, key, values)
   return text
 end
 
----@param match driver.match of the reply to a read, whose key had an acknowledged value
-function replies.note_unconfirmed_absence(match)
-  local form = shapes.text(match.shape, match.numbers):match("^.*%S") or ""
-  native.note(("stale reads may be hidden: a stored key got the reply for an absent one, which counted as a failure. "
-    .. "If no failure gets that reply, add: replies = { absent = %s }"):format(as_lua(form)))
+---A sound server's error and a stale read can have the same bytes, so the checkers can use neither. A declaration
+---would turn each such error into a finding, and is therefore not offered for a known refusal.
+---@type fun(reply: driver.reply, match: driver.match)
+function replies.exempt_unconfirmed_absence(reply, match)
+  local form = as_lua(shapes.text(match.shape, match.numbers):match("^.*%S") or "")
+  local advice = "If no failure gets that reply, add: replies = { absent = %s }"
+  if find_closest(learned.refused, reply) then
+    advice = "The server needs another reply for an absent key, since it also refuses with %s"
+  end
+  native.exempt_read("stale reads may be hidden: a written key got the reply for an absent one, which counted as a "
+    .. "failure. " .. advice:format(form))
 end
 
 ---@type fun(given: table?, method: string?)

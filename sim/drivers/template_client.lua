@@ -170,8 +170,8 @@ local function read(name, m, key)
 
     if would_be_stale then
       native.log(("driver: m%d gave the reply for an absent key to a read of %s"):format(m.id, network.quote(key)))
-      replies.note_unconfirmed_absence(match)
     end
+    if not shared.driver.stale_reads then replies.exempt_unconfirmed_absence(reply, match) end
     tasks.raise("redirect", "the read failed, or the key is absent")
   end
   return nil

@@ -62,10 +62,20 @@ plays 0 '1 held' 'cli:put("old", "v"); cli:put("flaky", "v"); expect(cli:get("fl
 plays 0 '1 held' 'cli:put("dropped", "v"); cli:put("k", "v"); expect(cli:get("dropped") == nil)' --server-args vague
 lacks 'may be hidden'
 
-test_case "so is a stale read that a write would end; without another key to read, the report tells of it"
+test_case "so is a stale read that a write would end; without another key to read, it looks like a failed read, and both are exempt"
 stale='cli:put("stale", "v"); cli:get("stale")'
 plays 1 'found no value' "cli:put('old', 'v'); $stale" --server-args vague
-FAULTLINE_OUTPUT=short plays 0 "^warning: .*stale reads may be hidden.*replies = { absent = '500' }" "$stale" --server-args vague
+for key in stale flaky; do
+    FAULTLINE_OUTPUT=short plays 0 "^  history exempted: stale reads may be hidden.*replies = { absent = '500' }" \
+        "cli:put('$key', 'v'); cli:get('$key')" --server-args vague --json r.json
+    has '"kind": "evidence"' r.json
+done
+
+test_case "the exemption also covers a value that was read, but never acknowledged"
+plays 0 'history exempted: stale reads' 'cli:put("applied", "v"); expect(cli:get("applied") == "v")
+  cli:put("hide", "hide applied"); cli:get("applied")' --server-args vague
+
+test_case "a declared absence always counts"
 short ./web.py "$put" "$get" "$alone replies = { absent = '500' }"
 plays 1 'found no value' "$stale" --server-args vague
 

@@ -9,7 +9,7 @@ import json, socket, sys
 from urllib.parse import parse_qsl, unquote
 
 store, count, failures = {}, 0, {"flaky"}
-unapplied = None  # Reads miss the key "stale" until the next write.
+unapplied = []  # Until the next write, reads miss the key "stale", or those that the key "hide" lists.
 
 def apply(method, path, fields):
     global count, unapplied
@@ -17,11 +17,11 @@ def apply(method, path, fields):
     key = fields.get("key") or unquote(path[4:])
     if method == "GET":
         if key in failures: return failures.remove(key) or (500, "")
-        if key not in store or key == unapplied: return (500, "") if "vague" in sys.argv else (404, {"error": "no key " + key})
+        if key not in store or key in unapplied: return (500, "") if "vague" in sys.argv else (404, {"error": "no key " + key})
         return 200, {"key": key, "value": "garbage" if key == "damaged" else store[key], "n": count}
     if key == "late": return 409, "timed out waiting for commit"
     count += 1
-    unapplied = key if key == "stale" else None
+    unapplied = {"stale": [key], "hide": fields["value"].split()}.get(key, [])
     if "dies" in sys.argv and count == 3: sys.exit("the third write")
     if key not in ("dropped", "lost"): store[key] = fields["value"]
     return 200, {"ok": int(key not in ("dropped", "applied")), "n": count}

@@ -40,6 +40,11 @@ static int choose_words(enum outcome outcome, const char *value, char out[TEXT_B
         sprintf(out, "%s%s", plain[outcome], value);
         return statuses[outcome];
     }
+    if (option_is("words", "vague")) {
+        bool is_success = statuses[outcome] == 200;
+        sprintf(out, "%s%s", is_success ? plain[outcome] : "ERR", value);
+        return is_success ? 200 : 500;
+    }
     if (option_is("words", "odd")) {
         sprintf(out, "%s%s", odd[outcome], value);
         return 200;

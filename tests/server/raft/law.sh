@@ -39,6 +39,17 @@ end }' >case.lua
 gives 1 'likely cause: .*check the list of peers' run case.lua --server apart.lua --jobs 1
 lacks 'crash = false\|lost when all'
 
+test_case "if refusals and absent keys share a reply, a stale member is found, and a sound one gets an exemption"
+echo 'scenario "deposed" { seeds = 1, run = function(c)
+  local old = c:await_leader()
+  expect(c:client():put("old", "v")); c:isolate(old)
+  expect(c:client { endpoints = c:await_leader { other_than = old } }:put("k", "v"))
+  c:client { endpoints = old }:get("k")
+end }' >case.lua
+gives 1 'found no value' run case.lua --server driver.lua --server-args 'words=vague flaw=local-reads'
+gives 0 "history exempted: stale reads.*also refuses with '500 ERR'" run case.lua --server driver.lua --server-args words=vague
+lacks 'absent = '
+
 test_case "a follower that redirects to a former leader does not serve"
 echo 'return require "packaging" { followers = "redirect" }' >redirect.lua
 echo 'scenario "failover" { seeds = 1, run = function(c)

@@ -25,7 +25,7 @@ static struct {
     {"folder", "/data", NULL},
     {"files", "one", " one two "},
     {"protocol", "http", " http grpc line line-close maelstrom "},
-    {"words", "plain", " plain odd flag code counters "},
+    {"words", "plain", " plain odd flag code counters vague "},
     {"followers", "refuse", " refuse redirect see-other nowhere forward "},
     {"flaw", "none",
      " none unanimous dies-on-gap early-reply elects-once any-log no-sync forgets-log commits-alone "
