@@ -40,6 +40,7 @@ enum {
     WORD_DIAGNOSIS,
     WORD_ASSUMED,
     WORD_OVER_TIME,
+    WORD_FIRST_BOOT,
     WORD_KINDS
 };
 
@@ -164,7 +165,8 @@ static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
     static const char *const kinds[WORD_KINDS] = {"claim", "tag",          "shows",      "measures",
                                                   "note",  "arms",         "experiment", "system",
                                                   "steps", "failure_mode", "cluster",    "cluster_problem",
-                                                  "cluster_doubt", "cluster_diagnosis", "cluster_assumed", "over_time"};
+                                                  "cluster_doubt", "cluster_diagnosis", "cluster_assumed", "over_time",
+                                                  "first_boot"};
     all->scenarios = campaign_grow(all->scenarios, all->count, sizeof all->scenarios[0]);
     struct loaded_scenario *loaded = &all->scenarios[all->count++];
     sqlite3_int64 id = sqlite3_column_int64(row, 0);
@@ -266,6 +268,7 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
     campaign_tally_init(tally, &(struct campaign_unit){.scenario = scenario});
     tally->accepted = &all->known;
     tally->system = all->scenarios[slot].words[WORD_SYSTEM][0];
+    tally->is_first_boot = all->scenarios[slot].words[WORD_FIRST_BOOT][0] != NULL;
     tally->experiment = all->scenarios[slot].words[WORD_EXPERIMENT][0];
     tally->all = all->campaign.tallies;
     tally->all_count = all->count;

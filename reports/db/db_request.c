@@ -218,6 +218,9 @@ static void put_system(struct report_db *db, const struct campaign_plan *plan)
         (void)snprintf(scenario, sizeof scenario, "%lld", report_db_scenario(db, plan->units[i].scenario));
         report_db_put(db, "INSERT OR IGNORE INTO word VALUES(?,'system',0,?)", scenario,
                       script_file_target(plan->units[i].file)->name, NULL);
+        if (plan->units[i].is_first_boot) {
+            report_db_put(db, "INSERT OR IGNORE INTO word VALUES(?,'first_boot',0,'yes')", scenario, NULL);
+        }
     }
 }
 

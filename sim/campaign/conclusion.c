@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/conclusion.h"
 
-#include "sim/base/affixes.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/modes/advice.h"
@@ -48,8 +47,7 @@ static void add_scenario(struct campaign_conclusion *conclusion, const struct ca
 /* A first boot that the command has added can fail a campaign, but cannot pass one in place of its scenarios. */
 static bool is_passed_first_boot(const struct campaign *campaign, const struct campaign_tally *tally)
 {
-    return campaign->tallied > tally->runs &&
-           sim_ends_with(tally->scenario->file, "servers/first-boot.lua") &&
+    return tally->is_first_boot && campaign->tallied > tally->runs &&
            !campaign_verdict_fails(campaign_verdict_of(tally));
 }
 

@@ -183,7 +183,12 @@ static bool add_first_boot(struct campaign_plan *plan, const struct campaign_pla
                            char error[SCRIPT_TEXT_MAX])
 {
     const struct campaign_plan_options own = {.target = options->first_boot_target};
-    return add_file(plan, options->first_boot, true, &own, error);
+    size_t first = plan->unit_count;
+    bool is_added = add_file(plan, options->first_boot, true, &own, error);
+    for (size_t slot = first; slot < plan->unit_count; slot++) {
+        plan->units[slot].is_first_boot = true;
+    }
+    return is_added;
 }
 
 static uint64_t seeds_of(const struct campaign_unit *unit)

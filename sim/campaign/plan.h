@@ -93,6 +93,7 @@ struct campaign_unit {
      * modulo their number. */
     uint64_t start;
     uint64_t before; /* Tasks of this shard in the units before. */
+    bool is_first_boot; /* The unit comes from the options' first_boot. */
 };
 
 /* Owns the files and points. Tasks go scenario by scenario, or seed by seed when endless. */

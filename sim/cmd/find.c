@@ -2,12 +2,15 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/find.h"
 
+#include "sim/base/affixes.h"
+#include "sim/base/read_file.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/cmd/plan.h"
 #include "sim/etcd/release.h"
 #include "sim/script/catalogue/catalogue.h"
 
+#include <dirent.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -96,6 +99,51 @@ const char *cmd_find_scenarios(const char *name)
     char first[PATH_BYTES_MAX];
     (void)snprintf(first, sizeof first, "scenarios%s%s", name[0] == '\0' ? "" : "/", name);
     return keep(first);
+}
+
+static bool has_same_bytes(const char *path, const char *other)
+{
+    FILE *first = path ? fopen(path, "rb") : NULL;
+    if (!first) {
+        return false;
+    }
+
+    FILE *second = other ? fopen(other, "rb") : NULL;
+    bool is_same = second && sim_read_file_hash(first) == sim_read_file_hash(second);
+    if (second) {
+        (void)fclose(second);
+    }
+    (void)fclose(first);
+    return is_same;
+}
+
+/* A folder is a copy if it has each script at the top of the original. */
+static bool is_copy(const char *path, const char *original)
+{
+    DIR *folder = opendir(original);
+    if (!folder) {
+        return has_same_bytes(path, original);
+    }
+
+    bool is_same = true;
+    for (const struct dirent *entry = readdir(folder); entry && is_same; entry = readdir(folder)) {
+        is_same = !sim_ends_with(entry->d_name, ".lua") ||
+                  has_same_bytes(join(path, "", entry->d_name), join(original, "", entry->d_name));
+    }
+    (void)closedir(folder);
+    return is_same;
+}
+
+bool cmd_is_shipped(const char *path, const char *name)
+{
+    const char *own_name = strstr(path, name);
+    if (!own_name) {
+        return false;
+    }
+
+    /* A program that was built outside its checkout has only the scenarios of the current folder. */
+    const char *original = find_shipped(name) ? find_shipped(own_name) : find(own_name);
+    return original && is_copy(path, original);
 }
 
 void cmd_find_words(struct cmd_line *arguments)

@@ -242,8 +242,8 @@ static bool runs_default_server_fuzzer(const struct run *run)
 static bool tests_whole_server(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    bool runs_five_failures =
-        plan->kind == CAMPAIGN_SCENARIOS && plan->path_count == 1 && strstr(plan->paths[0], "servers/claims");
+    bool runs_five_failures = plan->kind == CAMPAIGN_SCENARIOS && plan->path_count == 1 &&
+                              cmd_is_shipped(plan->paths[0], "servers/claims");
     bool has_selection = plan->filter || plan->scenario || plan->tag || plan->claim;
     bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
     return (runs_default_server_fuzzer(run) || runs_five_failures) && !has_selection && is_ordinary;

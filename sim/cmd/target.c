@@ -3,7 +3,6 @@
 #include "sim/cmd/plan.h"
 
 #include "reports/report.h"
-#include "sim/base/affixes.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/known.h"
@@ -181,7 +180,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
         return NULL;
     }
     server.repeats_first_boot =
-        options->path_count == 1 && sim_ends_with(options->paths[0], "servers/first-boot.lua");
+        options->path_count == 1 && cmd_is_shipped(options->paths[0], "servers/first-boot.lua");
     struct sim_target *target = server_open(&driver_products, &server, why);
     if (!target) {
         cmd_cluster_files_name_option(options->server_config, why);

@@ -22,7 +22,7 @@ struct driver_trial {
     uint32_t first_victim; /* Of a further attempt; else 0. */
     uint64_t seed;
     struct server_arguments learned; /* JSON, with which each Lua state starts. */
-    struct server_arguments result;  /* Changes places with it after the trial. */
+    struct server_arguments result;  /* Replaces `learned` after the last attempt. */
     struct server_arguments report;
     struct server_arguments logs[SIM_MEMBERS_MAX + 1]; /* Each member's first and last lines. */
     uint64_t election_ns;                              /* 0 unless it replaces the driver's. */

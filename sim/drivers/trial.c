@@ -419,13 +419,6 @@ static void repeat_in_each_run(struct driver_file *file)
     file->hooks.continue_first_boot = continue_first_boot;
 }
 
-static void swap_knowledge(struct driver_trial *trial)
-{
-    struct server_arguments learned = trial->learned;
-    trial->learned = trial->result;
-    trial->result = learned;
-}
-
 bool driver_learn(struct server *server, char *error)
 {
     struct driver_file *file = server->driver_state;
@@ -448,7 +441,7 @@ bool driver_learn(struct server *server, char *error)
         server_baseline_free(server);
     }
     if (trial->result.count > 0) {
-        swap_knowledge(trial);
+        replace_text(&trial->learned, trial->result.items[0]);
     }
 
     if (trial->has_leader) {

@@ -27,6 +27,7 @@ void campaign_tally_init(struct campaign_tally *tally, const struct campaign_uni
 {
     *tally =
         (struct campaign_tally){.scenario = unit->scenario, .file = unit->file, .lease_margin_ns = INT64_MAX};
+    tally->is_first_boot = unit->is_first_boot;
     tally->system = unit->file ? script_file_target(unit->file)->name : NULL;
     tally->is_server = unit->file && sim_target_can(script_file_target(unit->file), SIM_CAN_PROCESSES);
 }

@@ -206,6 +206,7 @@ struct campaign_tally {
     struct campaign_evidence *evidence;  /* `counts`, decoded. */
     const struct check_evidence *unused; /* `unused_input`, decoded. */
     const char *experiment;              /* The name that the points of one grid share, or NULL; borrowed. */
+    bool is_first_boot; /* As in its unit. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

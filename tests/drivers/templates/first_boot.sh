@@ -65,6 +65,24 @@ test_case "the five failures have that boot too, but it cannot pass in their pla
 gives 1 'violated  *the first boot  (1 seed' run --brief --server d.lua --jobs 1 --time 60s --fail-fast
 agrees 3 'no scenario applies' run --brief --jobs 1 --known known.txt
 
+test_case "a user's files may have the names of shipped ones"
+mkdir -p scenarios/servers/claims
+echo 'scenario "own" { seeds = 1, run = function(c) c:await_healthy(); expect(c:client():put("k", "v")) end }' |
+    tee scenarios/servers/first-boot.lua scenarios/servers/claims/own.lua >scenarios/servers/claims/modes.lua
+for own in first-boot.lua claims claims/modes.lua claims/own.lua; do
+    gives 0 ' held, 0 did not' run scenarios/servers/$own --server d.lua --jobs 1
+done
+echo 'scenario "other" { seeds = 1, needs = { "leases" }, run = function() end }' >other.lua
+gives 0 ' 1 held' run scenarios/servers/first-boot.lua other.lua --server d.lua --jobs 1 --db own.db
+gives 0 '' report own.db -o r.html
+
+test_case "a copy of the shipped files is as good as they are"
+rm -r scenarios/servers/*
+cp -r "$root/scenarios/servers/claims" "$root/scenarios/servers/first-boot.lua" scenarios/servers
+gives 1 '^assertion: m1 exited' replay servers/first-boot.lua --seed 1 --server d.lua
+gives 1 'violated  *the first boot' run servers/claims --seeds 1 --server d.lua --jobs 1
+rm -r scenarios
+
 test_case "a crash in a join is a finding, and a plain exit is a mistake, whenever the first member is found ready"
 for pace in '' late; do
     joins() { short "./store $pace {join}" ':8080 PUT {key} {value}' ':8080 GET {key}' "join = '$1'"; }
