@@ -6,6 +6,7 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/known.h"
+#include "sim/campaign/progress.h"
 #include "sim/campaign/run_options.h"
 #include "sim/check/signature.h"
 #include "sim/cmd/base_build.h"
@@ -179,6 +180,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
                 command, options->server);
         return NULL;
     }
+    driver_watch_boots(campaign_progress_show_boot);
     server.repeats_first_boot =
         options->path_count == 1 && cmd_is_shipped(options->paths[0], "servers/first-boot.lua");
     struct sim_target *target = server_open(&driver_products, &server, why);

@@ -267,6 +267,28 @@ static void append_log(const struct driver_trial *trial, const struct sim_world 
 
 /* --- the boot --- */
 
+static void (*show_progress)(uint64_t simulated_s, bool has_ended);
+
+void driver_watch_boots(void (*progress)(uint64_t simulated_s, bool has_ended))
+{
+    show_progress = progress;
+}
+
+static void step_to_end(const struct driver_trial *trial, struct sim_world *world)
+{
+    uint64_t shown_s = UINT64_MAX;
+    do {
+        if (show_progress && world->now_ns / SERVER_SECOND != shown_s) {
+            shown_s = world->now_ns / SERVER_SECOND;
+            show_progress(shown_s, false);
+        }
+    } while (trial->is_running && sim_world_step(world));
+
+    if (show_progress) {
+        show_progress(shown_s, true);
+    }
+}
+
 /* A driver of functions needs no trial, and its runs will meet the same mistake. */
 static bool boot(struct driver_trial *trial, const char *question, const struct sim_options *options,
                  char error[SERVER_ERROR_MAX])
@@ -276,8 +298,7 @@ static bool boot(struct driver_trial *trial, const char *question, const struct 
     (void)sim_world_boot(world);
     struct driver_scope *client =
         driver_open_scope(server_node_of(server_operator_or(world, 0)), question, 0);
-    while (trial->is_running && sim_world_step(world)) {
-    }
+    step_to_end(trial, world);
     trial->is_running = false;
 
     const char *reason = "";

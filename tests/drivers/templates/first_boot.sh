@@ -107,6 +107,12 @@ test_case "a healthy boot holds"
 build_raft "$2"
 gives 0 '^held' replay servers/first-boot.lua --seed 1 --server driver.lua --server-args stop=3
 
+test_case "only a terminal shows how far the boot is, on a line that is then erased"
+lacks 'learning from'
+python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$faultline" list case.lua --server driver.lua </dev/null | tr '\r' '\n' >out
+has 'learning from a boot: 2 simulated s$'
+lacks 'simulated s.'
+
 test_case "a failover that never ends is told, tried again, and a finding of the replay"
 cp driver.lua d.lua
 plays 0 'election  *writes never resumed in the 60 s after m. was cut off' 'expect(cli:put("k", "v"))' --server-args flaw=elects-once
