@@ -7,6 +7,7 @@
 #include "sim/base/text.h"
 #include "sim/check/client/initial_store.h"
 #include "sim/etcd/protobuf.h"
+#include "sim/world/client/values.h"
 #include "sim/world/data/fill.h"
 #include "sim/world/data/snapshot_file.h"
 

@@ -69,6 +69,14 @@ lacks 'syncs "precious"'
 loses '"precious" is too common to follow from here on' "put('k', 'precious') put('j', 'semiprecious')"
 lacks 'last copy'
 
+test_case "a value of the option data is followed"
+sed 's/b"k"/b"faultline-data-00000000"/' copier.py >filled.py
+chmod +x filled.py
+sed 's/copier.py/filled.py/' copier.lua >filled.lua
+echo 'scenario "filled" { data = 128*KiB, run = function(c)
+  c:client():put("forget", "1"); c:client():get("faultline-data-00000000") end }' >lost.lua
+gives 1 'm1  *truncates /data/state, its last copy found of "[a-p]\{8\}' run lost.lua --server filled.lua --seed 1 --jobs 1
+
 test_case "a hold of messages has its start and its release"
 sed 's/always(.*/expect(false)/' old-votes.lua >held.lua
 gives 1 'world  *hold of some MsgVoteResp from m. to m. (until' run held.lua --seed 1

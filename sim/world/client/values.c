@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/client/values.h"
 
+#include "core/base/hash.h"
 #include "sim/world/inside.h"
 
 #include <assert.h>
@@ -20,10 +21,6 @@ uint32_t sim_unique_value(struct sim_world *world, enum sim_value_range range)
 
 struct base_bytes sim_final_value(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX])
 {
-    if (!sim_world_can(world, SIM_CAN_PROCESSES)) {
-        return base_bytes_of("healed");
-    }
-
     uint32_t count = ++world->value_counts[SIM_VALUES_OF_BUILT_IN_CALLS];
     (void)snprintf(text, SIM_VALUE_TEXT_MAX, "%" PRIu32, FINAL_START + count % FINAL_SIZE);
     return base_bytes_of(text);
@@ -38,4 +35,15 @@ const char *sim_unique_word(struct sim_world *world, char text[SIM_VALUE_TEXT_MA
         *digit = (char)(*digit - '0' + 'a');
     }
     return text;
+}
+
+struct base_bytes sim_data_value(uint32_t number, uint8_t *out, size_t size)
+{
+    const uint64_t each_byte = UINT64_C(0x0101010101010101);
+    assert(size % 8 == 0);
+    uint64_t seed = base_hash_u64(1, number);
+    for (size_t at = 0; at < size; at += 8) {
+        base_store_u64(out + at, (base_hash_u64(seed, at) & 0x0f * each_byte) + 'a' * each_byte);
+    }
+    return (struct base_bytes){out, size};
 }

@@ -1,4 +1,4 @@
-/* The values that Faultline writes to real servers.
+/* The values that Faultline writes.
  *
  * A failure's report searches messages and files for a value, so none may be part of another. Seven digits also suit a
  * driver that takes only integers, or only a few bytes. A shrunk scenario has its fuzzer's values as literals, and still
@@ -23,12 +23,16 @@ enum sim_value_range {
 
 uint32_t sim_unique_value(struct sim_world *world, enum sim_value_range range);
 
-/* Returns the value of a write in the final checks, which may point into `text`. A server gets six digits, and a core a
- * fixed word of that size, so that the seeds of earlier releases keep their timing. */
+/* Returns `text`, with the value of a write in the final checks. The value has six digits, so that the seeds of earlier
+ * releases keep their timing. */
 struct base_bytes sim_final_value(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX]);
 
 /* Returns `text`, with the end of a key or value for a driver's first boot. The shape of a reply must keep neither a
  * value's digits nor its length, so these words have only letters, and differ in length. None is a prefix of another. */
 const char *sim_unique_word(struct sim_world *world, char text[SIM_VALUE_TEXT_MAX]);
+
+/* Returns `out`, with the value of a key of `data`: letters that depend only on the key's number, so that a file can be
+ * built without a run. `size` is a multiple of 8. */
+struct base_bytes sim_data_value(uint32_t number, uint8_t *out, size_t size);
 
 #endif

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/data/fill.h"
 
-#include "core/base/hash.h"
+#include "sim/world/client/values.h"
 #include "sim/world/inside.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -14,17 +13,6 @@ struct base_bytes sim_data_key(uint32_t number, char out[SIM_DATA_KEY_BYTES])
 {
     (void)snprintf(out, SIM_DATA_KEY_BYTES, "faultline-data-%08" PRIu32, number);
     return base_bytes_of(out);
-}
-
-struct base_bytes sim_data_value(uint32_t number, uint8_t *out, size_t size)
-{
-    const uint64_t each_byte = UINT64_C(0x0101010101010101);
-    assert(size % 8 == 0);
-    uint64_t seed = base_hash_u64(1, number);
-    for (size_t at = 0; at < size; at += 8) {
-        base_store_u64(out + at, (base_hash_u64(seed, at) & 0x0f * each_byte) + 'a' * each_byte);
-    }
-    return (struct base_bytes){out, size};
 }
 
 static void write_more(struct sim_fill *fill);

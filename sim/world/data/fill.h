@@ -8,8 +8,6 @@
 enum { SIM_DATA_KEY_BYTES = 32, SIM_FILL_VALUE_BYTES = 64 * 1024, SIM_FILL_WRITERS = 4 };
 
 struct base_bytes sim_data_key(uint32_t number, char out[SIM_DATA_KEY_BYTES]);
-/* Letters that depend only on the number. `size` is a multiple of 8. */
-struct base_bytes sim_data_value(uint32_t number, uint8_t *out, size_t size);
 
 struct sim_fill {
     struct sim_world *world;

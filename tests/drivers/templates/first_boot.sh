@@ -74,7 +74,7 @@ for own in first-boot.lua claims claims/modes.lua claims/own.lua; do
 done
 echo 'scenario "other" { seeds = 1, needs = { "leases" }, run = function() end }' >other.lua
 gives 0 ' 1 held' run scenarios/servers/first-boot.lua other.lua --server d.lua --jobs 1 --db own.db
-gives 0 '' report own.db -o r.html
+"$faultline" report own.db -o r.html >out 2>&1 || fail "the results file has another verdict"
 
 test_case "a copy of the shipped files is as good as they are"
 rm -r scenarios/servers/*
