@@ -14,6 +14,7 @@ local general = require "workloads.general"
 local handovers = require "programs.handovers"
 local interleavings = require "programs.interleavings"
 local lengths = require "lengths"
+local limit_livelock = require "programs.livelock"
 local names = require "names"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
@@ -288,6 +289,60 @@ local world = {
   points = POINTS,
 }
 
+---@param c faultline.cluster
+local function run_after_boot(c)
+  world.kinds = subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
+  world.has_pinned_faults = are_pinned
+  world.ambushes = evenly("triggered", { false, true })
+  check_effective(#c, {
+    membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,
+  }, requested)
+  world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
+  local swarm = faults.begin(c, world, {})
+  local may_take_turns = may_hand_over and not (are_handovers_named or are_turns_declined) and turns.apply(c)
+  local shares = members == 5 and { true, true, true, false } or { true, false }
+  if turns.draw(c, may_take_turns and choose_in_turn(shares)) then
+    turns.run(swarm, is_short and 4 or 8)
+    return audits.run(c, "catch_up,serve")
+  end
+
+  local slot = choose_evenly("turn", SLOTS)
+  if handovers.draw(c, choose_evenly("handovers", { may_hand_over, false, false })) then
+    return handovers.run(swarm, is_short and 2 or 6)
+  end
+
+  local recovery = recoveries.draw(c, not is_tuned and slot or nil)
+  if param("lasting_holds", not are_pinned and random(4) == 1) then interleavings.hold_throughout(c, HOLD_COUNT) end
+  local is_idle = recovery and recoveries.all[recovery].is_new_cluster
+  if not is_idle then start_workloads(swarm) end
+  local is_enough = recovery and recoveries.run(swarm, recovery, is_short and 1 or nil)
+  if is_idle then start_workloads(swarm) end
+  if is_enough then
+    if is_idle and not swarm.is_stuck then sleep(3 * E) end
+    swarm.is_over = true
+    if not swarm.is_stuck then audit(swarm) end
+    return
+  end
+
+  local chosen = sequences.choose(draw_sequences(swarm, slot, may_take_turns))
+  local has_only_sequence = is_short and #chosen > 0 and not is_tuned
+  local ending = operator.draw_ending(c, are_pinned or has_only_sequence)
+  for _, name in ipairs(chosen) do
+    if not operator.recovers(c) then
+      swarm.is_over = true
+      return
+    end
+    sequences.run(swarm, name)
+  end
+  if has_only_sequence then
+    swarm.is_over = true
+  else
+    run_random_faults(swarm, #chosen > 0)
+  end
+  audit(swarm)
+  if ending ~= "none" then operator.recover(swarm, ending) end
+end
+
 scenario "swarm: server with a driver" {
   tags = { "swarm" }, seeds = has_short and 200 or 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
   cluster = world.cluster, network = world.network,
@@ -299,55 +354,12 @@ scenario "swarm: server with a driver" {
       m:disk { flush = true } -- As in a cluster that has run for a minute.
     end
     c:end_boot()
-    world.kinds = subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
-    world.has_pinned_faults = are_pinned
-    world.ambushes = evenly("triggered", { false, true })
-    check_effective(#c, {
-      membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,
-    }, requested)
-    world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
-    local swarm = faults.begin(c, world, {})
-    local may_take_turns = may_hand_over and not (are_handovers_named or are_turns_declined) and turns.apply(c)
-    local shares = members == 5 and { true, true, true, false } or { true, false }
-    if turns.draw(c, may_take_turns and choose_in_turn(shares)) then
-      turns.run(swarm, is_short and 4 or 8)
-      return audits.run(c, "catch_up,serve")
-    end
 
-    local slot = choose_evenly("turn", SLOTS)
-    if handovers.draw(c, choose_evenly("handovers", { may_hand_over, false, false })) then
-      return handovers.run(swarm, is_short and 2 or 6)
-    end
-
-    local recovery = recoveries.draw(c, not is_tuned and slot or nil)
-    if param("lasting_holds", not are_pinned and random(4) == 1) then interleavings.hold_throughout(c, HOLD_COUNT) end
-    local is_idle = recovery and recoveries.all[recovery].is_new_cluster
-    if not is_idle then start_workloads(swarm) end
-    local is_enough = recovery and recoveries.run(swarm, recovery, is_short and 1 or nil)
-    if is_idle then start_workloads(swarm) end
-    if is_enough then
-      if is_idle and not swarm.is_stuck then sleep(3 * E) end
-      swarm.is_over = true
-      if not swarm.is_stuck then audit(swarm) end
-      return
-    end
-
-    local chosen = sequences.choose(draw_sequences(swarm, slot, may_take_turns))
-    local has_only_sequence = is_short and #chosen > 0 and not is_tuned
-    local ending = operator.draw_ending(c, are_pinned or has_only_sequence)
-    for _, name in ipairs(chosen) do
-      if not operator.recovers(c) then
-        swarm.is_over = true
-        return
-      end
-      sequences.run(swarm, name)
-    end
-    if has_only_sequence then
-      swarm.is_over = true
+    local may_slow_links = #c > 1 and not (are_pinned or has_data or offers("native"))
+    if may_slow_links then
+      limit_livelock(c, run_after_boot)
     else
-      run_random_faults(swarm, #chosen > 0)
+      run_after_boot(c)
     end
-    audit(swarm)
-    if ending ~= "none" then operator.recover(swarm, ending) end
   end,
 }

@@ -45,6 +45,17 @@ sent=$(grep -o 'invoke  *put "sequence[0-9][0-9]*' out | sort -u | wc -l)
 [ "$sent" -ge 20 ] || fail "found $sent writes"
 is 'received writes' "$sent" "$(grep -o 'request PUT sequence[0-9][0-9]*' out | sort -u | wc -l)"
 
+test_case "only a flood of messages slows the links, which neither fails a sound server nor excuses a stuck one"
+set -- replay swarm/drivers.lua --seed 1 -v --param sequence=paused_leader --param duration=1 --param latency=0.0002 --param thread_delay=0
+on 'stream floods' 0 "slows the members' links" "$@"
+on stream 0 '^held' "$@"
+lacks "slows the members' links"
+cp -R "$root/scenarios/swarm/programs" "$root/scenarios/swarm/sequences" .
+script 'require "programs.livelock" (c, function() sleep(5*E) c:turn { a, pivot } c:turn { b, pivot } end)' 'network = { latency = 0.1*ms },'
+on 'stream floods' 0 "slows the members' links" replay case.lua --seed 1 -v
+on 'stream floods next_not_lowered' 1 '^progress: .* serves no write' replay case.lua --seed 1 -v
+has "slows the members' links"
+
 test_case "sound servers hold: with a lease, with a vote that is saved by renaming, and without a disk"
 set -- fuzz --param turns=true --param length=short --seeds $seeds --jobs 1
 on 'stream lease' 0 '1 held' "$@"

@@ -162,7 +162,8 @@ static void on_appended(int peer, char *rest)
         bool has_advanced = index > match[peer];
         match[peer] = max(match[peer], index);
         next[peer] = max(next[peer], min(index, raft.last) + 1);
-        if (has_advanced && next[peer] <= raft.last) {
+        bool floods = has("floods") && round == latest_round;
+        if (floods || (has_advanced && next[peer] <= raft.last)) {
             replicate(peer);
         }
     } else if (max(index, 1) < next[peer] && !has("next_not_lowered")) {
