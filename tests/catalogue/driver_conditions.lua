@@ -74,6 +74,13 @@ condition("nats", "lost-assignment, in a turn", { absent = "m3" }, { absent = "m
   }, 200)
 end)
 
+condition("nats", "lost-assignment, with its snapshot's name", { lost = 18, group = "_meta_" },
+  { lost = 5, group = "kv" }, function(f)
+    return run_of({ member = "m2" }, {
+      monitors(8, "m2"), event(f.lost, "m2", "name lost", { text = "/" .. f.group .. "/snapshots/snap.4.9" }),
+    }, 200)
+  end)
+
 condition("nats", "abandoned-catch-up", { absent = "m3", waited = 165, granted = "false", campaigned = 60 },
   { absent = "m2", waited = 70, granted = "true", campaigned = 170 }, function(f)
     return run_of({ member = "m1", step = "turn", absent = f.absent }, {

@@ -80,6 +80,12 @@ on_kv 1 'resembles KV-1 (not seen on 1.6.0)' cause --known shipped
 echo 'return require "kv_driver"' >d.lua
 on_kv 1 'resembles KV-1 (version unknown)' cause --known shipped
 
+test_case "a repeated selection is a new list, of its own kind and machine"
+catalogue 'cause = function(run) local put = table.remove(run:select("invoke", "^put .cause"))
+    return put and run:select("invoke", "^put .cause", put.machine)[1] == put
+        and not (run:select("invoke", "^put .cause", "m1")[1] or run:select("log", "^put .cause")[1]) end'
+on_kv 0 '1 known' cause --known shipped
+
 test_case "a finding that matches two bugs is known, and names both"
 catalogue '' '{ id = "KV-2", title = "t", symptoms = { "assertion: *" },
     cause = function(run) return run:select("invoke", "^put .cause")[1] end }'

@@ -255,8 +255,10 @@ end
 local function has_lost_assignment(run, member)
   local monitor = member and table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main", member))
   for _, folder in ipairs(monitor and { "msgs", "snapshots" } or {}) do
-    local loss = table.remove(run:select("disk lost", "/_meta_/" .. folder .. "/", member))
-    if loss and loss.time > monitor.time then return true end
+    for _, kind in ipairs { "disk lost", "name lost" } do
+      local loss = table.remove(run:select(kind, "/_meta_/" .. folder .. "/", member))
+      if loss and loss.time > monitor.time then return true end
+    end
   end
   return false
 end

@@ -169,6 +169,15 @@ local function passes(event, filter)
   return true
 end
 
+---@type fun(events: table[], filter?: string|table, machine?: string): table[] a new list, which a cause may change
+local function filtered(events, filter, machine)
+  local found = {}
+  for _, event in ipairs(events) do
+    if (not machine or event.machine == machine) and passes(event, filter) then found[#found + 1] = event end
+  end
+  return found
+end
+
 ---Adds `run:select`, and joins the events of each call.
 ---@param run table
 local function prepare(run)
@@ -185,14 +194,16 @@ local function prepare(run)
       calls[event.call].reply, event.member = event, reply and reply.time == event.time and reply.from or nil
     end
   end
+
+  -- A cause may repeat a pattern for each of thousands of events, and a log may have 100,000 lines.
+  local by_pattern = {}
   function run:select(kind, filter, machine)
-    local found = {}
-    for _, event in ipairs(by_kind[kind] or {}) do
-      if (not machine or event.machine == machine) and passes(event, filter) then
-        found[#found + 1] = event
-      end
-    end
-    return found
+    local events = by_kind[kind]
+    if not events or type(filter) ~= "string" then return filtered(events or {}, filter, machine) end
+
+    local key = kind .. "\n" .. filter
+    by_pattern[key] = by_pattern[key] or filtered(events, filter)
+    return filtered(by_pattern[key], nil, machine)
   end
 end
 
