@@ -271,6 +271,9 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
         if (campaign_measures_stalls(tally)) {
             continue; /* The answer has it. */
         }
+        if (tally->is_first_boot && campaign_failures_wait(printer, campaign)) {
+            continue; /* The boot has no metric, and its failure follows in full. */
+        }
         if (!has_head) {
             fprintf(printer->out, "  %-11s %-*s %-*s median\n", "verdict", name_columns, "scenario",
                     METRIC_COLUMNS, "metric");

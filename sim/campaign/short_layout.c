@@ -15,6 +15,7 @@
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/inputs.h"
+#include "sim/target/hooks.h"
 #include "sim/target/target.h"
 
 #include <stdlib.h>
@@ -66,6 +67,10 @@ static enum added_faults added_faults(const struct campaign_plan_options *option
 
 static const char *method_of(const struct campaign_plan_options *options, const struct campaign_plan *plan)
 {
+    const struct sim_hooks *hooks = sim_target_or_default(options->target)->hooks;
+    if (hooks && hooks->continue_first_boot) {
+        return ", as a repeat of the first boot";
+    }
     if (options->exhaust) {
         return ", with a fault at each step";
     }

@@ -137,9 +137,10 @@ void driver_advise(const struct driver_run *run)
             "a member restarted, and in the first boot a restart lost the server's state. If it is "
             "meant to be in memory, add: tolerates = { crash = false }");
     } else if (trial->has_stale_reads && is_wrong_read) {
-        check_suggest_cause(check, path,
-                            "the server's reads were stale in the first boot too. If that is intended, add: "
-                            "stale_reads = true");
+        check_suggest_cause(
+            check, path,
+            "a stale read, as in the first boot, unless the write was lost. If stale reads are intended, "
+            "add: stale_reads = true");
     } else if (is_waiting && run->unrecognised[0] != '\0' &&
                finding->time_ns < run->unrecognised_ns + RECENT_NS) {
         check_suggest_cause(check, NULL, run->unrecognised);

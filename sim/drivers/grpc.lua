@@ -107,10 +107,11 @@ function grpc.call(host, given_port, path, request, options)
 
   local name, handle = (id == 0 and host or "m" .. id) .. ":" .. port, tasks.handle(native.open_channel(id, port, tls))
   table.insert(task.owned, handle)
-  task.is_grpc = true
-  tasks.wait(handle, name .. ": the handshake of HTTP/2", timeout)
+  task.is_grpc, task.has_tls = true, options.tls and true
+  local handshake = task.has_tls and "the handshakes of TLS and HTTP/2" or "the handshake of HTTP/2"
+  tasks.wait(handle, name .. ": " .. handshake, timeout)
   if handle.result or not native.call_unary(handle.id, path, bytes, REPLY_BYTES_MAX, table.unpack(metadata)) then
-    fail_closed(handle, name, "the handshake of HTTP/2")
+    fail_closed(handle, name, handshake)
   end
 
   task.has_sent, task.sent, task.received = true, ("GRPC %s %s"):format(path, shown(bytes)), nil

@@ -275,7 +275,7 @@ int driver_end_trial(lua_State *lua);
 int driver_mark_healthy(lua_State *lua);
 /* native.note_operand(a key or value that the trial sends) */
 int driver_note_operand(lua_State *lua);
-/* native.report_flaw(rule, detail, member, checker): a finding, if a run repeats the boot. */
+/* native.report_flaw(rule, detail, member, checker, rows): a finding, if a run repeats the boot. */
 int driver_report_flaw(lua_State *lua);
 /* For a run that has repeated the boot. */
 void driver_conclude_first_boot(const struct driver_run *run);

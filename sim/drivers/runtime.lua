@@ -114,7 +114,7 @@ function shared.ask(task, id, timeout, name, key, value)
   answer.is_ok = ok and (name == "get" or name == "get_own" or result == true)
   if finish and answer.is_ok then finish(true) end
   if ok then answer.result = result else answer.kind, answer.reason = result.kind, result.reason end
-  for field in ("sent received reply reply_end is_unsupported is_malformed is_grpc"):gmatch("%S+") do
+  for field in ("sent received reply reply_end is_unsupported is_malformed is_grpc has_tls"):gmatch("%S+") do
     answer[field] = task[field]
   end
   if shared.is_trial then shared.load("trial_requests").see_answer(answer) end

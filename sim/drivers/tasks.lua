@@ -33,6 +33,7 @@ local INSTANT, INSTANT_SLEEPS_MAX = 1e-5, 200000
 ---@field reply_end? "line"|"close"|"silence"
 ---@field is_malformed? boolean the reply has broken the protocol
 ---@field is_grpc? boolean the task has begun a call of gRPC
+---@field has_tls? boolean the last such call used TLS
 ---@field follows_redirects? boolean a template's request may go on to another member
 ---@field performer? integer the last member that it has gone to
 ---@field is_unsupported? boolean a node of Maelstrom has said so of the request

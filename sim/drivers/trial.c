@@ -110,6 +110,24 @@ int driver_note_operand(lua_State *lua)
     return 0;
 }
 
+static void add_witness(lua_State *lua, int rows, uint32_t client, struct check_finding *finding)
+{
+    for (lua_Integer slot = 1; lua_geti(lua, rows, slot) == LUA_TTABLE; slot++) {
+        struct check_witness operation = {.client = client};
+        (void)lua_getfield(lua, -1, "text");
+        operation.text = lua_tostring(lua, -1);
+        (void)lua_getfield(lua, -2, "member");
+        operation.member = (uint32_t)lua_tointeger(lua, -1);
+        (void)lua_getfield(lua, -3, "time");
+        operation.returned_ns = (uint64_t)(lua_tonumber(lua, -1) * 1e9 + 0.5);
+        (void)lua_getfield(lua, -4, "is_ok");
+        operation.outcome = lua_toboolean(lua, -1) ? CHECK_TXN_OK : CHECK_TXN_UNKNOWN;
+
+        check_finding_witness(finding, operation);
+        lua_pop(lua, 5);
+    }
+}
+
 int driver_report_flaw(lua_State *lua)
 {
     static const char *const names[] = {"progress", "history", "durability", NULL};
@@ -122,6 +140,7 @@ int driver_report_flaw(lua_State *lua)
                               luaL_checkstring(lua, 1));
         check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member);
         check_finding_describe(finding, "%s", lua_tostring(lua, 2));
+        add_witness(lua, 5, server_operator_or(run->world, 0)->number, finding);
         check_report(run->world->check, finding);
     }
     return 0;
@@ -222,7 +241,7 @@ int driver_restart_all(lua_State *lua)
 
 /* --- the log, for the error about a driver that does not fit its server --- */
 
-enum { FIRST_LINES = 2, LOG_LINES = 6 };
+enum { FIRST_LINES = 2, LOG_LINES = 6, LINE_BYTES = 200 };
 
 static void keep_line(struct server_node *node, const char *line)
 {
@@ -240,7 +259,7 @@ static void keep_line(struct server_node *node, const char *line)
             log->items[slot] = log->items[slot + 1];
         }
     }
-    server_arguments_add(log, "%.110s", line);
+    server_arguments_add(log, "%.*s%s", LINE_BYTES, line, strlen(line) > LINE_BYTES ? "…" : "");
 }
 
 /* Appends the lines of a member that has exited, or else those of the first. */
@@ -255,13 +274,24 @@ static void append_log(const struct driver_trial *trial, const struct sim_world 
     }
 
     const struct server_arguments *log = &trial->logs[shown];
-    size_t used = strlen(error);
-    if (log->count > 0) {
-        (void)snprintf(error + used, SERVER_ERROR_MAX - used, "\n  first and last output of m%u:", shown);
+    char heading[64];
+    size_t size =
+        strlen(error) + (size_t)snprintf(heading, sizeof heading, "\n  first and last output of m%u:", shown);
+
+    /* The message has room for only some lines, which are taken from both ends in turn. */
+    static const char indent[] = "\n    ";
+    bool fits[LOG_LINES] = {false};
+    for (uint32_t turn = 0; turn < log->count; turn++) {
+        uint32_t slot = turn % 2 == 0 ? log->count - 1 - turn / 2 : turn / 2;
+        size += strlen(indent) + strlen(log->items[slot]);
+        fits[slot] = size < SERVER_ERROR_MAX;
     }
+
     for (uint32_t slot = 0; slot < log->count; slot++) {
-        used = strlen(error);
-        (void)snprintf(error + used, SERVER_ERROR_MAX - used, "\n    %s", log->items[slot]);
+        if (fits[slot]) {
+            sim_text_append(error, SERVER_ERROR_MAX, "%s%s%s", heading, indent, log->items[slot]);
+            heading[0] = '\0';
+        }
     }
 }
 

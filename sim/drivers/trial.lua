@@ -52,10 +52,10 @@ local function guarantees(wanted)
   return false
 end
 
----@type fun(rule: string, detail: string, member: integer, checker: string)
-local function report_flaw(rule, detail, member, checker)
+---@type fun(rule: string, detail: string, member: integer, checker: string, answers: driver.answer[]?)
+local function report_flaw(rule, detail, member, checker, answers)
   learned.flaw = learned.flaw or rule
-  native.report_flaw(rule, detail, member, checker)
+  native.report_flaw(rule, detail, member, checker, report.rows(answers or {}))
 end
 
 ---Ends a step. A member that never shows a write may use the reply for an absent key as its refusal.
@@ -63,7 +63,7 @@ local function check_step()
   local miss = requests.miss
   if miss and shared.is_short and guarantees("history") and not (learned.stranger or learned.flaw) then
     report_flaw("a read missed a write in the first boot", report.miss(miss.write, miss.read), miss.read.member,
-      "history")
+      "history", { miss.read, miss.write })
   end
   if has_lost_member then learned.flaw = learned.flaw or "a member exited" end
 end
@@ -319,7 +319,7 @@ local function learn_durability(earlier)
   learned.loses_state = read.is_ok and read.result == nil
   if learned.loses_state and guarantees("durability") then
     report_flaw("a restart of all members lost a write in the first boot", report.miss(earlier, read), reader,
-      "durability")
+      "durability", { read, earlier })
   end
   if read.result and not learned.stall then native.mark_healthy() end
 end
@@ -351,7 +351,7 @@ local function has_stopped_serving(first)
   local failure = requests.unseen_writes[1]
   if has_lost_member or not guarantees("progress") or find_writer() or has_lost_member then return false end
   report_flaw("the cluster stopped serving in the first boot", report.stop(failure, patience()), first.member,
-    "progress")
+    "progress", { failure })
   return true
 end
 

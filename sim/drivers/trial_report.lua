@@ -8,6 +8,10 @@ local report = {}
 -- Deadlines are multiples of E, and neither a start nor TCP's retransmission gets faster with a short election.
 local ELECTION_MIN, ELECTION_UNKNOWN = 0.5, 1
 
+---Returns the time of the reply, cut to milliseconds as in a timeline.
+---@type fun(answer: driver.answer): number
+local function time_of(answer) return math.floor(answer.ended_at * 1000) / 1000 end
+
 ---@type fun(answer: driver.answer): string
 local function exchange(answer)
   local request = answer.sent and quote(answer.sent) or "not sent"
@@ -37,9 +41,9 @@ end
 
 ---@type fun(failure: driver.answer?, seconds: integer): string
 function report.stop(failure, seconds)
-  local text = ("without any fault, no member stored a value for %d s"):format(seconds)
+  local text = ("without any fault, no member stored a value for %d s or more"):format(seconds)
   if not (failure and failure.sent) then return text end
-  return ("%s; that began at %.3f s, with %s%s on m%d (reply: %s)"):format(text, failure.ended_at, quote(failure.sent),
+  return ("%s; that began at %.3f s, with %s%s on m%d (reply: %s)"):format(text, time_of(failure), quote(failure.sent),
     failure.is_of_absent_key and ", for an absent key," or "", failure.member,
     failure.received and quote(failure.received) or failure.reason)
 end
@@ -47,8 +51,21 @@ end
 ---@type fun(write: driver.answer, read: driver.answer): string
 function report.miss(write, read)
   return ("m%d stored %s in key %s at %.3f s, but a read on m%d found %s at %.3f s"):format(write.member,
-    quote(write.value), quote(write.key), write.ended_at, read.member, read.result and quote(read.result) or "no value",
-    read.ended_at)
+    quote(write.value), quote(write.key), time_of(write), read.member, read.result and quote(read.result) or "no value",
+    time_of(read))
+end
+
+---Returns the timeline's rows for these requests, as native.report_flaw takes them.
+---@type fun(answers: driver.answer[]): { text: string, member: integer, time: number, is_ok: boolean }[]
+function report.rows(answers)
+  local rows = {}
+  for _, answer in ipairs(answers) do
+    local request = answer.sent and quote(answer.sent) or answer.name .. " " .. quote(answer.key)
+    local reply = answer.received and quote(answer.received) or answer.reason or "done"
+    table.insert(rows, { text = request .. " ← " .. reply, member = answer.member, time = answer.ended_at,
+      is_ok = answer.is_ok })
+  end
+  return rows
 end
 
 ---@alias trial.attempt { write: driver.answer, read: driver.answer? }
@@ -77,9 +94,13 @@ local function hint_for(answer, name, is_unanimous)
   if answer.reply and answer.reply.status == "UNIMPLEMENTED" then
     return ("the path in `%s` must be /PACKAGE.SERVICE/METHOD, as the .proto file spells them"):format(name)
   end
+  if not answer.sent and answer.has_tls then
+    return ("the port in `%s` must serve TLS on 0.0.0.0 or {address}, with /etc/tls/cert.pem and /etc/tls/key.pem. A "
+      .. "port without TLS needs GRPC"):format(name)
+  end
   if not answer.sent then
     return ("check the port in `%s`; the server must listen on 0.0.0.0 or {address}, not only on 127.0.0.1%s")
-      :format(name, answer.is_grpc and ". A port with TLS needs GRPCS, and any other GRPC" or "")
+      :format(name, answer.is_grpc and ". A port with TLS needs GRPCS" or "")
   end
   if not answer.received then
     return "the server did not answer. Either it speaks another protocol on this port, or it cannot commit; check the "

@@ -62,6 +62,8 @@ write_case 'c:await_healthy() expect(c:client():put("k", "v")) expect(c:client()
 gives 0 ' 1 held' run case.lua --server secure.lua
 sed s/GRPCS/GRPC/ secure.lua >plain.lua
 gives 2 'TLS needs GRPCS' run case.lua --server plain.lua
+sed 's/https:/http:/g; s/ --client-cert-auth//' secure.lua >plain.lua
+gives 2 'hint: .*must serve TLS .*/etc/tls/cert.pem' run case.lua --server plain.lua
 sed 's/tls = true,//' secure.lua >plain.lua
 gives 2 'only with tls = true' run case.lua --server plain.lua
 finish

@@ -9,6 +9,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/turns.h"
+#include "sim/target/hooks.h"
 #include "sim/target/target.h"
 
 enum {
@@ -118,7 +119,8 @@ static bool sample_snapshots(struct campaign_plan *plan, struct exhaust_job job)
     uint64_t seed_count = seed_count_of(&plan->units[0]);
     if (seed_count < SEEDS_MIN) {
         const struct sim_target *target = sim_target_or_default(job.options->plan.target);
-        plan->is_too_short_for_snapshots = target->hooks && sim_target_can(target, SIM_CAN_REGISTERS);
+        plan->is_too_short_for_snapshots =
+            target->hooks && !target->hooks->continue_first_boot && sim_target_can(target, SIM_CAN_REGISTERS);
         return true;
     }
 

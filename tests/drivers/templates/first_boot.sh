@@ -12,9 +12,12 @@ test_case "a server that stops serving is a finding, with the request that stopp
 short './raft.py {name} <all,{name}> strict_delete' ':7000 SET {key} {value}' ':7000 GET {key}' \
     'delete = ":7000 DEL {key}", stale_reads = true'
 plays 1 '^progress: the cluster stopped serving in the first boot: .*DEL faultlinekey.*for an absent key' ''
+has '[0-9]s  .*DEL faultlinekey.* ← '
 gives 1 'first boot: delete on m' replay last -v
 gives 1 'stopped serving' server d.lua
 lacks 'use another request'
+FAULTLINE_OUTPUT=short gives 1 'as a repeat of the first boot$' fuzz --server d.lua --seeds 1 --jobs 1
+lacks 'needs ten seeds'
 
 test_case "accepting that finding does not let the scenario pass"
 echo 'progress: *' >known.txt
@@ -32,6 +35,7 @@ for flaw in 'drop:history: a read missed a write' 'forget:durability: a restart'
     gives 1 "${flaw##*: }" server d.lua
     lacks "get is wrong"
     eval "gives 1 '^${flaw#*:}' $(sed -n 's/^ *replay: [^ ]*//p' out)"
+    case $flaw in drop:* | forget:*) is "rows of the write and the read" 2 "$(grep -c 'faultlinekey.* ← .*, from m1$' out)" ;; esac
 done
 
 # agrees STATUS SUMMARY ARGUMENT…: a campaign, its reports and the readers of its results file give one verdict.
@@ -63,6 +67,7 @@ gives 1 '^2 scenarios: 1 held, 1 did not (3 runs)' merge r.db other.db -o both.d
 
 test_case "the five failures have that boot too, but it cannot pass in their place"
 gives 1 'violated  *the first boot  (1 seed' run --brief --server d.lua --jobs 1 --time 60s --fail-fast
+lacks 'metric  *median'
 agrees 3 'no scenario applies' run --brief --jobs 1 --known known.txt
 
 test_case "a user's files may have the names of shipped ones"

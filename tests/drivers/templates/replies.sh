@@ -95,4 +95,10 @@ short ./usage.sh "$put" "$get" "$alone"
 gives 2 '^    invalid id$' server d.lua
 has '^    option 8$'
 lacks 'option 3'
+
+test_case "long lines are cut with a mark, and leave room for the last"
+sed -i "s/option .i/& $(printf %0300d 0)/" usage.sh
+gives 2 '^    option 8 0*…$' server d.lua
+has '^    invalid id$'
+lacks '^    option.*0$'
 finish
