@@ -73,15 +73,3 @@ void campaign_progress_clear(struct campaign_progress *progress)
         progress->is_there = false;
     }
 }
-
-void campaign_progress_show_boot(uint64_t simulated_s, bool has_ended)
-{
-    if (!isatty(STDERR_FILENO)) {
-        return;
-    }
-    fputs("\r\033[K", stderr);
-    if (!has_ended) {
-        fprintf(stderr, "learning from a boot: %" PRIu64 " simulated s", simulated_s);
-    }
-    (void)fflush(stderr);
-}

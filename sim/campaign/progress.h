@@ -19,7 +19,5 @@ void campaign_progress_init(struct campaign_progress *progress, FILE *out);
 void campaign_progress_show(struct campaign_progress *progress, const struct campaign *campaign);
 /* Take the line away before anything else is written. */
 void campaign_progress_clear(struct campaign_progress *progress);
-/* The line of a driver's boot before the campaign, on the standard error stream. */
-void campaign_progress_show_boot(uint64_t simulated_s, bool has_ended);
 
 #endif
