@@ -2,6 +2,7 @@
 #include "sim/check/service/durability.h"
 
 #include "sim/base/text.h"
+#include "sim/check/service/revocation.h"
 #include "sim/check/state.h"
 
 #include <inttypes.h>

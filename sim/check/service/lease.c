@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/service/lease.h"
 
+#include "sim/check/service/revocation.h"
 #include "sim/check/state.h"
 
 #include <assert.h>

@@ -34,13 +34,6 @@ struct check_lease_record {
     uint64_t unnoted_work_ns; /* As late_work_ns, for a checkpoint. */
 };
 
-/* An acknowledged revocation. Unlike the lease's record, it outlasts another grant of the id. */
-struct check_revocation {
-    int64_t id;
-    raft_index granted; /* 0 if the cluster began with the lease. */
-    raft_index revoked;
-};
-
 struct check_lease {
     struct check_table table; /* Id to slot. */
     struct check_lease_record *records;
