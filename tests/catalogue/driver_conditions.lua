@@ -74,10 +74,11 @@ condition("nats", "lost-assignment, in a turn", { absent = "m3" }, { absent = "m
   }, 200)
 end)
 
-condition("nats", "lost-assignment, with its snapshot's name", { lost = 18, group = "_meta_" },
-  { lost = 5, group = "kv" }, function(f)
+condition("nats", "lost-assignment, with its snapshot's name", { started = 8, saved = 70, recovered = 128 },
+  { started = 129, saved = 30, recovered = 8 }, function(f)
     return run_of({ member = "m2" }, {
-      monitors(8, "m2"), event(f.lost, "m2", "name lost", { text = "/" .. f.group .. "/snapshots/snap.4.9" }),
+      monitors(f.started, "m2"), log(f.saved, "m2", "RAFT [x - _meta_] Installing snapshot of 625 bytes"),
+      event(97, "m2", "power off"), log(f.recovered, "m2", "Recovered JetStream cluster metadata"),
     }, 200)
   end)
 

@@ -248,6 +248,22 @@ local function is_bucket_lost(run)
   return lost > #starts // 2
 end
 
+---The member lost power while its snapshot of the metadata had no durable name, and recovered without the bucket.
+---@param run table
+---@param member string
+---@param since number when it last started the bucket
+---@return boolean
+local function has_lost_snapshot(run, member, since)
+  local recovery = table.remove(run:select("log", "Recovered JetStream cluster metadata", member))
+  for _, outage in ipairs(recovery and run:select("power off", nil, member) or {}) do
+    for _, snapshot in ipairs(run:select("log", "_meta_%] Installing snapshot", member)) do
+      local is_recent = snapshot.time <= outage.time and outage.time < snapshot.time + WRITE_BACK
+      if is_recent and since < outage.time and outage.time < recovery.time then return true end
+    end
+  end
+  return false
+end
+
 ---A power loss tore the member's copy of the cluster's metadata, and it has not run the bucket's replica since.
 ---@param run table
 ---@param member string?
@@ -255,12 +271,10 @@ end
 local function has_lost_assignment(run, member)
   local monitor = member and table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main", member))
   for _, folder in ipairs(monitor and { "msgs", "snapshots" } or {}) do
-    for _, kind in ipairs { "disk lost", "name lost" } do
-      local loss = table.remove(run:select(kind, "/_meta_/" .. folder .. "/", member))
-      if loss and loss.time > monitor.time then return true end
-    end
+    local loss = table.remove(run:select("disk lost", "/_meta_/" .. folder .. "/", member))
+    if loss and loss.time > monitor.time then return true end
   end
-  return false
+  return monitor ~= nil and has_lost_snapshot(run, member, monitor.time)
 end
 
 ---A member without the assignment led the metadata, and its snapshot made this one delete its replica.
