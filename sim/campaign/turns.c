@@ -9,7 +9,7 @@
 enum rank { RANK_TRIALS, RANK_SHORT, RANK_OTHER, RANK_COUNT };
 enum { SHORT_TURNS = 16, TRIALS_PER_TURN = 8, SEEDS_PER_FIRST_START = 4 };
 /* A scenario with the tag "late" has a costly boot, which must not delay quick findings. It waits until the fuzzer for
- * drivers has had one boot of each kind: short, with five members, and long. */
+ * drivers has had three boots, which include both sizes of a cluster. */
 enum { LATE_ROUNDS = 2 };
 
 static uint64_t first_round_of(const struct campaign_unit *unit)

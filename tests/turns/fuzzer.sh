@@ -17,6 +17,15 @@ on 'rpc commit_to_log_end' 1 '^history: \|^durability: ' fuzz --fail-fast --jobs
 test_case "some seeds have five members, which shows a mistake in counting"
 on 'stream minority_commits' 1 'members=5' fuzz --fail-fast --jobs 1 --seeds 9..16
 
+test_case "from any first seed, one of the three boots before the snapshots has five members"
+cp -RL "$root/scenarios/swarm" draws
+sed -i '/^scenario "swarm: server with a driver"/,$d' draws/drivers.lua
+echo 'scenario "draws" { run = function() record("size", members) end, checks = { progress = false } }' >>draws/drivers.lua
+on stream 0 '1 held' run draws/drivers.lua --seeds 16 --jobs 1 --db draws.db
+sqlite3 draws.db "SELECT CAST(value AS INTEGER) FROM metric WHERE name = 'size' ORDER BY seed" | tr -d '\n' >sizes
+has '^[05]\{16\}$' sizes
+lacks 000 sizes
+
 test_case "an earlier leader returns among five, with what it knew of its followers"
 for mistake in 'rpc match_not_reset' 'stream stale_reply'; do
     on "$mistake" 1 '^history: \|^durability: ' fuzz --fail-fast --jobs 1 --param members=5 --param turns=true
