@@ -90,6 +90,15 @@ static void expect_refusals(struct server_node *node, const struct member_config
     }
 }
 
+/* The etcdctl of 3.4 leaves the old members in the database, from which etcd 3.6 reads them. That of 3.6 cannot restore. */
+static bool can_restore_with_etcdctl(const struct server_binary *server, const struct server_binary *etcdctl)
+{
+    uint32_t version = etcd_version(etcdctl);
+    bool is_unknown = version == 0;
+    bool is_3_5 = version >= ETCD_VERSION(3, 5, 0) && version < ETCD_VERSION(3, 6, 0);
+    return etcd_version(server) < ETCD_VERSION(3, 6, 0) || is_3_5 || is_unknown;
+}
+
 static void restore_command(struct server_node *node, const struct member_config *config,
                             struct server_command *command)
 {
@@ -104,6 +113,11 @@ static void restore_command(struct server_node *node, const struct member_config
     if (!utility && (config->bump_revision > 0 || config->mark_compacted)) {
         sim_world_halt(node->world, SIM_HALT_INAPPLICABLE,
                        "needs etcdutl for bump_revision and mark_compacted");
+    } else if (!utility && !can_restore_with_etcdctl(etcd_binary_of(node), command->binary)) {
+        sim_world_halt(node->world, SIM_HALT_USAGE,
+                       "c:restore: found only etcdctl %s, which cannot restore for etcd %s. "
+                       "Put its etcdutl beside it, or name that: --server-binary etcdutl=PATH",
+                       command->binary->version, etcd_binary_of(node)->version);
     }
     expect_refusals(node, config);
     ((struct etcd_member *)node->driver_state)->restored_ns = node->world->now_ns;

@@ -5,16 +5,44 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+static bool read_version(struct server_binary *binary, const char *text, const char *marker)
+{
+    const char *version = strstr(text, marker);
+    if (!version) {
+        return false;
+    }
+
+    version += strlen(marker);
+    (void)snprintf(binary->version, sizeof binary->version, "%.*s", (int)strcspn(version, " \n"), version);
+    return true;
+}
+
+/* A tool's version costs a start, and matters only if etcdctl has to restore for etcd 3.6 or later. */
+static void inspect_tool(struct server_binary *tool)
+{
+    const struct server_binaries *binaries = tool->owner;
+    bool has_new_server = false;
+    for (uint32_t slot = 0; slot < binaries->count; slot++) {
+        has_new_server |= etcd_version(&binaries->items[slot]) >= ETCD_VERSION(3, 6, 0);
+    }
+
+    if (has_new_server && !server_binary_named(binaries, "etcdutl")) {
+        char *text = server_probe(tool, "version");
+        (void)read_version(tool, text, "etcdctl version: ");
+        free(text);
+    }
+}
+
 void etcd_inspect(struct server_binary *binary)
 {
-    static const char marker[] = "etcd Version: ";
+    if (binary->is_tool) {
+        inspect_tool(binary);
+        return;
+    }
+
     static const char go_marker[] = "Go Version: go1.";
     char *text = server_probe(binary, "--version");
-    const char *version = strstr(text, marker);
-    if (version) {
-        version += strlen(marker);
-        (void)snprintf(binary->version, sizeof binary->version, "%.*s", (int)strcspn(version, " \n"),
-                       version);
+    if (read_version(binary, text, "etcd Version: ")) {
         binary->help = server_probe(binary, "--help");
     }
     const char *go = strstr(text, go_marker);

@@ -296,7 +296,13 @@ bool server_binaries_init(struct server_binaries *binaries, const struct server_
             return false;
         }
     }
+
     add_tools(binaries, driver);
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        if (binaries->items[i].is_tool) {
+            driver->inspect(&binaries->items[i]);
+        }
+    }
     return true;
 }
 

@@ -30,4 +30,19 @@ write_case 'c:bootstrap { only = { 1 }, member = { { peers = { 1 } } } } c:await
     expect(c:exec({ "mkdir", "-p", "/data/etcd/left" }, { on = c[2] }).status == 0)
     expect(not c:restore(backup, { members = { 2 }, within = 2*s }))' 'members = 2, start = "none"'
 on_etcd 0 'excused exit: .*data directory' run case.lua --jobs 1 --program mkdir
+
+test_case "an etcdctl that cannot restore for this server is the user's error, and no finding"
+mkdir bin
+cp "$etcd" bin/etcd
+"$2" -o bin/new "$here/other_version.c"
+write_case 'c:await_healthy() local backup = c:backup(1) c[1]:crash() c[1]:restart { binary = "new" } c[1]:crash()
+    c:restore(backup, { within = 1*s }) expect(false, "the tool was started")'
+while read -r version expected pattern; do
+    "$2" -o bin/etcdctl "-DETCDCTL=\"$version\"" "$here/other_version.c"
+    gives "$expected" "$pattern" run case.lua --jobs 1 --server etcd --server-binary bin/etcd --server-binary new=bin/new
+done <<'VERSIONS'
+3.4.23 2 found only etcdctl 3.4.23, which cannot restore for etcd 3.6.0
+3.6.0 2 found only etcdctl 3.6.0
+3.5.0 1 the tool was started
+VERSIONS
 finish
