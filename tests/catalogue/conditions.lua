@@ -513,3 +513,16 @@ case("a canceled watch seemed current only through a requested notification, whi
   expect(not matches { last_revision = 5 })
   expect(not matches { sent_at = 5 })
 end)
+
+case("a forced cluster keeps a learner, whichever id comes first", function()
+  local function matches(first, second)
+    return causes.learner_in_forced_snapshot(run_of({ member = "m1", other_listed_id = first, listed_id = second }, {
+      event(1, "m1", "identity", { member_id = 0xb }), parsed(5, "m1", "forced restart", {}),
+      parsed(5, "m1", "configuration", { voters = { "9", "b", "d" }, learners = { "a", "c" } }),
+    }))
+  end
+  expect(matches("a", "b"))
+  expect(matches("b", "c"))
+  expect(not matches("9", "b"))
+  expect(not matches("b", "d"))
+end)

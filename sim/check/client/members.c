@@ -279,6 +279,7 @@ static void check_forced_list(const struct list *list)
                                            member_text(clients, member));
             struct check_finding *finding =
                 list_finding(clients, list->reply, "member survived a forced restart", member, claim);
+            check_finding_number(finding, "other_listed_id", CHECK_OPERAND_ID, (int64_t)survivor->id);
             check_finding_describe(finding, "m%" PRIu32 " %s", list->server, claim);
             check_clients_submit(clients, finding, 0);
         }

@@ -26,8 +26,11 @@ function causes.learner_in_forced_snapshot(run)
   local stale_disk = last(run:select("fault", { fault = "directory put back" }, finding.member))
   if forced and stale_disk and stale_disk.time >= forced.time then return false end -- It has the old members too.
 
+  -- The list is sorted by id, so the forced member may be either of the finding's two.
+  local kept_id = finding.listed_id
+  if kept_id == id_of(run, finding.member) then kept_id = finding.other_listed_id end
   for _, id in ipairs(restored and restored.learners or {}) do
-    if id == finding.listed_id then return true end
+    if id == kept_id then return true end
   end
   return false
 end
