@@ -2,6 +2,7 @@
  * from the primary's clock at grant or renewal, and every other rule here may
  * only move an expiry later. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/lease/checkpoint_schedule.h"
 #include "core/lease/lessor.h"
 
 #include <assert.h>
@@ -20,16 +21,22 @@ uint64_t lease_seconds_ns(int64_t seconds)
     return (uint64_t)seconds > LEASE_FOREVER / SECOND_NS ? LEASE_FOREVER : (uint64_t)seconds * SECOND_NS;
 }
 
-void lease_expire_at(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns, uint64_t expiry_ns)
+static void schedule_checkpoint(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns)
 {
-    assert(lessor->is_primary);
-    lease->expiry_ns = expiry_ns;
-    lease_queue_set(lessor, LEASE_EXPIRY, lease, expiry_ns);
+    uint64_t expiry_ns = lease->expiry_ns;
     uint64_t checkpoint_ns = lease_add_ns(now_ns, CHECKPOINT_INTERVAL_NS);
     if (!lessor->options.checkpoints || expiry_ns == LEASE_FOREVER || expiry_ns <= checkpoint_ns) {
         checkpoint_ns = LEASE_FOREVER;
     }
     lease_queue_set(lessor, LEASE_CHECKPOINT, lease, checkpoint_ns);
+}
+
+void lease_expire_at(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns, uint64_t expiry_ns)
+{
+    assert(lessor->is_primary);
+    lease->expiry_ns = expiry_ns;
+    lease_queue_set(lessor, LEASE_EXPIRY, lease, expiry_ns);
+    schedule_checkpoint(lessor, lease, now_ns);
 }
 
 enum base_status lease_renew(struct lease_lessor *lessor, int64_t id, uint64_t now_ns, int64_t *ttl_s)
@@ -46,6 +53,7 @@ enum base_status lease_renew(struct lease_lessor *lessor, int64_t id, uint64_t n
     }
     if (lease->remaining_s > 0 || lease->has_checkpoint_out) {
         /* No other checkpoint may come between the caller's and this renewal. */
+        lease->checkpoint_undo_ns = lease->queue_ns[LEASE_CHECKPOINT];
         lease_queue_set(lessor, LEASE_CHECKPOINT, lease, LEASE_FOREVER);
         return BASE_UNAVAILABLE;
     }
@@ -210,6 +218,7 @@ uint32_t lease_checkpoints_due(struct lease_lessor *lessor, uint64_t now_ns, int
         if (!lease || lease->queue_ns[LEASE_CHECKPOINT] > now_ns) {
             break;
         }
+        lease->checkpoint_undo_ns = lease->queue_ns[LEASE_CHECKPOINT];
         uint64_t again_ns = lease_add_ns(now_ns, CHECKPOINT_INTERVAL_NS);
         lease_queue_set(lessor, LEASE_CHECKPOINT, lease,
                         lease->expiry_ns > again_ns ? again_ns : LEASE_FOREVER);
@@ -228,6 +237,31 @@ uint32_t lease_checkpoints_due(struct lease_lessor *lessor, uint64_t now_ns, int
         count++;
     }
     return count;
+}
+
+void lease_checkpoint_dropped(struct lease_lessor *lessor, int64_t id, uint64_t retry_ns)
+{
+    struct lease *lease = lease_find(lessor, id);
+    assert(lessor->is_primary && lease);
+
+    /* While an earlier checkpoint of 0 is in flight, this time is LEASE_FOREVER. */
+    uint64_t due_ns = lease->checkpoint_undo_ns;
+    if (due_ns < retry_ns) {
+        due_ns = retry_ns;
+    }
+
+    if (due_ns < lease->expiry_ns) {
+        lease_queue_set(lessor, LEASE_CHECKPOINT, lease, due_ns);
+    }
+}
+
+void lease_checkpoints_resume(struct lease_lessor *lessor, int64_t id, uint64_t now_ns)
+{
+    struct lease *lease = lease_find(lessor, id);
+    bool is_suspended = lessor->is_primary && lease && lease->queue_ns[LEASE_CHECKPOINT] == LEASE_FOREVER;
+    if (is_suspended) {
+        schedule_checkpoint(lessor, lease, now_ns);
+    }
 }
 
 enum base_status lease_checkpoint(struct lease_lessor *lessor, int64_t id, int64_t remaining_s)

@@ -25,6 +25,7 @@ struct lease {
     uint64_t queue_ns[LEASE_QUEUE_COUNT];
     size_t queue_slot[LEASE_QUEUE_COUNT];
     uint8_t id_bytes[LEASE_ID_BYTES]; /* Big-endian: the map's order is the ids'. */
+    uint64_t checkpoint_undo_ns;      /* When a checkpoint was due before the last one was requested. */
 };
 
 /* A key of a lease; in the lease's map and in the lessor's. */

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/apply.h"
 
+#include "core/lease/checkpoint_schedule.h"
 #include "core/member/alarm.h"
 #include "core/member/commit_index.h"
 #include "core/member/comparison.h"
@@ -66,6 +67,9 @@ static void apply_checkpoint(struct member *member, const struct wire_proposal *
     for (uint32_t i = 0; i < request->checkpoint_count; i++) {
         (void)lease_checkpoint(member->lessor.lessor, request->checkpoint_leases[i],
                                request->checkpoint_remaining_s[i]);
+        if (request->checkpoint_remaining_s[i] == 0) {
+            lease_checkpoints_resume(member->lessor.lessor, request->checkpoint_leases[i], member->now_ns);
+        }
     }
     outcome->status = BASE_OK;
 }

@@ -11,6 +11,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/lessor.h"
 
+#include "core/lease/checkpoint_schedule.h"
 #include "core/member/answers.h"
 #include "core/member/contacts.h"
 #include "core/member/proposals.h"
@@ -52,7 +53,13 @@ static void propose_checkpoints(struct member *member, const int64_t *leases, co
         .checkpoint_leases = leases,
         .checkpoint_remaining_s = remaining_s,
     };
-    (void)member_propose(member, 0, &checkpoint, member->config.lease_fencing);
+    if (member_propose(member, 0, &checkpoint, member->config.lease_fencing)) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < count; i++) {
+        lease_checkpoint_dropped(member->lessor.lessor, leases[i], member->now_ns + MEMBER_REVOKE_RETRY_NS);
+    }
 }
 
 /* What the primary answers. false: not primary, or the lease is just being

@@ -2,6 +2,7 @@
  * table of leases in which every question is answered by a walk; the scan is the
  * walk that etcd's loop makes every half second. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/lease/checkpoint_schedule.h"
 #include "core/lease/lease.h"
 
 #include <assert.h>
@@ -143,6 +144,21 @@ static void step_revoke(struct world *world)
     world->leases[id].is_there = false;
 }
 
+/* Now and then Raft drops a proposal, and the checkpoint that was due at `due_ns` must still come. */
+static void maybe_drop_checkpoint(struct world *world, int64_t id, uint64_t due_ns)
+{
+    if (below(world, 3) != 0) {
+        return;
+    }
+    uint64_t retry_ns = world->now_ns + SECOND_NS;
+    lease_checkpoint_dropped(world->lessor, id, retry_ns);
+
+    struct twin_lease *lease = &world->leases[id];
+    if (due_ns < lease->expiry_ns && retry_ns < lease->expiry_ns) {
+        lease->checkpoint_ns = due_ns > retry_ns ? due_ns : retry_ns;
+    }
+}
+
 static void step_renew(struct world *world)
 {
     int64_t id = 1 + (int64_t)below(world, IDS);
@@ -157,7 +173,9 @@ static void step_renew(struct world *world)
     enum base_status status = lease_renew(world->lessor, id, world->now_ns, &ttl_s);
     assert(status == expected);
     if (status == BASE_UNAVAILABLE && !is_over) {
+        uint64_t due_ns = lease->checkpoint_ns;
         lease->checkpoint_ns = LEASE_FOREVER;
+        maybe_drop_checkpoint(world, id, due_ns);
     }
     if (status != BASE_OK) {
         return;
@@ -181,6 +199,15 @@ static void step_checkpoint(struct world *world)
         lease->remaining_s = remaining_s;
         lease->has_checkpoint_out = remaining_s > 0 && lease->has_checkpoint_out;
         lease->promise_ns = remaining_s > 0 ? 0 : lease->promise_ns; /* What a checkpoint says counts. */
+    }
+
+    if (remaining_s == 0) {
+        lease_checkpoints_resume(world->lessor, id, world->now_ns);
+        uint64_t next_ns = world->now_ns + checkpoint_interval_ns;
+        bool is_suspended = world->is_primary && lease->is_there && lease->checkpoint_ns == LEASE_FOREVER;
+        if (is_suspended && next_ns < lease->expiry_ns) {
+            lease->checkpoint_ns = next_ns;
+        }
     }
 }
 
@@ -320,6 +347,7 @@ static void step_checkpoints_due(struct world *world)
                 is_told |= ids[i] == id && remaining_s[i] == left_s;
             }
             assert(is_told);
+            maybe_drop_checkpoint(world, id, world->now_ns);
         }
     }
     assert(count == expected);
