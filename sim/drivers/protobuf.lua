@@ -174,6 +174,8 @@ end
 
 -- --- default values, which a server does not send ---
 
+local VARIANTS_MAX = 16 -- Enough for four strings.
+
 ---@type fun(object: protobuf.object, value: string?): protobuf.object 0 for each number, and "" for that value
 function protobuf.defaults_of(object, value)
   local defaults = {}
@@ -199,6 +201,31 @@ function protobuf.complete(object, defaults)
     end
   end
   return whole
+end
+
+---Returns the messages that a server sends if some of the strings in this one are empty. The first is the message
+---itself, and a message with many strings gets only some.
+---@type fun(object: protobuf.object): protobuf.object[]
+function protobuf.with_empty_strings(object)
+  local variants = { object }
+  for key, item in pairs(object) do
+    local replacements = {}
+    if type(item) == "string" then
+      replacements = { false }
+    elseif type(item) == "table" and not item[1] then
+      replacements = { table.unpack(protobuf.with_empty_strings(item), 2) }
+    end
+
+    for slot = 1, #variants do
+      for _, replacement in ipairs(replacements) do
+        if #variants == VARIANTS_MAX then return variants end
+        local variant = protobuf.complete(variants[slot], {})
+        variant[key] = replacement or nil
+        table.insert(variants, variant)
+      end
+    end
+  end
+  return variants
 end
 
 return protobuf

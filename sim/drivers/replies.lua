@@ -75,7 +75,14 @@ end
 ---@type fun(reply: driver.reply): boolean
 function replies.is_refusal(reply)
   if reply.is_redirect or shapes.http_status(reply) >= 500 or find_declared("refused", reply) then return true end
-  return find_closest(learned.refused, reply) ~= nil
+  if find_closest(learned.refused, reply) then return true end
+
+  -- The trial boot may yet learn that a shorter form means an absent key.
+  if shared.is_trial then return false end
+  for _, shape in ipairs(learned.refused) do
+    if find_closest(shape.shorter or {}, reply) then return true end
+  end
+  return false
 end
 
 ---@type fun(text: string): string

@@ -30,6 +30,7 @@ local TEXT_SLOTS_MAX = 4 -- Matching backtracks over each.
 ---@field skeleton string in base64, since it travels as JSON
 ---@field numbers string[] each is a constant, NOT_ZERO or ANY
 ---@field is_ambiguous? boolean a reply without a value has fitted it too
+---@field shorter? driver.shape[] of a refusal in gRPC, without some of its strings
 
 ---@class driver.match a reply that differs from a shape at most in numbers
 ---@field shape driver.shape
@@ -67,6 +68,11 @@ function shapes.reply(status, text, may_be_json)
   return { status = status, text = text, is_json = false }
 end
 
+---@type fun(object: protobuf.object): driver.reply
+function shapes.grpc_reply(object)
+  return { status = "OK", text = native.hide(shared.protobuf.text(object)), is_json = true, object = object }
+end
+
 ---@type fun(reply: driver.reply|driver.shape): integer 0 for a line
 function shapes.http_status(reply)
   if type(reply.status) == "string" then return shared.load("grpc").HTTP_STATUSES[reply.status] end
@@ -96,6 +102,20 @@ function shapes.of(reply, value)
   end)
   local defaults = reply.object and shared.protobuf.defaults_of(reply.object, value)
   return { status = reply.status, skeleton = base64.encode(skeleton), numbers = numbers, defaults = defaults }
+end
+
+---A refusal may have an empty string, such as the address of an unknown leader. A success gets no such forms, because
+---its string may be all that tells it from an error.
+---@type fun(reply: driver.reply): driver.shape
+function shapes.of_refusal(reply)
+  local shape = shapes.of(reply)
+  if not reply.object then return shape end
+
+  shape.shorter = {}
+  for _, variant in ipairs(shared.protobuf.with_empty_strings(reply.object)) do
+    if variant ~= reply.object then table.insert(shape.shorter, shapes.of(shapes.grpc_reply(variant))) end
+  end
+  return shape
 end
 
 ---@type fun(list: driver.shape[], shape: driver.shape): driver.shape?

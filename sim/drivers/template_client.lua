@@ -28,8 +28,7 @@ end
 ---@type fun(reply: grpc.reply): driver.reply
 local function from_grpc(reply)
   if reply.status ~= "OK" then return shapes.reply(reply.status, native.hide(reply.message), false) end
-  local object = shared.protobuf.interpret(reply.body, replies.is_sent)
-  return { status = reply.status, text = native.hide(shared.protobuf.text(object)), is_json = true, object = object }
+  return shapes.grpc_reply(shared.protobuf.interpret(reply.body, replies.is_sent))
 end
 
 ---@type fun(name: string, m: table, key: string, value: string?): driver.reply

@@ -115,7 +115,7 @@ end
 ---@param answer driver.answer to a request that had no effect
 function requests.learn_refusal(answer)
   if not answer.reply then return end
-  shapes.add(learned.refused, shapes.of(answer.reply))
+  shapes.add(learned.refused, shapes.of_refusal(answer.reply))
   table.insert(valueless, answer.reply)
   mark_ambiguous_shapes()
 end

@@ -33,6 +33,13 @@ rpc '' "replies = { refused = { 'OK {\"7\":#}', 'OK {\"8\":1}' } }"
 plays 0 '1 held' "$body"
 lacks unlearned
 
+test_case "a refusal may lack a string, and a success may not"
+rpc 'member{id}' 'cluster = { members = 2 }'
+body='cli = c:client { endpoints = c[1] } expect(cli:put("k", "v"))'
+plays 0 'refused  *.OK {"3":"m1:5440","4":1}' "$body expect(not cli:put('leaderless', 'v'))"
+lacks unlearned
+plays 0 'unlearned reply .OK {"1":#}' "$body expect(not cli:put('wordless', 'v'))"
+
 test_case "a driver that does not fit gets the cause"
 rpc garbage
 gives 2 'reply: none: a gRPC reply is malformed' server d.lua
@@ -61,5 +68,5 @@ for name in check protobuf; do
 done
 first=${FAULTLINE_LAW_SEED:-1} seeds=4
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=400
-gives 0 '3 held' run messages.lua --seeds "$first..$((first + seeds - 1))" --jobs 1
+gives 0 '4 held' run messages.lua --seeds "$first..$((first + seeds - 1))" --jobs 1
 finish

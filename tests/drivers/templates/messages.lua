@@ -62,3 +62,22 @@ scenario "depth and the number of fields are bounded" { run = function()
   expect(select(2, codec.text(codec.interpret(bytes, {})):gsub("{", "")) == 32)
   expect(select(2, codec.decode(("\8\1"):rep(10001))):find("limit") ~= nil)
 end }
+
+scenario "each choice of empty strings is one variant" { run = function()
+  for _ = 1, 50 do
+    local whole, short = { ["9"] = { ["8"] = 1 } }, { ["9"] = { ["8"] = 1 } }
+    local count = random(0, 6)
+    for number = 1, count do
+      local places = choose { { whole, short }, { whole["9"], short["9"] } }
+      for slot = 1, random(2) do places[slot][tostring(number)] = "text" end
+    end
+
+    local variants, is_variant = codec.with_empty_strings(whole), {}
+    for _, variant in ipairs(variants) do
+      expect(variant["9"]["8"] == 1 and not is_variant[codec.text(variant)])
+      is_variant[codec.text(variant)] = true
+    end
+    expect(#variants == 1 << math.min(count, 4))
+    expect(count > 4 or is_variant[codec.text(short)])
+  end
+end }

@@ -2,6 +2,7 @@
 """rpc.py [FAULT]: a store in memory, with unary gRPC on port 5440. A request has a key, and a write also a value.
 
 The reply to a write of the key FAULT has that fault, and with the argument every reply has it. A number is the status of every read.
+With the argument member1, a success has a word. member2 refuses everything, and names the leader.
 """
 import socket, struct, sys
 
@@ -16,7 +17,10 @@ FAULTS = {
     b"huge": (struct.pack(">BI", 0, 5 << 20), b"0"), b"compressed": (b"\1\0\0\0\0", b"0"), b"short": (message(b"abc")[:-1], b"0"),
     b"twice": (2 * message(b""), b"0"), b"garbage": (message(b"\x0a\x7fa"), b"0"), b"status": (message(b""), b"fine"),
     b"silent": (message(b""), None), b"unknown": (b"", b"12"), b"odd": (message(b"\x38\1"), b"0"), b"even": (message(b"\x40\1"), b"0"),
+    b"member2": (message(field(3, b"m1:5440") + b"\x20\1"), b"0"), b"leaderless": (message(b"\x20\1"), b"0"),
+    b"wordless": (message(b"\x08\1"), b"0"),
 }
+WORD = field(2, b"done") if sys.argv[-1] == "member1" else b""
 store = {}
 
 def apply(request):
@@ -25,7 +29,7 @@ def apply(request):
     if fault: return fault
     if rest:
         store[key] = rest[2:]
-        return message(b"\x08\1"), b"0"
+        return message(b"\x08\1" + WORD), b"0"
     if sys.argv[-1].isdigit(): return b"", sys.argv[-1].encode()
     if key not in store: return b"", b"5"
     return message(field(2, field(4, key) + field(5, store[key]))), b"0"
