@@ -10,6 +10,15 @@ local function force_after_blackout(c, survivor)
   expect(c:force_new_cluster(survivor))
 end
 
+---@param c faultline.cluster
+---@return faultline.member survivor
+local function write_through_survivor(c)
+  c:await_healthy()
+  local survivor = choose(c:members())
+  expect(c:client { endpoints = survivor }:put("k", "v"))
+  return survivor
+end
+
 -- No later entry syncs the write's commit index.
 scenario "a survivor is forced after a blackout of an idle cluster" {
   seeds = 20,
@@ -28,9 +37,7 @@ scenario "a survivor is forced after a blackout of an idle cluster" {
 scenario "a survivor is forced that had not run for a minute before the blackout" {
   seeds = 30,
   run = function(c)
-    c:await_healthy()
-    local survivor = choose(c:members())
-    expect(c:client { endpoints = survivor }:put("k", "v"))
+    local survivor = write_through_survivor(c)
     sleep(100*ms)
     choose { survivor.stop, survivor.crash, survivor.pause }(survivor)
     sleep(61*s)
@@ -44,9 +51,7 @@ scenario "a survivor is forced that had not run for a minute before the blackout
 scenario "a forced survivor opens the database of an earlier release" {
   seeds = 4, cluster = { commit_interval = 100*ms },
   run = function(c)
-    c:await_healthy()
-    local survivor = choose(c:members())
-    expect(c:client { endpoints = survivor }:put("k", "v"))
+    local survivor = write_through_survivor(c)
     sleep(2*s)
     survivor:crash()
     survivor:disk { truncate = 8, file = "/db" }
@@ -60,9 +65,7 @@ scenario "a forced survivor opens the database of an earlier release" {
 scenario "a forced survivor keeps what its database has committed" {
   seeds = 20, cluster = { commit_interval = 100*ms },
   run = function(c)
-    c:await_healthy()
-    local survivor = choose(c:members())
-    expect(c:client { endpoints = survivor }:put("k", "v"))
+    local survivor = write_through_survivor(c)
     sleep(200*ms)
     survivor:crash()
 
@@ -75,9 +78,7 @@ scenario "a forced survivor keeps what its database has committed" {
 scenario "a survivor that restarts before it is forced keeps what its database has committed" {
   seeds = 20, cluster = { commit_interval = 100*ms },
   run = function(c)
-    c:await_healthy()
-    local survivor = choose(c:members())
-    expect(c:client { endpoints = survivor }:put("k", "v"))
+    local survivor = write_through_survivor(c)
     sleep(200*ms)
     for _, m in ipairs(c:members()) do m:power_off() end
 
