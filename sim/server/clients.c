@@ -177,7 +177,7 @@ void server_client_send(struct sim_machine *client, uint32_t member, uint64_t nu
         if (message->kind == WIRE_REQUEST) {
             sim_cover_asked(connection->member, &message->request);
             server_saw_request(node, &message->request);
-            server_trail_see_request(node, &message->request);
+            server_trail_see_request(node, connection->member->number, &message->request);
             server_syncs_see_request(node, number, connection->session->port == 0, &message->request);
         }
         node->server->driver->send(connection->session, message);

@@ -28,6 +28,18 @@ gives 1 'm2  *then sends {"type":"copied"} to m1' run resent.lua --server resend
 has 'm2  *receives .*"version": [12]} from m1'
 lacks 'outdated\|"version": 0'
 
+test_case "of two simultaneous reads, the stale one is not blamed on the other member"
+sed 's/guarantees = .*/guarantees = { "store" },/' replica.lua >copies.lua
+gives 1 'members disagree: key "color" has no value on m1' run unequal.lua --server copies.lua --seed 1 --jobs 1
+has 'acknowledges "purple"'
+lacks 'answers the read without'
+
+test_case "damage has its row, whichever faults begin at its instant or follow it"
+for damage in 'lie:power off' 'wipe:disk wiped' 'remove:loss of files'; do
+    gives 1 "m1  *${damage#*:}" run damage.lua --server replica.lua --param "damage=${damage%:*}" --seed 1 --jobs 1
+    lacks 'wiped (until\|state" (until'
+done
+
 test_case "Maelstrom's messages have their bodies, and a lost one has a row and a cross"
 set -- --server maelstrom --server-binary ./node.py --seed 1
 gives 1 'm1  *sends {"type": "rumour", .*"epoch": 4711} to m3, but that message does not arrive' replay cut.lua "$@" --export run.mmd

@@ -163,6 +163,16 @@ static uint64_t number_at(const struct campaign_kept *rows, size_t count, uint64
     return before + 1;
 }
 
+static bool is_announced(const struct campaign_kept *rows, size_t count, const struct sim_fault_span *period)
+{
+    for (const struct campaign_kept *row = rows; row < rows + count; row++) {
+        if (row->period == period) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Gives each row its period and bearing. A fault during the witness, or one that damages data, gets a row unless
  * the run was configured with it. Returns the new count. */
 static size_t mark_bearings(const struct campaign_story *timeline, const struct campaign_moments *moments,
@@ -175,16 +185,24 @@ static size_t mark_bearings(const struct campaign_story *timeline, const struct 
             continue;
         }
 
+        /* A crash has its rows already, so a wipe of the same instant keeps its own. */
+        bool takes_rows = !is_announced(rows, count, period);
         bool has_row = false;
         for (struct campaign_kept *row = rows; row < rows + count; row++) {
             has_row |= row->reason == CAMPAIGN_OF_FAULT && row->event.time_ns == period->from_ns;
-            if (is_start_of(row, period) && !starts_later_period(timeline->account, row, slot)) {
+            bool is_candidate = takes_rows || row->period;
+            if (is_candidate && is_start_of(row, period) &&
+                !starts_later_period(timeline->account, row, slot)) {
                 row->period = period;
                 row->bearing = bearing;
             }
         }
-        bool needs_row = bearing != CAMPAIGN_OUTSIDE_WITNESS || sim_fault_row(period->kind)->damages;
-        if (!has_row && needs_row && period->from_ns > 0) {
+
+        bool needs_row = !has_row && bearing != CAMPAIGN_OUTSIDE_WITNESS;
+        if (sim_fault_row(period->kind)->damages) {
+            needs_row = !is_announced(rows, count, period);
+        }
+        if (needs_row && period->from_ns > 0) {
             rows[count] = row_of(period);
             rows[count].event.number = number_at(rows, count, period->from_ns);
             rows[count++].bearing = bearing;
@@ -438,10 +456,30 @@ static void put_faults(const struct campaign_story *timeline, struct clauses *cl
     }
 }
 
-static bool has_row_at(const struct campaign_event *rows, size_t count, uint64_t time_ns)
+static bool is_of_other_fault(const struct campaign_story *timeline, const struct campaign_event *row,
+                              enum sim_fault_kind kind)
+{
+    bool is_other = false;
+    for (size_t slot = 0; slot < timeline->kept_count; slot++) {
+        const struct campaign_kept *kept = &timeline->kept[slot];
+        if (!kept->period || kept->event.number != row->number) {
+            continue;
+        }
+        if (kept->period->kind == kind) {
+            return false;
+        }
+        is_other = true;
+    }
+    return is_other;
+}
+
+/* Faults of one kind and instant share a row. */
+static bool is_shown(const struct campaign_story *timeline, const struct campaign_event *rows, size_t count,
+                     const struct sim_fault_span *period)
 {
     for (const struct campaign_event *row = rows; row < rows + count; row++) {
-        if (row->kind == CAMPAIGN_ROW_FAULT && row->time_ns == time_ns) {
+        bool is_simultaneous = row->kind == CAMPAIGN_ROW_FAULT && row->time_ns == period->from_ns;
+        if (is_simultaneous && !is_of_other_fault(timeline, row, period->kind)) {
             return true;
         }
     }
@@ -455,7 +493,7 @@ static void put_omitted(const struct campaign_story *timeline, const struct camp
     uint32_t count = 0;
     for (uint32_t slot = 0; slot < timeline->account->period_count; slot++) {
         const struct sim_fault_span *period = &timeline->account->periods[slot];
-        if (period->to_ns > timeline->until_ns || has_row_at(rows, row_count, period->from_ns)) {
+        if (period->to_ns > timeline->until_ns || is_shown(timeline, rows, row_count, period)) {
             continue;
         }
         if (sim_fault_row(period->kind)->damages) {

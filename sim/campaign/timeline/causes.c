@@ -582,19 +582,42 @@ static size_t step_to_suspects(struct walk *walk)
     return total + step_to_trigger_notes(walk, CAMPAIGN_SUSPECT_ROWS - total);
 }
 
-/* A driver's server may be unable to use what a power loss has left of its files, and stall only when a quorum needs that
- * member. `shown` has the members, as bits, whose later loss has a row. */
-static bool is_last_loss_before_stall(const struct walk *walk, const struct sim_event *event, uint64_t *shown)
+/* A driver's server may be unable to use what a power loss has left of its files, and fail only when a quorum needs that
+ * member. Findings about data have the trail instead. `shown` has the members, as bits, whose later loss has a row. */
+static bool is_last_loss(const struct walk *walk, const struct sim_event *event, uint64_t *shown)
 {
     bool is_loss = event->kind == SIM_EVENT_DISK_LOST && event->fields[2] > 0 && event->machine >= 1 &&
                    event->machine <= SIM_MEMBERS_MAX;
-    if (!is_loss || walk->timeline->judge != CHECK_PROGRESS || !sim_trail_has_quotes(walk->timeline->trail)) {
+    bool has_no_witness = walk->timeline->judge == CHECK_PROGRESS || walk->timeline->judge == CHECK_EXPECT;
+    if (!is_loss || !has_no_witness || !sim_trail_has_quotes(walk->timeline->trail)) {
         return false;
     }
 
     uint64_t before = *shown;
     *shown |= UINT64_C(1) << (event->machine - 1);
     return *shown != before;
+}
+
+/* A disk that ignores syncs does its damage only when the power fails. */
+static bool loses_ignored_syncs(const struct walk *walk, const struct row *row)
+{
+    const struct script_account *account = walk->timeline->account;
+    const struct sim_event *event = &row->kept->event;
+    if (!account || event->kind != SIM_EVENT_POWER_OFF) {
+        return false;
+    }
+
+    for (uint32_t slot = 0; slot < account->period_count; slot++) {
+        const struct sim_fault_span *period = &account->periods[slot];
+        bool is_lying = period->kind == SIM_KIND_DISK_LIE && period->from_ns <= event->time_ns &&
+                        event->time_ns <= period->to_ns;
+        for (uint32_t i = 0; is_lying && i < row->machine_count && i < MACHINES_MAX; i++) {
+            if (sim_machine_set_has(&period->machines, row->machines[i])) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 /* Damage to data and a holder's giving up act long afterwards, so their distance says nothing. Returns how many rows
@@ -605,8 +628,8 @@ static size_t step_to_lasting_causes(struct walk *walk)
     uint64_t shown = 0;
     for (size_t i = walk->count; i > 0 && count < CAMPAIGN_LASTING_ROWS; i--) {
         const struct campaign_kept *kept = walk->rows[i - 1].kept;
-        if (kept->event.kind == SIM_EVENT_LEASE_GIVEN_UP ||
-            is_last_loss_before_stall(walk, &kept->event, &shown) ||
+        if (kept->event.kind == SIM_EVENT_LEASE_GIVEN_UP || is_last_loss(walk, &kept->event, &shown) ||
+            loses_ignored_syncs(walk, &walk->rows[i - 1]) ||
             (kept->period && sim_fault_row(kept->period->kind)->damages)) {
             walk->rows[i - 1].distance = 0;
             count++;

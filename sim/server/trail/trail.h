@@ -38,7 +38,8 @@ void server_log_lines_end_run(struct sim_world *world);
 void server_exchanges_conclude(struct sim_world *world);
 
 /* writes.c */
-void server_trail_see_request(const struct server_node *client, const struct wire_request *request);
+void server_trail_see_request(const struct server_node *client, uint32_t member,
+                              const struct wire_request *request);
 void server_trail_see_reply(const struct server_node *client, uint32_t member,
                             const struct wire_response *response);
 /* A driver is about to send a write of `value` in another form. */

@@ -304,7 +304,8 @@ static void see_read(struct server_search *search, const struct attempt *attempt
     }
 }
 
-void server_trail_see_request(const struct server_node *client, const struct wire_request *request)
+void server_trail_see_request(const struct server_node *client, uint32_t member,
+                              const struct wire_request *request)
 {
     if (request->kind == WIRE_KV) {
         server_log_lines_see_operand(client->world, request->op.key);
@@ -319,9 +320,12 @@ void server_trail_see_request(const struct server_node *client, const struct wir
     const struct check_finding *finding = search->trail->finding;
     struct attempt attempt = {.client = client->machine->number, .request = request};
     for (uint32_t slot = 0; slot < finding->witness_count; slot++) {
-        if (finding->witness[slot].client == attempt.client &&
-            finding->witness[slot].sent_ns == client->world->now_ns) {
-            attempt.operation = &finding->witness[slot];
+        /* A client may ask several members at one instant. */
+        const struct check_witness *operation = &finding->witness[slot];
+        bool is_simultaneous =
+            operation->client == attempt.client && operation->sent_ns == client->world->now_ns;
+        if (is_simultaneous && (!attempt.operation || operation->member == member)) {
+            attempt.operation = operation;
         }
     }
 
@@ -362,13 +366,14 @@ static void forget_removals(struct sim_followed_write *write, uint32_t member)
     }
 }
 
-static void see_other_value(struct server_search *search, uint32_t slot, uint32_t client, uint64_t request)
+static void see_other_value(struct server_search *search, uint32_t slot, uint32_t client, uint32_t member,
+                            uint64_t request)
 {
     struct server_followed *followed = search->followed[slot];
     for (const struct server_read *read = search->reads; read < search->reads + search->read_count; read++) {
         const struct server_holder *holder = &followed->holders[read->operation->member];
-        bool is_its_reply = read->operation->client == client && read->request == request &&
-                            read->key_hash == followed->key_hash;
+        bool is_its_reply = read->operation->client == client && read->operation->member == member &&
+                            read->request == request && read->key_hash == followed->key_hash;
         if (is_its_reply && (read->held >> slot & 1) && holder->state != SIM_COPY_NONE) {
             server_add_fact(followed->write, server_fact(search->world, SIM_FACT_NOT_SERVED,
                                                          read->operation->member, holder->path));
@@ -394,7 +399,7 @@ void server_trail_see_reply(const struct server_node *client, uint32_t member,
             followed->write->acknowledged_member_count = search->world->member_count;
             see_acknowledgement(followed);
         } else if (!has_value) {
-            see_other_value(search, slot, client->machine->number, response->id);
+            see_other_value(search, slot, client->machine->number, member, response->id);
         } else if (member != search->trail->finding->machine ||
                    search->trail->finding->checker == CHECK_STORE) {
             forget_removals(followed->write, member);
