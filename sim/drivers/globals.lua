@@ -24,6 +24,13 @@ function api.protobuf.decode(bytes) return shared.load("grpc").decode(check.text
 ---@type table<string, string> by variable
 shared.secrets = {}
 
+---Returns the digits that encode only `bytes`, if `offset` other bytes precede them, as in Basic authentication.
+---@type fun(bytes: string, offset: integer): string
+local function inner_base64(bytes, offset)
+  local first, last = (8 * offset + 5) // 6 + 1, 8 * (offset + #bytes) // 6
+  return api.base64.encode((" "):rep(offset) .. bytes):sub(first, last)
+end
+
 ---@type fun(name: string): string
 function api.secret(name)
   check.that(type(name) == "string" and name:find("^[%a_][%w_]*$"), "secret", name, "an environment variable's name")
@@ -32,6 +39,7 @@ function api.secret(name)
   for _, encode in ipairs { api.base64.encode, api.url_encode, api.hex } do
     native.add_secret_form(name, encode(shared.secrets[name]))
   end
+  for offset = 0, 2 do native.add_secret_form(name, inner_base64(shared.secrets[name], offset)) end
   return shared.secrets[name]
 end
 

@@ -29,4 +29,11 @@ gives 1 'my token is .{PEER_TOKEN}' replay last -v --html made/run.html --export
 cp out made/events
 gives 1 PEER_TOKEN replay last --md
 for file in out made/*; do lacks 'walrus\|tusk' "$file"; done
+
+test_case "base64 is masked wherever the secret begins in it"
+sed -i '/^data, peers = /a\
+for user in "", "a", "ab": print("Basic", __import__("base64").b64encode((user + ":" + os.environ["TOKEN"] + "!").encode()).decode())' fan.py
+plays 1 violated "$stale"
+gives 1 Basic replay last -v
+is "masked forms" 3 "$(grep -o 'Basic .\{2,4\}[$]{PEER_TOKEN}.\{2,4\}$' out | sort -u | wc -l)"
 finish
