@@ -135,6 +135,11 @@ int cmd_help_print_api_entry(const char *name)
         query = (struct query){.owner = words, .name = separator + 1};
     }
 
+    /* The reference describes this alias with m:restart, and c:start is another function. */
+    if (query.owner && strcmp(query.owner, "m") == 0 && strcmp(query.name, "start") == 0) {
+        query.name = "restart";
+    }
+
     print_calls(&query);
     print_options(&query);
     if (query.printed_count == 0) { /* A scenario names its own variables, as in leader:crash. */
@@ -151,6 +156,6 @@ int cmd_help_print_api_entry(const char *name)
     if (nearest) {
         fprintf(stderr, "; did you mean %s?", nearest);
     }
-    (void)fputc('\n', stderr);
+    (void)fputs("\nthe functions of drivers: faultline help driver-reference#functions\n", stderr);
     return CMD_WRONG;
 }

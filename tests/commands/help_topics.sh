@@ -36,6 +36,8 @@ lacks 'c:partition'
 command_gives 0 '^    other_than' on_terminal api 'c:await_leader{}'
 command_gives 0 '^m:restart' on_terminal api m:restart
 lacks '^a:restart'
+command_gives 0 '^m:restart' on_terminal api m:start
+command_gives 2 'help driver-reference#functions' on_terminal api grpc
 command_gives 0 '^m:crash' on_terminal api leader:crash
 command_gives 0 '^options of cluster$' on_terminal api cluster
 command_gives 0 '^    members = ' on_terminal api cluster.members
