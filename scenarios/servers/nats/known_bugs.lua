@@ -148,7 +148,8 @@ end
 local function is_displaced(run, began, ended)
   local uncommitted, is_kept = 0, false
   for _, write in ipairs(bucket_writes(run)) do
-    if write.sent_at < ended then
+    local is_served_by_successor = write.ok and (write.returned_at or 0) > ended
+    if write.sent_at < ended and not is_served_by_successor then
       uncommitted = (write.ok or write.sent_at < began) and 0 or uncommitted + 1
       is_kept = uncommitted > 0 and (is_kept or write.key == run.finding.key)
     elseif uncommitted > 0 then
@@ -315,7 +316,11 @@ end
 ---@return boolean
 local function is_restore_undone(run)
   local failure = table.remove(run:select("log", "Stream restore failed: .* > KV_main' is stalled"))
-  local success = failure and table.remove(run:select("log", "Completed restore of .* 'KV_main", failure.machine))
+  local success = failure and table.remove(run:select("log", "Completed restore of .* 'KV_main"))
+  if success and success.machine ~= failure.machine then -- The deletion must have reached the other member.
+    local exit = table.remove(run:select("log", "Exiting stream monitor for '%$G > KV_main", success.machine))
+    if not exit or exit.time < failure.time or exit.time > failure.time + 1 then return false end
+  end
   local monitor = table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main"))
   return success ~= nil and monitor ~= nil and monitor.time <= success.time and success.time <= failure.time
 end
@@ -561,10 +566,27 @@ local function still_logging(run, pattern)
   end
 end
 
+---Every member's election timer expired during a catch-up that has not ended since.
+---@type fun(run: table): boolean
+local function are_all_catching_up(run)
+  local starts = run:select("start")
+  for _, start in ipairs(starts) do
+    local timeout = table.remove(raft_lines(run, start.machine, "Not switching to candidate, catching up"))
+    if not timeout then return false end
+    for _, pattern in ipairs { "Switching to", "Canceling catchup", "Started" } do
+      local change = table.remove(raft_lines(run, start.machine, pattern))
+      if change and change.time > timeout.time then return false end
+    end
+  end
+  return #starts > 0
+end
+
 ---The member still waits for the entries of a leader that is gone, and refuses its vote to the only candidate. Each
 ---request for a vote restarts its timer, so its last timeout can lie far back.
 ---@type fun(run: table): boolean
 local function is_catch_up_abandoned(run)
+  if (run.signature or ""):find "there is no leader" then return are_all_catching_up(run) end
+
   local member = still_logging(run, "Sending a voteResponse .*granted:false")
   local timeout = member and table.remove(raft_lines(run, member, "Not switching to candidate, catching up"))
   if not timeout or run.time - timeout.time >= STALL_TIME then return false end
@@ -634,6 +656,7 @@ return {
   {
     id = "abandoned-catch-up", title = "A member never campaigns if its leader fails during its catch-up",
     symptoms = { STALLED },
+    consequences = { "progress: * but there is no leader" },
     cause = is_catch_up_abandoned,
   },
   {
@@ -655,6 +678,7 @@ return {
   {
     id = "stalled-restore", title = "An abandoned restore deletes the stream that a later one has restored",
     symptoms = { "progress: * but there is no leader" },
+    consequences = { "expect: *a recovered cluster has the last write" },
     cause = is_restore_undone,
   },
   {
