@@ -536,3 +536,37 @@ condition("hashicorp", "#695, with a term that falls",
       log(f.followed, "m1", "entering follower state"),
     }, 10)
   end)
+
+condition("nats", "abandoned-catch-up, on all members", { second = "m2", cancelled = 50, switched = 50 },
+  { second = "m1", cancelled = 70, switched = 70 }, function(f)
+    local timeout = "kv] Not switching to candidate, catching up"
+    local run = run_of({}, {
+      event(0, "m1", "start"), event(0, "m2", "start"), monitors(8, "m1"), monitors(8, "m2"),
+      log(60, "m1", timeout), log(60, f.second, timeout),
+      log(f.cancelled, "m1", "kv] Canceling catchup"), log(f.switched, "m2", "kv] Switching to candidate"),
+    }, 200)
+    run.signature = "progress: but there is no leader"
+    return run
+  end)
+
+condition("nats", "stalled-restore, on another member", { deleted = 42.1, loser = "m1" },
+  { deleted = 44, loser = "m3" }, function(f)
+    return run_of({}, {
+      monitors(41.1, "m1"), log(41.4, "m1", "Completed restore of 1 KB for stream 'KV_main > $G'"),
+      log(42, "m2", "Stream restore failed: restore for stream '$G > KV_main' is stalled"),
+      log(f.deleted, f.loser, "Exiting stream monitor for '$G > KV_main'"),
+    }, 240)
+  end)
+
+-- An acknowledgement by the old leader shows that its earlier writes have committed. One by its successor does not.
+condition("nats", "deposed-leader, with a write across the election", { acknowledged = 79 }, { acknowledged = 77.5 },
+  function(f)
+    local function write(time, key, reply)
+      return event(time, "c1", "invoke", { operations = { { kind = "put", key = key } }, reply = reply })
+    end
+    return run_of({ checker = "store", key = "k", member = "m1", other_member = "m2" }, {
+      monitors(0, "m1"), leads_stream(1, "m1", "KV_main"), write(40, "k", { time = 42, status_name = "timeout" }),
+      write(77, "other", { time = f.acknowledged, status_name = "ok" }), leads_stream(78, "m3", "KV_main"),
+      follows(82, "m1"),
+    }, 160)
+  end)
