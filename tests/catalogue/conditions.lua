@@ -478,6 +478,23 @@ case("a removed leader answers alone only if the sole voter is another member", 
   expect(not matches("b", "c"))
 end)
 
+case("a voter is stranded only if it never applied the removal of the last leader", function()
+  local function matches(facts)
+    return causes.stranded_voter(run_of({}, {
+      event(0, "m1", "identity", { member_id = 0xa }), event(0, "m2", "identity", { member_id = 0xb }),
+      switches(1, "m2", facts.peer or "a", "b"), leads(2, facts.leader or "m1", 2),
+      switches(8, "m1", "b", facts.other_voter), event(facts.stopped or 9, "m1", "stopped"), facts.later,
+    }))
+  end
+  expect(matches {})
+  expect(not matches { peer = "c" })
+  expect(not matches { leader = "m2" })
+  expect(not matches { other_voter = "c" })
+  expect(not matches { stopped = 5 })
+  expect(not matches { later = switches(9, "m2", "b") })
+  expect(not matches { later = event(9, "m2", "restart") })
+end)
+
 case("a sole voter misses only its predecessor's write, and only until its first commit", function()
   local function matches(facts)
     return causes.read_before_first_commit(run_of({ member = "m2", sent_at = facts.sent_at or 8.5, revision = 22 }, {

@@ -31,6 +31,12 @@ local bugs = {
     "expect: *etcd refuses a read of a*", "expect: *etcd refuses * during a * alarm*",
   },
   {
+    id = "#10563", title = "The last voter never leads if it misses the commit of the leader's removal",
+    symptoms = { "expect: *the last voter leads*" },
+    consequences = { "expect: *a healthy cluster has a leader that lists its members*" },
+    cause = causes.stranded_voter, reproductions = { "10563-stranded-voter.lua" },
+  },
+  {
     id = "#12291", title = "A lease outlives its TTL after the clock steps back", fixed = { "3.5.0" },
     symptoms = { "lease: lease did not expire" }, cause = causes.wall_clock_lease,
     reproductions = { "12291-wall-clock-lease.lua" },

@@ -75,6 +75,24 @@ function causes.read_on_removed_leader(run)
   return #switch.voters == 1 and switch.voters[1] ~= id and role.role_name == "leader" and is_recent(run, switch, 10)
 end
 
+-- The last leader has applied its own removal and stopped. The other voter has not restarted, and still counts it.
+function causes.stranded_voter(run)
+  local election = last(run:select("role", { role_name = "leader" }))
+  local removal = election and last(run:select("log", evidence.CONFIGURATION, election.machine))
+  local exit = removal and last(run:select("stopped", nil, election.machine))
+  if not exit or exit.time < removal.time or #removal.voters ~= 1 then return false end
+
+  local leader_id, own = id_of(run, election.machine), nil
+  for _, switch in ipairs(run:select("log", evidence.CONFIGURATION)) do
+    if id_of(run, switch.machine) == removal.voters[1] then own = switch end
+  end
+  if not own or #own.voters ~= 2 then return false end
+
+  local restart = last(run:select("restart", nil, own.machine))
+  local has_restarted = restart and restart.time > removal.time
+  return not has_restarted and (own.voters[1] == leader_id or own.voters[2] == leader_id)
+end
+
 -- A sole voter commits its first entry with one sync. Longer syncs are stalls, which do not count.
 local FIRST_COMMIT_MAX = 0.2
 
