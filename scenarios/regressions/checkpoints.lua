@@ -76,16 +76,3 @@ for _, outcome in ipairs { "applied", "dropped" } do
     end,
   }
 end
-
--- Such a renewal needs two attempts, and the latency bound must allow for both.
-scenario "renewals coincide with checkpoints" {
-  tags = { "regression", "lease" }, seeds = 10, cluster = cluster, limit = 20*min,
-  network = { latency = param("latency", 200*us) },
-  run = function(c)
-    c:await_healthy()
-    local lease = c:client():grant(3 * INTERVAL)
-    lease:auto(true)
-    sleep(3 * INTERVAL + 10*s)
-    expect(lease:ttl() > 2 * INTERVAL, "the lease has been renewed")
-  end,
-}

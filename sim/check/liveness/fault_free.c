@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/fault_free.h"
 
-#include "sim/check/service/lease_checkpoint.h"
 #include "sim/check/state.h"
 
 #include <inttypes.h>
@@ -12,8 +11,6 @@
 #define SLACK_NS UINT64_C(1000000)
 /* With a longer queue the cluster may be overloaded, so that requests time out. */
 #define QUEUE_NS_MAX UINT64_C(100000000)
-/* A member waits this long before it repeats a renewal (core/lease/README.md §3.7). */
-#define RENEWAL_RETRY_NS UINT64_C(50000000)
 
 void check_calm_release(struct check_calm *calm)
 {
@@ -161,17 +158,8 @@ void check_calm_request(struct check *check, uint64_t now, const struct check_me
                                                                    .client = client,
                                                                    .id = request->id,
                                                                    .kind = request->kind,
-                                                                   .lease = request->lease,
                                                                    .since_ns = now,
                                                                    .work_done_ns = work_done_ns});
-}
-
-/* The leader must undo that checkpoint with another entry, and the member then repeats the renewal. */
-static bool has_met_checkpoint(struct check *check, const struct check_question *pending)
-{
-    const struct check_cluster *cluster = check_member(check, pending->member)->cluster;
-    return pending->kind == WIRE_LEASE_KEEPALIVE && cluster &&
-           check_lease_checkpoint_ns(&cluster->lease, pending->lease) >= pending->since_ns;
 }
 
 /* Applies the latency bound if no fault occurred while the request waited. */
@@ -184,10 +172,6 @@ static void verify_latency(struct check *check, uint64_t now, const struct check
     if (!check_calm_is_prompt(check, pending->since_ns)) {
         return;
     }
-    if (has_met_checkpoint(check, pending)) {
-        bound_ns += RENEWAL_RETRY_NS + calm->rest.answer_ns;
-    }
-
     check_arm(check, CHECK_PROMPT);
     if (waited_ns > bound_ns + SLACK_NS) {
         check_found(check, check_member(check, pending->member)->cluster, CHECK_PROMPT, now, pending->member,

@@ -15,7 +15,7 @@ struct check_question {
     enum wire_request_kind kind;
     uint64_t since_ns;
     uint64_t work_done_ns; /* Of check_calm.work_ns, on arrival. */
-    /* The remaining fields, except `lease`, are set only in check.open. */
+    /* The remaining fields are set only in check.open. */
     uint32_t turns; /* The deadline, in request timeouts (check_reply_turns). */
     bool has_keys;  /* It asks for the keys of a lease. */
     bool needs_leader;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/service/lease.h"
 
-#include "sim/check/service/lease_checkpoint.h"
 #include "sim/check/service/revocation.h"
 #include "sim/check/state.h"
 
@@ -134,15 +133,6 @@ bool check_lease_is_over(uint64_t now, const struct check_cluster *cluster, int6
 {
     const struct check_lease_record *record = find(&cluster->lease, id);
     return record && !record->is_present && record->gone_ns != 0 && record->gone_ns + duration_ns < now;
-}
-
-uint64_t check_lease_checkpoint_ns(const struct check_lease *lease, int64_t id)
-{
-    const struct check_lease_record *record = find(lease, id);
-    if (!record) {
-        return 0;
-    }
-    return record->checkpoint_ns;
 }
 
 static void granted(const struct check *check, uint64_t now, struct check_lease *lease, raft_index index,
@@ -405,7 +395,6 @@ static void written_down(const struct check_lease *lease, uint64_t now, const st
         if (record) {
             record->remaining_s = request->checkpoint_remaining_s[slot];
             record->noted_ns = now;
-            record->checkpoint_ns = now;
         }
     }
 }

@@ -32,7 +32,6 @@ struct check_lease_record {
     uint64_t late_work_ns;    /* The leader's work when it was first found overdue; UINT64_MAX not. */
     uint64_t noted_ns;        /* The last checkpoint; or renewed, or a new primary, since. */
     uint64_t unnoted_work_ns; /* As late_work_ns, for a checkpoint. */
-    uint64_t checkpoint_ns;   /* When the latest checkpoint was first applied; 0 if none. */
 };
 
 struct check_lease {
@@ -43,7 +42,7 @@ struct check_lease {
     raft_term promoted_term; /* The newest primary's, */
     uint64_t promoted_ns;
     uint64_t extension_ns; /* That primary's election timeout. */
-    raft_index promoted;   /* The entry it was promoted by. */
+    raft_index promoted; /* The entry it was promoted by. */
     uint32_t primary;
     /* How long, all in all, a leader demonstrably committed entries. */
     uint64_t work_ns;
@@ -53,7 +52,7 @@ struct check_lease {
     /* How long the log takes: */
     raft_index awaited; /* the primary's last entry of a while ago, 0 when nothing waits, */
     uint64_t awaited_ns;
-    uint64_t lag_ns;   /* and what the one before it took. */
+    uint64_t lag_ns; /* and what the one before it took. */
     uint64_t sweep_ns; /* When to look for overdue leases next. */
     int64_t margin_ns; /* Smallest seen; INT64_MAX none. */
 

@@ -64,31 +64,6 @@ trips("latency bound exceeded…KeepAlive", function()
   core.rest(0.1)
 end)
 
-trips("latency bound exceeded…at most 0.070 s", function()
-  core.led()
-  core.grant(10)
-  core.rest(1.5)
-  core.ask(api.lease "keepalive")
-  core.perform { kind = "lease_checkpoint", checkpoint_leases = { api.LEASE }, checkpoint_remaining_s = { 9 } }
-  core.rest(unless("a second attempt is still in time", 0.075, 0.065))
-end)
-
-trips("latency bound exceeded…at most 0.010 s", function()
-  local function checkpoint(id)
-    core.perform { kind = "lease_checkpoint", checkpoint_leases = { id }, checkpoint_remaining_s = { 0 } }
-  end
-  core.led()
-  core.grant(10)
-  checkpoint(api.LEASE)
-  core.rest(1.5)
-
-  local is_checkpointed = unless "the lease is checkpointed meanwhile"
-  local is_query = is_checkpointed and even_if "the request only asks for the TTL"
-  core.ask(api.lease(is_query and "time_to_live" or "keepalive"))
-  checkpoint(is_checkpointed and api.LEASE or 8)
-  core.rest(0.03)
-end)
-
 trips("unavailable without a fault: m1", function()
   core.led()
   core.rest(2)
