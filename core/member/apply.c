@@ -3,13 +3,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/apply.h"
 
-#include "core/lease/checkpoint_schedule.h"
 #include "core/member/alarm.h"
 #include "core/member/commit_index.h"
 #include "core/member/comparison.h"
 #include "core/member/conf_change.h"
 #include "core/member/database.h"
 #include "core/member/greeting.h"
+#include "core/member/lessor.h"
 #include "core/member/membership.h"
 #include "core/member/proposals.h"
 #include "core/member/reads.h"
@@ -68,7 +68,7 @@ static void apply_checkpoint(struct member *member, const struct wire_proposal *
         (void)lease_checkpoint(member->lessor.lessor, request->checkpoint_leases[i],
                                request->checkpoint_remaining_s[i]);
         if (request->checkpoint_remaining_s[i] == 0) {
-            lease_checkpoints_resume(member->lessor.lessor, request->checkpoint_leases[i], member->now_ns);
+            member_lease_checkpoint_cleared(member, request->checkpoint_leases[i]);
         }
     }
     outcome->status = BASE_OK;

@@ -7,6 +7,8 @@
  *   call ──▶ leader here? ── yes ──▶ confirm ──▶ renew ──▶ answer
  *     ▲          └── no ──▶ forward to the leader ──▶ its answer
  *     └──── again after a pause: not primary (any more), no leader, no answer
+ *
+ * Between "confirm" and "renew", a renewal of a checkpointed lease waits for a checkpoint of 0 (§3.6).
  */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/lessor.h"
@@ -17,6 +19,16 @@
 #include "core/member/proposals.h"
 #include "core/member/reads.h"
 #include "core/member/self.h"
+
+#include <assert.h>
+
+/* A lease call that has reached the member that is to answer it. */
+struct call {
+    const struct wire_request *request;
+    uint64_t connection;
+    uint64_t deadline_ns;
+    bool is_forwarded; /* The caller is a peer, which repeats the call itself. */
+};
 
 /* Put a call aside, to be tried again. */
 static struct member_forward *put_aside(struct member *member, uint64_t connection,
@@ -44,7 +56,8 @@ static void take_out(struct member_lessor *lessor, uint32_t slot)
             (lessor->forward_count - slot) * sizeof *lessor->forwards);
 }
 
-static void propose_checkpoints(struct member *member, const int64_t *leases, const int64_t *remaining_s,
+/* Returns false if Raft dropped the proposal. */
+static bool propose_checkpoints(struct member *member, const int64_t *leases, const int64_t *remaining_s,
                                 uint32_t count)
 {
     struct wire_request checkpoint = {
@@ -54,16 +67,51 @@ static void propose_checkpoints(struct member *member, const int64_t *leases, co
         .checkpoint_remaining_s = remaining_s,
     };
     if (member_propose(member, 0, &checkpoint, member->config.lease_fencing)) {
-        return;
+        return true;
     }
 
     for (uint32_t i = 0; i < count; i++) {
         lease_checkpoint_dropped(member->lessor.lessor, leases[i], member->now_ns + MEMBER_REVOKE_RETRY_NS);
     }
+    return false;
+}
+
+/* The remaining TTL in the log must not outlive a renewal, so the primary first resets it to 0.
+ * Returns whether the call now waits for that checkpoint. */
+static bool await_checkpoint(struct member *member, const struct call *call)
+{
+    const int64_t lease = call->request->lease;
+    const int64_t remaining_s = 0;
+    struct lease_info info;
+    bool needs_checkpoint =
+        lease_info(member->lessor.lessor, lease, &info) == BASE_OK && info.checkpoint_first;
+    if (!needs_checkpoint || !propose_checkpoints(member, &lease, &remaining_s, 1)) {
+        return false;
+    }
+
+    struct member_forward *waiting = put_aside(member, call->connection, call->request, call->deadline_ns);
+    waiting->awaits_checkpoint = true;
+    waiting->is_from_peer = call->is_forwarded;
+    waiting->confirmed_term = member->term;
+    waiting->retry_ns = member->now_ns + MEMBER_READ_RETRY_NS; /* An engine may drop a proposal silently. */
+    return true;
+}
+
+void member_lease_checkpoint_cleared(struct member *member, int64_t lease)
+{
+    struct member_lessor *lessor = &member->lessor;
+    lease_checkpoints_resume(lessor->lessor, lease, member->now_ns);
+
+    for (uint32_t slot = 0; slot < lessor->forward_count; slot++) {
+        struct member_forward *waiting = &lessor->forwards[slot];
+        if (waiting->awaits_checkpoint && waiting->request.lease == lease) {
+            waiting->retry_ns = member->now_ns;
+        }
+    }
 }
 
 /* What the primary answers. false: not primary, or the lease is just being
- * revoked: ask again later. */
+ * revoked or needs a checkpoint: ask again later. */
 static bool answer(struct member *member, const struct wire_request *request, enum base_status *status,
                    struct wire_response *response)
 {
@@ -78,11 +126,6 @@ static bool answer(struct member *member, const struct wire_request *request, en
         *status = lease_renew(lessor, request->lease, member->now_ns, &response->ttl_s);
         if (*status == BASE_OK && member->observer.renew) {
             member->observer.renew(member->observer.context, request->lease, response->ttl_s);
-        }
-        if (*status == BASE_UNAVAILABLE && lease_info(lessor, request->lease, &info) == BASE_OK &&
-            info.checkpoint_first) {
-            const int64_t nothing = 0; /* The rest that is in the log must not outlive a renewal. */
-            propose_checkpoints(member, &request->lease, &nothing, 1);
         }
         return *status != BASE_UNAVAILABLE && *status != BASE_NOT_PRIMARY;
     }
@@ -115,6 +158,27 @@ static void reply_forwarded(struct member *member, uint64_t connection, uint64_t
     member->host->reply(member->host->context, connection, &out);
 }
 
+/* Answers a call, or arranges its next attempt. */
+static void serve_call(struct member *member, const struct call *call, bool may_answer)
+{
+    enum base_status status = BASE_NOT_PRIMARY;
+    struct wire_response response = {0};
+    bool is_final = may_answer && answer(member, call->request, &status, &response);
+    if (status == BASE_UNAVAILABLE && await_checkpoint(member, call)) {
+        return;
+    }
+
+    if (call->is_forwarded) {
+        reply_forwarded(member, call->connection, call->request->id, status, &response);
+    } else if (is_final) {
+        member_respond(member, call->connection, call->request->id, status, &response);
+    } else if (call->deadline_ns > member->now_ns) {
+        (void)put_aside(member, call->connection, call->request, call->deadline_ns);
+    } else {
+        member_respond(member, call->connection, call->request->id, BASE_TIMEOUT, NULL);
+    }
+}
+
 /* Serve a call here if we lead, else pass it on. */
 static void attempt(struct member *member, struct member_forward *forward)
 {
@@ -138,15 +202,12 @@ static enum member_read_kind read_kind(const struct wire_request *request)
 static void serve_here(struct member *member, uint64_t connection, const struct wire_request *request,
                        uint64_t deadline_ns)
 {
-    enum base_status status;
-    struct wire_response response = {0};
     if (member->config.lease_fencing) {
         member_read_add(member, read_kind(request), connection, false, request, request->lease);
         member_read_until(member, deadline_ns);
-    } else if (answer(member, request, &status, &response)) {
-        member_respond(member, connection, request->id, status, &response);
     } else {
-        (void)put_aside(member, connection, request, deadline_ns);
+        const struct call call = {.request = request, .connection = connection, .deadline_ns = deadline_ns};
+        serve_call(member, &call, true);
     }
 }
 
@@ -162,16 +223,18 @@ void member_lease_request(struct member *member, uint64_t connection, const stru
 
 void member_lease_forwarded(struct member *member, uint64_t connection, const struct wire_request *request)
 {
-    enum base_status status = BASE_NOT_PRIMARY;
-    struct wire_response response = {0};
     if (member_is_leader(member) && member->config.lease_fencing) {
         member_read_add(member, read_kind(request), connection, true, request, request->lease);
         return;
     }
-    if (member_is_leader(member) || !member->config.lease_fencing) {
-        (void)answer(member, request, &status, &response);
-    }
-    reply_forwarded(member, connection, request->id, status, &response);
+
+    const struct call call = {
+        .request = request,
+        .connection = connection,
+        .deadline_ns = member->now_ns + member_request_timeout(member),
+        .is_forwarded = true,
+    };
+    serve_call(member, &call, member_is_leader(member) || !member->config.lease_fencing);
 }
 
 /* What finds no room is found again after the retry interval. */
@@ -202,19 +265,13 @@ void member_lease_confirmed(struct member *member, const struct member_read *rea
         }
         return;
     }
-    const struct wire_request *request = &read->request->request;
-    enum base_status status = BASE_NOT_PRIMARY;
-    struct wire_response response = {0};
-    bool is_final = is_confirmed && answer(member, request, &status, &response);
-    if (read->is_forwarded) {
-        reply_forwarded(member, read->connection, request->id, status, &response);
-    } else if (is_final) {
-        member_respond(member, read->connection, request->id, status, &response);
-    } else if (read->end_ns > member->now_ns) {
-        (void)put_aside(member, read->connection, request, read->end_ns);
-    } else {
-        member_respond(member, read->connection, request->id, BASE_TIMEOUT, NULL);
-    }
+    const struct call call = {
+        .request = &read->request->request,
+        .connection = read->connection,
+        .deadline_ns = read->end_ns,
+        .is_forwarded = read->is_forwarded,
+    };
+    serve_call(member, &call, is_confirmed);
 }
 
 void member_lease_answered(struct member *member, const struct wire_response *response)
@@ -246,20 +303,38 @@ static uint64_t end_of(const struct member *member, const struct member_forward 
     return stream_ns < forward->deadline_ns ? stream_ns : forward->deadline_ns;
 }
 
+/* The renewal's confirmation came after its request, so it holds while this member leads in that term. */
+static void resume_renewal(struct member *member, const struct member_forward *waiting)
+{
+    assert(waiting->request.kind == WIRE_LEASE_KEEPALIVE);
+    const struct call call = {
+        .request = &waiting->request,
+        .connection = waiting->connection,
+        .deadline_ns = waiting->deadline_ns,
+        .is_forwarded = waiting->is_from_peer,
+    };
+    serve_call(member, &call, member_is_leader(member) && member->term == waiting->confirmed_term);
+}
+
 static void retry_calls(struct member *member)
 {
     struct member_lessor *lessor = &member->lessor;
     for (uint32_t slot = 0; slot < lessor->forward_count;) {
         struct member_forward forward = lessor->forwards[slot];
+        forward.request.id = forward.request_id;
         if (end_of(member, &forward) <= member->now_ns) {
             take_out(lessor, slot);
             enum base_status status = member->leader == RAFT_NONE ? BASE_NO_LEADER : BASE_TIMEOUT;
-            member_respond(member, forward.connection, forward.request_id, status, NULL);
+            if (!forward.is_from_peer) {
+                member_respond(member, forward.connection, forward.request_id, status, NULL);
+            }
         } else if (forward.retry_ns > member->now_ns) {
             slot++;
+        } else if (forward.awaits_checkpoint) {
+            take_out(lessor, slot);
+            resume_renewal(member, &forward);
         } else if (member_is_leader(member)) {
             take_out(lessor, slot);
-            forward.request.id = forward.request_id;
             serve_here(member, forward.connection, &forward.request, forward.deadline_ns);
         } else {
             attempt(member, &lessor->forwards[slot]);

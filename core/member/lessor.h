@@ -10,6 +10,8 @@ void member_lease_forwarded(struct member *member, uint64_t connection, const st
 void member_lease_answered(struct member *member, const struct wire_response *response);
 /* A confirmed leader serves a renewal or a question, or revokes what expired. */
 void member_lease_confirmed(struct member *member, const struct member_read *read);
+/* This member has applied a checkpoint of 0: the lease's renewals and periodic checkpoints go on. */
+void member_lease_checkpoint_cleared(struct member *member, int64_t lease);
 /* Calls that were passed on are tried again with the new leader. */
 void member_lessor_leader_changed(struct member *member);
 void member_lessor_run(struct member *member);

@@ -163,6 +163,11 @@ struct member_forward {
     uint64_t retry_ns;
     raft_id to;                  /* RAFT_NONE: waits for a leader. */
     struct wire_request request; /* Lease calls only: no pointers in it. */
+
+    /* The remaining fields describe a renewal that waits at the primary for a checkpoint of 0. */
+    bool awaits_checkpoint;
+    bool is_from_peer; /* The peer that forwarded the renewal also reports its timeout. */
+    raft_term confirmed_term;
 };
 
 struct member_lessor {

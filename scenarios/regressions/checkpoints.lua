@@ -1,4 +1,5 @@
--- A leader goes on checkpointing a long lease, whatever becomes of one proposal (core/lease/README.md §3.6).
+-- A leader goes on checkpointing and renewing a long lease, whatever becomes of one proposal
+-- (core/lease/README.md §3.6).
 
 local TTL, INTERVAL = 2000, 300*s
 local cluster = { members = 3, lease_checkpoint = true }
@@ -11,7 +12,15 @@ local function begin_failing_transfer(c)
   spawn(function() c:move_leader(successor) end)
 end
 
--- The follower forwards the renewal once. It crashes before it can repeat that after the leader's checkpoint of 0.
+-- Heartbeats still confirm the leader, so a renewal gets as far as its checkpoint of 0.
+---@param c faultline.cluster
+---@param duration number
+local function stall_commits(c, duration)
+  local fault = c:inject("drop", { type = "MsgApp" })
+  spawn(function() sleep(duration) fault:undo() end)
+end
+
+-- The follower forwards the renewal once. It crashes before it can repeat the renewal.
 ---@param follower faultline.member the only endpoint of the lease's client
 ---@param lease faultline.lease
 local function abandon_renewal(follower, lease)
@@ -68,11 +77,61 @@ for _, outcome in ipairs { "applied", "dropped" } do
         begin_failing_transfer(c)
         sleep(100*ms)
         spawn(function() sleep(1*s) c:heal() end)
+      else
+        stall_commits(c, 10*s) -- The renewal times out at the leader after 7 s.
       end
 
       abandon_renewal(follower, lease)
       sleep(INTERVAL)
       expect_checkpoint(c, lease, 2 * INTERVAL)
+    end,
+  }
+end
+
+-- The `prompt` checker bounds each renewal. A lease of three intervals is renewed just when its checkpoint is due.
+scenario "a renewal is answered promptly, before, during and after a checkpoint" {
+  tags = { "regression", "lease" }, seeds = 20, limit = 20*min,
+  cluster = { members = choose { 1, 3, 3, 5 }, lease_checkpoint = true, lease_fencing = choose { true, false } },
+  network = { latency = choose { 200*us, 5*ms, 30*ms, 80*ms } },
+  run = function(c)
+    c:await_healthy()
+    local leases = {}
+    for _, member in ipairs(c:members()) do
+      for _, ttl in ipairs { 3 * INTERVAL - 1, 3 * INTERVAL, 3 * INTERVAL + random(100) } do
+        local lease = c:client { endpoints = member }:grant(ttl)
+        lease:auto(true)
+        table.insert(leases, lease)
+      end
+    end
+
+    sleep(2.5 * INTERVAL)
+    for _, lease in ipairs(leases) do
+      expect(lease:ttl() > 2 * INTERVAL, "the lease has been renewed")
+    end
+  end,
+}
+
+for _, role in ipairs { "leader", "follower" } do
+  scenario("a renewal through the " .. role .. " survives an election while it waits for its checkpoint") {
+    tags = { "regression", "lease" }, seeds = 5, cluster = cluster, limit = 20*min,
+    run = function(c)
+      c:await_healthy()
+      local members = { leader = c:leader(), follower = c:followers()[1] }
+      local lease = c:client { endpoints = members[role], timeout = 10*s }:grant(TTL)
+      sleep(INTERVAL + random(5, 100))
+
+      stall_commits(c, 1*s)
+      spawn(function()
+        sleep(random(0.05, 0.9))
+        c:isolate(members.leader)
+        sleep(2.5*s)
+        c:heal()
+      end)
+      expect(lease:keepalive(), "the renewal succeeds")
+
+      sleep(5*s)
+      expect(c:move_leader(c:followers()[1]))
+      expect(lease:ttl() > TTL - 20, "the next leader does not count from the old checkpoint")
     end,
   }
 end
