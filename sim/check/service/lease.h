@@ -85,8 +85,7 @@ void check_lease_applied_late(uint64_t now, struct check_member *member, const s
 void check_lease_promoted(struct check *check, uint64_t now, struct check_member *member, raft_term term);
 void check_lease_renewed(struct check *check, uint64_t now, struct check_member *member, int64_t id,
                          int64_t ttl_s);
-/* Is the lease there for so long, whoever leads? Not one whose rest was written down: that is taken
- * back before it is renewed, and whoever passed it on asks again. */
+/* Is the lease there for so long, whoever leads? */
 bool check_lease_lasts(const struct check *check, uint64_t now, const struct check_cluster *cluster,
                        int64_t id, uint64_t duration_ns);
 /* Has it been gone for so long, as the log has it? */

@@ -53,8 +53,8 @@ trips("latency bound exceeded…KeepAlive", function()
     core.invoke(api.lease "revoke")
     if even_if "the lease has long been gone" then core.perform(api.lease "revoke") end
   end
-  if unless "its remaining time comes from a checkpoint" then
-    core.perform { kind = "lease_checkpoint", checkpoint_leases = { api.LEASE }, checkpoint_remaining_s = { 2 } }
+  if even_if "the lease has a checkpoint" then
+    core.perform { kind = "lease_checkpoint", checkpoint_leases = { api.LEASE }, checkpoint_remaining_s = { 9 } }
   end
   core.rest(1.5)
   if unless "the lease has just ended" then core.call(api.lease "revoke") end
