@@ -79,13 +79,13 @@ static void add_form(const char *name, const char *text, size_t size)
     forms[form_count++] = form;
 }
 
-/* As in a string of JSON or of most languages. */
-static void add_escaped_form(const char *name, const char *text, size_t size)
+/* Adds the value as JSON and most languages write it between two such quotes. */
+static void add_escaped_form(const char *name, const char *text, size_t size, char quote)
 {
     char *escaped = sim_allocate(2 * size);
     size_t used = 0;
     for (size_t i = 0; i < size; i++) {
-        if (text[i] == '"' || text[i] == '\\') {
+        if (text[i] == quote || text[i] == '\\') {
             escaped[used++] = '\\';
         }
         escaped[used++] = text[i];
@@ -103,7 +103,8 @@ void sim_environment_add(const char *name, const char *value)
     while (*(value += strspn(value, separators)) != '\0') {
         size_t size = strcspn(value, separators);
         add_form(name, value, size);
-        add_escaped_form(name, value, size);
+        add_escaped_form(name, value, size, '"');
+        add_escaped_form(name, value, size, '\'');
         value += size;
     }
 }

@@ -46,6 +46,13 @@ Test(trail_search, a_secret_is_masked_wherever_the_label_is_cut)
     }
 }
 
+Test(trail_search, a_secret_is_masked_between_either_kind_of_quotes)
+{
+    sim_environment_add("TOKEN", "a\"b\\c'd");
+    cr_expect_str_eq(label_of(BYTES("JSON \"a\\\"b\\\\c'd\"")), "JSON \"${TOKEN}\"");
+    cr_expect_str_eq(label_of(BYTES("Python 'a\"b\\\\c\\'d'")), "Python '${TOKEN}'");
+}
+
 Test(trail_search, a_value_is_found_in_each_encoding)
 {
     cr_expect(finds("precious", BYTES("unpreciously")));
