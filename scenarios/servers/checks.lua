@@ -122,7 +122,7 @@ scenario "leases are renewed, expire and are revoked" {
 }
 
 scenario "members restart after SIGTERM and after a crash" {
-  note = "start runs again on the old files: initialise only once",
+  note = "start runs again on the old files: initialise only once. If no other member takes over, check elections",
   needs = { "crash" }, seeds = 1,
   run = function(c)
     await_service(c)
