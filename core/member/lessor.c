@@ -76,16 +76,45 @@ static bool propose_checkpoints(struct member *member, const int64_t *leases, co
     return false;
 }
 
+/* A renewal's confirmation came after its request, so it holds while this member leads in that term. */
+static bool is_still_confirmed(const struct member *member, const struct member_forward *waiting)
+{
+    return member_is_leader(member) && member->term == waiting->confirmed_term;
+}
+
+static bool is_checkpoint_in_flight(const struct member *member, const struct member_forward *waiting)
+{
+    return waiting->awaits_checkpoint && is_still_confirmed(member, waiting) &&
+           member_is_pending(member, waiting->checkpoint_proposal);
+}
+
+/* All renewals of a lease share one checkpoint of 0, since their repeats would flood a slow log.
+ * Returns false if Raft dropped the proposal. */
+static bool find_or_propose_reset(struct member *member, int64_t lease, uint64_t *proposal)
+{
+    for (uint32_t slot = 0; slot < member->lessor.forward_count; slot++) {
+        const struct member_forward *waiting = &member->lessor.forwards[slot];
+        if (waiting->request.lease == lease && is_checkpoint_in_flight(member, waiting)) {
+            *proposal = waiting->checkpoint_proposal;
+            return true;
+        }
+    }
+
+    const int64_t remaining_s = 0;
+    *proposal = member->proposals.first + member->proposals.count;
+    return propose_checkpoints(member, &lease, &remaining_s, 1);
+}
+
 /* The remaining TTL in the log must not outlive a renewal, so the primary first resets it to 0.
  * Returns whether the call now waits for that checkpoint. */
 static bool await_checkpoint(struct member *member, const struct call *call)
 {
     const int64_t lease = call->request->lease;
-    const int64_t remaining_s = 0;
+    uint64_t proposal = 0;
     struct lease_info info;
     bool needs_checkpoint =
         lease_info(member->lessor.lessor, lease, &info) == BASE_OK && info.checkpoint_first;
-    if (!needs_checkpoint || !propose_checkpoints(member, &lease, &remaining_s, 1)) {
+    if (!needs_checkpoint || !find_or_propose_reset(member, lease, &proposal)) {
         return false;
     }
 
@@ -93,7 +122,7 @@ static bool await_checkpoint(struct member *member, const struct call *call)
     waiting->awaits_checkpoint = true;
     waiting->is_from_peer = call->is_forwarded;
     waiting->confirmed_term = member->term;
-    waiting->retry_ns = member->now_ns + MEMBER_READ_RETRY_NS; /* An engine may drop a proposal silently. */
+    waiting->checkpoint_proposal = proposal;
     return true;
 }
 
@@ -303,7 +332,6 @@ static uint64_t end_of(const struct member *member, const struct member_forward 
     return stream_ns < forward->deadline_ns ? stream_ns : forward->deadline_ns;
 }
 
-/* The renewal's confirmation came after its request, so it holds while this member leads in that term. */
 static void resume_renewal(struct member *member, const struct member_forward *waiting)
 {
     assert(waiting->request.kind == WIRE_LEASE_KEEPALIVE);
@@ -313,7 +341,7 @@ static void resume_renewal(struct member *member, const struct member_forward *w
         .deadline_ns = waiting->deadline_ns,
         .is_forwarded = waiting->is_from_peer,
     };
-    serve_call(member, &call, member_is_leader(member) && member->term == waiting->confirmed_term);
+    serve_call(member, &call, is_still_confirmed(member, waiting));
 }
 
 static void retry_calls(struct member *member)
@@ -329,6 +357,10 @@ static void retry_calls(struct member *member)
                 member_respond(member, forward.connection, forward.request_id, status, NULL);
             }
         } else if (forward.retry_ns > member->now_ns) {
+            slot++;
+        } else if (is_checkpoint_in_flight(member, &forward)) {
+            /* The proposal can still time out or be refused by an engine, which wakes nobody. */
+            lessor->forwards[slot].retry_ns = member->now_ns + MEMBER_READ_RETRY_NS;
             slot++;
         } else if (forward.awaits_checkpoint) {
             take_out(lessor, slot);

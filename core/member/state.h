@@ -168,6 +168,7 @@ struct member_forward {
     bool awaits_checkpoint;
     bool is_from_peer; /* The peer that forwarded the renewal also reports its timeout. */
     raft_term confirmed_term;
+    uint64_t checkpoint_proposal;
 };
 
 struct member_lessor {

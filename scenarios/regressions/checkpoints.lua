@@ -135,3 +135,21 @@ for _, role in ipairs { "leader", "follower" } do
     end,
   }
 end
+
+scenario "repeated and concurrent renewals share one checkpoint" {
+  tags = { "regression", "lease" }, seeds = 5, cluster = cluster, limit = 20*min,
+  run = function(c)
+    local lease = grant_through_follower(c)
+    sleep(INTERVAL + random(5, 100))
+
+    local entries = c:cost().entries
+    stall_commits(c, random(1.0, 4.0))
+    for _ = 1, random(5) do
+      spawn(function() expect(lease:keepalive(), "the renewal succeeds") end)
+      sleep(random(0.0, 0.2))
+    end
+
+    sleep(10*s)
+    expect(c:cost().entries - entries == #c, "each member has appended one entry")
+  end,
+}
