@@ -124,6 +124,10 @@ bool check_lease_lasts(const struct check *check, uint64_t now, const struct che
                        int64_t id, uint64_t duration_ns)
 {
     const struct check_lease_record *record = find(&cluster->lease, id);
+    if (record && record->remaining_s > 0) {
+        duration_ns += check->calm.rest.answer_ns;
+    }
+
     return record && record->is_present && !record->is_free &&
            lower_bound(check, &cluster->lease, record) >
                now + duration_ns + check_ttl_spread_ns(check, record->ttl_s);

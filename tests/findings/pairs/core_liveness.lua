@@ -64,6 +64,20 @@ trips("latency bound exceeded…KeepAlive", function()
   core.rest(0.1)
 end)
 
+trips("latency bound exceeded…at most 2.000 s", function()
+  local slow = { answer_ns = 2000000000 }
+  core.led()
+  core.grant(10)
+  local is_late = unless "the lease can expire before its checkpoint is undone"
+  if not (is_late and even_if "the lease has no checkpoint") then
+    core.perform { kind = "lease_checkpoint", checkpoint_leases = { api.LEASE }, checkpoint_remaining_s = { 10 } }
+  end
+
+  core.rest(is_late and 7.1 or 6.9, slow)
+  core.ask(api.lease "keepalive")
+  core.rest(2.1, slow)
+end)
+
 trips("unavailable without a fault: m1", function()
   core.led()
   core.rest(2)
