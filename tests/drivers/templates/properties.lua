@@ -12,10 +12,10 @@ local PIECES = {
   "{", "}", "<", ">", "{key}", "{value}", "{id}", "{name", "<all,", "<others ", "\\", '"', "'", " ", ":", "/", "%",
   "%1", "=", "&", "\n", "\r", "\0", "é", "a", "80", "[", "GET",
 }
-local VALID = {
+local REQUESTS = {
   'PUT :8080/kv/{key} {"value":"{value}"}', ":700{id} SET {key} {value}", "POST :80/set key={key}&value={value}",
-  "./server --id {id} --peers '<others,{name}:7001>'",
 }
+local COMMAND = "./server --id {id} --peers '<others,{name}:7001>'"
 
 local function random_text(most)
   local parts = {}
@@ -34,13 +34,16 @@ local function as_command(text) template.split("place", template.fill(template.p
 
 scenario "a damaged template is accepted, or refused with its place" { run = function()
   local counts = { [true] = 0, [false] = 0 }
-  for _ = 1, 400 do
-    local text = choose(VALID)
+  for round = 1, 400 do
+    local text, parse, other = choose(REQUESTS), as_request, as_command
+    if round % 2 == 0 then text, parse, other = COMMAND, as_command, as_request end
+    -- The other kind's parser gets only one text in five, because it refuses nearly all of them.
+    if round % 5 == 0 then parse = other end
     for _ = 1, random(3) do
       local cut = random(0, #text)
       text = text:sub(1, cut) .. random_text(2) .. text:sub(cut + random(3))
     end
-    local is_accepted, err = pcall(choose { as_request, as_command }, text)
+    local is_accepted, err = pcall(parse, text)
     expect(is_accepted or err:find("^place.*: found .*, expected "), ("%q: %s"):format(text, tostring(err)))
     counts[is_accepted] = counts[is_accepted] + 1
   end
