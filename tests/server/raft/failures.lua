@@ -73,10 +73,10 @@ failure("leader", function(c)
   write(c, rest, "other", "v")
 end)
 
--- A power loss may spare what is unsynced, so there are several.
+-- About one power loss in six spares the unsynced log. All eight do so in about one run in a million.
 failure("majority", function(c)
   begin(c)
-  for round = 1, 4 do
+  for round = 1, 8 do
     local writer = write(c, c:members(), "round" .. round, "v")
     for i = 1, 5 do writer:put("k" .. round .. i, "v") end
     for _, m in ipairs(c:members()) do m:power_off() end
