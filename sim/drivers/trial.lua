@@ -249,6 +249,15 @@ local function note_staleness(id, write)
   if read.is_ok and read.result == nil then learned.has_stale_reads = true end
 end
 
+---A redirect does not count, because a member that knows no leader needs another reply.
+---@return boolean
+local function has_learned_refusal()
+  for _, shape in ipairs(learned.refused) do
+    if shared.load("shapes").http_status(shape) // 100 ~= 3 then return true end
+  end
+  return false
+end
+
 ---A member without a quorum either returns an old key, or refuses. Its reply to a write could be a false success.
 ---@type fun(victim: integer, old: driver.answer)
 local function learn_refusal_in_minority(victim, old)
@@ -278,7 +287,7 @@ local function learn_election(first)
       note_staleness(victim, write)
       requests.learn_replies(write.member, write.member)
       requests.learn_own_copy(write.member, write.member)
-      if not learned.refused[1] then learn_refusal_in_minority(victim, first) end
+      if not has_learned_refusal() then learn_refusal_in_minority(victim, first) end
     end
     if learned.failover and learned.refuses_writes and not shared.announcement then
       learn_announcement_among_candidates(victim, earlier_count)

@@ -71,4 +71,8 @@ gives 0 'redirects lead nowhere: .*307, to http://localhost' run case.lua --serv
 gives 0 'redirects lead nowhere: .*303, to http://m' run case.lua --server driver.lua --server-args followers=see-other
 gives 0 'PUT /kv/.*303, to .*, then 404 ABSENT' \
     replay servers/first-boot.lua --seed 1 -v --server driver.lua --server-args followers=see-other
+
+test_case "the first boot learns a refusal beside the redirect, even if a leader precedes its first request"
+echo 'return require "packaging" { followers = "redirect", words = "code", election = 112, members = 4 }' >early.lua
+gives 0 'refused .*307.*{"r":50[34]}' run failures.lua --server early.lua --param election=112 --param only=leader --jobs 1
 finish
