@@ -359,7 +359,7 @@ static void retry_calls(struct member *member)
         } else if (forward.retry_ns > member->now_ns) {
             slot++;
         } else if (is_checkpoint_in_flight(member, &forward)) {
-            /* The proposal can still time out or be refused by an engine, which wakes nobody. */
+            /* The lessor polls, since it is not notified if the proposal times out or is refused. */
             lessor->forwards[slot].retry_ns = member->now_ns + MEMBER_READ_RETRY_NS;
             slot++;
         } else if (forward.awaits_checkpoint) {

@@ -85,8 +85,8 @@ void check_lease_applied_late(uint64_t now, struct check_member *member, const s
 void check_lease_promoted(struct check *check, uint64_t now, struct check_member *member, raft_term term);
 void check_lease_renewed(struct check *check, uint64_t now, struct check_member *member, int64_t id,
                          int64_t ttl_s);
-/* Is the lease there for so long, whoever leads? A checkpointed lease must also outlast the latency bound,
- * because its renewal takes effect only after a commit. */
+/* Whether the lease is guaranteed to last for `duration_ns` under any leader. A checkpointed lease must also
+ * outlast the latency bound, because its renewal takes effect only after a commit. */
 bool check_lease_lasts(const struct check *check, uint64_t now, const struct check_cluster *cluster,
                        int64_t id, uint64_t duration_ns);
 /* Has it been gone for so long, as the log has it? */
