@@ -35,17 +35,10 @@ compile() {
 case $file in
 *.c) compile "$file" ;;
 *.lua)
-    # The build has turned the file into the bytes of an array, perhaps with other files.
-    # shellcheck disable=SC2016 # Perl expands these.
-    find "$build/sim" -name '*.c' -exec perl -0777 -e '
-        sub read_file { open(my $in, "<:raw", $_[0]) or die "$_[0]: $!\n"; <$in> }
-        my ($old, $new) = map { unpack("H*", read_file($_)) =~ s/(..)/0x$1,/gr } splice(@ARGV, 0, 2);
-        my ($text) = grep { index($_, $old) >= 0 } map { read_file($_) } @ARGV or die "the build does not embed that file\n";
-        substr($text, index($text, $old), length $old) = $new;
-        print $text =~ s/(\w+)_size = \d+/$1_size = sizeof $1 - 1/r' "$source/$file" "$out/patched/$file" {} + >"$out/patched/text.c"
-    # shellcheck disable=SC2046 # These are separate options.
-    "${CC:-cc}" -I "$source" $(sed -n 's/^FAULTLINE_LUA_CFLAGS:INTERNAL=//p' "$build/CMakeCache.txt" | tr ';' ' ') \
-        -c -o "$out/patched/text.o" "$out/patched/text.c"
+    # The table of modules is generated again, from a copy of all Lua files.
+    (cd "$source" && find sim -name '*.lua' ! -path "$file" -exec cp --parents -t "$out/patched" {} +)
+    cmake -D ROOT="$out/patched" -D OUTPUT="$out/patched/text.c" -P "$source/sim/script/modules.cmake"
+    "${CC:-cc}" -I "$source" -c -o "$out/patched/text.o" "$out/patched/text.c"
     ;;
 *)
     # A patched header may affect any library source.

@@ -112,7 +112,7 @@ law.each("a grant begins at its line, or else at the first action", { BOTH }, fu
 end)
 
 law.times("the chosen steps are the tenure's distinct ones, and its ends come first", 200, function()
-  local steps = law.load("steps", {})
+  local steps = law.modules() "lock_check.steps"
   local recorded, counts, wanted, is_seen, previous = {}, { acquire = 0, hold = 0, action = 0 }, {}, {}, nil
   local function add(class, is_wanted)
     counts[class] = counts[class] + 1
