@@ -163,7 +163,7 @@ target_link_libraries(history_fuzz PRIVATE PkgConfig::FAULTLINE_JANSSON)
 add_test(NAME check_fuzz COMMAND ${limited} 3600 $<TARGET_FILE:history_fuzz> 200 1000000 $<TARGET_FILE:faultline>)
 set_tests_properties(check_fuzz PROPERTIES LABELS "check" TIMEOUT ${hang_timeout})
 
-faultline_test(script . SOURCES golden.c test_golden.c test_tape.c SECONDS 120)
+faultline_test(script . SOURCES golden.c test_golden.c test_modules.c test_tape.c SECONDS 120)
 faultline_test_program(script_fuzz script SOURCES script/script_fuzz.c
     ARGUMENTS ${CMAKE_CURRENT_SOURCE_DIR}/script 500)
 faultline_test_program(script_syntax_fuzz script SOURCES script/syntax_fuzz.c ARGUMENTS ${PROJECT_SOURCE_DIR} 10000)

@@ -1,7 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Checks of the values that a driver supplies. The message handler adds the driver's file and line.
-local shared = ...
-local native = shared.native
+local require = ...
+local native = require "native"
+local shared = native.shared
 local check = {}
 
 ---Tables record no lines, so this looks for the field in the text.

@@ -1,7 +1,13 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Checks the table that a driver file returns, and registers what it declares. Runs once per command.
-local shared = ...
-local native, check, driver = shared.native, shared.check, shared.driver
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local operations = require "drivers.operations"
+local program = require "drivers.program"
+local short_form = require "drivers.short_form"
+local shared = native.shared
+local driver = shared.driver
 
 local FIELDS = {
   name = "string", programs = "table", mounts = "table", version = "table", guarantees = "table", tolerates = "table",
@@ -80,7 +86,7 @@ local function check_fields()
     local kind = FIELDS[key] or HOOKS[key]
     check.that(kind:find(type(value)), at(key), value, "a " .. kind)
   end
-  shared.load("short_form").complete()
+  short_form.complete()
   for key in ("name programs guarantees start ready"):gmatch("%S+") do
     check.that(driver[key], shared.path .. ":1: " .. key, nil, "a " .. FIELDS[key])
   end
@@ -94,20 +100,20 @@ end
 
 ---@param name string
 ---@return boolean
-local function has(name) return driver[name] ~= nil or shared.program.performs(name) end
+local function has(name) return driver[name] ~= nil or program.performs(name) end
 
 local function declare_operations()
   local own = driver.client and driver.client.operations
   check.that(not driver.client or type(own) == "table" and #own > 0, at("client") .. ".operations", own,
     'what the program performs, such as { "get", "put" }')
-  if driver.client then shared.program.command(at("client")) end
+  if driver.client then program.command(at("client")) end
   local has_any, has_custom = false, next(driver.operations or {}) ~= nil
   for _, name in ipairs(own or {}) do
     check.that(type(name) == "string", at("client") .. ".operations", name, "a list of names")
     has_custom = has_custom or not FIELDS[name]
   end
   for name, fn in pairs(driver.operations or {}) do
-    check.that(type(name) == "string" and not FIELDS[name] and not shared.operations.functions[name],
+    check.that(type(name) == "string" and not FIELDS[name] and not operations.functions[name],
       at("operations"), name, "a name that is not one of a driver's fields")
     check.that(type(fn) == "function", at("operations") .. "." .. name, fn, "a function")
   end
@@ -339,7 +345,8 @@ local function plan_trial(members)
   local is_wanted = has_templates
     or is_plain and (shared.is_short or lacks_leader or lacks_stop) and not native.has_services()
   shared.learned.is_brief = not (shared.is_short or lacks_leader)
-  local is_scalable = driver.protocol or shared.is_template.start and shared.template_start.depends_on_size()
+  local is_scalable = driver.protocol
+    or shared.is_template.start and require("drivers.template_start").depends_on_size()
   native.plan_trial(native.json_encode(shared.learned), {
     is_wanted = is_wanted, is_short_form = shared.is_short, has_templates = has_templates,
     has_join = driver.join ~= nil,
@@ -369,7 +376,7 @@ local from_user
 from_user, is_from_service = native.begin(driver.name, driver.programs[1]:match("[^/]*$"), driver.image, at("image"),
   recognise, driver.client ~= nil)
 if shared.is_template.start then
-  shared.template_start.mount_files(native.host_path(driver.programs[1]:match("[^/]*$")))
+  require("drivers.template_start").mount_files(native.host_path(driver.programs[1]:match("[^/]*$")))
 end
 add_mounts()
 for _, path in ipairs(driver.programs) do add_program(path) end

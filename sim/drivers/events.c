@@ -114,7 +114,8 @@ struct driver_run *driver_run_of(struct sim_world *world)
         run->world = world;
         run->file = ((const struct server *)world->target->context)->driver_state;
         driver_clusters_init(run);
-        run->state = driver_state_new(run->file, run->world->seed, "runtime", driver_natives, run, error);
+        run->state =
+            driver_state_new(run->file, run->world->seed, "drivers.runtime", driver_natives, run, error);
         if (run->state) {
             lua_rawsetp(run->state->lua, LUA_REGISTRYINDEX, run);
         } else {

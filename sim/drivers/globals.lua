@@ -1,7 +1,11 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Replaces the globals of scenarios with those of drivers.
-local shared = ...
-local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local tasks = require "drivers.tasks"
+local shared = native.shared
 
 local api = {
   tcp = network.tcp,
@@ -13,13 +17,15 @@ local api = {
 }
 
 ---@return grpc.reply
-function api.grpc(...) return (shared.load("grpc").call(...)) end
+function api.grpc(...) return (require("drivers.grpc").call(...)) end
 
 ---@type fun(message: protobuf.message): string
-function api.protobuf.encode(message) return (shared.load("protobuf").encode("protobuf.encode", message)) end
+function api.protobuf.encode(message) return (require("drivers.protobuf").encode("protobuf.encode", message)) end
 
 ---@type fun(bytes: string?): table, table
-function api.protobuf.decode(bytes) return shared.load("grpc").decode(check.text("protobuf.decode", bytes or "")) end
+function api.protobuf.decode(bytes)
+  return require("drivers.grpc").decode(check.text("protobuf.decode", bytes or ""))
+end
 
 ---@type table<string, string> by variable
 shared.secrets = {}

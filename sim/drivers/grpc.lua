@@ -3,9 +3,12 @@
 --
 -- Each call has its own connection, and is sent only after the server's settings have arrived. A failure before that
 -- therefore had no effect.
-local shared = ...
-local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
-local protobuf = shared.load("protobuf")
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local protobuf = require "drivers.protobuf"
+local tasks = require "drivers.tasks"
 local grpc = {}
 
 local REPLY_BYTES_MAX, METADATA_MAX = 4 << 20, 16

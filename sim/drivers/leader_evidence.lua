@@ -7,8 +7,13 @@
 -- Neither changes the cluster. A *probe*, a request of Faultline's own, does: it gives a new leader an entry, and
 -- commits those of earlier terms. A *search* therefore sends probes only if the evidence is out of date, and something
 -- needs the leader: the script, a client's write that followers would refuse, or the final checks. It prefers reads.
-local shared = ...
-local native, learned, tasks, running = shared.native, shared.learned, shared.tasks, shared.running
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local tasks = require "drivers.tasks"
+local shared = native.shared
+local learned, running = shared.learned, shared.running
 local evidence = {}
 
 local PROBE_KEY = "faultlineleader"
@@ -95,8 +100,8 @@ function evidence.find_declared(scope, line)
   if not announcement then return nil end
 
   local is_valid, found, _, name = pcall(string.find, line, announcement.text, 1, announcement.field == "leads")
-  if not is_valid then error(("%s: %s"):format(shared.check.at("leader"), found), 0) end
-  if name then return running[shared.network.find_member(name)] end
+  if not is_valid then error(("%s: %s"):format(check.at("leader"), found), 0) end
+  if name then return running[network.find_member(name)] end
   return found and scope
 end
 

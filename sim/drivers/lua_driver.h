@@ -160,12 +160,6 @@ struct driver_run {
         doubts; /* Pairs of a key and the unlearned reply that counted as a success for it. */
 };
 
-/* Generated from this folder's Lua files. */
-extern const struct driver_module {
-    const char *name;
-    const unsigned char *text;
-} driver_modules[];
-
 /* sandbox.c: runs the driver file in a new state, then passes its table to the module `user`, which
  * may call `natives`. Leaves the result on the state's stack. Returns NULL with `error` set. */
 struct script_state *driver_state_new(struct driver_file *file, uint64_t seed, const char *user,

@@ -4,8 +4,12 @@
 -- Each line travels unchanged, as one packet from the machine that wrote it, so partitions cut a forwarded request.
 -- Links keep their packets in order, so a message between nodes first waits for a random time of its own. Nothing is
 -- sent twice, since a forwarded write would then apply twice.
-local shared = ...
-local native, tasks, network = shared.native, shared.tasks, shared.network
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local tasks = require "drivers.tasks"
+local shared = native.shared
 local maelstrom = {}
 
 local INIT_TIMEOUT = 10
@@ -184,7 +188,7 @@ function maelstrom.route(scope, line)
     tasks.spawn(scope, send_to_node, m, kind, line)
   elseif SERVICES[message.dest] then
     error(('%s: m%d asks for the service "%s", but Faultline has none of Maelstrom\'s services; it tests nodes that '
-      .. "implement lin-kv themselves"):format(shared.check.at("protocol"), scope.member, message.dest), 0)
+      .. "implement lin-kv themselves"):format(check.at("protocol"), scope.member, message.dest), 0)
   else
     native.violate("wrote a message to an unknown destination", network.quote(line))
   end

@@ -1,7 +1,10 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- TCP, TLS and HTTP/1.1 clients on the simulated network.
-local shared = ...
-local native, check, tasks = shared.native, shared.check, shared.tasks
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local tasks = require "drivers.tasks"
+local shared = native.shared
 local network = {}
 
 ---@type table<string, integer> members that are services, by host name and by address

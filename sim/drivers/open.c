@@ -347,7 +347,7 @@ bool driver_open_file(struct server *server, char error[SERVER_ERROR_MAX])
         return false;
     }
     script_require_ahead(&file->sources);
-    struct script_state *state = driver_state_new(file, 0, "declaration", natives, file, error);
+    struct script_state *state = driver_state_new(file, 0, "drivers.declaration", natives, file, error);
     bool is_open = state != NULL;
     script_state_free(state);
     return is_open;

@@ -1,8 +1,11 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Maps general operations to a driver's functions, and their results to JSON. sim/check/workloads/kinds.c has
 -- the formats. Results are strict, because a driver's mistake would be blamed on the server.
-local shared = ...
-local native, check, network = shared.native, shared.check, shared.network
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local shared = native.shared
 local operations = {}
 
 local HINT = "; report errors with fail() or reject()"

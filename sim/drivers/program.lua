@@ -1,7 +1,11 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Client programs: processes that take one operation per line of JSON, and answer it with one line.
-local shared = ...
-local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local tasks = require "drivers.tasks"
+local shared = native.shared
 local program = {}
 
 local serial = 0

@@ -4,8 +4,9 @@
 -- A message is a table from field numbers to values. The format does not tell a string from a nested message, so
 -- `decode` leaves both as bytes, and only `interpret` chooses. Templates see a message as JSON, whose keys are the
 -- numbers in quotes, and whose lists are repeated fields.
-local shared = ...
-local native, check = shared.native, shared.check
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
 local protobuf = {}
 
 local VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5

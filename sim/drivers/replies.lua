@@ -1,10 +1,16 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Compares a reply with the shapes that the driver declares and that the trial boot has learned, and reports the forms
 -- that neither has.
-local shared = ...
-local native, check, learned, quote = shared.native, shared.check, shared.learned, shared.network.quote
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local grpc = require "drivers.grpc"
+local network = require "drivers.network"
+local shapes = require "drivers.shapes"
+local template = require "drivers.template"
+local shared = native.shared
+local learned, quote = shared.learned, network.quote
 local assert = native.assert
-local template, shapes = shared.load("template"), shared.load("shapes")
 local replies = {}
 
 local DECLARABLE = { "stored", "found", "absent", "deleted", "refused" }
@@ -152,7 +158,7 @@ function replies.declare(given, method)
       local status, text = nil, form:match("^.*%S") or ""
       if method == "GRPC" then
         status, text = text:match("^(%S*) ?(.*)")
-        check.that(shared.grpc.HTTP_STATUSES[status], what, form, 'a status and a message, as in \'OK {"1":1}\'')
+        check.that(grpc.HTTP_STATUSES[status], what, form, 'a status and a message, as in \'OK {"1":1}\'')
       elseif method then
         status, text = text:match("^(%d%d%d)%f[%s\0] ?(.*)")
         check.that(status, what, form, 'a status and a body, as in "200 OK"')

@@ -12,10 +12,14 @@
 --
 -- A finding about a key in doubt is not judged; see advice.c. No reply counts as "had no effect", because servers use
 -- one status for both "not the leader" and "leadership lost".
-local shared = ...
-local native, learned = shared.native, shared.learned
+local require = ...
+local native = require "native"
+local replies = require "drivers.replies"
+local shapes = require "drivers.shapes"
+local template = require "drivers.template"
+local shared = native.shared
+local learned = shared.learned
 local assert = native.assert
-local template, shapes, replies = shared.load("template"), shared.load("shapes"), shared.load("replies")
 
 ---@class driver.reply_meaning
 ---@field value_place? template.place of the value in `put`, if that is a template

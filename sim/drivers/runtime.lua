@@ -1,9 +1,16 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Calls a driver's functions during a run. Returns the handler of the events that events.c posts.
-local shared = ...
-local native, check, tasks, network, driver = shared.native, shared.check, shared.tasks, shared.network, shared.driver
-local operations, program, learned = shared.operations, shared.program, shared.learned
-shared.load("short_form").complete()
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local operations = require "drivers.operations"
+local program = require "drivers.program"
+local short_form = require "drivers.short_form"
+local tasks = require "drivers.tasks"
+local shared = native.shared
+local driver, learned = shared.driver, shared.learned
+short_form.complete()
 local has_evidence = shared.is_short or learned.probe or learned.phrase or shared.announcement
 
 local POLL = driver.poll or 0.2
@@ -21,7 +28,7 @@ shared.members = members
 local scopes, running = {}, {}
 shared.running, shared.POLL = running, POLL
 local has_role_function = driver.leader or driver.status
-local evidence = has_evidence and not (shared.is_trial or has_role_function) and shared.load("leader_evidence")
+local evidence = has_evidence and not (shared.is_trial or has_role_function) and require("drivers.leader_evidence")
 ---@type table<integer, { value: any, ttl: integer }>
 local leases = {}
 ---@type string[] those that clients have tried to write, in that order
@@ -117,7 +124,7 @@ function shared.ask(task, id, timeout, name, key, value)
   for field in ("sent received reply reply_end is_unsupported is_malformed is_grpc has_tls"):gmatch("%S+") do
     answer[field] = task[field]
   end
-  if shared.is_trial then shared.load("trial_requests").see_answer(answer) end
+  if shared.is_trial then require("drivers.trial_requests").see_answer(answer) end
   return answer
 end
 
@@ -132,8 +139,9 @@ end
 ---@param task driver.task
 ---@param m table
 local function start(task, m)
-  while driver.join and shared.template_start.is_joining(m) do -- The first member must have founded the cluster.
-    local is_stored, write, read = shared.load("trial").try_member(1, POLL)
+  -- The first member must have founded the cluster.
+  while driver.join and require("drivers.template_start").is_joining(m) do
+    local is_stored, write, read = require("drivers.trial").try_member(1, POLL)
     task.scope.join_attempt = not is_stored and { write = write, read = read } or nil
     if is_stored then break end
     tasks.sleep(POLL)
@@ -147,7 +155,7 @@ local function start(task, m)
     command.directory = command.directory or "/data"
     native.launch(command)
   end
-  if driver.protocol then tasks.spawn(task.scope, shared.maelstrom.initialise, m) end
+  if driver.protocol then tasks.spawn(task.scope, require("drivers.maelstrom").initialise, m) end
 end
 
 ---@param task driver.task
@@ -697,7 +705,7 @@ end
 -- A line feeds the checkers and m.commit. Who leads stays a matter of the polls, which also show that a member serves.
 function events.line(scope, _, line)
   local name = "log_status"
-  if shared.is_trial then shared.load("trial").see_line(scope, line) end
+  if shared.is_trial then require("drivers.trial").see_line(scope, line) end
   if evidence then evidence.see_line(scope, line) end
   local result = driver.log_status and driver.log_status(members[scope.member], line)
   if not result then return end
@@ -710,15 +718,17 @@ function events.search() evidence.search() end
 
 function events.probe(scope) evidence.send_probe(scope) end
 
-function events.output(scope, _, line) shared.maelstrom.route(scope, line) end
+function events.output(scope, _, line) require("drivers.maelstrom").route(scope, line) end
 
-function events.message(scope, is_for_client, line) shared.maelstrom.deliver(scope, is_for_client == 1, line) end
+function events.message(scope, is_for_client, line)
+  require("drivers.maelstrom").deliver(scope, is_for_client == 1, line)
+end
 
 for event, name in pairs { trial = "run", trial_of_size = "try_size", trial_of_values = "try_values" } do
   events[event] = function(scope)
     update_members()
     scope.is_session = true
-    tasks.spawn(scope, shared.load("trial")[name])
+    tasks.spawn(scope, require("drivers.trial")[name])
   end
 end
 

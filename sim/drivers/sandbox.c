@@ -5,6 +5,7 @@
 #include "sim/base/nearest.h"
 #include "sim/script/internal_error.h"
 #include "sim/script/json.h"
+#include "sim/script/modules.h"
 #include "sim/script/value.h"
 
 enum { NAMES_MAX = 128 };
@@ -96,31 +97,12 @@ static int nearest(lua_State *lua)
     return 1;
 }
 
-/* Runs an embedded module with the table at `shared`, and stores its result there. */
-static void run_module(lua_State *lua, int shared, const char *name)
+/* Pushes the result of a module. `require` is the stack index of that function. */
+static void push_module(lua_State *lua, int require, const char *name)
 {
-    const struct driver_module *module = driver_modules;
-    while (strcmp(module->name, name) != 0) {
-        module++;
-    }
-    const char *text = (const char *)module->text;
-    if (luaL_loadbufferx(lua, text, strlen(text), name, "t") != LUA_OK) {
-        (void)lua_error(lua);
-    }
-    lua_pushvalue(lua, shared);
+    lua_pushvalue(lua, require);
+    (void)lua_pushstring(lua, name);
     lua_call(lua, 1, 1);
-    lua_setfield(lua, shared, name);
-}
-
-/* shared.load(name) returns a module that only some drivers need, and runs it on first use. */
-static int load_module(lua_State *lua)
-{
-    const char *name = luaL_checkstring(lua, 1);
-    if (lua_getfield(lua, lua_upvalueindex(1), name) == LUA_TNIL) {
-        run_module(lua, lua_upvalueindex(1), name);
-        (void)lua_getfield(lua, lua_upvalueindex(1), name);
-    }
-    return 1;
 }
 
 static void share_trial(lua_State *lua, int shared, const struct driver_trial *trial)
@@ -167,33 +149,37 @@ static int load(lua_State *lua)
                                        {"add_secret_form", driver_add_secret_form},
                                        {"hide", driver_hide},
                                        {NULL, NULL}};
-    static const char *const libraries[] = {"check", "tasks", "network", "operations", "program", "globals"};
     const struct loading *loading = lua_touserdata(lua, 1);
     struct script_source *source = &loading->file->sources.items[0];
+
+    /* native.shared has the driver's file and table, and the state that several modules use. */
     lua_newtable(lua);
     int shared = lua_gettop(lua);
+    (void)lua_pushstring(lua, source->path);
+    lua_setfield(lua, shared, "path");
+    driver_push_bytes(lua, base_buffer_view(&source->text));
+    lua_setfield(lua, shared, "text");
+    share_trial(lua, shared, &loading->file->trial);
+
     luaL_newlib(lua, common);
     lua_pushlightuserdata(lua, loading->file);
     luaL_setfuncs(lua, of_file, 1);
     lua_pushlightuserdata(lua, loading->context);
     luaL_setfuncs(lua, loading->natives, 1);
-    lua_setfield(lua, shared, "native");
-    (void)lua_pushstring(lua, source->path);
-    lua_setfield(lua, shared, "path");
-    driver_push_bytes(lua, base_buffer_view(&source->text));
-    lua_setfield(lua, shared, "text");
     lua_pushvalue(lua, shared);
-    lua_pushcclosure(lua, load_module, 1);
-    lua_setfield(lua, shared, "load");
-    share_trial(lua, shared, &loading->file->trial);
-    for (size_t i = 0; i < sizeof libraries / sizeof libraries[0]; i++) {
-        run_module(lua, shared, libraries[i]);
-    }
+    lua_setfield(lua, -2, "shared");
+    script_module_push_require(lua);
+    int require = lua_gettop(lua);
+
+    /* These load while the scenario's globals are still there. */
+    push_module(lua, require, "drivers.operations");
+    push_module(lua, require, "drivers.program");
+    push_module(lua, require, "drivers.globals");
+
     script_source_load(lua, source);
     lua_call(lua, 0, 1);
     lua_setfield(lua, shared, "driver");
-    run_module(lua, shared, loading->user);
-    (void)lua_getfield(lua, shared, loading->user);
+    push_module(lua, require, loading->user);
     return 1;
 }
 

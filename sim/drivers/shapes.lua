@@ -4,8 +4,10 @@
 --
 -- The trial boot's keys and values are words that no server uses, so they become slots. So do numbers, and a shape
 -- remembers which of them never changed: such a number may be all that tells a success from an error.
-local shared = ...
-local native = shared.native
+local require = ...
+local native = require "native"
+local grpc = require "drivers.grpc"
+local protobuf = require "drivers.protobuf"
 local assert = native.assert
 local shapes = { KEY_PREFIX = "faultlinekey", VALUE_PREFIX = "faultlinevalue" }
 
@@ -70,12 +72,12 @@ end
 
 ---@type fun(object: protobuf.object): driver.reply
 function shapes.grpc_reply(object)
-  return { status = "OK", text = native.hide(shared.protobuf.text(object)), is_json = true, object = object }
+  return { status = "OK", text = native.hide(protobuf.text(object)), is_json = true, object = object }
 end
 
 ---@type fun(reply: driver.reply|driver.shape): integer 0 for a line
 function shapes.http_status(reply)
-  if type(reply.status) == "string" then return shared.load("grpc").HTTP_STATUSES[reply.status] end
+  if type(reply.status) == "string" then return grpc.HTTP_STATUSES[reply.status] end
   return reply.status or 0
 end
 
@@ -100,7 +102,7 @@ function shapes.of(reply, value)
     table.insert(numbers, is_part_of_time and ANY or number)
     return NUMBER
   end)
-  local defaults = reply.object and shared.protobuf.defaults_of(reply.object, value)
+  local defaults = reply.object and protobuf.defaults_of(reply.object, value)
   return { status = reply.status, skeleton = base64.encode(skeleton), numbers = numbers, defaults = defaults }
 end
 
@@ -112,7 +114,7 @@ function shapes.of_refusal(reply)
   if not reply.object then return shape end
 
   shape.shorter = {}
-  for _, variant in ipairs(shared.protobuf.with_empty_strings(reply.object)) do
+  for _, variant in ipairs(protobuf.with_empty_strings(reply.object)) do
     if variant ~= reply.object then table.insert(shape.shorter, shapes.of(shapes.grpc_reply(variant))) end
   end
   return shape
@@ -217,7 +219,7 @@ function shapes.match(shape, reply)
 
   local whole = reply.text
   if shape.defaults and reply.object then
-    whole = native.hide(shared.protobuf.text(shared.protobuf.complete(reply.object, shape.defaults)))
+    whole = native.hide(protobuf.text(protobuf.complete(reply.object, shape.defaults)))
   end
   if not capture(parts, 1, whole, 1, captures, 0) then return nil end
 

@@ -1,7 +1,12 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Completes a driver that has templates or a protocol, so that all other modules see functions and every field.
-local shared = ...
-local native, check, tasks, driver = shared.native, shared.check, shared.tasks, shared.driver
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local tasks = require "drivers.tasks"
+local template = require "drivers.template"
+local shared = native.shared
+local driver = shared.driver
 local short_form = {}
 
 ---@type table<string, boolean> by field
@@ -11,10 +16,10 @@ shared.is_template = {}
 ---@return fun(m: table): boolean
 local function ready_on(port)
   return function(m)
-    local number = check.count(check.at("put") .. ": port", shared.template.fill(port, m), 65535)
+    local number = check.count(check.at("put") .. ": port", template.fill(port, m), 65535)
     if not native.is_listening(number) then tasks.raise("fail", "nothing listens on port " .. number) end
     -- A server may listen before it has joined, and a member that was once ready starts without `join`.
-    if driver.join and shared.template_start.is_joining(m) then tasks.sleep(1) end
+    if driver.join and require("drivers.template_start").is_joining(m) then tasks.sleep(1) end
     return true
   end
 end
@@ -45,14 +50,15 @@ function short_form.complete()
   take_announcement()
 
   local program = driver.programs and driver.programs[1]
-  if type(driver.start) == "string" then program = shared.load("template_start").install(driver) end
+  if type(driver.start) == "string" then program = require("drivers.template_start").install(driver) end
   for _, field in ipairs { "join", "env", "files" } do
     check.that(not driver[field] or shared.is_template.start, driver[field] and check.at(field), driver[field],
       "it only if `start` is a string")
   end
 
   if has_requests then
-    local port = shared.load("template_client").install(driver)
+    shared.template_client = require "drivers.template_client"
+    local port = shared.template_client.install(driver)
     driver.ready = driver.ready or ready_on(port)
   end
   for _, field in ipairs { "headers", "replies" } do
@@ -63,7 +69,7 @@ function short_form.complete()
   if driver.protocol then
     check.one_of(check.at("protocol"), driver.protocol, { "maelstrom" })
     check.that(not has_requests, check.at("protocol"), driver.protocol, "no templates for `put` and `get` beside it")
-    shared.load("maelstrom").install(driver)
+    require("drivers.maelstrom").install(driver)
   end
 
   shared.is_short = next(shared.is_template) ~= nil or driver.protocol ~= nil

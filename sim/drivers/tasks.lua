@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Runs a driver's functions as coroutines that wait for sockets, timers and programs.
-local native = (...).native
+local require = ...
+local native = require "native"
 local coroutine = coroutine
 local tasks = {}
 
@@ -75,7 +76,8 @@ function tasks.try(fn, ...)
   local results = table.pack(xpcall(fn, on_error, ...))
   local err = results[2]
   if not results[1] and getmetatable(err) ~= Failure then
-    local place = not err:find("^[^\n]*%.lua:%d+:") and native.place(fn) -- A tail call left no line.
+    local has_drivers_line = err:find("^[^\n]*%.lua:%d+:") and not err:find("^sim/drivers/")
+    local place = not has_drivers_line and native.place(fn) -- A tail call left no line.
     error(place and place .. ": " .. err or err, 0)
   end
   return table.unpack(results, 1, results.n)

@@ -6,8 +6,10 @@
 --     request    METHOD :PORT/PATH BODY, GRPC[S] :PORT/SERVICE/METHOD JSON, or :PORT LINE
 --
 -- Each placeholder of a request has a place, which is fixed at parsing and decides how its value is escaped.
-local shared = ...
-local native, check = shared.native, shared.check
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local shared = native.shared
 local assert = native.assert
 local template = {}
 
@@ -266,9 +268,9 @@ function template.parse_request(what, text, is_write)
   check.that(place ~= "json" or pcall(native.json_decode, sample), what, body, "valid JSON")
   if method == "GRPC" or method == "GRPCS" then
     request.method, request.has_tls = "GRPC", method == "GRPCS" or nil
-    shared.load("grpc").check_path(what, path)
+    require("drivers.grpc").check_path(what, path)
     check.that(place == "json" and body:find("^{"), what, body, 'fields by number, as in {"1":"{key}"}')
-    shared.load("protobuf").encode_json(what, sample)
+    require("drivers.protobuf").encode_json(what, sample)
   end
   return request
 end

@@ -1,11 +1,20 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Performs a driver's operations from their templates. reply_meaning.lua decides what each reply shows.
-local shared = ...
-local native, check, tasks, network = shared.native, shared.check, shared.tasks, shared.network
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local grpc = require "drivers.grpc"
+local network = require "drivers.network"
+local protobuf = require "drivers.protobuf"
+local replies = require "drivers.replies"
+local meaning = require "drivers.reply_meaning"
+local shapes = require "drivers.shapes"
+local tasks = require "drivers.tasks"
+local template = require "drivers.template"
+local transport = require "drivers.template_transport"
+local shared = native.shared
 local assert = native.assert
-local template, shapes, learned = shared.load("template"), shared.load("shapes"), shared.learned
-local replies, transport = shared.load("replies"), shared.load("template_transport")
-local meaning = shared.load("reply_meaning")
+local learned = shared.learned
 local is_written = meaning.is_written
 local client = { KINDS = meaning.KINDS, note_write = meaning.note_write, begin_write = meaning.begin_write }
 
@@ -28,7 +37,7 @@ end
 ---@type fun(reply: grpc.reply): driver.reply
 local function from_grpc(reply)
   if reply.status ~= "OK" then return shapes.reply(reply.status, native.hide(reply.message), false) end
-  return shapes.grpc_reply(shared.protobuf.interpret(reply.body, replies.is_sent))
+  return shapes.grpc_reply(protobuf.interpret(reply.body, replies.is_sent))
 end
 
 ---@type fun(name: string, m: table, key: string, value: string?): driver.reply
@@ -55,8 +64,8 @@ local function send(name, m, key, value)
   end
   for header, parts in pairs(headers) do fields[header] = template.fill(parts, m, values) end
   if request.method == "GRPC" then
-    local message = shared.protobuf.encode_json(name, body)
-    task.reply = from_grpc(shared.grpc.call(m, port, path, message, { headers = fields, tls = request.has_tls }))
+    local message = protobuf.encode_json(name, body)
+    task.reply = from_grpc(grpc.call(m, port, path, message, { headers = fields, tls = request.has_tls }))
     return task.reply
   end
 

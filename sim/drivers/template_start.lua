@@ -3,10 +3,13 @@
 --
 -- A member runs in /data, so a word that names a file beside the driver is replaced with its path under /app. That is
 -- decided once, when the driver is opened, and runs get it as `learned.paths`.
-local shared = ...
-local native, check, learned = shared.native, shared.check, shared.learned
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local template = require "drivers.template"
+local shared = native.shared
+local learned = shared.learned
 local assert = native.assert
-local template = shared.load("template")
 local start = {}
 
 local MEMBERS_MAX = 16

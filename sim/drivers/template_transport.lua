@@ -2,8 +2,12 @@
 -- Carries one filled template to a member, and returns the whole reply.
 --
 -- Each request has its own connection, so that the rest of one reply can never pass for the next.
-local shared = ...
-local native, tasks, network, learned = shared.native, shared.tasks, shared.network, shared.learned
+local require = ...
+local native = require "native"
+local network = require "drivers.network"
+local tasks = require "drivers.tasks"
+local shared = native.shared
+local learned = shared.learned
 local assert = native.assert
 local transport = {}
 

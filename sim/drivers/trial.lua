@@ -10,10 +10,17 @@
 --
 -- No guarantee depends on the result. A server may break in steps 3 and 4, so what is known is saved after each step.
 -- A broken guarantee becomes a finding when a run repeats this boot; trial.c says when one does.
-local shared = ...
-local native, tasks, driver = shared.native, shared.tasks, shared.driver
+local require = ...
+local native = require "native"
+local network = require "drivers.network"
+local replies = require "drivers.replies"
+local shapes = require "drivers.shapes"
+local tasks = require "drivers.tasks"
+local report = require "drivers.trial_report"
+local requests = require "drivers.trial_requests"
+local shared = native.shared
+local driver = shared.driver
 local learned, members = shared.learned, shared.members
-local requests, report = shared.load("trial_requests"), shared.load("trial_report")
 local get, put, await_value = requests.get, requests.put, requests.await_value
 local trial = {}
 
@@ -30,10 +37,10 @@ local has_lost_member, has_announcement = false, false
 
 ---@type fun(scope: driver.scope, line: string)
 function trial.see_line(scope, line)
-  if shared.load("leader_evidence").find_declared(scope, line) then has_announcement = true end
+  if require("drivers.leader_evidence").find_declared(scope, line) then has_announcement = true end
   for _, keyword in ipairs(LEADER_WORDS) do
     if line:lower():find(keyword, 1, true) then
-      return table.insert(lines, { member = scope.member, words = shared.load("leader_evidence").words_of(line) })
+      return table.insert(lines, { member = scope.member, words = require("drivers.leader_evidence").words_of(line) })
     end
   end
 end
@@ -116,7 +123,7 @@ end
 ---@param writer integer
 local function learn_early_refusals(writer)
   for _, write in pairs(early_writes) do
-    local is_unlike_success = write.reply and not shared.replies.match("stored", write.reply)
+    local is_unlike_success = write.reply and not replies.match("stored", write.reply)
     if is_unlike_success and not await_value(writer, write, 0) then requests.learn_refusal(write) end
   end
 end
@@ -135,7 +142,7 @@ local function try_redirect(id, redirect)
   task.follows_redirects = true
   local write = put(id)
   learned.has_redirects = write.is_ok
-  learned.dead_redirect = not write.is_ok and shared.network.quote((redirect.received:gsub(redirect.key, "{key}")))
+  learned.dead_redirect = not write.is_ok and network.quote((redirect.received:gsub(redirect.key, "{key}")))
   task.follows_redirects = false
 end
 
@@ -187,7 +194,7 @@ end
 ---@type fun(write: driver.answer): boolean
 local function is_stored(write)
   if write.is_ok then return true end
-  local is_familiar = write.reply and shared.shapes.find_like(learned.stored, shared.shapes.of(write.reply))
+  local is_familiar = write.reply and shapes.find_like(learned.stored, shapes.of(write.reply))
   return (is_familiar or write.reply and write.reply.object) ~= nil and await_value(write.member, write, 0)
 end
 
@@ -253,7 +260,7 @@ end
 ---@return boolean
 local function has_learned_refusal()
   for _, shape in ipairs(learned.refused) do
-    if shared.load("shapes").http_status(shape) // 100 ~= 3 then return true end
+    if shapes.http_status(shape) // 100 ~= 3 then return true end
   end
   return false
 end
@@ -425,4 +432,5 @@ function trial.try_values()
   native.end_trial()
 end
 
+shared.trial = trial -- From now on, runtime.lua calls see_end.
 return trial

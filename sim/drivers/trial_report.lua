@@ -1,8 +1,13 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Draws the conclusions of a trial boot from its observations, and words them.
-local shared = ...
-local native, check, driver, learned = shared.native, shared.check, shared.driver, shared.learned
-local shapes, quote = shared.load("shapes"), shared.network.quote
+local require = ...
+local native = require "native"
+local check = require "drivers.check"
+local network = require "drivers.network"
+local shapes = require "drivers.shapes"
+local shared = native.shared
+local driver, learned = shared.driver, shared.learned
+local quote = network.quote
 local report = {}
 
 -- Deadlines are multiples of E, and neither a start nor TCP's retransmission gets faster with a short election.

@@ -3,9 +3,15 @@
 --
 -- A reply has the meaning that later reads show: it is a success if its write could be read back. A write may also take
 -- effect after an error, so a form counts only if most of several samples have it.
-local shared = ...
-local native, tasks, learned, is_template = shared.native, shared.tasks, shared.learned, shared.is_template
-local shapes, replies, report = shared.load("shapes"), shared.load("replies"), shared.load("trial_report")
+local require = ...
+local native = require "native"
+local network = require "drivers.network"
+local replies = require "drivers.replies"
+local shapes = require "drivers.shapes"
+local tasks = require "drivers.tasks"
+local report = require "drivers.trial_report"
+local shared = native.shared
+local learned, is_template = shared.learned, shared.is_template
 local requests = { TIMEOUT = 5, LAG_MAX = 3 }
 
 local SAMPLE_COUNT = 5
@@ -46,7 +52,7 @@ end
 ---Gives a replay the exchange, and the baseline of log lines the words that a server may echo.
 ---@param answer driver.answer
 function requests.see_answer(answer)
-  local quote = shared.network.quote
+  local quote = network.quote
   local reply = answer.received and quote(answer.received) or answer.reason or "done"
   native.log(("driver: first boot: %s on m%d: %s ← %s")
     :format(answer.name, answer.member, quote(answer.sent or answer.key), reply))

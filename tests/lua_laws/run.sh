@@ -7,7 +7,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/helpers.sh"
 cp "$root/tests/lua_laws/law.lua" "$root/tests/${3%/*}"/*.lua .
 
-# Each module becomes a string for law.load. `require` would pass it no arguments, and would rewrite its assertions.
+# Each module becomes a string for law.modules. `require` would pass it no arguments, and would rewrite its assertions.
 mkdir product
 awk 'FNR == 1 { out = FILENAME; sub(/.*\//, "product/", out); outs[out]; printf "return [=====[" >out }
     { print >out }

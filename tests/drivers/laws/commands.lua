@@ -15,7 +15,7 @@ local function install(driver)
   end
   function host.start(id) return driver.start(host.template.sample_members(3)[id]) end
 
-  host.name = host.load("template_start").install(driver)
+  host.name = host.template_start.install(driver)
   host.template_start.mount_files()
   return host
 end
@@ -80,7 +80,7 @@ law.rows("the started program is listed first, and once", {
 }, function(command, programs, wanted) is(wanted, install { start = command, programs = programs }.driver.programs) end)
 
 law.each("lists and counts follow a member's peers", { BOTH }, function(has_peers)
-  local template = new_host({}).load "template"
+  local template = new_host({}).template
   local members = template.sample_members(3)
   members[2].peers = has_peers and { members[2], members[3] } or nil
   local text = template.fill(template.parse("t", "{count} <all,{id}> <others;{name}>"), members[2])
@@ -93,7 +93,7 @@ law.rows("other brackets and secrets are literal", {
 }, function(text, wanted)
   local host = new_host {}
   host.secrets = { "x{y}<all" }
-  local template = host.load "template"
+  local template = host.template
   local is_valid, parts = pcall(template.parse, "t", text)
   is(wanted or false, is_valid and template.fill(parts, { id = 1 }))
 end)
@@ -106,7 +106,7 @@ law.times("quoting a word and splitting it are inverse", 50, function()
     quoted[i] = choose { '"' .. words[i]:gsub('["\\$]', "\\%0") .. '"', "'" .. words[i]:gsub("'", [['\'']]) .. "'",
       (words[i]:gsub("%W", "\\%0")) }
   end
-  is(words, new_host({}).load("template").split("t", law.given(table.concat(quoted, " "))))
+  is(words, new_host({}).template.split("t", law.given(table.concat(quoted, " "))))
 end)
 
 law.rows("a value is escaped for its place", {
@@ -114,6 +114,6 @@ law.rows("a value is escaped for its place", {
   { "PUT :1/{key} set {value}", "set a/%20%22" }, { ":1 {key}={value}", "k=a/%20%22" },
   { ':1 ["{key}",{value}]', '["k","a/ \\""]' }, { ":1 {key}", "a%20b", "a b" },
 }, function(text, wanted, key)
-  local template = new_host({}).load "template"
+  local template = new_host({}).template
   is(wanted, template.fill(template.parse_request("t", text, not key).body, {}, { key = key or "k", value = 'a/ "' }))
 end)

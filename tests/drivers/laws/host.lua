@@ -61,8 +61,10 @@ local function add_network(host)
     local reply = exchange(host, { method = method, url = url, body = options.body, headers = options.headers })
     return { status = reply.status, body = reply.text or "", headers = { location = reply.location } }
   end
+end
 
-  host.load("grpc").call = function(_, _, path, message)
+local function add_grpc(host)
+  function host.grpc.call(_, _, path, message)
     local reply = exchange(host, { url = path, fields = host.protobuf.decode(message) })
     return { status = reply.status, message = reply.text, body = host.protobuf.encode("reply", reply.fields or {}) }
   end
@@ -88,12 +90,15 @@ return function(driver)
   function host.native.note_doubt(key) host.doubted = key end
   function host.native.note_unlearned(text) table.insert(host.unlearned, text) end
   function host.connection_for(_, m) return m end
-  function host.load(name)
-    host[name] = host[name] or law.load(name, globals, host)
-    return host[name]
-  end
-  host.load "check"
   add_network(host)
+
+  host.native.shared = host
+  local models = { ["drivers.network"] = host.network, ["drivers.tasks"] = host.tasks }
+  local import = law.modules(host.native, globals, models)
+  for name in pairs(law.set "grpc protobuf replies shapes template template_client template_start") do
+    host[name] = import("drivers." .. name)
+  end
+  add_grpc(host)
 
   -- Returns "done", "absent", "=VALUE", or "failed" and the reason.
   function host.ask(name, key, value)
@@ -114,6 +119,6 @@ return function(driver)
     function host.serve() return table.remove(replies, 1) end
   end
 
-  if driver.get then host.load("template_client").install(driver) end
+  if driver.get then host.template_client.install(driver) end
   return host
 end

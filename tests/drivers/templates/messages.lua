@@ -1,8 +1,11 @@
 -- Properties of sim/drivers/protobuf.lua, which grpc.sh wraps as a module.
-local shared = { native = { json_encode = json.encode, json_decode = json.decode, describe = tostring } }
-function shared.native.assert(holds, invariant) expect(not not holds, invariant) end
-shared.check = require "check" (shared)
-local codec = require "protobuf" (shared)
+local native = { json_encode = json.encode, json_decode = json.decode, describe = tostring, shared = {} }
+function native.assert(holds, invariant) expect(not not holds, invariant) end
+
+local modules = { native = native }
+local function import(name) return modules[name] end
+modules["drivers.check"] = require "check" (import)
+local codec = require "protobuf" (import)
 
 local function random_bytes(most)
   local bytes = {}

@@ -1,11 +1,12 @@
 -- Properties of sim/drivers/template.lua, which parser.sh wraps as a module.
-local shared = {
-  native = { json_encode = json.encode, json_decode = json.decode, describe = tostring, nearest = function() end },
-}
-shared.native.hide = tostring
-function shared.native.assert(holds, invariant) expect(not not holds, invariant) end
-shared.check = require "check" (shared)
-local template = require "template" (shared)
+local native = { json_encode = json.encode, json_decode = json.decode, describe = tostring, nearest = function() end,
+  hide = tostring, shared = {} }
+function native.assert(holds, invariant) expect(not not holds, invariant) end
+
+local modules = { native = native }
+local function import(name) return modules[name] end
+modules["drivers.check"] = require "check" (import)
+local template = require "template" (import)
 local m = template.sample_members(3)[2]
 
 local PIECES = {
