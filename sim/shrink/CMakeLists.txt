@@ -12,8 +12,3 @@ faultline_sources(sim
         shrink.h
         trial.h
 )
-
-foreach(name amplification kept loads plan printer recording removals result roles search selection simplifications
-        trials)
-    faultline_embed(faultline_sim shrink_${name}_text ${name}.lua)
-endforeach()

@@ -1,10 +1,11 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Edits that may make the best plan fail on more seeds. Each stays only if it does.
-local host = require "host"
-local plans = require "plan"
-local roles = require "roles"
-local selection = require "selection"
-local trials = require "trials"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local roles = require "shrink.roles"
+local selection = require "shrink.selection"
+local trials = require "shrink.trials"
 local with, with_field, MS, SECOND = plans.with, plans.with_field, plans.MS, plans.SECOND
 
 local amplification = {}

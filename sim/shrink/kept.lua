@@ -3,11 +3,12 @@
 --
 -- A checker's property holds under any schedule, but an assertion holds only after the steps that its author wrote. So
 -- no statement changes, and only random faults are left out.
-local host = require "host"
-local lua_text = require "lua_text"
-local plans = require "plan"
-local recording = require "recording"
-local trials = require "trials"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local recording = require "shrink.recording"
+local trials = require "shrink.trials"
+local lua_text = require "tape.lua_text"
 local concat, literal, with = table.concat, lua_text.value, plans.with
 
 ---@class shrink.pins the options of `regression` that the search chooses

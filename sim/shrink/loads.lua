@@ -1,7 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Replaces c:load by the requests that it made in a failing run, so that they can be reduced like any other call.
-local plans = require "plan"
-local roles = require "roles"
+local require = ...
+local plans = require "shrink.plan"
+local roles = require "shrink.roles"
 local list, with_field = plans.list, plans.with_field
 
 local loads = {}

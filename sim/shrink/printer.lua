@@ -3,8 +3,9 @@
 --
 -- A *trial* marks when each step begins and ends, and survives a step that is refused. The *result* is for people, and
 -- guards only the steps that needed it in a trial.
-local lua_text = require "lua_text"
-local plans = require "plan"
+local require = ...
+local plans = require "shrink.plan"
+local lua_text = require "tape.lua_text"
 local concat, format = table.concat, string.format
 
 local printer = {}

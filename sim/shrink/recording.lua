@@ -1,8 +1,9 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Turns the events of the failing run's tape into an exact plan.
-local host = require "host"
-local lua_text = require "lua_text"
-local plans = require "plan"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local lua_text = require "tape.lua_text"
 
 local recording = {}
 

@@ -1,8 +1,9 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The passes that remove steps, clients and members from the best plan.
-local host = require "host"
-local plans = require "plan"
-local selection = require "selection"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local selection = require "shrink.selection"
 local is, with = plans.is, plans.with
 
 local removals = {}

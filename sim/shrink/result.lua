@@ -1,10 +1,11 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Prints the best plan, confirms that this very text fails on the original seed, and measures it on unused seeds.
-local host = require "host"
-local plans = require "plan"
-local printer = require "printer"
-local selection = require "selection"
-local trials = require "trials"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local printer = require "shrink.printer"
+local selection = require "shrink.selection"
+local trials = require "shrink.trials"
 
 local result = {}
 

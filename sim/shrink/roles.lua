@@ -1,7 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Rewrites one run of a plan so that it means the same on other seeds and builds. Elections become waits that name the
 -- members by role, and a call that returned before the next step blocks.
-local plans = require "plan"
+local require = ...
+local plans = require "shrink.plan"
 local with, is = plans.with, plans.is
 
 local roles = {}

@@ -1,18 +1,19 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The order of the search. README.md gives the reasons.
-local amplification = require "amplification"
-local host = require "host"
-local kept = require "kept"
-local loads = require "loads"
-local lua_text = require "lua_text"
-local plans = require "plan"
-local recording = require "recording"
-local removals = require "removals"
-local result = require "result"
-local roles = require "roles"
-local selection = require "selection"
-local simplifications = require "simplifications"
-local trials = require "trials"
+local require = ...
+local host = require "native"
+local amplification = require "shrink.amplification"
+local kept = require "shrink.kept"
+local loads = require "shrink.loads"
+local plans = require "shrink.plan"
+local recording = require "shrink.recording"
+local removals = require "shrink.removals"
+local result = require "shrink.result"
+local roles = require "shrink.roles"
+local selection = require "shrink.selection"
+local simplifications = require "shrink.simplifications"
+local trials = require "shrink.trials"
+local lua_text = require "tape.lua_text"
 local run_pass, with, SECOND = selection.run_pass, plans.with, plans.SECOND
 
 local SHIFTS, LONG_PLAN = 16, 30

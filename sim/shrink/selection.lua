@@ -3,9 +3,10 @@
 --
 -- Most candidates have lost the failure, so each first runs on the seeds where the best plan fails. The number of seeds
 -- follows from the simulated size of a run, and never from real time.
-local host = require "host"
-local plans = require "plan"
-local trials = require "trials"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local trials = require "shrink.trials"
 
 ---@class shrink.score
 ---@field plan shrink.plan

@@ -6,8 +6,8 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/check/signature.h"
-#include "sim/script/bindings/prelude.h"
 #include "sim/script/internal_error.h"
+#include "sim/script/modules.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/shrink/host.h"
@@ -19,48 +19,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-extern const unsigned char shrink_amplification_text[], shrink_kept_text[], shrink_loads_text[],
-    shrink_plan_text[], shrink_printer_text[], shrink_recording_text[], shrink_removals_text[],
-    shrink_result_text[], shrink_roles_text[], shrink_search_text[], shrink_selection_text[],
-    shrink_simplifications_text[], shrink_trials_text[];
-
-/* Each comes after those that it requires. */
-static const struct {
-    const char *name;
-    const unsigned char *text;
-} modules[] = {{"lua_text", script_tape_lua_text},
-               {"plan", shrink_plan_text},
-               {"recording", shrink_recording_text},
-               {"printer", shrink_printer_text},
-               {"trials", shrink_trials_text},
-               {"selection", shrink_selection_text},
-               {"kept", shrink_kept_text},
-               {"roles", shrink_roles_text},
-               {"loads", shrink_loads_text},
-               {"removals", shrink_removals_text},
-               {"simplifications", shrink_simplifications_text},
-               {"amplification", shrink_amplification_text},
-               {"result", shrink_result_text},
-               {"search", shrink_search_text}};
-
 /* Leaves the function of search.lua on the stack. */
 static lua_State *open_search(struct campaign_shrink_host *host)
 {
     lua_State *lua = luaL_newstate();
     assert(lua);
     luaL_openlibs(lua);
-    (void)lua_getfield(lua, LUA_REGISTRYINDEX, LUA_LOADED_TABLE);
     campaign_shrink_host_push(lua, host);
-    lua_setfield(lua, -2, "host");
-
-    for (size_t slot = 0; slot < sizeof modules / sizeof modules[0]; slot++) {
-        const char *text = (const char *)modules[slot].text;
-        int status = luaL_loadbufferx(lua, text, strlen(text), modules[slot].name, "t");
-        assert(status == LUA_OK);
-        (void)campaign_shrink_call(host, lua, 0);
-        lua_setfield(lua, -2, modules[slot].name);
-    }
-    (void)lua_getfield(lua, -1, "search");
+    script_module_push_require(lua);
+    (void)lua_pushstring(lua, "shrink.search");
+    (void)campaign_shrink_call(host, lua, 1);
     return lua;
 }
 

@@ -1,8 +1,9 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The passes that simplify the best plan's options, arguments and waits.
-local host = require "host"
-local plans = require "plan"
-local selection = require "selection"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local selection = require "shrink.selection"
 local is, with, with_field = plans.is, plans.with, plans.with_field
 
 local simplifications = {}

@@ -1,9 +1,10 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Runs plans in worker processes, and reads what happened. Results arrive in order, and only those are remembered, so
 -- the search does not depend on the number of workers.
-local host = require "host"
-local plans = require "plan"
-local printer = require "printer"
+local require = ...
+local host = require "native"
+local plans = require "shrink.plan"
+local printer = require "shrink.printer"
 
 ---@class shrink.run
 ---@field seed integer
