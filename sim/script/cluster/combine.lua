@@ -53,8 +53,13 @@
 ---@field given table<string, true> the names of --param
 ---@field evidence faultline.evidence
 
----@type table, faultline.pages, faultline.description_context, string?, fun(symptoms: table): faultline.diagnosis
-local described, pages, context, snapshot, diagnose = ...
+local require = ...
+local native = require "native"
+local diagnose = require "cluster.diagnosis"
+local pages = require "cluster.pages" ---@type faultline.pages
+
+---@type table, faultline.description_context, string?
+local described, context, snapshot = native.described, native.context, native.snapshot
 local evidence = context.evidence
 
 local PARAMETER, DESCRIPTION, MEMBER_LIST, CONFIGURATION, MEASUREMENT, DEFAULT = 6, 5, 4, 3, 2, 1

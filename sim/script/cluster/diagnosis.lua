@@ -28,10 +28,6 @@
 ---@field screen? string
 ---@field is_disk_assumed boolean
 
----@type faultline.symptoms
-local symptoms = ...
-local problems, evidence = symptoms.problems, symptoms.evidence
-
 local GUIDE = "https://etcd.io/docs/v3.5/op-guide/"
 local WARNING_COLUMNS = 120
 
@@ -91,19 +87,21 @@ local function describe_slow(slow)
     slow.name, slow.count, slow.count == 1 and "" or "s", slow.longest, slow.file, slow.line)
 end
 
----@type fun(slow: faultline.slow_requests): boolean
-local function refutes_disk(slow) return slow.are_many and symptoms.is_disk_assumed end
+---@type fun(symptoms: faultline.symptoms, slow: faultline.slow_requests): boolean
+local function refutes_disk(symptoms, slow) return slow.are_many and symptoms.is_disk_assumed end
 
+---@param symptoms faultline.symptoms
 ---@param said string a warning that this text quotes is left out
 ---@return string[]
-local function list_reading(said)
+local function list_reading(symptoms, said)
+  local evidence = symptoms.evidence
   local counts = evidence.lines
   if not counts then return {} end
 
   local lines = { ("logs: %d of %d lines were understood"):format(counts.understood, counts.all) }
   if counts.foreign > 0 then lines[1] = ("%s; other programs wrote %d"):format(lines[1], counts.foreign) end
   for _, slow in ipairs(evidence.slow_requests or {}) do
-    if not refutes_disk(slow) then table.insert(lines, describe_slow(slow)) end
+    if not refutes_disk(symptoms, slow) then table.insert(lines, describe_slow(slow)) end
   end
 
   for _, warning in ipairs(evidence.warnings or {}) do
@@ -117,11 +115,12 @@ local function list_reading(said)
   return lines
 end
 
----@return string[]
-local function list_doubts()
+---@type fun(symptoms: faultline.symptoms): string[]
+local function list_doubts(symptoms)
+  local evidence = symptoms.evidence
   local doubts, slow_members = joined(evidence.doubts or {}), {}
   for _, slow in ipairs(evidence.slow_requests or {}) do
-    if refutes_disk(slow) then table.insert(slow_members, describe_slow(slow)) end
+    if refutes_disk(symptoms, slow) then table.insert(slow_members, describe_slow(slow)) end
   end
 
   if #slow_members > 0 then
@@ -133,43 +132,43 @@ end
 
 -- The problems
 
----@return "broken"|"degraded"|"unknown"
-local function find_extent()
+---@type fun(symptoms: faultline.symptoms): "broken"|"degraded"|"unknown"
+local function find_extent(symptoms)
   local is_bootstrap = false
-  for _, problem in ipairs(problems) do
+  for _, problem in ipairs(symptoms.problems) do
     if TOPICS[problem.topic].breaks_cluster then return "broken" end
     is_bootstrap = is_bootstrap or problem.is_bootstrap
   end
 
   if symptoms.has_quorum then return "degraded" end
-  local has_only_configurations = is_bootstrap and not evidence.lines
+  local has_only_configurations = is_bootstrap and not symptoms.evidence.lines
   if symptoms.has_quorum == false or has_only_configurations then return "broken" end
   return "unknown"
 end
 
 ---A cluster that has had a leader is past its bootstrap, whatever a member without data says.
----@type fun(problem: faultline.problem): boolean
-local function fails_bootstrap(problem) return problem.is_bootstrap and not evidence.has_history end
+---@type fun(symptoms: faultline.symptoms, problem: faultline.problem): boolean
+local function fails_bootstrap(symptoms, problem) return problem.is_bootstrap and not symptoms.evidence.has_history end
 
----@return string[]
-local function list_findings()
+---@type fun(symptoms: faultline.symptoms): string[]
+local function list_findings(symptoms)
   local lines, label = {}, "The bootstrap fails: "
-  for slot, problem in ipairs(problems) do
+  for slot, problem in ipairs(symptoms.problems) do
     lines[slot] = problem.text
-    if fails_bootstrap(problem) then lines[slot], label = label .. problem.text, "" end
+    if fails_bootstrap(symptoms, problem) then lines[slot], label = label .. problem.text, "" end
   end
   return lines
 end
 
----@type fun(extent: string): string[]
-local function list_advice(extent)
+---@type fun(symptoms: faultline.symptoms, extent: string): string[]
+local function list_advice(symptoms, extent)
   local lines, links = joined(INSPECTION), {}
-  for _, problem in ipairs(problems) do
+  for _, problem in ipairs(symptoms.problems) do
     local topic = TOPICS[problem.topic]
     add_once(lines, topic.remedy)
     if problem.is_bootstrap and extent ~= "degraded" then add_once(lines, AFRESH) end
 
-    if fails_bootstrap(problem) then add_once(links, GUIDE .. "failures/#failure-during-bootstrapping") end
+    if fails_bootstrap(symptoms, problem) then add_once(links, GUIDE .. "failures/#failure-during-bootstrapping") end
     local usual_page = extent == "broken" and "recovery/" or "runtime-configuration/"
     add_once(links, GUIDE .. (topic.page or usual_page))
   end
@@ -178,31 +177,35 @@ local function list_advice(extent)
   return lines
 end
 
----@type fun(findings: string[]): string
-local function summarize_reading(findings)
-  local reading = list_reading(table.concat(findings))
+---@type fun(symptoms: faultline.symptoms, findings: string[]): string
+local function summarize_reading(symptoms, findings)
+  local evidence = symptoms.evidence
+  local reading = list_reading(symptoms, table.concat(findings))
   if #(evidence.incidents or {}) > 1 then table.insert(reading, 2, evidence.incidents[1]) end -- It has their counts.
   return table.concat(joined(reading, { "-v shows all that the files say." }), "\n")
 end
 
----@type faultline.diagnosis
-local diagnosis = { problems = {}, doubts = {}, reading = list_reading(""), is_disk_assumed = symptoms.is_disk_assumed }
-if #problems == 0 then
-  if evidence.lines then
-    table.insert(diagnosis.reading, "a log may not show an alarm from before its first line; etcdctl alarm list does")
+---@type fun(symptoms: faultline.symptoms): faultline.diagnosis
+return function(symptoms)
+  local diagnosis = { problems = {}, doubts = {}, reading = list_reading(symptoms, ""),
+                      is_disk_assumed = symptoms.is_disk_assumed }
+  if #symptoms.problems == 0 then
+    if symptoms.evidence.lines then
+      table.insert(diagnosis.reading, "a log may not show an alarm from before its first line; etcdctl alarm list does")
+    end
+    diagnosis.doubts = list_doubts(symptoms)
+    if #diagnosis.doubts > 0 then diagnosis.sentence = table.concat(diagnosis.doubts, " ") end
+    return diagnosis
   end
-  diagnosis.doubts = list_doubts()
-  if #diagnosis.doubts > 0 then diagnosis.sentence = table.concat(diagnosis.doubts, " ") end
+
+  local extent = find_extent(symptoms)
+  local findings, advice = joined(list_findings(symptoms), list_doubts(symptoms)), list_advice(symptoms, extent)
+  diagnosis.headline = HEADLINES[extent]
+  diagnosis.problems = joined(findings, advice)
+  diagnosis.sentence = diagnosis.headline .. ". " .. table.concat(diagnosis.problems, " ")
+
+  -- The metrics of a cluster that serves still describe it, and their summary is short.
+  local shows_summary = extent == "degraded" and not symptoms.evidence.lines
+  if not shows_summary then diagnosis.screen = summarize_reading(symptoms, findings) end
   return diagnosis
 end
-
-local extent = find_extent()
-local findings, advice = joined(list_findings(), list_doubts()), list_advice(extent)
-diagnosis.headline = HEADLINES[extent]
-diagnosis.problems = joined(findings, advice)
-diagnosis.sentence = diagnosis.headline .. ". " .. table.concat(diagnosis.problems, " ")
-
--- The metrics of a cluster that serves still describe it, and their summary is short.
-local shows_summary = extent == "degraded" and not evidence.lines
-if not shows_summary then diagnosis.screen = summarize_reading(findings) end
-return diagnosis

@@ -5,7 +5,7 @@
 #include "sim/script/cluster/evidence.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/json.h"
-#include "sim/script/measure/measure.h"
+#include "sim/script/modules.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/scenario.h"
@@ -14,10 +14,6 @@
 
 #include <assert.h>
 #include <string.h>
-
-/* The build provides these. */
-extern const unsigned char script_combine_text[], script_diagnosis_text[], script_metrics_text[],
-    script_pages_text[], script_summary_text[];
 
 static const char *evidence;
 
@@ -92,7 +88,6 @@ _Noreturn static void refuse_page(lua_State *lua, const struct script_path *path
 /* Replaces the path on top of the stack by what metrics.lua finds in that file. */
 static const struct script_source *read_page(lua_State *lua, const struct script_path *path)
 {
-    static struct base_buffer code;
     char error[SCRIPT_TEXT_MAX];
     const struct script_source *page =
         script_source_add_table(script_state_of(lua)->sources, lua_tostring(lua, -1), error);
@@ -101,14 +96,20 @@ static const struct script_source *read_page(lua_State *lua, const struct script
     }
     lua_pop(lua, 1);
 
-    script_load_module(lua, "=metrics", base_bytes_of((const char *)script_metrics_text), &code);
+    lua_newtable(lua);
     (void)lua_pushlstring(lua, (const char *)page->text.data, page->text.size);
+    lua_setfield(lua, -2, "text");
     (void)lua_pushstring(lua, name_of(page->path));
-    lua_call(lua, 2, 3);
-    if (lua_isnil(lua, -3)) {
+    lua_setfield(lua, -2, "file");
+    script_module_open(lua, "cluster.metrics");
+
+    int result = lua_gettop(lua);
+    if (lua_getfield(lua, result, "pages") == LUA_TNIL) {
+        (void)lua_getfield(lua, result, "line");
+        (void)lua_getfield(lua, result, "problem");
         refuse_page(lua, path, page, lua_tointeger(lua, -2), lua_tostring(lua, -1));
     }
-    lua_pop(lua, 2);
+    lua_remove(lua, result);
     return page;
 }
 
@@ -161,32 +162,23 @@ static const struct script_source *push_pages(lua_State *lua, int table, const s
 
 void script_description_apply_files(lua_State *lua, int table, const struct script_path *path)
 {
-    static struct base_buffer pages_code;
-    static struct base_buffer combine_code;
-    static struct base_buffer diagnosis_code;
     int top = lua_gettop(lua);
     luaL_checkstack(lua, LUA_MINSTACK, "the files of --cluster");
     struct script_path inner = script_path_in(path, "metrics");
-    push_context(lua);
-    int context = lua_gettop(lua);
-    const struct script_source *page = push_pages(lua, table, &inner);
-
-    script_load_module(lua, "=combine", base_bytes_of((const char *)script_combine_text), &combine_code);
-    lua_pushvalue(lua, table);
-    script_load_module(lua, "=pages", base_bytes_of((const char *)script_pages_text), &pages_code);
-    lua_pushvalue(lua, context + 1);
-    (void)lua_getfield(lua, context, "evidence");
-    (void)luaL_getsubtable(lua, -1, "logs");
-    lua_remove(lua, -2);
-    lua_call(lua, 2, 1);
-    lua_pushvalue(lua, context);
-
     const struct sim_cluster_files *files = script_target(lua)->cluster_files;
+
+    lua_newtable(lua);
+    lua_pushvalue(lua, table);
+    lua_setfield(lua, -2, "described");
+    push_context(lua);
+    lua_setfield(lua, -2, "context");
+    const struct script_source *page = push_pages(lua, table, &inner);
+    lua_setfield(lua, -2, "files");
     (void)lua_pushstring(lua, files ? files->snapshot : NULL);
-    script_load_module(lua, "=diagnosis", base_bytes_of((const char *)script_diagnosis_text),
-                       &diagnosis_code);
-    lua_call(lua, 5, 1);
-    if (!lua_isnil(lua, -1)) {
+    lua_setfield(lua, -2, "snapshot");
+
+    script_module_open(lua, "cluster.combine");
+    if (lua_type(lua, -1) == LUA_TSTRING) {
         assert(page);
         refuse_page(lua, &inner, page, 1, lua_tostring(lua, -1));
     }
@@ -228,12 +220,12 @@ static void set_number(lua_State *lua, const char *name, double value)
 const char *script_description_summary(lua_State *lua, struct base_arena *arena,
                                        const struct sim_options *options, bool has_timeouts)
 {
-    static struct base_buffer code;
     if (!script_description_push(lua, NULL)) {
         return NULL;
     }
-    script_load_module(lua, "=summary", base_bytes_of((const char *)script_summary_text), &code);
+    lua_newtable(lua);
     lua_insert(lua, -2);
+    lua_setfield(lua, -2, "described");
 
     lua_newtable(lua);
     push_file_names(lua);
@@ -245,7 +237,8 @@ const char *script_description_summary(lua_State *lua, struct base_arena *arena,
     }
     set_number(lua, "data", (double)options->data.size_bytes);
     set_number(lua, "quota", (double)options->cluster.quota_bytes);
-    lua_call(lua, 2, 1);
+    lua_setfield(lua, -2, "options");
+    script_module_open(lua, "cluster.summary");
 
     assert(lua_type(lua, -1) == LUA_TSTRING);
     const char *summary = script_keep(arena, lua_tostring(lua, -1));

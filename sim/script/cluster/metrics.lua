@@ -4,8 +4,10 @@
 -- One file may hold the pages of several members. Prometheus tells them apart by labels such as `instance`. Where pages
 -- were simply joined, the next one begins with the first sample that has appeared before.
 --
--- Returns the pages, or nil with a line number and what is wrong there.
-local text, file = ...
+-- Returns { pages }, or { line, problem } for the first line that is wrong.
+local require = ...
+local native = require "native"
+local text, file = native.text, native.file
 
 local FSYNC = "etcd_disk_wal_fsync_duration_seconds_bucket"
 local PEER = "etcd_network_peer_round_trip_time_seconds_bucket"
@@ -160,16 +162,16 @@ for line in text:gmatch "([^\n]*)\n?" do
   local name, rest = line:match "^%s*([%w_]+)(.*)"
   local is_read = name == FSYNC or name == PEER or IS_SIZE[name] or details[name]
   local problem = is_read and read_sample(name, rest, number)
-  if problem then return nil, number, problem end
+  if problem then return { line = number, problem = problem } end
 end
 
 local has_figures = false
 for _, page in ipairs(pages) do
   local line, problem = check_page(page)
-  if problem then return nil, line, problem end
+  if problem then return { line = line, problem = problem } end
   has_figures = has_figures or #page.fsync > 0 or next(page.round_trips) ~= nil or page.size ~= nil
 end
 if not has_figures then
-  return nil, 1, "found no fsync time, peer latency or database size, expected etcd's metrics"
+  return { line = 1, problem = "found no fsync time, peer latency or database size, expected etcd's metrics" }
 end
-return pages
+return { pages = pages }

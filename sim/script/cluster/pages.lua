@@ -36,8 +36,11 @@
 ---@field apply_disks fun(described: table, member_count: integer): faultline.fact[]
 ---@field apply_round_trips fun(described: table, member_count: integer): faultline.fact[]
 
+local require = ...
+local native = require "native"
+
 ---@type faultline.page[][], faultline.log[]
-local files, logs = ...
+local files, logs = native.files, native.context.evidence.logs or {}
 
 local FSYNC = "etcd_disk_wal_fsync_duration_seconds_bucket"
 local PEER = "etcd_network_peer_round_trip_time_seconds_bucket"

@@ -10,8 +10,11 @@
 ---@field data integer
 ---@field quota integer
 
+local require = ...
+local native = require "native"
+
 ---@type table, faultline.summary_options
-local described, options = ...
+local described, options = native.described, native.options
 
 local MIB, HOUR, DAY = 2^20, 3600, 24 * 3600
 local observed = described.observed
