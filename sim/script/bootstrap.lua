@@ -2,7 +2,9 @@
 -- learners. It calls the bindings directly, so that shrinking and `explain` see only the scenario's own call.
 -- See https://etcd.io/docs/v3.6/dev-internal/discovery_protocol/
 -- SPDX-License-Identifier: Apache-2.0
-local native, cluster = ...
+local require = ...
+local native = require "native"
+local cluster = native.cluster_methods
 local steps = {}
 
 -- A scenario may give these names other meanings.

@@ -1,7 +1,9 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- A client's general operations, and the generators of c:workload. sim/check/workloads/kinds.c has their JSON.
 -- Generators call the same methods as a scenario, so that `shrink` can remove each operation.
-local native, client, cluster = ...
+local require = ...
+local native = require "native"
+local client, cluster = native.client_methods, native.cluster_methods
 local decode, encode = json.decode, json.encode
 local concat, format, integer, maximum, minimum = table.concat, string.format, math.tointeger, math.max, math.min
 local ipairs, now, pairs, random, sleep, spawn, type = ipairs, now, pairs, random, sleep, spawn, type

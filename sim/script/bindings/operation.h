@@ -5,9 +5,6 @@
 
 #include "sim/script/state.h"
 
-extern const unsigned char script_workloads_text[];
-extern const size_t script_workloads_text_size;
-
 /* level(call, name) returns the usual name of that consistency model, or raises an error. */
 int script_check_level(lua_State *lua);
 /* Pushes the table of native functions that workloads.lua takes. */

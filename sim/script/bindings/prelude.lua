@@ -1,7 +1,8 @@
 -- What is easier said in the language of scenarios itself. `native` is what the
 -- world gives beside the globals; the answer is a table of methods.
 -- SPDX-License-Identifier: Apache-2.0
-local native = ...
+local require = ...
+local native = require "native"
 local client, cluster = {}, {}
 
 -- A scenario may give these names other meanings.
@@ -595,4 +596,4 @@ function cluster.nemesis(c, options)
   end)
 end
 
-return client, cluster, faults
+return { client = client, cluster = cluster, faults = faults }

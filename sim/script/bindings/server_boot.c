@@ -4,6 +4,7 @@
 
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/reconfigure.h"
+#include "sim/script/modules.h"
 #include "sim/script/needs.h"
 #include "sim/world/bootstrap.h"
 
@@ -65,16 +66,13 @@ void script_server_boot_open(lua_State *lua, int cluster_methods)
     if (!sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
         return;
     }
-    if (luaL_loadbufferx(lua, (const char *)script_bootstrap_text, script_bootstrap_text_size, "=bootstrap",
-                         "t") != LUA_OK) {
-        (void)lua_error(lua);
-    }
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
     (void)script_object_new(lua, &script_cluster_class, 1);
     lua_setfield(lua, -2, "cluster");
     lua_pushvalue(lua, cluster_methods);
-    lua_call(lua, 2, 1);
+    lua_setfield(lua, -2, "cluster_methods");
+    script_module_open(lua, "bootstrap");
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &steps_key);
 }
 

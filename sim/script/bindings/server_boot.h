@@ -5,9 +5,6 @@
 
 #include "sim/script/run/run.h"
 
-extern const unsigned char script_bootstrap_text[];
-extern const size_t script_bootstrap_text_size;
-
 /* server_boot.c. `cluster_methods` is the stack index of the prelude's table. */
 void script_server_boot_open(lua_State *lua, int cluster_methods);
 /* Pushes that function of bootstrap.lua. */

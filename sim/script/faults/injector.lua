@@ -3,7 +3,9 @@
 -- tolerate, injects them, and repairs each without ending another. It draws no random number.
 --
 -- It calls the methods that a scenario would, so `explain` sees and omits its faults like any others.
-local native, cluster = ...
+local require = ...
+local native = require "native"
+local cluster = native.cluster_methods
 local fault_kinds, ipairs, offers, pairs, table, type = fault_kinds, ipairs, offers, pairs, table, type
 
 ---@alias injector.machine faultline.member|faultline.application
