@@ -5,6 +5,14 @@ faultline_sources(sim SOURCES sim/compat/v0_1.c HEADERS sim/compat/v0_1.h sim/co
 faultline_sources(sim SOURCES sim/compat/shrink/reduce.c sim/compat/shrink/schedule.c sim/compat/shrink/setup.c
     sim/compat/shrink/pins.c sim/compat/shrink/trial.c)
 
+# sim/script/bindings/prelude.h declares these texts. Faultline itself loads its Lua through sim/script/modules.h.
+faultline_embed(faultline_sim script_fuzz_text sim/script/faults/fuzz.lua)
+faultline_embed(faultline_sim script_measure_text sim/script/measure/measure.lua)
+faultline_embed(faultline_sim script_prelude sim/script/bindings/prelude.lua)
+faultline_embed(faultline_sim script_tape_lua_text sim/script/tape/lua_text.lua)
+faultline_embed(faultline_sim script_tape_origins_text sim/script/tape/origins.lua)
+faultline_embed(faultline_sim script_tape_text sim/script/tape/tape.lua)
+
 # faultline_append_include(header included): only the installed copy gets the include, so code in this
 # tree cannot depend on the old interface.
 function(faultline_append_include header included)

@@ -6,6 +6,7 @@
 #include "sim/check/evidence.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/file.h"
+#include "sim/script/modules.h"
 #include "sim/script/needs.h"
 #include "sim/script/snapshots.h"
 #include "sim/script/tape/taping.h"
@@ -21,9 +22,6 @@
 #define MIB (UINT64_C(1) << 20)
 #define EMPTY_MEMBER_BYTES (64 * MIB)
 #define ETCD_BYTES_MAX (3584 * MIB) /* The simulated kernel has no files of 4 GiB. */
-
-extern const unsigned char script_data_text[];
-extern const size_t script_data_text_size;
 
 /* sim/world/data/README.md describes these. */
 enum method { MODELLED, INSTALLED, WRITTEN };
@@ -128,15 +126,15 @@ static void fill_first(lua_State *lua, struct script_run *run)
     struct sim_fill *fill = memset(base_arena_alloc(run->arena, sizeof *fill), 0, sizeof *fill);
     fill->world = run->world;
 
-    if (luaL_loadbufferx(lua, (const char *)script_data_text, script_data_text_size, "=data", "t") !=
-        LUA_OK) {
-        (void)lua_error(lua);
-    }
+    lua_newtable(lua);
     lua_insert(lua, -2);
+    lua_setfield(lua, -2, "run");
     lua_pushcfunction(lua, script_cluster_await_healthy);
+    lua_setfield(lua, -2, "await_healthy");
     lua_pushlightuserdata(lua, fill);
     lua_pushcclosure(lua, is_filled, 1);
-    lua_call(lua, 3, 1);
+    lua_setfield(lua, -2, "is_filled");
+    script_module_open(lua, "data");
 }
 
 void script_data_begin(lua_State *lua, struct script_run *run)

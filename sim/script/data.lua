@@ -1,6 +1,8 @@
 -- Delays a scenario until a client has written its `data`, and all members have it.
 -- SPDX-License-Identifier: Apache-2.0
-local run, await_healthy, is_filled = ...
+local require = ...
+local native = require "native"
+local run, await_healthy, is_filled = native.run, native.await_healthy, native.is_filled
 local sleep = sleep
 
 local PATIENCE, POLL = 600, 0.1 -- In seconds.

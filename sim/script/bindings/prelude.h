@@ -1,4 +1,4 @@
-/* prelude.lua, tape.lua and fuzz.lua, put into the program by the build. */
+/* The texts of some built-in Lua modules, for programs of earlier releases. sim/compat defines them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_BINDINGS_PRELUDE_H
 #define SIM_SCRIPT_BINDINGS_PRELUDE_H

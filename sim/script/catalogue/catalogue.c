@@ -6,6 +6,7 @@
 #include "sim/check/signature.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/catalogue/observations.h"
+#include "sim/script/modules.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
 
@@ -125,14 +126,11 @@ static void push_run(lua_State *lua, const struct request *request)
 static int serve(lua_State *lua)
 {
     const struct request *request = lua_touserdata(lua, 1);
-    const char *text = (const char *)script_catalogue_matching;
-    if (luaL_loadbufferx(lua, text, strlen(text), "=catalogue", "t") != LUA_OK) {
-        return lua_error(lua);
-    }
     push_natives(lua, request->finding);
     script_source_load(lua, &sources.items[0]);
     lua_call(lua, 0, 1);
-    lua_call(lua, 2, 1);
+    lua_setfield(lua, -2, "bugs");
+    script_module_open(lua, "catalogue.matching");
     (void)lua_getfield(lua, -1, request->function);
     if (request->evidence) {
         push_run(lua, request);

@@ -12,8 +12,6 @@
 
 struct script_evidence;
 
-extern const unsigned char script_catalogue_matching[]; /* matching.lua */
-
 /* Reads and validates the file, and applies it to the runs of this target and its copies. A process has one
  * catalogue at a time, and `target` must outlive it. `parse` may be NULL.
  * On failure, writes file, line and cause to `error`. */

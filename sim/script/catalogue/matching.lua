@@ -1,6 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Validates a catalogue of known bugs, lists it, and matches a failed run against it.
-local native, bugs = ...
+local require = ...
+local native = require "native"
+local bugs = native.bugs
 
 ---@class catalogue.bug
 ---@field id string

@@ -18,6 +18,7 @@
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/json.h"
 #include "sim/script/kubernetes/pods.h"
+#include "sim/script/modules.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -285,12 +286,7 @@ static void load_services(lua_State *lua)
         script_pods_load(lua);
         return;
     }
-    const char *text = (const char *)script_compose_services_text;
-    if (luaL_loadbufferx(lua, text, strlen(text), "=compose/services", "t") != LUA_OK) {
-        (void)lua_error(lua);
-    }
-    lua_insert(lua, -2);
-    lua_call(lua, 1, 1);
+    script_module_open(lua, "deployment.services");
 }
 
 /* Registry keys of the two results of c:compose. A deployment starts before the scenario can ask for them. */

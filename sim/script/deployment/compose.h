@@ -5,9 +5,6 @@
 
 #include "sim/script/state.h"
 
-/* The build embeds services.lua, with a terminating zero. */
-extern const unsigned char script_compose_services_text[];
-
 /* Does the name end with .yaml, .yml or .json? A manifest counts too. */
 bool script_is_compose_file(const char *path);
 

@@ -3,7 +3,8 @@
 --
 -- Supervision outlasts the scenario's run function until every service is in its final state: healthy by a check that
 -- began afterwards, and no longer restarting. sim/server/exits/final.c decides whether one may stay down.
-local native = ...
+local require = ...
+local native = require "native"
 local ipairs, now, sleep, spawn = ipairs, now, sleep, native.spawn
 local concat, format, max, min = table.concat, string.format, math.max, math.min
 

@@ -5,9 +5,9 @@
 #include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
-#include "sim/script/bindings/prelude.h"
 #include "sim/script/faults/kinds.h"
 #include "sim/script/lock_check/lock_check.h"
+#include "sim/script/modules.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/faults/counts.h"
@@ -135,20 +135,18 @@ void script_fuzz_request(lua_State *lua, const char *list)
         return;
     }
 
-    if (luaL_loadbufferx(lua, (const char *)script_fuzz_text, script_fuzz_text_size, "=fuzz", "t") !=
-        LUA_OK) {
-        (void)lua_error(lua);
-    }
+    lua_newtable(lua);
+    luaL_setfuncs(lua, native, 0);
     (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &injectors_key);
+    lua_setfield(lua, -2, "faults");
     if (strcmp(list, "all") == 0) {
         script_fault_push_defaults(lua, SIM_BY_APPLICATIONS);
         assert(lua_rawlen(lua, -1) == SCRIPT_FUZZ_KINDS);
     } else {
         script_fuzz_push_list(lua, list);
     }
-    lua_newtable(lua);
-    luaL_setfuncs(lua, native, 0);
-    lua_call(lua, 3, 1);
+    lua_setfield(lua, -2, "list");
+    script_module_open(lua, "faults.fuzz");
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &fuzzer_key);
 }
 

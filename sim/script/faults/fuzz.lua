@@ -1,7 +1,9 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Injects faults while the scenario's run function sleeps, and heals them before it wakes. Its set-up, its own
 -- faults and its final checks were written for a healthy system, and would otherwise raise false alarms.
-local faults, list, native = ...
+local require = ...
+local native = require "native"
+local faults, list = native.faults, native.list
 local choose, ipairs, now, random, sleep, spawn = choose, ipairs, now, random, sleep, spawn
 local min, move, random_fault, shuffle = math.min, table.move, random_fault, shuffle
 

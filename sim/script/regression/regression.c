@@ -6,6 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/file.h"
+#include "sim/script/modules.h"
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/scenario.h"
 #include "sim/script/search.h"
@@ -13,8 +14,6 @@
 #include "sim/script/tape/tape.h"
 
 #include <stdio.h>
-
-extern const unsigned char script_regression_text[];
 
 /* Their addresses are keys of the registry. */
 static const char regression_key, params_key, kept_key;
@@ -247,12 +246,11 @@ int script_call_regression(lua_State *lua)
     }
     script_failed_assertion_declare(lua);
 
-    const char *text = (const char *)script_regression_text;
-    if (luaL_loadbufferx(lua, text, strlen(text), "=regression", "t") != LUA_OK) {
-        return lua_error(lua);
-    }
+    lua_newtable(lua);
     lua_pushvalue(lua, 1);
+    lua_setfield(lua, -2, "given");
     lua_pushglobaltable(lua);
-    lua_call(lua, 2, 0);
+    lua_setfield(lua, -2, "globals");
+    script_module_open(lua, "regression.regression");
     return 0;
 }

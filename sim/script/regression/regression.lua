@@ -2,7 +2,9 @@
 -- Narrows the rest of a file to one scenario. A few seeds with equal choices cannot meet what the original demands of
 -- a whole campaign, so those demands go: `sometimes`, `arms`, statistics, and that each fault and trigger is used.
 -- The assertion that once failed must still run: see failed_assertion.h.
-local given, globals = ...
+local require = ...
+local native = require "native"
+local given, globals = native.given, native.globals
 local declare, require_file = globals.scenario, globals.require
 local ipairs, pairs, type, unpack = ipairs, pairs, type, table.unpack
 

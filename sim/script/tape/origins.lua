@@ -3,7 +3,8 @@
 --
 -- Objects and tables are known by their identity, and ids by their value, which is unique. A revision is a small
 -- number, so it is recognized only where the API takes one.
-local native = ...
+local require = ...
+local native = require "native"
 local globals = native.globals
 local format, math_type, unpack = string.format, math.type, table.unpack
 local ipairs, pairs, pcall, rawget, type = ipairs, pairs, pcall, rawget, type

@@ -6,7 +6,7 @@
 #include "sim/script/dist.h"
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/faults/kinds.h"
-#include "sim/script/bindings/prelude.h"
+#include "sim/script/modules.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/tape/marks.h"
 #include "sim/script/tape/tape_function.h"
@@ -281,16 +281,6 @@ static int is_leader_doubtful(lua_State *lua)
     return 1;
 }
 
-/* Pushes the result of a module, which gets the value at `argument`. */
-static void push_module(lua_State *lua, const unsigned char *text, int argument)
-{
-    if (luaL_loadbufferx(lua, (const char *)text, strlen((const char *)text), "=tape", "t") != LUA_OK) {
-        (void)lua_error(lua);
-    }
-    lua_pushvalue(lua, argument);
-    lua_call(lua, 1, 1);
-}
-
 static int open_tape(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"act", take_act},       {"mark", take_mark}, {"name", take_name},
@@ -300,10 +290,6 @@ static int open_tape(lua_State *lua)
                                       {"is_supervisor", is_supervisor}, {"event", take_event},
                                       {"is_fuzzing", is_fuzzing}, {"is_leader_doubtful", is_leader_doubtful},
                                       {NULL, NULL}};
-    if (luaL_loadbufferx(lua, (const char *)script_tape_text, script_tape_text_size, "=tape", "t") !=
-        LUA_OK) {
-        return lua_error(lua);
-    }
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
     lua_newtable(lua);
@@ -322,10 +308,7 @@ static int open_tape(lua_State *lua)
     lua_setfield(lua, -2, "faults");
     lua_pushglobaltable(lua);
     lua_setfield(lua, -2, "globals");
-    int natives = lua_gettop(lua);
-    push_module(lua, script_tape_lua_text, natives);
-    push_module(lua, script_tape_origins_text, natives);
-    lua_call(lua, 3, 1);
+    script_module_open(lua, "tape.tape");
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &option_key);
     return 0;
 }

@@ -1,7 +1,10 @@
 -- Records what a scenario does to its world: each call of a method, as data (lua_text.lua) and as text (tape.h). The
 -- methods are wrapped from outside, so that nothing here is part of a run without a tape.
 -- SPDX-License-Identifier: Apache-2.0
-local native, lua_text, origins = ...
+local require = ...
+local native = require "native"
+local lua_text = require "tape.lua_text"
+local origins = require "tape.origins"
 local globals, describe = native.globals, origins.describe
 local error, format, insert, running = error, string.format, table.insert, coroutine.running
 local ipairs, next, pairs, pcall, select, type = ipairs, next, pairs, pcall, select, type
