@@ -32,6 +32,9 @@
 ---@field undo fun(self?: faultline.fault)
 ---@field count fun(self?: faultline.fault): integer of the messages that it has acted on
 
+---@class faultline.trigger
+---@field cancel fun(self?: faultline.trigger)
+
 ---@class faultline.message
 ---@field type string
 ---@field from faultline.member
@@ -325,7 +328,7 @@
 ---@field peer? faultline.any_machine `peer = nil`: the other end of a send or receive; nil: any
 ---@field nth? integer `nth = nil`: fire only on each member's nth match
 ---@field every? integer `every = 1`: fire on every nth match of each member
----@field hold? faultline.duration `hold = 0`: with before:func on a Go server: how long the entering goroutine waits
+---@field hold? faultline.duration `hold = 0`: with a site, or before:func on a Go server: how long the goroutine or thread waits, unless m:release ends that sooner
 
 ---@class faultline.power_off_options
 ---@field tear? "page"|"head"|"tail" `tear = nil`: keep everything except part of each file's last unsynced write, of which only the first page, the first half or the second half survives
@@ -923,13 +926,16 @@ function member:resume() end
 ---@return string[]
 function member:processes() end
 
----`m:lock_sites()`: with --server: return the sites at which its server has synchronized since the last call, as a list of {name=, changed=}; nil if it is down
+---`m:lock_sites()`: with --server: return the sites at which its server has synchronized since the last call, as a list of {name=, changed=, receives=}; nil if it is down
 ---@return table[]?
 function member:lock_sites() end
 
 ---`m:hold_at(site, {hold=, times=})`: with --server: delay the next goroutine or thread that reaches this line, such as "mvcc/kvstore.go:210"
 ---@param options? faultline.hold_at_options
 function member:hold_at(site, options) end
+
+---`m:release(site)`: with --server: end the holds at this site or function, or without one all holds; return their number
+function member:release(site) end
 
 ---`m:signal(name, {process=})`: with --server: send "HUP" "INT" "QUIT" "KILL" "USR1" "USR2" "TERM" "STOP" or "CONT" to one process
 ---@param options? faultline.member_signal_options
@@ -1534,8 +1540,9 @@ function deployment() end
 ---@return any
 function param(name, default) end
 
----`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point. The event has term, index, and for a message, peer
+---`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point. The event has term, index, and for a message, peer. Return a trigger; trigger:cancel() removes it
 ---@param options? faultline.at_options
+---@return faultline.trigger
 function at(point, options, fn) end
 
 ---`when(fn, action)`: run action(m) whenever fn(m) becomes true

@@ -131,6 +131,7 @@ set(sources
     process/exec.c
     process/functions.c
     process/call_sites.c
+    process/go_parking.c
     process/hold_rules.c
     process/lock_sites.c
     process/futex.c

@@ -348,6 +348,14 @@ struct linux_coverage {
 /* Applies to processes that start later, and changes neither schedule nor digest. The list is borrowed. */
 void linux_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage);
 
+/* The code of a Go runtime that lets a held goroutine sleep, by its addresses in the file. All zero for other programs. */
+struct linux_go_parking {
+    uint64_t enter_address;    /* Announces a blocking system call, */
+    uint64_t exit_address;     /* and its end. */
+    uint64_t epilogue_address; /* Where runtime.asyncPreempt drops the registers that it has saved. */
+    uint32_t saved_bytes;      /* The size of those. */
+};
+
 /* Its strings are borrowed. */
 struct linux_function {
     const char *host_path;
@@ -357,6 +365,7 @@ struct linux_function {
     void *context;
     /* Returning true ends the run at once. May call linux_kernel_watch_function. */
     bool (*entered)(void *context, const char *name, uint64_t *hold_ns);
+    struct linux_go_parking parking;
 };
 
 /* Applies to running processes too. Each entry takes as long as a system call. */

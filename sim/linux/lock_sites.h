@@ -4,6 +4,8 @@
 #ifndef SIM_LINUX_LOCK_SITES_H
 #define SIM_LINUX_LOCK_SITES_H
 
+#include "sim/linux/linux.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -33,6 +35,9 @@ struct linux_site_state {
     const void *description; /* The host's. */
     struct linux_hold hold;
     bool is_passed; /* The host may clear it. */
+    bool is_after;
+    bool is_polled;
+    bool is_point; /* The host hears of each pass, and may hold it. */
     bool is_announced;
     uint64_t pass_count;
     uint32_t used_passes; /* Of its allowance, */
@@ -53,6 +58,8 @@ struct linux_code_site {
     uint64_t
         yield_address; /* Of runtime.asyncPreempt, if Go can preempt a goroutine here; 0 to hold the thread. */
     const void *description;
+    struct linux_go_parking parking;
+    bool is_after; /* For the host, which has another instruction with this description. */
 };
 
 typedef void (*linux_code_visitor)(void *context, const struct linux_code *code);
@@ -65,6 +72,9 @@ struct linux_site_host {
     void (*announce)(void *context, const struct linux_site_state *site); /* At its first pass. */
     /* A thread or goroutine is about to be held. Returning false lets it go on. */
     bool (*will_hold)(void *context, const struct linux_site_state *site);
+    /* At a pass of a site that is a point. May set how long the passer waits, and may change the points. Returning true
+     * ends the kernel's run at once. */
+    bool (*reached)(void *context, const void *description, bool is_after, uint64_t *hold_ns);
 };
 
 /* Call before the other functions. */
@@ -76,12 +86,17 @@ void linux_lock_sites_visit(struct linux_kernel *kernel, linux_code_visitor visi
 bool linux_lock_sites_visit_one(struct linux_kernel *kernel, const char *host_path, linux_code_visitor visit,
                                 void *context);
 
+/* Lets all go on that wait at a site, or at the function whose `name` is this pointer. */
+void linux_lock_sites_end_holds(struct linux_kernel *kernel, const void *description);
+
 /* --- for a visitor --- */
 
 /* Has the process passed the site since the last call for it? The first call returns false. */
 bool linux_lock_site_poll(const struct linux_code *code, const struct linux_code_site *site);
 void linux_lock_site_hold(const struct linux_code *code, const struct linux_code_site *site,
                           const struct linux_hold *hold);
+void linux_lock_site_set_point(const struct linux_code *code, const struct linux_code_site *site,
+                               bool is_point);
 /* From now on, each system call of the process ends at a site. */
 void linux_lock_sites_use_calls(const struct linux_code *code);
 

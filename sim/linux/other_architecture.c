@@ -163,5 +163,8 @@ UNREACHABLE(bool linux_lock_sites_visit_one(struct linux_kernel *kernel, const c
 UNREACHABLE(bool linux_lock_site_poll(const struct linux_code *code, const struct linux_code_site *site))
 UNREACHABLE(void linux_lock_site_hold(const struct linux_code *code, const struct linux_code_site *site,
                                       const struct linux_hold *hold))
+UNREACHABLE(void linux_lock_site_set_point(const struct linux_code *code, const struct linux_code_site *site,
+                                           bool is_point))
+UNREACHABLE(void linux_lock_sites_end_holds(struct linux_kernel *kernel, const void *description))
 UNREACHABLE(void linux_lock_sites_use_calls(const struct linux_code *code))
 /* NOLINTEND(misc-unused-parameters) */

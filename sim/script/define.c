@@ -89,6 +89,7 @@ static const struct {
     {"", "param", "any"},
     {"", "choose_evenly", "any"},
     {"", "choose_in_turn", "any"},
+    {"", "at", "trigger"},
     {"", "begin_step", "boolean"},
     {"", "compared_systems", "string[]?"},
     {"", "declare_param", "string?"},
@@ -428,6 +429,8 @@ static const char basic_types[] =
     "---@field kind string\n"
     "---@field undo fun(self?: faultline.fault)\n"
     "---@field count fun(self?: faultline.fault): integer of the messages that it has acted on\n"
+    "\n---@class faultline.trigger\n"
+    "---@field cancel fun(self?: faultline.trigger)\n"
     "\n---@class faultline.message\n"
     "---@field type string\n"
     "---@field from faultline.member\n"

@@ -45,7 +45,9 @@ add_library(faultline_server STATIC
     host/identity.c
     host/images.c
     host/inputs.c
+    host/active_holds.c
     host/lock_sites.c
+    host/site_points.c
     host/sites.c
     host/mounts.c
     host/probe.c

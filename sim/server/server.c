@@ -12,6 +12,7 @@
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
 #include "sim/server/host/lock_sites.h"
+#include "sim/server/host/site_points.h"
 #include "sim/server/machine/lost_names.h"
 #include "sim/server/machine/native.h"
 #include "sim/server/machine/processor.h"
@@ -97,6 +98,7 @@ static void end_run(struct sim_world *world)
             server_node_free(node);
         }
     }
+    server_site_points_end_run(world);
     server_arguments_release(&run->hooked_calls[0]);
     server_arguments_release(&run->hooked_calls[1]);
     if (driver_of(world)->end_run) {

@@ -64,12 +64,13 @@ struct server_run {
     struct server_exit_ledger exits;
     struct server_services *services; /* NULL until needed. */
     struct server_backup *backups;
-    struct linux_native_run *native;    /* NULL for a simulated run. */
-    struct server_syncs *syncs;         /* NULL until needed. */
-    struct server_transfers *transfers; /* Likewise. */
-    struct server_search *search;       /* Likewise. */
-    struct server_log_lines *log_lines; /* Likewise. */
-    struct server_exchanges *exchanges; /* Likewise. */
+    struct linux_native_run *native;        /* NULL for a simulated run. */
+    struct server_syncs *syncs;             /* NULL until needed. */
+    struct server_transfers *transfers;     /* Likewise. */
+    struct server_search *search;           /* Likewise. */
+    struct server_log_lines *log_lines;     /* Likewise. */
+    struct server_exchanges *exchanges;     /* Likewise. */
+    struct server_site_points *site_points; /* Likewise. */
     void *driver_state;
 };
 
@@ -140,7 +141,8 @@ struct server_node {
     struct server_dirty_files *dirty; /* NULL until needed. */
 
     struct server_processor processor;
-    struct server_holds *holds; /* NULL until needed. */
+    struct server_holds *holds;               /* NULL until needed. */
+    struct server_active_holds *active_holds; /* Likewise. */
     struct server_test_results tests;
 
     uint64_t command_hash;

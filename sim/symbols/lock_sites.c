@@ -26,6 +26,7 @@ struct search {
     struct {
         uint64_t address;
         enum operation operation;
+        bool receives;
     } callees[CALLEES_MAX];
     uint32_t callee_count;
 };
@@ -64,6 +65,12 @@ static enum operation operation_of(const char *name)
         }
     }
     return strcmp(name, "runtime.newproc") == 0 ? OPERATION_START : OPERATION_NONE;
+}
+
+static bool is_receive(const char *name)
+{
+    return strcmp(name, "runtime.chanrecv1") == 0 || strcmp(name, "runtime.chanrecv2") == 0 ||
+           strcmp(name, "runtime.selectgo") == 0;
 }
 
 /* --- the function table --- */
@@ -186,10 +193,11 @@ static bool may_call_locker(struct base_bytes code, uint32_t at)
     return false;
 }
 
-static enum operation called_operation(const struct search *search, uint64_t target)
+static enum operation called_operation(const struct search *search, uint64_t target, bool *receives)
 {
     for (uint32_t slot = 0; slot < search->callee_count; slot++) {
         if (search->callees[slot].address == target) {
+            *receives = search->callees[slot].receives;
             return search->callees[slot].operation;
         }
     }
@@ -262,6 +270,25 @@ static void add_at_line_start(struct search *search, const struct function *func
     }
 }
 
+static void note_receive(struct search *search, const struct function *function, uint32_t at)
+{
+    struct symbols_lock_sites *sites = search->sites;
+    bool was_added = sites->count > 0 && sites->items[sites->count - 1].address == function->entry + at;
+    if (was_added && is_preemptible(search->table, function, at + CALL_BYTES)) {
+        sites->items[sites->count - 1].after_address = function->entry + at + CALL_BYTES;
+    }
+}
+
+/* One breakpoint cannot serve two sites. */
+static void drop_shared_addresses(struct symbols_lock_sites *sites)
+{
+    for (uint32_t slot = 1; slot < sites->count; slot++) {
+        if (sites->items[slot - 1].after_address >= sites->items[slot].address) {
+            sites->items[slot - 1].after_address = 0;
+        }
+    }
+}
+
 static void search_function(struct search *search, const struct function *function)
 {
     struct base_bytes code = symbols_bytes_at(search->table->reading, function->entry, PF_X);
@@ -269,10 +296,12 @@ static void search_function(struct search *search, const struct function *functi
         enum operation operation = OPERATION_NONE;
         uint32_t length = 0;
         uint32_t source_place = at;
+        bool receives = false;
         if (code.data[at] == CALL) {
             int64_t distance = (int32_t)go_load(code, at + 1, 4);
             length = CALL_BYTES;
-            operation = called_operation(search, function->entry + at + length + (uint64_t)distance);
+            operation =
+                called_operation(search, function->entry + at + length + (uint64_t)distance, &receives);
         } else if (code.data[at] == LOCK_PREFIX && atomic_length(code, at) > 0) {
             length = atomic_length(code, at);
             operation = inlined_operation(search->table, function, &source_place);
@@ -280,6 +309,9 @@ static void search_function(struct search *search, const struct function *functi
 
         if (operation == OPERATION_WAIT || operation == OPERATION_UNLOCK) {
             add_site(search, function, operation == OPERATION_UNLOCK ? at + length : at, source_place, false);
+            if (receives) {
+                note_receive(search, function, at);
+            }
         } else if (operation != OPERATION_NONE) {
             add_site(search, function, operation == OPERATION_START ? at + length : at,
                      own_place(search->table, function, at), true);
@@ -300,6 +332,7 @@ static void search_program(const struct go_table *table, void *sites)
         const struct function function = function_at(table, slot);
         if (operation_of(function.name) != OPERATION_NONE && search.callee_count < CALLEES_MAX) {
             search.callees[search.callee_count].address = function.entry;
+            search.callees[search.callee_count].receives = is_receive(function.name);
             search.callees[search.callee_count++].operation = operation_of(function.name);
         }
         /* A wrapper may have the same name. */
@@ -315,6 +348,7 @@ static void search_program(const struct go_table *table, void *sites)
             search_function(&search, &function);
         }
     }
+    drop_shared_addresses(search.sites);
 }
 
 static void search_statements(struct symbols_reading *reading, void *sites)
@@ -327,6 +361,7 @@ struct symbols_lock_sites symbols_read_lock_sites(const char *path)
     struct symbols_lock_sites sites = {0};
     if (symbols_is_go(path)) {
         (void)symbols_with_go_table(path, search_program, &sites);
+        sites.parking = symbols_read_go_parking(path);
     } else {
         symbols_with_file(path, search_statements, &sites);
     }

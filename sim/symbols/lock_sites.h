@@ -4,6 +4,8 @@
 #ifndef SIM_SYMBOLS_LOCK_SITES_H
 #define SIM_SYMBOLS_LOCK_SITES_H
 
+#include "sim/symbols/go_parking.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -13,6 +15,8 @@ enum { SYMBOLS_SITE_NAME_BYTES = 96 };
  * operation. Otherwise the first instruction of a statement. */
 struct symbols_lock_site {
     uint64_t address; /* As in the file. */
+    /* At a channel receive or a select, the instruction after it; otherwise 0. No site has that address. */
+    uint64_t after_address;
     /* Of the function's name and of the layout of its lines. It stays if the function only moves. */
     uint64_t fingerprint;
     char name[SYMBOLS_SITE_NAME_BYTES];     /* "folder/file.go:LINE". Several sites may share it. */
@@ -29,6 +33,7 @@ struct symbols_lock_sites {
     struct symbols_lock_site *items; /* By address; for free(). */
     uint32_t count, capacity;
     uint64_t yield_address; /* Of runtime.asyncPreempt; 0 unless the program is in Go. */
+    struct symbols_go_parking parking;
 };
 
 /* A file that is damaged, or that has neither Go's tables nor DWARF, has fewer sites or none. */

@@ -94,7 +94,8 @@ static enum base_status read_backup(const struct sim_world *world, struct base_b
 static bool enable_point(struct sim_world *world, const struct sim_point_match *match)
 {
     (void)world;
-    return match->verb != SIM_VERB_SYSCALL && match->verb != SIM_VERB_FUNCTION;
+    return match->verb != SIM_VERB_SYSCALL && match->verb != SIM_VERB_FUNCTION &&
+           match->verb != SIM_VERB_SITE;
 }
 
 const struct sim_target sim_target_builtin = {

@@ -2,6 +2,7 @@
 #include "sim/world/point.h"
 
 #include "sim/world/programs/print_point.h"
+#include "sim/world/programs/processes.h"
 #include "sim/world/programs/request_point.h"
 #include "core/disk.h"
 #include "core/wire/wire.h"
@@ -107,6 +108,7 @@ static const struct verb_info verbs[SIM_VERB_COUNT] = {
     [SIM_VERB_BOOTSTRAP] = {"bootstrap", true, step_kinds},
     [SIM_VERB_SYSCALL] = {"syscall", false, no_kinds},
     [SIM_VERB_FUNCTION] = {"func", false, no_kinds},
+    [SIM_VERB_SITE] = {"site", false, no_kinds},
 };
 
 uint64_t sim_point_record(uint32_t disk_record, const char *file_name)
@@ -194,7 +196,7 @@ static void refuse_verb(const char *text, const char *word, size_t length, char 
 {
     static const char grammar[] =
         "[before:|after:] append write read sync rename remove syncdir send receive "
-        "apply syscall func, or role:… promote demote commit snapshot bootstrap:…";
+        "apply syscall func site, or role:… promote demote commit snapshot bootstrap:…";
     const char *names[SIM_VERB_COUNT + 2] = {"before", "after"};
     char found[64];
     for (uint32_t i = 0; i < SIM_VERB_COUNT; i++) {
@@ -292,6 +294,17 @@ static bool function_parse(const char *name, struct sim_point_match *out, char *
     return true;
 }
 
+static bool site_parse(const char *name, struct sim_point_match *out, char *error, size_t size)
+{
+    if (!strpbrk(name, ":@") || strlen(name) > SIM_SITE_NAME_MAX) {
+        snprintf(error, size, "found the site '%.200s', expected a name from m:lock_sites(), such as mvcc/kvstore.go:210",
+                 name);
+        return false;
+    }
+    memcpy(out->function, name, strlen(name));
+    return true;
+}
+
 bool sim_point_parse(const char *text, struct sim_point_match *out, char *error, size_t size)
 {
     *out = (struct sim_point_match){.when = SIM_POINT_BEFORE};
@@ -330,6 +343,9 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
     if (out->verb == SIM_VERB_FUNCTION) {
         return function_parse(at, out, error, size);
     }
+    if (out->verb == SIM_VERB_SITE) {
+        return site_parse(at, out, error, size);
+    }
     if (out->verb == SIM_VERB_SYSCALL) {
         return syscall_parse(at, out, error, size);
     }
@@ -340,15 +356,24 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
     return true;
 }
 
-static bool is_named(const char *function, const char *name)
+bool sim_function_is_named(const char *function, const char *name)
 {
     const char *end = strlen(function) >= strlen(name) ? function + strlen(function) - strlen(name) : NULL;
     return end && strcmp(end, name) == 0 && (end == function || strchr("/.: ", end[-1]));
 }
 
+bool sim_site_is_named(const char *site, const char *name)
+{
+    const char *slash = strchr(site, '/');
+    return strcmp(site, name) == 0 || (slash && strcmp(slash + 1, name) == 0);
+}
+
 bool sim_point_matches(const struct sim_point_match *match, const struct sim_point *point)
 {
-    if (point->verb == SIM_VERB_FUNCTION && !is_named(point->function, match->function)) {
+    if (point->verb == SIM_VERB_FUNCTION && !sim_function_is_named(point->function, match->function)) {
+        return false;
+    }
+    if (point->verb == SIM_VERB_SITE && !sim_site_is_named(point->function, match->function)) {
         return false;
     }
     if (point->verb == SIM_VERB_SYSCALL && match->call[0] == '\0' &&
@@ -381,6 +406,9 @@ const char *sim_point_line(uint32_t number, char *text, size_t size)
     list_kinds(verb, kinds, sizeof kinds);
     if (number == SIM_VERB_SYSCALL) {
         snprintf(kinds, sizeof kinds, "[NAME [PART OF A PATH]], with --server");
+    }
+    if (number == SIM_VERB_SITE) {
+        snprintf(kinds, sizeof kinds, "FOLDER/FILE:LINE, with --server");
     }
     if (number == SIM_VERB_FUNCTION) {
         snprintf(text, size, "%-26s %s", "[before:]func", "NAME, with --server");

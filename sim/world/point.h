@@ -30,6 +30,7 @@ enum sim_point_verb {
     SIM_VERB_BOOTSTRAP,
     SIM_VERB_SYSCALL,
     SIM_VERB_FUNCTION,
+    SIM_VERB_SITE,
     SIM_VERB_COUNT
 };
 
@@ -46,7 +47,7 @@ struct sim_point {
     uint64_t term; /* Where they mean something; else 0. */
     uint64_t index;
     const char *path; /* SIM_VERB_SYSCALL: the file that the call acts on, or "". */
-    const char *function; /* SIM_VERB_FUNCTION: its full name, */
+    const char *function; /* SIM_VERB_FUNCTION, SIM_VERB_SITE: its full name, */
     uint64_t *hold_ns;    /* and where to say how long the goroutine waits. */
 };
 
@@ -57,7 +58,7 @@ struct sim_point_match {
     uint64_t kinds; /* 0: any. */
     char call[32];  /* SIM_VERB_SYSCALL: the call's name; "" matches any. */
     char path[96];  /* A part of its file's path; "" matches any. */
-    char function[256]; /* SIM_VERB_FUNCTION: its name, or the end of it. */
+    char function[256]; /* SIM_VERB_FUNCTION, SIM_VERB_SITE: its name, or the end of it. */
     bool may_hold;
 };
 

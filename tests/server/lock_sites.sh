@@ -51,6 +51,29 @@ test_case "explain names the line"
 line=racy/server.go:$(grep -n after-read racy/server.go | cut -d : -f 1)
 on 1 "s  needed .*hold of m1 at $line" explain cases.lua --scenario several --seed 1 --jobs 1
 
+test_case "a point holds a goroutine until the script releases it"
+on 1 'an increment was lost' run cases.lua --scenario release --param site=after-read
+on 0 '1 held' run cases.lua --scenario release --param site=after-read --param hold=0.03 --verify
+"$faultline" replay cases.lua --scenario release --param site=send --server d.lua --seed 1 -v >out
+has 'a goroutine is held at racy/server.go:[0-9]*, in repeat, for up to'
+has 'the goroutine at racy/server.go:[0-9]* is released after 70 ms'
+
+test_case "a parked goroutine survives collections, and its process takes signals, crashes and restarts"
+for name in collection after restart signal crash function; do
+    on 0 '1 held' run cases.lua --scenario $name --verify
+done
+
+test_case "explain can leave out a hold at a point, and shrink keeps it"
+on 1 "s  needed .*hold of m1 at $line" explain cases.lua --scenario release --param site=after-read --seed 1 --jobs 1
+on 1 "before:site $line" shrink cases.lua --scenario release --param site=after-read --seed 1 --jobs 1
+
+test_case "a point at a site is refused with its cause"
+on 2 'at: found the site "server.go:2", expected .*; the nearest such line is 22' \
+    run cases.lua --scenario misuse --param 'point=site server.go:2'
+on 2 "at: found the site 'main', expected a name from m:lock_sites" run cases.lua --scenario misuse --param 'point=site main'
+on 2 'expected before:site, since that is no channel receive' run cases.lua --scenario after --param site=send
+on 2 'm:release(site): found an injection point of m1, .*use spawn' run cases.lua --scenario misuse
+
 test_case "the fuzzer finds the race, and passes the program without it"
 set -- fuzz --faults lock_hold --param members=1 --param duration=8 --param workloads=inserts --seeds 4 --jobs 1
 on 1 'an increment was lost' "$@" --fail-fast

@@ -33,10 +33,19 @@ bool linux_call_sites_maybe_hold(struct linux_thread *thread)
     const struct linux_site_host *host = &kernel->lock_sites->host;
     uint64_t depth = thread->first_stack - thread->context.registers.rsp;
     struct linux_site_state *site = host->call_site(host->context, name, thread->call, depth);
-    if (linux_holds_pass(kernel, site, passer, true) != LINUX_PASS_WAITS) {
-        return false;
+    uint64_t hold_ns = 0;
+    if (site->is_point) {
+        site->is_passed = true;
+        hold_ns = linux_holds_pass_point(kernel, site, passer);
+    }
+    if (hold_ns == 0 && linux_holds_pass(kernel, site, passer, true) == LINUX_PASS_WAITS) {
+        hold_ns = site->hold.hold_ns;
+    }
+    if (hold_ns == 0) {
+        return kernel->scheduler
+            .is_interrupted; /* A fault of the callback precedes the thread's next step. */
     }
     thread->held_site = site->description;
-    linux_deschedule(thread, site->hold.hold_ns);
+    linux_deschedule(thread, hold_ns);
     return true;
 }

@@ -3,7 +3,7 @@
  * A Go function starts by comparing the stack pointer with a guard. If that fails, it calls the runtime,
  * which grows the stack or yields, and then starts again. The breakpoint is on that branch, so a call
  * counts once. To hold a goroutine, the guard is set to the value that asks it to yield, each time it
- * comes back. */
+ * comes back. A long hold parks it instead (go_parking.c). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -18,20 +18,10 @@
 enum { ROUND_NS = 400000, QUIET_ROUND_NS = 2000000, ENDING_NS = 100000000 };
 enum { GO_GUARD_OFFSET = 16, SHORT_JBE = 0x76, FLAGS_BELOW_OR_EQUAL = 0x41 };
 
-struct hold {
-    int pid;
-    uint64_t goroutine;
-    uint64_t address;
-    uint64_t until_ns; /* Monotonic. */
-};
-
 struct linux_functions {
     const struct linux_coverage *coverage;
     struct linux_function watched[LINUX_BREAKPOINT_COUNT_MAX];
     uint32_t count;
-    struct hold *holds;
-    uint32_t hold_count;
-    uint32_t hold_capacity;
 };
 
 static struct linux_functions *functions_of(struct linux_kernel *kernel)
@@ -42,9 +32,6 @@ static struct linux_functions *functions_of(struct linux_kernel *kernel)
 
 void linux_functions_free(struct linux_kernel *kernel)
 {
-    if (kernel->functions) {
-        free(kernel->functions->holds);
-    }
     free(kernel->functions);
 }
 
@@ -115,24 +102,16 @@ static uint64_t report(struct linux_thread *thread, const struct linux_function 
 /* Reports the entry, unless the goroutine is only coming back from a yield. Returns how much longer it is held. */
 static uint64_t remaining_hold(struct linux_thread *thread, const struct linux_function *function)
 {
-    struct linux_functions *functions = thread->kernel->functions;
-    struct hold own = {thread->process->pid, thread->context.registers.r14, function->address, 0};
-    for (struct hold *hold = functions->holds; hold && hold < functions->holds + functions->hold_count;
-         hold++) {
-        if (hold->pid == own.pid && hold->goroutine == own.goroutine && hold->address == own.address) {
-            if (thread->kernel->clock_ns < hold->until_ns) {
-                return hold->until_ns - thread->kernel->clock_ns;
-            }
-            *hold = functions->holds[--functions->hold_count];
-            return 0;
-        }
+    const struct linux_passer passer = {thread->process, thread->context.registers.r14};
+    bool is_waiter = false;
+    uint64_t remaining_ns = linux_holds_remaining(thread->kernel, function->name, passer, &is_waiter);
+    if (is_waiter) {
+        return remaining_ns;
     }
+
     uint64_t hold_ns = report(thread, function);
     if (hold_ns > 0) {
-        own.until_ns = thread->kernel->clock_ns + hold_ns;
-        functions->holds =
-            sim_grow(functions->holds, &functions->hold_capacity, functions->hold_count + 1, sizeof own);
-        functions->holds[functions->hold_count++] = own;
+        linux_holds_add_waiter(thread->kernel, function->name, passer, hold_ns);
     }
     return hold_ns;
 }
@@ -145,12 +124,19 @@ static void take_stack_check(struct linux_thread *thread, const struct linux_bre
     bool is_short = breakpoint->original == SHORT_JBE;
     (void)linux_tracee_read(linux_tracee_of(thread), breakpoint->address, code, sizeof code);
     int64_t distance = is_short ? (int8_t)code[1] : (int32_t)base_load_u32(code + 2);
-    registers->rip = breakpoint->address + (is_short ? 2 : sizeof code);
+    uint64_t next_address = breakpoint->address + (is_short ? 2 : sizeof code);
     if (registers->eflags & FLAGS_BELOW_OR_EQUAL) {
-        registers->rip += (uint64_t)distance;
+        registers->rip = next_address + (uint64_t)distance;
         return;
     }
+
     uint64_t remaining_ns = remaining_hold(thread, function);
+    uint64_t bias = linux_tracee_breakpoints(linux_tracee_of(thread))->bias;
+    if (linux_go_maybe_park(thread, &function->parking, bias, breakpoint->address, remaining_ns)) {
+        return;
+    }
+
+    registers->rip = next_address;
     if (remaining_ns > 0) {
         registers->rip += (uint64_t)distance;
         (void)linux_tracee_write(linux_tracee_of(thread), registers->r14 + GO_GUARD_OFFSET,
@@ -167,6 +153,9 @@ bool linux_functions_take_fault(struct linux_thread *thread, const siginfo_t *fa
         linux_breakpoint_at(linux_tracee_breakpoints(tracee), thread->context.registers.rip - 1);
     if (!breakpoint || fault->si_signo != SIGTRAP || fault->si_code != SI_KERNEL) {
         return false;
+    }
+    if (linux_go_parking_continue(thread, breakpoint->address)) {
+        return true;
     }
     if (breakpoint == linux_switched_at(linux_tracee_breakpoints(tracee), breakpoint->address)) {
         linux_lock_site_reached(thread, breakpoint);

@@ -67,9 +67,8 @@ static bool take_time(struct linux_lock_sites *all, struct linux_passer passer, 
     return true;
 }
 
-bool linux_holds_have_waiter(const struct linux_process *process, const void *description)
+bool linux_holds_have_waiter(const struct linux_process_sites *table, const void *description)
 {
-    const struct linux_process_sites *table = process->memory->sites;
     for (uint32_t slot = 0; slot < table->waiter_count; slot++) {
         if (table->waiters[slot].description == description) {
             return true;
@@ -84,7 +83,7 @@ static bool rule_selects(const struct linux_site_state *site, const struct linux
     case LINUX_HOLD_NONE:
         break;
     case LINUX_HOLD_ONE_AT_A_TIME:
-        return !linux_holds_have_waiter(process, site->description);
+        return !linux_holds_have_waiter(process->memory->sites, site->description);
     case LINUX_HOLD_EVERY_PASS:
         return true;
     case LINUX_HOLD_THIRD_OF_PASSES:
@@ -122,18 +121,37 @@ enum linux_pass linux_holds_pass(struct linux_kernel *kernel, struct linux_site_
         return LINUX_PASS_FREE;
     }
 
-    struct linux_process_sites *table = passer.process->memory->sites;
+    linux_holds_add_waiter(kernel, site->description, passer, hold->hold_ns);
+    return LINUX_PASS_WAITS;
+}
+
+uint64_t linux_holds_pass_point(struct linux_kernel *kernel, const struct linux_site_state *site,
+                                struct linux_passer passer)
+{
+    const struct linux_site_host *host = &kernel->lock_sites->host;
+    const void *description = site->description;
+    uint64_t hold_ns = 0;
+    kernel->scheduler.is_interrupted |= host->reached(host->context, description, site->is_after, &hold_ns);
+    if (hold_ns > 0) {
+        linux_holds_add_waiter(kernel, description, passer, hold_ns);
+    }
+    return hold_ns;
+}
+
+void linux_holds_add_waiter(const struct linux_kernel *kernel, const void *description,
+                            struct linux_passer passer, uint64_t hold_ns)
+{
+    struct linux_process_sites *table = linux_process_sites_of(passer.process->memory);
     table->waiters =
         sim_grow(table->waiters, &table->waiter_capacity, table->waiter_count + 1, sizeof *table->waiters);
     table->waiters[table->waiter_count++] =
-        (struct linux_waiter){passer.id, site->description, kernel->clock_ns + hold->hold_ns};
-    return LINUX_PASS_WAITS;
+        (struct linux_waiter){passer.id, description, kernel->clock_ns + hold_ns};
 }
 
 uint64_t linux_holds_remaining(const struct linux_kernel *kernel, const void *description,
                                struct linux_passer passer, bool *is_waiter)
 {
-    struct linux_process_sites *table = passer.process->memory->sites;
+    struct linux_process_sites *table = linux_process_sites_of(passer.process->memory);
     uint32_t slot = 0;
     while (slot < table->waiter_count &&
            !(table->waiters[slot].description == description && table->waiters[slot].id == passer.id)) {
@@ -149,4 +167,33 @@ uint64_t linux_holds_remaining(const struct linux_kernel *kernel, const void *de
     }
     table->waiters[slot] = table->waiters[--table->waiter_count];
     return 0;
+}
+
+/* A goroutine that yields notices the end by itself. */
+static void end_wait(struct linux_process *process, struct linux_waiter *waiter)
+{
+    waiter->until_ns = 0;
+    linux_go_unpark(process, waiter->id);
+    for (struct linux_thread *thread = process->kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->process == process && (uint64_t)thread->tid == waiter->id &&
+            thread->state == LINUX_DESCHEDULED) {
+            thread->state = LINUX_RUNNABLE;
+        }
+    }
+}
+
+void linux_lock_sites_end_holds(struct linux_kernel *kernel, const void *description)
+{
+    for (struct linux_process *process = kernel->processes; process; process = process->next) {
+        if (!process->memory || !process->memory->sites) {
+            continue;
+        }
+        struct linux_process_sites *table = process->memory->sites;
+        for (uint32_t slot = 0; slot < table->waiter_count; slot++) {
+            if (table->waiters[slot].description == description) {
+                end_wait(process, &table->waiters[slot]);
+            }
+        }
+    }
+    linux_settle(kernel);
 }

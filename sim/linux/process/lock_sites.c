@@ -3,8 +3,8 @@
  *
  * A held thread sleeps before the site's instruction. To hold a goroutine, the kernel does what Go's own signal handler does
  * to preempt it: it makes the thread call runtime.asyncPreempt, which saves all registers, lets other goroutines run, and
- * returns to the breakpoint. That repeats until the hold is over. Either way, the program does nothing that it could not
- * do on a busy machine. */
+ * returns to the breakpoint. That repeats until the hold is over. A long hold parks the goroutine instead (go_parking.c).
+ * Either way, the program does nothing that it could not do on a busy machine. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/process/holds.h"
 
@@ -21,12 +21,14 @@ enum { YIELD_STACK_BYTES = 800 };
 struct linux_lock_site {
     struct linux_site_state state;
     uint64_t yield_address; /* In the process. */
+    uint64_t bias;
+    struct linux_go_parking parking;
     bool is_resting;
 };
 
 /* --- the table of a process --- */
 
-static struct linux_process_sites *table_of(struct linux_memory *memory)
+struct linux_process_sites *linux_process_sites_of(struct linux_memory *memory)
 {
     if (!memory->sites) {
         memory->sites = sim_allocate(sizeof *memory->sites);
@@ -78,7 +80,7 @@ static uint32_t slot_from(const struct linux_process_sites *table, uint64_t addr
 /* Adds the site if it is new, and turns its breakpoint on. */
 static struct linux_lock_site *watch(const struct linux_code *code, const struct linux_code_site *wanted)
 {
-    struct linux_process_sites *table = table_of(code->process);
+    struct linux_process_sites *table = linux_process_sites_of(code->process);
     uint64_t address = code->bias + wanted->address;
     uint32_t slot = slot_from(table, address);
     if (slot == table->count || table->breakpoints[slot].address != address) {
@@ -88,7 +90,10 @@ static struct linux_lock_site *watch(const struct linux_code *code, const struct
         table->sites[slot] =
             (struct linux_lock_site){.state.description = wanted->description,
                                      .yield_address =
-                                         wanted->yield_address ? code->bias + wanted->yield_address : 0};
+                                         wanted->yield_address ? code->bias + wanted->yield_address : 0,
+                                     .state.is_after = wanted->is_after,
+                                     .bias = code->bias,
+                                     .parking = wanted->parking};
         publish(code->process);
     }
 
@@ -96,11 +101,19 @@ static struct linux_lock_site *watch(const struct linux_code *code, const struct
     return &table->sites[slot];
 }
 
+static bool needs_breakpoint(const struct linux_process_sites *table, const struct linux_site_state *state)
+{
+    bool awaits_pass = state->is_polled && !state->is_passed;
+    return awaits_pass || state->hold.times > 0 || state->hold.is_paced ||
+           linux_holds_have_waiter(table, state->description);
+}
+
 bool linux_lock_site_poll(const struct linux_code *code, const struct linux_code_site *site)
 {
     struct linux_site_state *state = &watch(code, site)->state;
-    bool is_passed = state->is_passed;
+    bool is_passed = state->is_polled && state->is_passed;
     state->is_passed = false;
+    state->is_polled = true;
     return is_passed;
 }
 
@@ -112,9 +125,20 @@ void linux_lock_site_hold(const struct linux_code *code, const struct linux_code
     state->is_announced = false;
 }
 
+void linux_lock_site_set_point(const struct linux_code *code, const struct linux_code_site *site,
+                               bool is_point)
+{
+    struct linux_lock_site *own = watch(code, site);
+    own->state.is_point = is_point;
+    if (!is_point && !needs_breakpoint(code->process->sites, &own->state)) {
+        struct linux_process_sites *table = code->process->sites;
+        linux_tracee_switch(code->process->tracee, &table->breakpoints[own - table->sites], false);
+    }
+}
+
 void linux_lock_sites_use_calls(const struct linux_code *code)
 {
-    table_of(code->process)->uses_calls = true;
+    linux_process_sites_of(code->process)->uses_calls = true;
 }
 
 void linux_lock_sites_unmap(struct linux_memory *memory, uint64_t start, uint64_t end)
@@ -131,7 +155,7 @@ void linux_lock_sites_copy(struct linux_memory *memory, const struct linux_memor
         return;
     }
 
-    struct linux_process_sites *table = table_of(memory);
+    struct linux_process_sites *table = linux_process_sites_of(memory);
     table->uses_calls = parent->sites->uses_calls;
     if (parent->sites->count == 0) {
         return;
@@ -146,6 +170,7 @@ void linux_lock_sites_copy(struct linux_memory *memory, const struct linux_memor
 void linux_lock_sites_release(struct linux_memory *memory)
 {
     if (memory->sites) {
+        linux_go_parking_release(memory->sites);
         free(memory->sites->sites);
         free(memory->sites->breakpoints);
         free(memory->sites->waiters);
@@ -258,7 +283,7 @@ bool linux_lock_sites_visit_one(struct linux_kernel *kernel, const char *host_pa
         return false;
     }
 
-    table_of(chosen)->is_chosen = true;
+    linux_process_sites_of(chosen)->is_chosen = true;
     visit_code(kernel, chosen, host_path, visit, context);
     return true;
 }
@@ -300,17 +325,6 @@ void linux_lock_sites_see_thread(struct linux_kernel *kernel)
 
 /* --- hits --- */
 
-/* Go keeps the goroutine in r14, and its record begins with the bounds of its stack. */
-static bool has_room_to_yield(struct linux_thread *thread)
-{
-    const struct user_regs_struct *registers = &thread->context.registers;
-    struct {
-        uint64_t low, high;
-    } stack = {0};
-    (void)linux_tracee_read(linux_tracee_of(thread), registers->r14, &stack, sizeof stack);
-    return registers->rsp >= stack.low + YIELD_STACK_BYTES && registers->rsp < stack.high;
-}
-
 /* The thread or goroutine comes back to the breakpoint. */
 static void wait_at(struct linux_thread *thread, const struct linux_lock_site *site, uint64_t address,
                     uint64_t remaining_ns)
@@ -319,6 +333,10 @@ static void wait_at(struct linux_thread *thread, const struct linux_lock_site *s
     if (site->yield_address == 0) {
         registers->rip = address;
         linux_deschedule(thread, remaining_ns);
+        return;
+    }
+
+    if (linux_go_maybe_park(thread, &site->parking, site->bias, address, remaining_ns)) {
         return;
     }
 
@@ -333,19 +351,29 @@ void linux_lock_site_reached(struct linux_thread *thread, const struct linux_bre
     struct linux_kernel *kernel = thread->kernel;
     struct linux_process_sites *table = thread->process->memory->sites;
     assert(table && hit >= table->breakpoints && hit < table->breakpoints + table->count && !hit->is_off);
-    struct linux_breakpoint *breakpoint = &table->breakpoints[hit - table->breakpoints];
+    uint64_t address = hit->address;
     struct linux_lock_site *site = &table->sites[hit - table->breakpoints];
-    struct linux_site_state *state = &site->state;
+    site->state.is_passed = true;
 
     bool is_go = site->yield_address != 0;
     const struct linux_passer passer = {thread->process, is_go ? (uint64_t)thread->context.registers.r14
                                                                : (uint64_t)thread->tid};
     bool is_waiter = false;
-    uint64_t remaining_ns = linux_holds_remaining(kernel, state->description, passer, &is_waiter);
+    uint64_t remaining_ns = linux_holds_remaining(kernel, site->state.description, passer, &is_waiter);
+    bool can_wait = !is_go || linux_go_has_stack(thread, YIELD_STACK_BYTES);
+    if (!is_waiter && can_wait && site->state.is_point) {
+        remaining_ns = linux_holds_pass_point(kernel, &site->state, passer);
+    }
+
+    uint32_t slot = slot_from(table, address); /* The host may have added sites. */
+    struct linux_breakpoint *breakpoint = &table->breakpoints[slot];
+    site = &table->sites[slot];
+    struct linux_site_state *state = &site->state;
+    linux_tracee_switch(linux_tracee_of(thread), breakpoint, true); /* Or it may have removed the point. */
+
     enum linux_pass pass = LINUX_PASS_FREE;
-    state->is_passed = true;
-    if (!is_waiter) {
-        pass = linux_holds_pass(kernel, state, passer, !is_go || has_room_to_yield(thread));
+    if (!is_waiter && remaining_ns == 0) {
+        pass = linux_holds_pass(kernel, state, passer, can_wait);
         remaining_ns = pass == LINUX_PASS_WAITS ? state->hold.hold_ns : 0;
     }
     if (remaining_ns > 0) {
@@ -354,7 +382,7 @@ void linux_lock_site_reached(struct linux_thread *thread, const struct linux_bre
     }
 
     bool may_hold = pass != LINUX_PASS_RESTS && state->hold.times > 0;
-    if (may_hold || linux_holds_have_waiter(thread->process, state->description)) {
+    if (may_hold || state->is_point || linux_holds_have_waiter(table, state->description)) {
         linux_tracee_step_over(linux_tracee_of(thread), &thread->context, breakpoint);
         return;
     }

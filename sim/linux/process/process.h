@@ -146,7 +146,8 @@ struct linux_thread {
     bool has_polled;       /* It has taken three short sleeps in a row. */
     bool has_blocked;
     bool is_go_monitor;
-    bool is_relieved; /* Go's monitor has dealt with it since it last ran. */
+    bool has_parked_goroutine; /* It was last descheduled by go_parking.c. */
+    bool is_relieved;          /* Go's monitor has dealt with it since it last ran. */
     uint64_t clear_tid;
     char name[16];
 
@@ -426,6 +427,13 @@ uint64_t linux_go_monitor_slack(const struct linux_thread *thread);
 bool linux_go_is_polling(const struct linux_thread *thread);
 /* Has no thread but the monitor made a call for a few milliseconds? */
 bool linux_go_is_quiet(const struct linux_process *process);
+
+/* go_parking.c: to its runtime, the thread of a parked goroutine is in a blocking call. So it takes signals. */
+static inline bool linux_sleeps_for_goroutine(const struct linux_thread *thread)
+{
+    return thread->state == LINUX_DESCHEDULED && thread->has_parked_goroutine;
+}
+void linux_go_wake_parked(struct linux_thread *thread);
 /* The timeout to use in place of the one that any thread has passed to epoll. */
 int linux_go_poll_timeout_ms(const struct linux_thread *thread, int timeout_ms);
 

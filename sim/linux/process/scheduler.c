@@ -98,6 +98,7 @@ static uint64_t burst_now(const struct linux_kernel *kernel)
 void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns)
 {
     thread->state = LINUX_DESCHEDULED;
+    thread->has_parked_goroutine = false;
     thread->resume_ns = burst_now(thread->kernel) + duration_ns;
 }
 
@@ -331,9 +332,10 @@ uint64_t linux_scheduler_next(struct linux_kernel *kernel)
             is_idle = is_idle && thread->state != LINUX_UNINTERRUPTIBLE;
         } else if (thread->state == LINUX_DESCHEDULED) {
             resume = linux_min(resume, thread->resume_ns);
+            is_idle = is_idle && linux_sleeps_for_goroutine(thread);
         }
     }
-    if (!is_idle || resume != LINUX_NEVER) {
+    if (!is_idle) {
         deadline = linux_min(deadline, punctual);
     }
     for (const struct linux_timer *timer = kernel->timers; timer; timer = timer->next) {

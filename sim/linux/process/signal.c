@@ -185,6 +185,7 @@ void linux_signal_send(struct linux_process *process, struct linux_thread *threa
             is_blocked = is_blocked && (other->mask & linux_signal_bit(signal));
             linux_polling_note_input(other);
             linux_wake(other);
+            linux_go_wake_parked(other);
         }
     }
     struct linux_pending *pending = thread ? &thread->pending : &process->pending;

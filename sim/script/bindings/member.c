@@ -494,6 +494,12 @@ static int call_hold_at(lua_State *lua)
     return script_hold_at(lua, self(lua, "hold_at", &world));
 }
 
+static int call_release(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_release(lua, self(lua, "release", &world));
+}
+
 static int call_signal(lua_State *lua)
 {
     struct sim_world *world = NULL;

@@ -9,6 +9,7 @@
 #include "sim/script/bindings/callbacks.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/leader_search.h"
+#include "sim/script/faults/intercept.h"
 #include "sim/script/faults/messages.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/needs.h"
@@ -39,6 +40,8 @@ struct script_trigger {
     uint64_t hold_ns;
     struct script_place place;
     const struct script_trigger_identity *identity;
+    uint32_t serial; /* Among the run's triggers of this verb, from 1. */
+    bool has_ended;  /* It was canceled, or it can match no more. */
     bool has_fired;
     bool has_fired_late; /* Since the final write began, which in a strict run does not count. */
     uint64_t earlier_expects;
@@ -101,7 +104,7 @@ static int call_at_point(lua_State *lua)
     }
     if (point->function) {
         (void)lua_pushstring(lua, point->function);
-        lua_setfield(lua, -2, "func");
+        lua_setfield(lua, -2, point->verb == SIM_VERB_SITE ? "site" : "func");
     }
     if (point->path) {
         (void)lua_pushstring(lua, point->path);
@@ -162,6 +165,49 @@ static bool watches(const struct script_trigger *trigger, sim_machine_number mac
     return sim_machine_set_has(&trigger->machines, machine);
 }
 
+static uint64_t watched_members(const struct script_trigger *trigger)
+{
+    if (trigger->machines.members == 0) {
+        return UINT64_MAX;
+    }
+    return trigger->machines.members;
+}
+
+static void end_trigger(const struct script_run *run, struct script_trigger *trigger)
+{
+    if (!trigger->has_ended && trigger->match.verb == SIM_VERB_SITE) {
+        sim_site_watch(run->world, &trigger->match, watched_members(trigger), false);
+    }
+    trigger->has_ended = true;
+}
+
+/* Has each of its members had the one match that it waits for? */
+static bool is_spent(const struct script_trigger *trigger)
+{
+    for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
+        if (watches(trigger, member) && trigger->counts[member] < trigger->nth) {
+            return false;
+        }
+    }
+    return trigger->nth > 0;
+}
+
+/* A hold at a site is a fault, which `explain` may leave out. The callback runs either way. */
+static bool admits_hold(const struct script_run *run, const struct script_trigger *trigger, const struct sim_point *point)
+{
+    if (!run->intercept || point->verb != SIM_VERB_SITE) {
+        return true;
+    }
+
+    struct script_fault fault = {.file = trigger->place.source->path,
+                                 .line = trigger->place.line,
+                                 .method = "at",
+                                 .nth = trigger->serial,
+                                 .time_ns = sim_world_now(run->world)};
+    (void)snprintf(fault.text, sizeof fault.text, "hold of m%u at %s", (unsigned)point->machine, point->function);
+    return script_intercept_admits_fault(run->intercept, &fault);
+}
+
 static void on_point(void *context, const struct sim_point *point)
 {
     struct script_run *run = context;
@@ -172,7 +218,7 @@ static void on_point(void *context, const struct sim_point *point)
         return;
     }
     for (struct script_trigger *trigger = run->triggers[point->verb]; trigger; trigger = trigger->next) {
-        bool is_meant = watches(trigger, point->machine) &&
+        bool is_meant = !trigger->has_ended && watches(trigger, point->machine) &&
                         (trigger->peer == 0 || trigger->peer == point->peer) &&
                         sim_point_matches(&trigger->match, point);
         if (!is_meant) {
@@ -184,13 +230,16 @@ static void on_point(void *context, const struct sim_point *point)
             bool is_late = sim_final_write_has_begun(run->world) && !sim_intent_is_inferred(run->world);
             trigger->has_fired |= !is_late;
             trigger->has_fired_late |= is_late;
-            if (point->hold_ns && trigger->hold_ns > *point->hold_ns) {
+            if (point->hold_ns && trigger->hold_ns > *point->hold_ns && admits_hold(run, trigger, point)) {
                 *point->hold_ns = trigger->hold_ns;
             }
             struct occasion occasion = {.trigger = trigger, .member = point->machine, .point = point};
             sim_world_recorder(run->world)->triggering =
                 (struct sim_triggering){sim_world_now(run->world), point->machine, trigger->text};
             script_run_callback(run, call_at_point, &occasion);
+            if (point->verb == SIM_VERB_SITE && is_spent(trigger)) {
+                end_trigger(run, trigger);
+            }
         }
     }
 }
@@ -245,6 +294,21 @@ static const struct script_trigger_identity *identify(lua_State *lua, const stru
     return script_trigger_identify(lua, &key);
 }
 
+/* trigger:cancel(), whose upvalue is the trigger. */
+static int call_cancel(lua_State *lua)
+{
+    end_trigger(script_run_check(lua, "trigger:cancel()"), lua_touserdata(lua, lua_upvalueindex(1)));
+    return 0;
+}
+
+static void push_trigger(lua_State *lua, struct script_trigger *trigger)
+{
+    lua_createtable(lua, 0, 1);
+    lua_pushlightuserdata(lua, trigger);
+    lua_pushcclosure(lua, call_cancel, 1);
+    lua_setfield(lua, -2, "cancel");
+}
+
 struct at_options {
     uint64_t nth;
     uint64_t every;
@@ -277,8 +341,8 @@ int script_call_at(lua_State *lua)
         script_error(lua, "at: %s", error);
     }
     match.may_hold = options.hold_ns > 0;
-    if (match.may_hold && match.verb != SIM_VERB_FUNCTION) {
-        script_error(lua, "at: found hold with '%.100s', expected it only with before:func NAME", point);
+    if (match.may_hold && match.verb != SIM_VERB_FUNCTION && match.verb != SIM_VERB_SITE) {
+        script_error(lua, "at: found hold with '%.100s', expected it only with before:func NAME or a site", point);
     }
     if (!script_target(lua)->enable_point(run->world, &match)) {
         script_doom(lua, SCRIPT_INAPPLICABLE, "needs the injection point \"%.100s\", which %s does not offer",
@@ -304,15 +368,19 @@ int script_call_at(lua_State *lua)
     }
     trigger->identity = identify(lua, trigger);
     struct script_trigger **end = &run->triggers[match.verb];
-    while (*end) {
+    for (trigger->serial = 1; *end; trigger->serial++) {
         end = &(*end)->next;
     }
     *end = trigger;
+    if (match.verb == SIM_VERB_SITE) {
+        sim_site_watch(run->world, &match, watched_members(trigger), true);
+    }
     if (match.verb == SIM_VERB_ROLE) {
         script_leader_watch(run);
     }
     sim_world_points(run->world, on_point, run);
-    return 0;
+    push_trigger(lua, trigger);
+    return 1;
 }
 
 /* A scenario may watch for an event in order to assert or measure that it never happens, also in the callback. */

@@ -77,7 +77,7 @@ int script_process_may_exit(lua_State *lua, sim_machine_number member)
 }
 
 /* The stack has a table of the listed sites by name, and then their list. Inlining gives a line several sites. */
-static void append_site(void *context, const char *name, bool is_changed)
+static void append_site(void *context, const char *name, bool is_changed, bool receives)
 {
     lua_State *lua = context;
     int list = lua_gettop(lua);
@@ -93,6 +93,10 @@ static void append_site(void *context, const char *name, bool is_changed)
     if (is_changed) {
         lua_pushboolean(lua, true);
         lua_setfield(lua, -2, "changed");
+    }
+    if (receives) {
+        lua_pushboolean(lua, true);
+        lua_setfield(lua, -2, "receives");
     }
     lua_settop(lua, list);
 }
@@ -141,6 +145,21 @@ int script_hold_at(lua_State *lua, sim_machine_number machine)
         script_check_done(lua, call, sim_lock_site_hold(world, machine, hold.site, hold.hold_ns, hold.times));
     }
     return 0;
+}
+
+int script_release(lua_State *lua, sim_machine_number member)
+{
+    static const char call[] = "m:release(site)";
+    struct sim_world *world = world_of(lua, call);
+    const char *name = NULL;
+    if (!lua_isnoneornil(lua, 2)) {
+        name = script_check_text(lua, 2, call);
+    }
+
+    uint32_t count = 0;
+    script_check_done(lua, call, sim_holds_release(world, member, name, &count));
+    lua_pushinteger(lua, count);
+    return 1;
 }
 
 int script_cluster_reset(lua_State *lua)

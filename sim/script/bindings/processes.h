@@ -10,5 +10,6 @@ int script_process_signal(lua_State *lua, sim_machine_number machine, const char
 int script_process_may_exit(lua_State *lua, sim_machine_number member);
 int script_lock_sites(lua_State *lua, sim_machine_number member);
 int script_hold_at(lua_State *lua, sim_machine_number machine);
+int script_release(lua_State *lua, sim_machine_number member);
 
 #endif

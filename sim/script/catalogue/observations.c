@@ -136,6 +136,22 @@ static bool is_printed_later(enum sim_event_kind kind)
     return kind == SIM_EVENT_SEND || kind == SIM_EVENT_RECEIVE || is_line;
 }
 
+/* A note with a negative span ends a hold that much sooner than its first event has said. */
+static void shorten_hold(struct script_evidence *evidence, struct kept *release)
+{
+    uint64_t now_ns = release->event.time_ns;
+    uint64_t planned_ns = now_ns + (uint64_t)-release->span_ns;
+    release->span_ns = 0;
+    for (struct kept *kept = evidence->first; kept; kept = kept->next) {
+        bool can_be_hold = kept->event.kind == SIM_EVENT_FAULT || kept->event.kind == SIM_EVENT_NOTE;
+        if (can_be_hold && kept->event.machine == release->event.machine && kept->span_ns > 0 &&
+            kept->event.time_ns + (uint64_t)kept->span_ns == planned_ns) {
+            kept->span_ns = (int64_t)(now_ns - kept->event.time_ns);
+            return;
+        }
+    }
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct script_evidence *evidence = context;
@@ -169,6 +185,8 @@ static void take(void *context, const struct sim_event *event)
         kept->lease_id = event->fields[0];
     } else if (event->kind == SIM_EVENT_FAULT) {
         kept->fault = keep(evidence, event->text, KEY_BYTES);
+    } else if (event->kind == SIM_EVENT_NOTE && kept->span_ns < 0) {
+        shorten_hold(evidence, kept);
     }
 }
 

@@ -313,18 +313,22 @@ static int call_fault(lua_State *lua)
     return call_original(lua, (lua_KContext)injection, end_fault);
 }
 
+bool script_intercept_admits_fault(const struct script_intercept *intercept, const struct script_fault *fault)
+{
+    if (script_intercept_omits(intercept, fault) || is_new(intercept, fault)) {
+        return false;
+    }
+    script_intercept_record(intercept, fault);
+    return true;
+}
+
 bool script_intercept_admits(lua_State *lua, struct script_intercept *intercept, const char *method,
                              const char *text)
 {
     struct script_fault fault =
         identify(lua, intercept, script_run_check(lua, method), &(struct method){.name = method});
-    if (script_intercept_omits(intercept, &fault) || is_new(intercept, &fault)) {
-        return false;
-    }
-
     (void)snprintf(fault.text, sizeof fault.text, "%s", text);
-    script_intercept_record(intercept, &fault);
-    return true;
+    return script_intercept_admits_fault(intercept, &fault);
 }
 
 static int call_operation(lua_State *lua)

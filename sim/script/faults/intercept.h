@@ -18,6 +18,9 @@ void script_intercept_options(struct script_intercept *intercept, const struct s
  * static. */
 bool script_intercept_admits(lua_State *lua, struct script_intercept *intercept, const char *method,
                              const char *text);
+/* The same for a fault that the caller has identified and described. */
+bool script_intercept_admits_fault(const struct script_intercept *intercept,
+                                   const struct script_fault *fault);
 /* The two halves of that, for a fault that the script does not inject. */
 bool script_intercept_omits(const struct script_intercept *intercept, const struct script_fault *fault);
 void script_intercept_record(const struct script_intercept *intercept, const struct script_fault *fault);

@@ -15,7 +15,7 @@ enum { FIELDS_MAX = 64 };
 /* The address of a row is the key of its metatable in the registry. */
 static const struct {
     const char *noun;
-    const char *optional[7];
+    const char *optional[8];
 } kinds[SCRIPT_REPLY_COUNT] = {
     [SCRIPT_REPLY_PLAIN] = {"a reply", {NULL}},
     [SCRIPT_REPLY_LIST] = {"a list", {NULL}},
@@ -25,7 +25,7 @@ static const struct {
     [SCRIPT_REPLY_STATUS] = {"a status", {"leader"}},
     [SCRIPT_REPLY_EXEC] = {"a program's result", {NULL}},
     [SCRIPT_REPLY_HTTP] = {"an HTTP response", {"json"}},
-    [SCRIPT_REPLY_POINT] = {"an injection point", {"peer", "call", "step", "func", "path", "line"}},
+    [SCRIPT_REPLY_POINT] = {"an injection point", {"peer", "call", "step", "func", "site", "path", "line"}},
     [SCRIPT_REPLY_GRID] = {"a grid point", {NULL}},
     [SCRIPT_REPLY_ERROR] = {"an error", {"member"}},
 };

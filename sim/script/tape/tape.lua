@@ -144,7 +144,7 @@ local modes = {
       audit turn move_leader backup restore force_new_cluster exec http]],
   },
   member = {
-    act = "image may_exit lock_sites",
+    act = "image may_exit lock_sites release",
     call = "defrag",
   },
   client = {

@@ -4,6 +4,8 @@
 
 #include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
+#include "sim/server/host/active_holds.h"
+#include "sim/server/host/sites.h"
 #include "sim/server/state.h"
 #include "sim/world/programs/processes.h"
 
@@ -17,6 +19,7 @@ struct code {
     const struct server_binary *binary;
     struct symbols *symbols;
     struct linux_coverage coverage;
+    struct symbols_go_parking parking;
 };
 
 struct server_functions {
@@ -48,6 +51,7 @@ static struct server_functions *functions_of(struct server *server)
                 struct code *code = &functions->codes[functions->count++];
                 code->binary = &server->binaries.items[i];
                 code->symbols = symbols_read(code->binary->host_path);
+                code->parking = symbols_read_go_parking(code->binary->host_path);
             }
         }
     }
@@ -136,6 +140,10 @@ static bool entered(void *context, const char *name, uint64_t *hold_ns)
         (void)snprintf(text, sizeof text, "a goroutine is held for %.10g ms before %s",
                        (double)*hold_ns / 1e6, name);
         sim_note_held_goroutine(node->machine, *hold_ns);
+        server_active_hold_add(node,
+                               (struct server_active_hold){
+                                   .description = name, .name = name, .is_function = true, .is_go = true},
+                               *hold_ns);
         node->world->recorder.span_ns = (int64_t)*hold_ns;
         sim_emit_text(node->world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(text));
         node->world->recorder.span_ns = 0;
@@ -191,7 +199,8 @@ static const char *watch(struct server_functions *functions, const struct code *
                                                                                         : site->address,
                                                            .is_stack_check = site->stack_check != 0,
                                                            .name = function->name,
-                                                           .entered = entered})) {
+                                                           .entered = entered,
+                                                           .parking = server_go_parking(&code->parking)})) {
             return "a run can watch at most 64 functions";
         }
     }

@@ -4,6 +4,8 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/check/evidence.h"
+#include "sim/server/host/active_holds.h"
+#include "sim/server/host/site_points.h"
 #include "sim/server/host/sites.h"
 #include "sim/server/state.h"
 #include "sim/world/programs/application.h"
@@ -33,12 +35,6 @@ struct server_holds {
 };
 
 static struct server_holds *holds_of(struct server_node *node);
-
-/* A Go program may have no site of its own. */
-static bool lacks_lines(const struct symbols_lock_sites *sites)
-{
-    return sites->count == 0 && sites->yield_address == 0;
-}
 
 /* --- the kernel's questions --- */
 
@@ -74,8 +70,11 @@ static bool will_hold(void *context, const struct linux_site_state *state)
     (void)snprintf(text, sizeof text, "a %s is held for %.4g %s at %s", site->is_go ? "goroutine" : "thread",
                    length, unit, site->name);
     sim_lock_hold_begin(node->machine, state->hold.hold_ns, text);
+    server_active_hold_add(
+        node, (struct server_active_hold){.description = site, .name = site->name, .is_go = site->is_go},
+        state->hold.hold_ns);
     for (struct hold *hold = node->holds->items; hold < node->holds->items + node->holds->count; hold++) {
-        hold->is_reached |= server_site_is_named(site->name, hold->name);
+        hold->is_reached |= sim_site_is_named(site->name, hold->name);
     }
     return true;
 }
@@ -109,7 +108,8 @@ static bool visit_server(struct server_visit *visit, linux_code_visitor visitor)
         for (const struct server_binary *binary = binaries->items; binary < binaries->items + binaries->count;
              binary++) {
             visit->uses_calls =
-                !binary->is_tool && lacks_lines(server_sites_of_file(node->server, binary->host_path));
+                !binary->is_tool &&
+                server_sites_lack_lines(server_sites_of_file(node->server, binary->host_path));
             if (!binary->is_tool && visit->uses_calls == (round == 1) &&
                 linux_lock_sites_visit_one(node->kernel, binary->host_path, visitor, visit)) {
                 return true;
@@ -153,7 +153,8 @@ static void poll_code(void *context, const struct linux_code *code)
         const struct linux_code_site place = server_code_site(sites, slot);
         if (server_node_has_site(visit->node, site) && !site->is_plain &&
             linux_lock_site_poll(code, &place)) {
-            visit->visit(visit->context, site->name, base && !has_function(base, site->fingerprint));
+            visit->visit(visit->context, site->name, base && !has_function(base, site->fingerprint),
+                         site->after_address != 0);
         }
     }
 }
@@ -181,7 +182,7 @@ bool server_lock_sites_poll(struct sim_machine *machine, sim_lock_site_visitor v
         struct server_call_site *site = calls->items[slot];
         if (site->state.is_passed) {
             site->state.is_passed = false;
-            visit(context, site->description.name, false);
+            visit(context, site->description.name, false, false);
         }
     }
     return true;
@@ -244,7 +245,7 @@ static uint64_t duration_at(const struct hold *hold, const struct symbols_lock_s
     enum { PPM = 1000000, LENGTH_COUNT = 4 };
     const struct sim_lock_hold *wanted = &hold->wanted;
     if (wanted->share_ppm == 0) {
-        return server_site_is_named(site->name, hold->name) ? wanted->hold_ns : 0;
+        return sim_site_is_named(site->name, hold->name) ? wanted->hold_ns : 0;
     }
     uint64_t hash = hash_of(hold->salt, site->name);
 
@@ -281,30 +282,11 @@ static struct linux_hold rule_at(const struct server_node *node, const struct ho
         struct linux_hold){.rule = LINUX_HOLD_ONE_AT_A_TIME, .hold_ns = hold_ns, .times = hold->wanted.times};
 }
 
-static long line_of(const char *name)
-{
-    return strrchr(name, ':') ? strtol(strrchr(name, ':') + 1, NULL, 10) : 0;
-}
-
-/* A fix often moves the line by a few. */
-static void note_if_nearest(struct hold *hold, const char *site)
-{
-    char moved[SYMBOLS_SITE_NAME_BYTES + 32];
-    const char *colon = strrchr(hold->name, ':');
-    (void)snprintf(moved, sizeof moved, "%.*s:%ld", colon ? (int)(colon - hold->name) : 0, hold->name,
-                   line_of(site));
-    long wanted = line_of(hold->name);
-    if (server_site_is_named(site, moved) &&
-        (hold->nearest_line == 0 || labs(line_of(site) - wanted) < labs(hold->nearest_line - wanted))) {
-        hold->nearest_line = line_of(site);
-    }
-}
-
 static void apply(struct server_node *node, struct hold *hold, const struct linux_code *code)
 {
     const struct symbols_lock_sites *sites = server_sites_of(node->server, code);
-    bool names_call = strchr(hold->name, '@') && !strchr(hold->name, ':');
-    if (code->is_program && lacks_lines(sites) && (hold->wanted.share_ppm > 0 || names_call)) {
+    bool names_call = server_site_names_call(hold->name);
+    if (code->is_program && server_sites_lack_lines(sites) && (hold->wanted.share_ppm > 0 || names_call)) {
         linux_lock_sites_use_calls(code);
         hold->is_found = true;
     }
@@ -318,7 +300,7 @@ static void apply(struct server_node *node, struct hold *hold, const struct linu
             linux_lock_site_hold(code, &place, &rule);
             hold->is_found = true;
         } else if (hold->wanted.share_ppm == 0 && !hold->is_found && server_node_has_site(node, site)) {
-            note_if_nearest(hold, site->name);
+            server_site_note_if_nearest(site->name, hold->name, &hold->nearest_line);
         }
     }
 }
@@ -352,6 +334,7 @@ static void apply_lasting(void *context, const struct linux_code *code)
             apply(node, &node->holds->items[slot], code);
         }
     }
+    server_site_points_load(node, code);
 }
 
 static struct linux_site_state *find_call_site(void *context, const char *call, uint32_t number,
@@ -366,14 +349,30 @@ static struct linux_site_state *find_call_site(void *context, const char *call, 
             apply_to_call(node, hold, site);
         }
     }
+    if (is_new) {
+        site->state.is_point = server_site_is_point(node, site->description.name, false);
+    }
     return &site->state;
+}
+
+void server_holds_update_call_points(struct server_node *node)
+{
+    const struct server_call_sites *calls = calls_of(node);
+    for (uint32_t slot = 0; slot < calls->count; slot++) {
+        calls->items[slot]->state.is_point =
+            server_site_is_point(node, calls->items[slot]->description.name, false);
+    }
 }
 
 void server_holds_attach(struct server_node *node)
 {
+    if (!node->holds && sim_is_member(node->machine) && server_site_points_exist(node->world)) {
+        node->holds = sim_allocate(sizeof *node->holds);
+    }
     if (node->holds) {
-        linux_lock_sites_host(node->kernel, &(struct linux_site_host){node, apply_lasting, find_call_site,
-                                                                      announce, will_hold});
+        linux_lock_sites_host(node->kernel,
+                              &(struct linux_site_host){node, apply_lasting, find_call_site, announce,
+                                                        will_hold, server_site_point_reached});
     }
 }
 

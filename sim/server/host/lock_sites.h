@@ -15,8 +15,10 @@ void server_lock_sites_free(struct server *server);
 struct server_node;
 
 void server_holds_add(struct sim_machine *machine, const struct sim_lock_hold *wanted);
-/* Gives a new kernel the machine's lasting holds. */
+/* Gives a new kernel the machine's lasting holds, and the run's injection points at sites. */
 void server_holds_attach(struct server_node *node);
+/* Call after that, when those points have changed. */
+void server_holds_update_call_points(struct server_node *node);
 /* Halts the run if no program had a site that a hold names. */
 void server_holds_conclude(struct sim_world *world);
 void server_holds_free(struct server_node *node);

@@ -5,6 +5,7 @@
 #include "sim/server/apps/workspace.h"
 #include "sim/server/host/lock_sites.h"
 #include "sim/server/state.h"
+#include "sim/world/programs/processes.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -62,13 +63,47 @@ bool server_node_has_site(const struct server_node *node, const struct symbols_l
 struct linux_code_site server_code_site(const struct symbols_lock_sites *sites, uint32_t slot)
 {
     assert(slot < sites->count);
-    return (struct linux_code_site){sites->items[slot].address, sites->yield_address, &sites->items[slot]};
+    return (struct linux_code_site){.address = sites->items[slot].address,
+                                    .yield_address = sites->yield_address,
+                                    .description = &sites->items[slot],
+                                    .parking = server_go_parking(&sites->parking)};
 }
 
-bool server_site_is_named(const char *site, const char *name)
+struct linux_go_parking server_go_parking(const struct symbols_go_parking *parking)
 {
-    const char *slash = strchr(site, '/');
-    return strcmp(site, name) == 0 || (slash && strcmp(slash + 1, name) == 0);
+    return (struct linux_go_parking){.enter_address = parking->enter_address,
+                                     .exit_address = parking->exit_address,
+                                     .epilogue_address = parking->epilogue_address,
+                                     .saved_bytes = parking->saved_bytes};
+}
+
+/* A Go program may have no site of its own. */
+bool server_sites_lack_lines(const struct symbols_lock_sites *sites)
+{
+    return sites->count == 0 && sites->yield_address == 0;
+}
+
+bool server_site_names_call(const char *name)
+{
+    return strchr(name, '@') && !strchr(name, ':');
+}
+
+static long line_of(const char *name)
+{
+    return strrchr(name, ':') ? strtol(strrchr(name, ':') + 1, NULL, 10) : 0;
+}
+
+/* A fix often moves the line by a few. */
+void server_site_note_if_nearest(const char *site, const char *name, long *nearest_line)
+{
+    char moved[SYMBOLS_SITE_NAME_BYTES + 32];
+    const char *colon = strrchr(name, ':');
+    (void)snprintf(moved, sizeof moved, "%.*s:%ld", colon ? (int)(colon - name) : 0, name, line_of(site));
+    long wanted = line_of(name);
+    if (sim_site_is_named(site, moved) &&
+        (*nearest_line == 0 || labs(line_of(site) - wanted) < labs(*nearest_line - wanted))) {
+        *nearest_line = line_of(site);
+    }
 }
 
 const char *server_shortest_site_name(const struct server *server, const struct symbols_lock_site *site)
@@ -79,7 +114,7 @@ const char *server_shortest_site_name(const struct server *server, const struct 
         bool has_it = (uintptr_t)site - (uintptr_t)sites->items < sites->count * sizeof *site;
         for (uint32_t slot = 0; has_it && slot < sites->count; slot++) {
             const char *other = sites->items[slot].name;
-            if (server_site_is_named(other, slash + 1) && strcmp(other, site->name) != 0) {
+            if (sim_site_is_named(other, slash + 1) && strcmp(other, site->name) != 0) {
                 return site->name;
             }
         }

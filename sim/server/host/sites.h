@@ -16,8 +16,13 @@ bool server_node_has_site(const struct server_node *node, const struct symbols_l
 struct linux_code_site server_code_site(const struct symbols_lock_sites *sites, uint32_t slot);
 /* Without its folder, unless another folder of the same binary has a site with that file and line. */
 const char *server_shortest_site_name(const struct server *server, const struct symbols_lock_site *site);
-/* "api.go:780" also names the sites of that line in any folder. */
-bool server_site_is_named(const char *site, const char *name);
+/* Is it a name such as "futex@216"? */
+bool server_site_names_call(const char *name);
+/* Sets `nearest_line`, which starts at 0, if the site is in the named file and closer to the named line. */
+void server_site_note_if_nearest(const char *site, const char *name, long *nearest_line);
+/* Such a program has its sites after system calls. */
+bool server_sites_lack_lines(const struct symbols_lock_sites *sites);
+struct linux_go_parking server_go_parking(const struct symbols_go_parking *parking);
 
 struct server_call_site {
     struct symbols_lock_site description;

@@ -11,6 +11,7 @@
 #include "sim/server/state.h"
 
 #include "core/base/hash.h"
+#include "sim/server/host/active_holds.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
@@ -208,6 +209,7 @@ void server_kill(struct sim_machine *machine)
     server_command_release(&node->next);
     node->server->driver->ended(node);
     linux_kernel_kill_all(node->kernel);
+    server_active_holds_end(node);
     server_syncs_forget(node);
     server_tools_end(node, true);
     server_node_record_digest(node);

@@ -23,6 +23,7 @@
 #include "sim/server/apps/executions.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
+#include "sim/server/host/active_holds.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/host/lock_sites.h"
 #include "sim/server/kubernetes/network.h"
@@ -327,6 +328,7 @@ void server_node_boot(struct server_node *node)
 void server_node_free(struct server_node *node)
 {
     server_holds_free(node);
+    server_active_holds_free(node);
     server_test_results_release(&node->tests);
     server_tools_end(node, false);
     server_http_end(node, false);

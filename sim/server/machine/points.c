@@ -7,6 +7,7 @@
 #include "sim/linux/file_events.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/host/mounts.h"
+#include "sim/server/host/site_points.h"
 #include "sim/server/members/members.h"
 #include "sim/world/native.h"
 #include "sim/world/programs/print_point.h"
@@ -127,6 +128,9 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
 {
     struct server_run *run = world->target_state;
     const char *place = match->verb == SIM_VERB_FUNCTION ? "a function" : "a system call other than a sync";
+    if (match->verb == SIM_VERB_SITE) {
+        place = "a site";
+    }
     if (!is_native(match) && !sim_use_simulation(world, "an injection point at ", place)) {
         return true;
     }
@@ -139,6 +143,10 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
     }
     if (match->verb == SIM_VERB_FUNCTION) {
         server_functions_watch(world, match);
+        return true;
+    }
+    if (match->verb == SIM_VERB_SITE) {
+        server_site_point_check(world, match);
         return true;
     }
     bool is_derived = sim_is_print_call(match->call) || sim_is_request_call(match->call);

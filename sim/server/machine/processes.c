@@ -13,7 +13,9 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/linux/control.h"
+#include "sim/server/host/active_holds.h"
 #include "sim/server/host/lock_sites.h"
+#include "sim/server/host/site_points.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -258,4 +260,6 @@ const struct sim_process_host server_process_host = {.list = list,
                                                      .count = server_count_resource,
                                                      .poll_lock_sites = server_lock_sites_poll,
                                                      .hold_lock_site = server_lock_site_hold,
-                                                     .hold_in_all = server_holds_add};
+                                                     .hold_in_all = server_holds_add,
+                                                     .release_holds = server_active_holds_release,
+                                                     .watch_site = server_site_point_watch};

@@ -132,6 +132,72 @@ void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const ch
     world->recorder.span_ns = 0;
 }
 
+void sim_site_watch(struct sim_world *world, const struct sim_point_match *match, uint64_t members,
+                    bool is_on)
+{
+    if (!sim_world_can(world, SIM_CAN_NATIVE)) {
+        host_of(world)->watch_site(world, match, members, is_on);
+    }
+}
+
+const char *sim_holds_release(struct sim_world *world, sim_machine_number member, const char *name,
+                              uint32_t *count)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    const char *why = refuse_in_step(world, member);
+    *count = 0;
+    if (!why && machine->is_alive) {
+        *count = host_of(world)->release_holds(machine, name);
+    }
+    return why;
+}
+
+/* Returns when the machine's last timed fault ends, and at least the present. */
+static uint64_t end_recorded_hold(const struct sim_machine *machine, uint64_t planned_ns)
+{
+    struct sim_fault_record *record = machine->world->faults;
+    uint64_t latest_ns = machine->world->now_ns;
+    bool is_found = false;
+    for (struct sim_fault_entry *entry = record->entries; entry < record->entries + record->count; entry++) {
+        if (entry->machine != machine->number || sim_fault_row(entry->kind)->undo != SIM_UNDO_TIME) {
+            continue;
+        }
+        if (!is_found && entry->kind == SIM_KIND_LOCK_HOLD && entry->to_ns == planned_ns) {
+            entry->to_ns = machine->world->now_ns;
+            is_found = true;
+        }
+        if (entry->to_ns > latest_ns) {
+            latest_ns = entry->to_ns;
+        }
+    }
+
+    if (record->dropped_count > 0) { /* A fault that the record lacks may last as long. */
+        return planned_ns;
+    }
+    return latest_ns;
+}
+
+void sim_hold_cut_short(struct sim_machine *machine, const struct sim_hold_end *end)
+{
+    struct sim_world *world = machine->world;
+    assert(end->planned_ns > world->now_ns);
+    assert(end->latest_ns >= world->now_ns);
+    machine->held_until_ns = end->latest_ns;
+
+    if (end->is_fault) {
+        uint64_t faulty_until_ns = end_recorded_hold(machine, end->planned_ns);
+        if (machine->disturbed_ns == end->planned_ns) {
+            machine->disturbed_ns = faulty_until_ns;
+        }
+    }
+
+    if (end->text) {
+        world->recorder.span_ns = -(int64_t)(end->planned_ns - world->now_ns);
+        sim_emit_text(world, SIM_EVENT_NOTE, machine->number, NULL, base_bytes_of(end->text));
+        world->recorder.span_ns = 0;
+    }
+}
+
 const char *sim_process_allow_exit(struct sim_world *world, sim_machine_number member,
                                    const struct sim_process_choice *choice)
 {

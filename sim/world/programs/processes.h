@@ -4,6 +4,7 @@
 #ifndef SIM_WORLD_PROGRAMS_PROCESSES_H
 #define SIM_WORLD_PROGRAMS_PROCESSES_H
 
+#include "sim/world/point.h"
 #include "sim/world/world.h"
 
 struct sim_machine;
@@ -17,8 +18,9 @@ struct sim_process_choice {
 enum sim_resource { SIM_RESOURCE_DESCRIPTORS, SIM_RESOURCE_THREADS, SIM_RESOURCE_GOROUTINES };
 
 typedef void (*sim_process_visitor)(void *context, const char *command);
-/* `is_changed`: the base binary lacks the site's function, or has another version of it. */
-typedef void (*sim_lock_site_visitor)(void *context, const char *name, bool is_changed);
+/* `is_changed`: the base binary lacks the site's function, or has another version of it. `receives`: the site is a channel
+ * receive or a select, and has a point after it. */
+typedef void (*sim_lock_site_visitor)(void *context, const char *name, bool is_changed, bool receives);
 
 /* Which passes of a site wait. */
 enum sim_hold_passes {
@@ -53,6 +55,10 @@ struct sim_process_host {
     const char *(*hold_lock_site)(struct sim_machine *machine, const char *name, uint64_t hold_ns,
                                   uint32_t times);
     void (*hold_in_all)(struct sim_machine *machine, const struct sim_lock_hold *hold);
+    /* These two are as sim_holds_release and sim_site_watch. */
+    uint32_t (*release_holds)(struct sim_machine *machine, const char *name);
+    void (*watch_site)(struct sim_world *world, const struct sim_point_match *match, uint64_t members,
+                       bool is_on);
 };
 
 /* The command lines of a member's or application's processes, oldest first. */
@@ -80,6 +86,13 @@ uint32_t sim_connections_reset_any(struct sim_world *world, sim_machine_number m
 
 /* --- lock sites: the lines at which a Go program uses a mutex or a channel --- */
 
+enum { SIM_SITE_NAME_MAX = 95 };
+
+/* "api.go:780" also names the sites of that line in any folder. */
+bool sim_site_is_named(const char *site, const char *name);
+/* A name may lack the beginning of the function's, up to a separator. */
+bool sim_function_is_named(const char *function, const char *name);
+
 /* Visits those that the member's process has passed since the last call. `has_sites` is false if it is down, or no Go
  * program. */
 const char *sim_lock_sites_poll(struct sim_world *world, sim_machine_number member,
@@ -94,6 +107,23 @@ const char *sim_lock_site_hold_in_all(struct sim_world *world, sim_machine_numbe
 void sim_lock_hold_begin(struct sim_machine *machine, uint64_t hold_ns, const char *text);
 /* The checkers must also know of a hold at a failpoint, which does not count as a fault. */
 void sim_note_held_goroutine(struct sim_machine *machine, uint64_t hold_ns);
+
+/* Makes a site an injection point of some members, which are bits, or undoes one such call. Also allowed in a step. */
+void sim_site_watch(struct sim_world *world, const struct sim_point_match *match, uint64_t members,
+                    bool is_on);
+/* Lets those go on that a member holds at a site or function of this name, or for NULL all. Counts them. */
+const char *sim_holds_release(struct sim_world *world, sim_machine_number member, const char *name,
+                              uint32_t *count);
+
+struct sim_hold_end {
+    uint64_t planned_ns;
+    uint64_t latest_ns; /* The end of the machine's last hold, without the rest of this one. */
+    bool is_fault;      /* It began with sim_lock_hold_begin. */
+    const char *text;   /* For the trace; NULL if the process has ended. */
+};
+
+/* The target reports that a hold ends early, so that it excuses nothing from now on. */
+void sim_hold_cut_short(struct sim_machine *machine, const struct sim_hold_end *end);
 
 /* --- applications on a member's machine, which end and start with that member --- */
 

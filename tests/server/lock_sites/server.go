@@ -45,8 +45,8 @@ func main() {
 	time.Sleep(50 * time.Millisecond)
 	go repeat()
 	for total := 0; ; {
-		total += <-done
-		runtime.GC() // It must keep what only a held goroutine's registers refer to.
+		total += <-done // receive
+		runtime.GC()    // It must keep what only a held goroutine's registers refer to.
 		mutex.RLock()
 		if *counter < total {
 			panic("an increment was lost")
