@@ -35,6 +35,7 @@ faultline_sources(sim
         client/versions.c
         client/watches.c
         client/writes.c
+        clocks.c
         finding/anchor.c
         finding/cause.c
         finding/finding.c

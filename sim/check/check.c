@@ -2,6 +2,7 @@
 #include "sim/check/check.h"
 
 #include "sim/check/client/state.h"
+#include "sim/check/clocks.h"
 #include "sim/check/deferred.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/finding/harmless.h"
@@ -69,6 +70,7 @@ void check_free(struct check *check)
     check_finding_free(check->finding);
     check_finding_free(check->known_finding);
     free(check->facts);
+    check_clocks_free(check->clocks);
     free(check);
 }
 
@@ -90,7 +92,7 @@ void check_reset(struct check *check, const struct check_options *options)
     check_operations_free(check);
     check->damage[0] = '\0';
     check->subject = (struct check_subject){0};
-    check->frozen_ns = 0;
+    check_clocks_reset(check);
     check->has_disk = false;
     check->has_votes = false;
     memset(check->armed, 0, sizeof check->armed);

@@ -76,7 +76,7 @@ struct check_options {
     uint64_t heartbeat_ns;
     uint64_t election_ns;
     uint64_t tick_ns;
-    uint32_t drift_ppm;     /* The fastest drift a clock may have. */
+    uint32_t drift_ppm;     /* Any clock may drift this much at any time, besides what is reported. */
     uint32_t learners_max;  /* More of them no member takes in; 0: nobody says. */
     bool is_exceeded;       /* More fails than is promised: no progress. */
     bool is_lossy;          /* Synced data may be destroyed: loss is a metric. */
@@ -192,7 +192,8 @@ struct check_stop {
 void check_stopped(struct check *check, uint64_t now, uint32_t member, const struct check_stop *stop);
 /* From now on its drive says that syncs are done, and they are not. */
 void check_lie(struct check *check, uint64_t now, uint32_t member);
-/* A member's clock runs at another rate from now on, or stands still for a while. */
+/* Some member's clock drifts, or stands still for a while. These widen every bound for the rest of the run, so the
+ * simulation reports each clock's rate to clocks.h instead. */
 void check_drift(struct check *check, uint32_t drift_ppm);
 void check_freeze(struct check *check, uint64_t duration_ns);
 void check_identity(struct check *check, uint64_t now, uint32_t member, uint64_t cluster_id, raft_id id);

@@ -195,7 +195,7 @@ struct check {
     bool is_violated;
     struct check_violation known; /* Valid if muted != 0. */
     uint64_t muted;               /* Checkers that a known finding could trip. */
-    uint64_t frozen_ns; /* How long, all in all, clocks stood still. */
+    uint64_t frozen_ns;           /* The sum of check_freeze. Only clocks.c reads it. */
     bool has_disk;      /* Somebody's disk was told of: durability is judged. */
     bool has_votes;     /* Somebody voted for another: majorities are judged. */
     uint64_t armed[CHECK_COUNT];
@@ -233,6 +233,7 @@ struct check {
     struct check_ledger *ledger;
     struct check_rules *rules;      /* NULL until a server's driver reports to them. */
     struct check_deferred *deferred; /* The earliest first; or NULL. */
+    struct check_clocks *clocks;
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -61,6 +61,7 @@ faultline_sources(sim
         ending/stall_notes.c
         export.c
         faults/amounts.c
+        faults/clocks.c
         faults/counts.c
         faults/faults.c
         faults/link_owners.c

@@ -17,7 +17,6 @@ struct check_options sim_check_options(const struct sim_world *world, const stru
         .heartbeat_ns = own->heartbeat_ns,
         .election_ns = own->election_ns,
         .tick_ns = own->tick_ns,
-        .drift_ppm = world->options.drift_ppm,
         .learners_max = sim_world_can(world, SIM_CAN_RAFT_OPTIONS) ? own->learners_max : 0,
         .is_exceeded = world->options.tolerance_exceeded,
         .sees_compactions = true,

@@ -6,11 +6,12 @@
 #include "sim/check/verdict.h"
 #include "sim/disk/bandwidth.h"
 #include "sim/disk/chosen_files.h"
-#include "sim/world/client/operation.h"
 #include "sim/world/activity/activity.h"
+#include "sim/world/client/operation.h"
 #include "sim/world/disk_paths.h"
 #include "sim/world/ending/ending.h"
 #include "sim/world/ending/evidence/served.h"
+#include "sim/world/faults/clocks.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
@@ -244,7 +245,7 @@ static void clock_make(struct sim_machine *machine)
     int64_t drift_ppm = (int64_t)draw - (int64_t)world->options.drift_ppm;
     uint64_t offset_ns = sim_random_below(&random, UINT64_C(1000000000000));
     sim_clock_init(&machine->clock, world->now_ns, offset_ns, drift_ppm);
-    sim_amounts_note_clock(machine);
+    sim_machine_report_clock(machine);
 }
 
 /* Memory of an earlier machine of the same kind, or new. */

@@ -28,7 +28,7 @@ static void expect_oldest_kept(int64_t revision)
 {
     refuse(revision - 1);
     box_expect_silence();
-    cr_assert_not(box_is_exempt(""));
+    cr_assert_eq(box_is_exempt(""), box_is_exempt("ran on a fast clock"));
     refuse(revision);
     box_expect(CHECK_HISTORY, "automatic compaction must still retain it");
 }
@@ -37,6 +37,7 @@ Test(clients_retention, a_revision_stays_for_the_period_after_it_was_replaced)
 {
     check_retention(box.check, 21 * SECOND, 0);
     expect_oldest_kept(3);
+    cr_assert_not(box_is_exempt(""));
 }
 
 Test(clients_retention, a_fast_clock_shortens_the_period)
@@ -44,6 +45,7 @@ Test(clients_retention, a_fast_clock_shortens_the_period)
     check_retention(box.check, 21 * SECOND, 0);
     check_drift(box.check, 100000);
     expect_oldest_kept(4);
+    cr_assert(box_is_exempt("the retention of a revision ran on a fast clock"));
 }
 
 Test(clients_retention, the_shortest_retention_of_any_member_applies)

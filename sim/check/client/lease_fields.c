@@ -77,8 +77,7 @@ static bool must_be_listed(const struct reply *reply, const struct seen_lease *l
     const struct check_promise granted = {lease->grant.sent_ns, (uint64_t)ttl_s * CHECK_SECOND_NS};
     return is_known(reply, lease) && lease->revocations == 0 &&
            has_applied(reply, lease->grant, lease->grant_revision) &&
-           clients->now + check_lease_allowance_ns(clients->check, lease->requested_s) <
-               check_lease_earliest_end(clients, granted);
+           check_lease_must_last(clients, CHECK_BIT(LEASE), lease, granted, clients->now);
 }
 
 static void check_list(const struct reply *reply)

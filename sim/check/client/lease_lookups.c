@@ -4,10 +4,12 @@
 #include "sim/check/client/leases.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/client/roles.h"
+#include "sim/check/clocks.h"
 
 #include <inttypes.h>
 
-#define MILLION UINT64_C(1000000)
+/* A simulated program's clock runs a little ahead while it computes. */
+#define READING_ERROR_NS (CHECK_SECOND_NS / 1000)
 
 struct lookup {
     struct check_clients *clients;
@@ -63,12 +65,15 @@ static uint64_t seconds_ns(int64_t seconds)
 static void check_not_too_short(const struct lookup *lookup)
 {
     struct check_clients *clients = lookup->clients;
-    const struct check_promise left = {clients->now, seconds_ns(lookup->response->ttl_s) + CHECK_SECOND_NS};
     const struct check_promise promise = lookup->request->promise;
-    uint64_t end_ns = check_lease_earliest_end(clients, promise);
-    if (promise.ttl_ns > 0 && check_lease_earliest_end(clients, left) +
-                                      check_lease_allowance_ns(clients->check, lookup->lease->requested_s) <
-                                  end_ns) {
+    uint64_t left_ns = seconds_ns(lookup->response->ttl_s) + CHECK_SECOND_NS;
+    if (left_ns >= promise.ttl_ns) {
+        return;
+    }
+
+    const struct check_promise used = {promise.from_ns, promise.ttl_ns - left_ns};
+    if (check_lease_must_last(clients, CHECK_BIT(LEASE), lookup->lease, used, clients->now)) {
+        uint64_t end_ns = check_lease_earliest_end(clients, promise);
         struct check_finding *finding = lookup_finding(lookup, "remaining time too short");
         const char *renewal =
             check_add_renewal(clients, finding, lookup->lease, promise, lookup->request->renewal);
@@ -96,6 +101,25 @@ bool check_has_kept_leader(const struct check_clients *clients, const struct see
     return clients->role_changed_ns <= since->reply.sent_ns && clients->leader_term <= since->term;
 }
 
+/* Whether more time has passed on the leader's clock than the lease has lost since the earlier reply. */
+static bool has_counted_too_little(const struct lookup *lookup, const struct seen_countdown *earlier)
+{
+    struct check *check = lookup->clients->check;
+    uint64_t earlier_ns = seconds_ns(earlier->ttl_s) + CHECK_SECOND_NS;
+    uint64_t left_ns = seconds_ns(lookup->response->ttl_s);
+    if (left_ns == 0) {
+        return false; /* An expired lease waits for its revocation. */
+    }
+    if (left_ns > earlier_ns) {
+        return true;
+    }
+
+    const struct check_countdown counted =
+        check_leaders_countdown(check, earlier->reply.returned_ns, earlier_ns - left_ns + READING_ERROR_NS);
+    return check_countdown_must_be_over(check, CHECK_BIT(LEASE) & check->plan.black_box, CHECK_TIMED_LEASE,
+                                        counted, lookup->request->sent_ns);
+}
+
 /* Each new leader restarts the TTL and adds an election timeout, and spreads out the expiries of many leases.
  * Under one leader, only a renewal stops the countdown. */
 static void check_not_too_long(const struct lookup *lookup)
@@ -108,15 +132,12 @@ static void check_not_too_long(const struct lookup *lookup)
                        clients->grant_count * CHECK_REVOCATION_NS;
     bool is_counting = last->stamp != 0 && last->stamp < lookup->request->stamp &&
                        last->term == lookup->response->term && last->term == lookup->cluster->term &&
-                       check_has_kept_leader(clients, last) && check->options.drift_ppm < MILLION;
+                       check_has_kept_leader(clients, last);
+    bool is_too_long = seconds_ns(lookup->response->ttl_s) > most_ns;
     if (is_counting) {
-        uint64_t passed_ns = (lookup->request->sent_ns - last->reply.returned_ns) / MILLION *
-                             (MILLION - check->options.drift_ppm);
-        passed_ns = passed_ns > check->frozen_ns ? passed_ns - check->frozen_ns : 0;
-        uint64_t left_ns = seconds_ns(last->ttl_s) + CHECK_SECOND_NS;
-        most_ns = left_ns > passed_ns ? left_ns - passed_ns : 0;
+        is_too_long = has_counted_too_little(lookup, last);
     }
-    if (seconds_ns(lookup->response->ttl_s) <= most_ns) {
+    if (!is_too_long) {
         return;
     }
     struct check_finding *finding = lookup_finding(lookup, "remaining time too long");
@@ -172,14 +193,14 @@ static void check_keys(const struct lookup *lookup)
         }
     }
     /* A revocation deletes the keys before the lease. */
-    bool must_last = lease->revocations == 0 && lease->gone_ns == 0 &&
-                     clients->now + check_lease_allowance_ns(clients->check, lease->requested_s) <
-                         check_lease_earliest_end(clients, lookup->request->promise);
+    bool may_be_revoked = lease->revocations > 0 || lease->gone_ns != 0;
+    bool has_time_left = clients->now < lookup->request->promise.from_ns + lookup->request->promise.ttl_ns;
     struct seen_range all = check_seen_all(clients);
-    for (struct seen_key *key; must_last && (key = check_seen_next(&all));) {
+    for (struct seen_key *key; !may_be_revoked && has_time_left && (key = check_seen_next(&all));) {
         struct seen_version version = steady_version(lookup, key);
         if (version.has_lease && version.lease == lease->id && version.revision > lease->reused_revision &&
-            check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
+            check_table_find(&listed, key->number) == CHECK_TABLE_NONE &&
+            check_lease_must_last(clients, CHECK_BIT(LEASE), lease, lookup->request->promise, clients->now)) {
             report_key(lookup, key, &version, false);
         }
     }

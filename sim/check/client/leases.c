@@ -4,13 +4,13 @@
 #include "sim/check/client/leases.h"
 
 #include "sim/check/client/operands.h"
+#include "sim/check/clocks.h"
 #include "sim/check/evidence.h"
 #include "sim/check/lease_ends.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-#define MILLION UINT64_C(1000000)
 /* The final reads wait for a lease whose TTL ends this soon, unless an election could extend it for longer
  * than AWAITED_TTL_NS. */
 #define AWAITED_NS (10 * CHECK_SECOND_NS)
@@ -52,15 +52,19 @@ void check_leases_untrack(struct check_clients *clients, int64_t id)
     lease_of(clients, id)->is_shared = true;
 }
 
-/* The true time in which a clock at `rate_ppm` advances by `local_ns`. */
-static uint64_t true_duration(uint64_t local_ns, uint64_t rate_ppm)
-{
-    return local_ns / rate_ppm * MILLION + local_ns % rate_ppm * MILLION / rate_ppm;
-}
-
 uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise)
 {
-    return promise.from_ns + true_duration(promise.ttl_ns, MILLION + clients->check->options.drift_ppm);
+    const struct check *check = clients->check;
+    return check_countdown_earliest_end(check, check_lease_countdown(check, promise.from_ns, promise.ttl_ns));
+}
+
+bool check_lease_must_last(const struct check_clients *clients, uint64_t checkers,
+                           const struct seen_lease *lease, struct check_promise promise, uint64_t at_ns)
+{
+    struct check *check = clients->check;
+    return check_countdown_must_run(check, checkers & check->plan.black_box, CHECK_TIMED_LEASE,
+                                    check_lease_countdown(check, promise.from_ns, promise.ttl_ns),
+                                    at_ns + check_lease_allowance_ns(check, lease->requested_s));
 }
 
 bool check_leases_outlasts(struct check_clients *clients, int64_t id)
@@ -175,7 +179,7 @@ static void check_not_early(struct check_clients *clients, const char *rule, con
     int64_t margin_ns = (int64_t)gone_ns - (int64_t)end_ns;
     clients->lease_margin_ns = margin_ns < clients->lease_margin_ns ? margin_ns : clients->lease_margin_ns;
     check_clients_arm(clients, CHECK_LEASE);
-    if (gone_ns + check_lease_allowance_ns(check, lease->requested_s) < end_ns) {
+    if (check_lease_must_last(clients, CHECK_BIT(LEASE), lease, promise, gone_ns)) {
         report_early(clients, rule, lease, &ending);
     }
 }
@@ -193,12 +197,11 @@ const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, 
 {
     const struct seen_lease *lease = lease_of(clients, id);
     const struct check_generations *generations = clients->check->generations;
-    uint64_t allowance_ns = check_lease_allowance_ns(clients->check, lease->requested_s);
     if (!lease->cluster || !check_lease_is_tracked(clients, lease->cluster, lease) ||
         lease->cluster->generation < generations->newest ||
         lease->cluster->generation < generations->intact_from || lease->revocations > 0 ||
         lease->reused_stamp > stamp ||
-        clients->now + allowance_ns >= check_lease_earliest_end(clients, lease->promise)) {
+        !check_lease_must_last(clients, CHECK_BIT(LOCK), lease, lease->promise, clients->now)) {
         return NULL;
     }
     return lease->cluster;
@@ -596,13 +599,16 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
     }
     /* Each new leader restarts the TTL, and adds an election timeout. */
     uint64_t from_ns = cluster->term_ns > clients->final_ns ? cluster->term_ns : clients->final_ns;
-    uint64_t slowest_ppm = check->options.drift_ppm < MILLION ? MILLION - check->options.drift_ppm : 1;
-    uint64_t due_ns = from_ns + true_duration(ttl_ns + check->extremes.election_ns, slowest_ppm) +
-                      check->frozen_ns + clients->grant_count * CHECK_REVOCATION_NS + CHECK_GRACE_NS;
+    const struct check_countdown lifetime =
+        check_leaders_countdown(check, from_ns, ttl_ns + check->extremes.election_ns);
+    uint64_t grace_ns = clients->grant_count * CHECK_REVOCATION_NS + CHECK_GRACE_NS;
+    uint64_t due_ns = check_countdown_latest_end(check, lifetime) + grace_ns;
     clients->needs_final_round = true;
     check_clients_arm(clients, CHECK_LEASE);
     count_lateness(check, from_ns, lease->promise.ttl_ns, request->sent_ns);
-    if (request->sent_ns > due_ns) {
+    if (request->sent_ns > grace_ns &&
+        check_countdown_must_be_over(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE, lifetime,
+                                     request->sent_ns - grace_ns)) {
         struct check_finding *finding =
             check_clients_finding(clients, CHECK_LEASE, request->member, "lease did not expire");
         check_add_request(clients, finding, request,

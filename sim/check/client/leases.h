@@ -57,8 +57,12 @@ bool check_lease_is_tracked(const struct check_clients *clients, const struct se
 /* Checks the ids, granted TTLs and lists of a successful reply, before leases.c learns from it. */
 void check_lease_fields(struct check_clients *clients, const struct seen_cluster *cluster,
                         const struct seen_request *request, const struct wire_response *response);
-/* In true time, on the fastest clock. */
+/* In true time, on the fastest clock that may count it. */
 uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise);
+/* Whether the promise forbids the lease to have ended by `at_ns`. If only a fast clock permits that, `checkers` get an
+ * exemption. */
+bool check_lease_must_last(const struct check_clients *clients, uint64_t checkers,
+                           const struct seen_lease *lease, struct check_promise promise, uint64_t at_ns);
 /* Adds the operands and the witness of a grant or renewal. Returns a clause that describes it. */
 const char *check_add_renewal(struct check_clients *clients, struct check_finding *finding,
                               const struct seen_lease *lease, struct check_promise promise,

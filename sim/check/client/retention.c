@@ -5,8 +5,7 @@
  * settings are unknown needs an exemption. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/state.h"
-
-#define MILLION UINT64_C(1000000)
+#include "sim/check/clocks.h"
 
 static void shorten(uint64_t *retention, uint64_t other)
 {
@@ -39,8 +38,15 @@ static uint64_t earliest_creation_ns(const struct seen_cluster *cluster, int64_t
 static bool is_old_enough(const struct check_clients *clients, const struct seen_cluster *cluster,
                           int64_t revision)
 {
-    uint64_t shortest_ns = clients->retained_ns / (MILLION + clients->check->options.drift_ppm) * MILLION;
-    return clients->retained_ns != 0 && clients->now - earliest_creation_ns(cluster, revision) >= shortest_ns;
+    struct check *check = clients->check;
+    if (clients->retained_ns == 0) {
+        return false;
+    }
+
+    const struct check_countdown period =
+        check_leaders_countdown(check, earliest_creation_ns(cluster, revision), clients->retained_ns);
+    uint64_t checkers = (CHECK_BIT(HISTORY) | CHECK_BIT(WATCH)) & check->plan.black_box;
+    return !check_countdown_must_run(check, checkers, CHECK_TIMED_RETENTION, period, clients->now);
 }
 
 static bool has_enough_successors(const struct check_clients *clients, const struct seen_cluster *cluster,
@@ -58,8 +64,8 @@ static bool is_kept(struct check_clients *clients, const struct seen_cluster *cl
         (cluster->generation != 0 && !cluster->parent)) {
         return false;
     }
-    if (revision <= 0 || revision == INT64_MAX || is_old_enough(clients, cluster, revision + 1) ||
-        has_enough_successors(clients, cluster, revision + 1)) {
+    if (revision <= 0 || revision == INT64_MAX || has_enough_successors(clients, cluster, revision + 1) ||
+        is_old_enough(clients, cluster, revision + 1)) {
         return false;
     }
     if (clients->has_unobserved_compactions) {

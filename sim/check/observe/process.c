@@ -1,5 +1,6 @@
 /* Observations of processes, disks and clocks: starts, exits and faults. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/clocks.h"
 #include "sim/check/generations.h"
 #include "sim/check/ledger.h"
 #include "sim/check/liveness/survival.h"
@@ -11,6 +12,7 @@ void check_start(struct check *check, uint64_t now, uint32_t number, uint32_t in
         check_last_pass(check);
     }
     check_generations_started(check, number);
+    check_clocks_see_start(check, number);
     struct check_member *member = check_member(check, number);
     check_arm(check, CHECK_ASSERTION);
     member->is_up = true;
@@ -50,7 +52,7 @@ void check_asks_first(struct check *check, uint32_t number)
 
 void check_down(struct check *check, uint64_t now, uint32_t number, bool power)
 {
-    (void)now;
+    check_clocks_see_role(check, now, number, false);
     struct check_member *member = check_member(check, number);
     if (power && member->is_lied_to && member->identity) {
         check_loss_suffered(member);
@@ -63,6 +65,7 @@ void check_down(struct check *check, uint64_t now, uint32_t number, bool power)
 
 void check_stopped(struct check *check, uint64_t now, uint32_t number, const struct check_stop *stop)
 {
+    check_clocks_see_role(check, now, number, false);
     struct check_member *member = check_member(check, number);
     if (sees(check, CHECK_SEES_EXIT_REASON)) {
         if (stop->end == MEMBER_END_REMOVED) {
@@ -107,16 +110,4 @@ void check_lie(struct check *check, uint64_t now, uint32_t number)
     check_generations_disk_lost(check, number, false);
     (void)now;
     check_member(check, number)->is_lied_to = true;
-}
-
-void check_drift(struct check *check, uint32_t drift_ppm)
-{
-    if (check->options.drift_ppm < drift_ppm) {
-        check->options.drift_ppm = drift_ppm;
-    }
-}
-
-void check_freeze(struct check *check, uint64_t duration_ns)
-{
-    check->frozen_ns += duration_ns;
 }

@@ -1,6 +1,7 @@
 /* Passes changes of a member's Raft state and durable records to the checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/roles.h"
+#include "sim/check/clocks.h"
 #include "sim/check/observe/filter.h"
 #include "sim/check/raft/log.h"
 #include "sim/check/raft/persisted.h"
@@ -12,6 +13,7 @@ void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_ro
                 raft_id leader)
 {
     check_clients_role(check, now, role, term);
+    check_clocks_see_role(check, now, number, role == RAFT_LEADER);
     if (!sees(check, CHECK_SEES_RAFT_STATE)) {
         return;
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/service/lease.h"
 
+#include "sim/check/clocks.h"
+#include "sim/check/service/lease_checkpoint.h"
 #include "sim/check/service/revocation.h"
 #include "sim/check/state.h"
 
@@ -28,6 +30,7 @@ void check_lease_release(struct check_lease *lease)
     check_table_release(&lease->table);
     free(lease->records);
     free(lease->revocations);
+    free(lease->checkpoints);
     *lease = (struct check_lease){0};
 }
 
@@ -49,6 +52,7 @@ void check_lease_reset(struct check_lease *lease)
     lease->margin_ns = INT64_MAX;
     lease->inherited = 0;
     lease->revocation_count = 0;
+    lease->checkpoint_count = 0;
 }
 
 static struct check_lease_record *find(const struct check_lease *lease, int64_t id)
@@ -79,26 +83,23 @@ static uint64_t ttl_ns(int64_t ttl_s)
     return (uint64_t)(ttl_s < TTL_MAX_S ? ttl_s : TTL_MAX_S) * SECOND_NS;
 }
 
-/* The least true time in which a member's clock can advance by `local_ns`. */
-static uint64_t soonest(const struct check *check, uint64_t local_ns)
-{
-    uint64_t rate = MILLION + check->options.drift_ppm;
-    return local_ns / rate * MILLION + local_ns % rate * MILLION / rate;
-}
-
-/* The most. */
-static uint64_t latest(const struct check *check, uint64_t local_ns)
-{
-    uint64_t drift = check->options.drift_ppm < MILLION / 2 ? check->options.drift_ppm : MILLION / 2;
-    uint64_t rate = MILLION - drift;
-    return local_ns / rate * MILLION + local_ns % rate * MILLION / rate + 1;
-}
-
-/* The instant before which what was promised must not go. A clock may have been set
- * to run faster since the promise was made. */
+/* The instant before which what was promised must not go. */
 static uint64_t end_of(const struct check *check, struct check_promise promise)
 {
-    return promise.ttl_ns == 0 ? 0 : promise.from_ns + soonest(check, promise.ttl_ns);
+    if (promise.ttl_ns == 0) {
+        return 0;
+    }
+    return check_countdown_earliest_end(check, check_lease_countdown(check, promise.from_ns, promise.ttl_ns));
+}
+
+/* Whether the lease's end at `gone_ns` breaks the promise. */
+static bool is_early(struct check *check, const struct check_lease_record *record,
+                     struct check_promise promise, uint64_t gone_ns)
+{
+    return promise.ttl_ns > 0 &&
+           check_countdown_must_run(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE,
+                                    check_lease_countdown(check, promise.from_ns, promise.ttl_ns),
+                                    gone_ns + check_lease_allowance_ns(check, record->ttl_s));
 }
 
 static struct check_promise promise_of(const struct check_lease_record *record)
@@ -106,18 +107,25 @@ static struct check_promise promise_of(const struct check_lease_record *record)
     return (struct check_promise){record->promised_ns, record->promised_ttl_ns};
 }
 
+/* What the newest primary's promotion has given the lease, unless it was renewed since. */
+static struct check_promise extension_of(const struct check_lease *lease,
+                                         const struct check_lease_record *record)
+{
+    if (!record->is_extended || record->ttl_s <= 0) {
+        return (struct check_promise){0, 0};
+    }
+    int64_t ttl_s = record->extended_s > 0 ? record->extended_s : record->ttl_s;
+    return (struct check_promise){lease->promoted_ns, lease->extension_ns + ttl_ns(ttl_s)};
+}
+
 /* Before which instant the lease must not go, by the last renewal that a client
- * knows of and by the newest primary's promotion, unless renewed since. */
+ * knows of and by the newest primary's promotion. */
 static uint64_t lower_bound(const struct check *check, const struct check_lease *lease,
                             const struct check_lease_record *record)
 {
     uint64_t bound = end_of(check, promise_of(record));
-    if (record->is_extended && record->ttl_s > 0) {
-        int64_t ttl_s = record->extended_s > 0 ? record->extended_s : record->ttl_s;
-        uint64_t extended = lease->promoted_ns + soonest(check, lease->extension_ns + ttl_ns(ttl_s));
-        bound = bound < extended ? extended : bound;
-    }
-    return bound;
+    uint64_t extended = end_of(check, extension_of(lease, record));
+    return bound < extended ? extended : bound;
 }
 
 bool check_lease_lasts(const struct check *check, uint64_t now, const struct check_cluster *cluster,
@@ -208,7 +216,8 @@ static void revoked(struct check *check, uint64_t now, struct check_member *memb
     if (margin < lease->margin_ns) {
         lease->margin_ns = margin;
     }
-    if (now + check_lease_allowance_ns(check, record->ttl_s) < bound) {
+    if (is_early(check, record, promise_of(record), now) ||
+        is_early(check, record, extension_of(lease, record), now)) {
         check_found(check, cluster, CHECK_LEASE, now, member->number,
                     "lease ended early: lease %" PRIx64
                     " was revoked at %s, expected it to last until %s (renewed at %s, TTL %" PRId64 " s)",
@@ -217,21 +226,60 @@ static void revoked(struct check *check, uint64_t now, struct check_member *memb
     }
 }
 
-/* By when a lease that nobody renews any more is gone, with a working leader. */
-static uint64_t upper_bound(const struct check *check, const struct check_lease *lease,
-                            const struct check_lease_record *record, uint32_t pending)
+/* The longest that a lease lasts without a further renewal, with a working leader. */
+static struct check_countdown lifetime_of(const struct check *check, const struct check_lease *lease,
+                                          const struct check_lease_record *record, uint32_t pending)
 {
-    uint64_t from = record->renewed_ns;
-    if (from < lease->promoted_ns + lease->extension_ns) {
-        from = lease->promoted_ns + lease->extension_ns;
-    }
     /* A promotion that has counted from a checkpoint gives the rest alone. */
     bool is_rest = record->is_extended && record->extended_s > 0;
     int64_t minimum_s = check->extremes.minimum_ttl_high_s; /* A restart may have raised it. */
     int64_t whole_s = record->ttl_long_s > minimum_s ? record->ttl_long_s : minimum_s;
     uint64_t rest = ttl_ns(is_rest ? record->extended_s : whole_s) + SCAN_MS * MILLION +
                     pending * SECOND_NS / REVOKED_A_SECOND + SLACK_S * SECOND_NS;
-    return from + latest(check, rest) + check->frozen_ns;
+
+    const struct check_countdown renewed = check_leaders_countdown(check, record->renewed_ns, rest);
+    const struct check_countdown extended =
+        check_leaders_countdown(check, lease->promoted_ns, lease->extension_ns + rest);
+    bool is_renewal_later = record->renewed_ns > lease->promoted_ns + lease->extension_ns;
+    if (is_renewal_later &&
+        check_countdown_latest_end(check, renewed) >= check_countdown_latest_end(check, extended)) {
+        return renewed;
+    }
+    return extended;
+}
+
+static uint64_t upper_bound(const struct check *check, const struct check_lease *lease,
+                            const struct check_lease_record *record, uint32_t pending)
+{
+    return check_countdown_latest_end(check, lifetime_of(check, lease, record, pending));
+}
+
+/* Whether a leader has worked for long enough since the countdown's end to have acted on it. Its retries are timed by
+ * the same clock. `late_work_ns` keeps the leader's work at that end. */
+static bool is_overdue(struct check *check, uint64_t now, const struct check_lease *lease,
+                       enum check_timed timed, struct check_countdown countdown, uint64_t *late_work_ns)
+{
+    uint64_t true_end_ns = countdown.from_ns + countdown.duration_ns;
+    if (now <= true_end_ns) {
+        *late_work_ns = UINT64_MAX;
+        return false;
+    }
+    if (*late_work_ns == UINT64_MAX) {
+        *late_work_ns = lease->work_ns;
+    }
+
+    uint64_t worked_ns = lease->work_ns - *late_work_ns;
+    if (worked_ns <= LOST_ATTEMPTS_S * SECOND_NS) {
+        return false;
+    }
+
+    /* The time in which the leader did not work counts for nothing, but its clock may have lost any of it. */
+    uint64_t idle_ns = 0;
+    if (now - true_end_ns > worked_ns) {
+        idle_ns = now - true_end_ns - worked_ns;
+    }
+    countdown.duration_ns += idle_ns + LOST_ATTEMPTS_S * SECOND_NS;
+    return check_countdown_must_be_over(check, CHECK_BIT(LEASE), timed, countdown, now);
 }
 
 /* Are more leases due than are revoked at once, and one after the other ends? */
@@ -255,16 +303,17 @@ static void judge_note(struct check *check, uint64_t now, struct check_member *m
                        struct check_lease_record *record)
 {
     const struct check_lease *lease = &member->cluster->lease;
-    uint64_t due =
-        record->noted_ns + latest(check, NOTE_S * SECOND_NS) + SLACK_S * SECOND_NS + check->frozen_ns;
+    const struct check_countdown interval =
+        check_leaders_countdown(check, record->noted_ns, (NOTE_S + SLACK_S) * SECOND_NS);
     bool is_extended = record->is_extended && record->extended_s > 0;
     uint64_t left_from = record->renewed_ns > lease->promoted_ns ? record->renewed_ns : lease->promoted_ns;
-    uint64_t end = left_from + soonest(check, ttl_ns(is_extended ? record->extended_s : record->ttl_s));
-    if (now <= due || end <= due) {
+    uint64_t end =
+        check_countdown_earliest_end(check, check_leaders_countdown(check, left_from,
+                                                                    ttl_ns(is_extended ? record->extended_s
+                                                                                       : record->ttl_s)));
+    if (end <= check_countdown_latest_end(check, interval)) {
         record->unnoted_work_ns = UINT64_MAX;
-    } else if (record->unnoted_work_ns == UINT64_MAX) {
-        record->unnoted_work_ns = lease->work_ns;
-    } else if (lease->work_ns - record->unnoted_work_ns > LOST_ATTEMPTS_S * SECOND_NS) {
+    } else if (is_overdue(check, now, lease, CHECK_TIMED_CHECKPOINT, interval, &record->unnoted_work_ns)) {
         check_found(check, member->cluster, CHECK_LEASE, now, lease->primary,
                     "checkpoint overdue: lease %" PRIx64
                     " lasts until %s, but its remaining TTL has not been checkpointed since %s",
@@ -292,12 +341,11 @@ static void sweep(struct check *check, uint64_t now, struct check_member *member
         if (check->options.is_lease_noted) {
             judge_note(check, now, member, record);
         }
-        uint64_t due = upper_bound(check, lease, record, pending);
-        if (now <= due || is_queueing) {
+        const struct check_countdown lifetime = lifetime_of(check, lease, record, pending);
+        if (is_queueing) {
             record->late_work_ns = UINT64_MAX;
-        } else if (record->late_work_ns == UINT64_MAX) {
-            record->late_work_ns = lease->work_ns;
-        } else if (lease->work_ns - record->late_work_ns > LOST_ATTEMPTS_S * SECOND_NS) {
+        } else if (is_overdue(check, now, lease, CHECK_TIMED_LEASE, lifetime, &record->late_work_ns)) {
+            uint64_t due = check_countdown_latest_end(check, lifetime);
             check_found(check, member->cluster, CHECK_LEASE, now, lease->primary,
                         "lease did not expire: lease %" PRIx64
                         " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64 " s)",
@@ -324,9 +372,16 @@ void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *c
     }
     for (uint32_t slot = 0; slot < lease->count; slot++) {
         const struct check_lease_record *record = &lease->records[slot];
-        uint64_t due = record->is_present ? upper_bound(check, lease, record, pending) : UINT64_MAX;
-        if (now > due && now - due > check->calm.rest.answer_ns &&
-            check_calm_is_prompt(check, due - SLACK_S * SECOND_NS)) {
+        if (!record->is_present) {
+            continue;
+        }
+        const struct check_countdown lifetime = lifetime_of(check, lease, record, pending);
+        uint64_t true_due = lifetime.from_ns + lifetime.duration_ns;
+        bool is_late = now > true_due + check->calm.rest.answer_ns &&
+                       check_countdown_must_be_over(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE, lifetime,
+                                                    now - check->calm.rest.answer_ns);
+        uint64_t due = check_countdown_latest_end(check, lifetime);
+        if (is_late && check_calm_is_prompt(check, due - SLACK_S * SECOND_NS)) {
             check_found(check, cluster, CHECK_LEASE, now, lease->primary,
                         "lease did not expire: lease %" PRIx64
                         " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64
@@ -371,6 +426,35 @@ static void note_work(struct check *check, uint64_t now, struct check_member *me
     }
 }
 
+static void record_checkpoint(struct check_lease *lease, struct check_lease_record *record, raft_index index,
+                              int64_t remaining_s)
+{
+    if (lease->checkpoint_count == lease->checkpoint_capacity) {
+        lease->checkpoint_capacity = check_grown(lease->checkpoint_capacity, lease->checkpoint_count + 1);
+        lease->checkpoints =
+            check_resize(lease->checkpoints, lease->checkpoint_capacity, sizeof lease->checkpoints[0]);
+    }
+    lease->checkpoints[lease->checkpoint_count++] =
+        (struct check_lease_checkpoint){.id = record->id, .index = index, .remaining_s = remaining_s};
+    record->remaining_s = remaining_s;
+}
+
+/* Gives each adopted lease its remainder at `index`. The parent's later checkpoints and renewals are lost. */
+static void adopt_checkpoints(struct check_lease *lease, const struct check_lease *parent, raft_index index)
+{
+    for (uint32_t slot = 0; slot < parent->checkpoint_count; slot++) {
+        const struct check_lease_checkpoint *checkpoint = &parent->checkpoints[slot];
+        struct check_lease_record *record = find(lease, checkpoint->id);
+        const struct check_lease_record *before = find(parent, checkpoint->id);
+        assert(before);
+
+        bool is_of_this_grant = checkpoint->index >= before->granted;
+        if (checkpoint->index <= index && is_of_this_grant && record && record->is_present) {
+            record_checkpoint(lease, record, 0, checkpoint->remaining_s);
+        }
+    }
+}
+
 void check_lease_adopt(struct check_lease *lease, const struct check_lease *parent, raft_index index,
                        uint64_t now)
 {
@@ -382,22 +466,23 @@ void check_lease_adopt(struct check_lease *lease, const struct check_lease *pare
             continue;
         }
         struct check_lease_record *record = make(lease, before->id);
-        bool is_shorter = before->remaining_s > 0 && before->remaining_s < before->ttl_s;
         record->is_present = true;
         record->is_free |= before->is_free;
         record->renewed_ns = now;
         record->noted_ns = now;
-        record->ttl_s = is_shorter ? before->remaining_s : before->ttl_s;
+        record->ttl_s = before->ttl_s;
         record->ttl_long_s = before->ttl_long_s;
     }
+    adopt_checkpoints(lease, parent, index);
 }
 
-static void written_down(const struct check_lease *lease, uint64_t now, const struct wire_request *request)
+static void written_down(struct check_lease *lease, uint64_t now, raft_index index,
+                         const struct wire_request *request)
 {
     for (uint32_t slot = 0; slot < request->checkpoint_count; slot++) {
         struct check_lease_record *record = find(lease, request->checkpoint_leases[slot]);
         if (record) {
-            record->remaining_s = request->checkpoint_remaining_s[slot];
+            record_checkpoint(lease, record, index, request->checkpoint_remaining_s[slot]);
             record->noted_ns = now;
         }
     }
@@ -418,7 +503,7 @@ void check_lease_apply(struct check *check, uint64_t now, struct check_member *m
     } else if (request->kind == WIRE_LEASE_REVOKE) {
         revoked(check, now, member, entry->index, request->lease);
     } else if (request->kind == WIRE_LEASE_CHECKPOINT) {
-        written_down(lease, now, request);
+        written_down(lease, now, entry->index, request);
     }
 }
 
@@ -443,7 +528,7 @@ void check_lease_inherit(const struct check *check, uint64_t now, struct check_m
         record->gone_ns = now;
         lease->inherited = entry->index;
     } else if (request->kind == WIRE_LEASE_CHECKPOINT) {
-        written_down(lease, now, request);
+        written_down(lease, now, entry->index, request);
     }
 }
 
@@ -568,8 +653,7 @@ static void promised(struct check *check, uint64_t now, uint32_t client, const s
                     " with a request sent at %s, but it was revoked at %s",
                     check_client_number(client), (uint64_t)id, check_seconds(check, call->invoke_ns),
                     check_seconds(check, record->gone_ns));
-    } else if (record->gone_ns >= call->invoke_ns &&
-               record->gone_ns + check_lease_allowance_ns(check, record->ttl_s) < bound) {
+    } else if (record->gone_ns >= call->invoke_ns && is_early(check, record, promise, record->gone_ns)) {
         check_found(check, cluster, CHECK_LEASE, now, client,
                     "lease ended early: lease %" PRIx64
                     " was revoked at %s, but the TTL acknowledged to client %" PRIu32 " lasts until %s",
@@ -597,7 +681,7 @@ static void denied(struct check *check, uint64_t now, uint32_t client, const str
     }
     uint64_t bound = end_of(check, call->lease);
     check_arm(check, CHECK_LEASE);
-    if (now + check_lease_allowance_ns(check, record->ttl_s) < bound) {
+    if (is_early(check, record, call->lease, now)) {
         check_found(check, cluster, CHECK_LEASE, now, client,
                     "lease ended early: client %" PRIu32 " was told at %s that there is no lease %" PRIx64
                     ", expected it to last until %s",

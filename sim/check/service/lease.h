@@ -1,6 +1,5 @@
 /* Leases in true time: none is gone before its time, each goes in the end.
- * Integer arithmetic in ns; a drift of rho ppm makes x ns of a member's clock pass
- * in x / (1 + rho) true ns at the soonest, and in x / (1 - rho) at the latest. */
+ * sim/check/clocks.h converts a duration on the leaders' clocks to true time. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_SERVICE_LEASE_H
 #define SIM_CHECK_SERVICE_LEASE_H
@@ -60,12 +59,15 @@ struct check_lease {
     struct check_revocation *revocations;
     uint32_t revocation_count;
     uint32_t revocation_capacity;
+    struct check_lease_checkpoint *checkpoints; /* In the order of the log. */
+    uint32_t checkpoint_count;
+    uint32_t checkpoint_capacity;
 };
 
 void check_lease_release(struct check_lease *lease);
 void check_lease_reset(struct check_lease *lease);
-/* The cluster begins from a backup of `parent` at `index`: with the leases of then, for
- * their full time, as far as they are known; who was promised what is forgotten. */
+/* The cluster begins from a backup of `parent` at `index`: with the leases and checkpoints
+ * of then, as far as they are known; who was promised what is forgotten. */
 void check_lease_adopt(struct check_lease *lease, const struct check_lease *parent, raft_index index,
                        uint64_t now);
 /* An entry took effect for the first time; `proposal` may be NULL. */

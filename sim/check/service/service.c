@@ -2,6 +2,7 @@
 #include "sim/check/service/service.h"
 
 #include "core/base/hash.h"
+#include "sim/check/clocks.h"
 #include "sim/check/state.h"
 
 #include <inttypes.h>
@@ -271,15 +272,18 @@ static bool is_voter(const struct check_member *member)
     return slot < voters->count;
 }
 
-/* Assumes the fastest clock of the run. */
-static bool is_too_soon(const struct check *check, uint64_t waited_ns)
+/* The leader times a forwarded request too. */
+static bool is_too_soon(struct check *check, uint64_t now, const struct check_member *member,
+                        uint64_t since_ns)
 {
-    return waited_ns / 1000 * (1000000 + check->options.drift_ppm) / 1000000 <
-           REQUEST_TIME_S * UINT64_C(1000000);
+    struct check_countdown timeout =
+        check_leaders_countdown(check, since_ns, REQUEST_TIME_S * UINT64_C(1000000000));
+    check_countdown_include(&timeout, member->number);
+    return check_countdown_must_run(check, CHECK_BIT(REFUSAL), CHECK_TIMED_TIMEOUT, timeout, now);
 }
 
 /* Returns why the error is invalid, or NULL. */
-static const char *why_invalid(const struct check *check, uint64_t now, const struct check_member *member,
+static const char *why_invalid(struct check *check, uint64_t now, const struct check_member *member,
                                const struct check_question *pending, const struct wire_response *response)
 {
     uint32_t about = subjects[response->status];
@@ -291,8 +295,8 @@ static const char *why_invalid(const struct check *check, uint64_t now, const st
     case BASE_TIMEOUT_LEADER_FAIL:
     case BASE_TIMEOUT_CONNECTION_LOST:
     case BASE_TIMEOUT_LEADER_TRANSFER:
-        return is_too_soon(check, now - pending->since_ns) ? "the request had waited for less than 5 s"
-                                                           : NULL;
+        return is_too_soon(check, now, member, pending->since_ns) ? "the request had waited for less than 5 s"
+                                                                  : NULL;
     case BASE_NOT_LEADER:
         return now > pending->since_ns ? "it had already started the leadership transfer" : NULL;
     case BASE_NO_LEADER: /* An external core may drop proposals. */

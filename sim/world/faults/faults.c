@@ -9,6 +9,7 @@
 #include "sim/world/faults/record.h"
 #include "sim/world/faults/tear.h"
 #include "sim/world/faults/text.h"
+#include "sim/world/faults/turns.h"
 #include "sim/world/network/pipeline.h"
 #include "sim/world/programs/application.h"
 
@@ -165,6 +166,7 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
         return sim_refuse(world, "%s is paused already", machine->name);
     }
     sim_emit(world, SIM_EVENT_PAUSE, member, NULL);
+    sim_turn_see_pause(world, member);
     sim_fault_begin(machine, SIM_KIND_PAUSE);
     sim_cover(machine, SIM_FAULT_PAUSE);
     if (sim_is_member(machine)) {
@@ -433,75 +435,6 @@ const char *sim_member_slow(struct sim_world *world, sim_machine_number member, 
     if (thousandths != SIM_USUAL_PACE) {
         sim_cover(machine, SIM_FAULT_SLOW);
     }
-    return NULL;
-}
-
-/* Timers lie at true instants of local ones: look at them again. */
-static void clock_changed(struct sim_machine *machine, const char *words)
-{
-    struct sim_world *world = machine->world;
-    sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
-    world->recorder.span_ns = 0;
-    sim_amounts_note_clock(machine);
-    sim_cover(machine, SIM_FAULT_CLOCK);
-    sim_machine_changed(machine, SIM_CHANGE_CLOCK);
-    bool has_timers = !machine->disk || sim_world_can(world, SIM_CAN_INTERNALS);
-    if (has_timers && machine->is_alive && !machine->is_paused) {
-        if (sim_is_member(machine)) {
-            sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, world->now_ns);
-        }
-        sim_timer_set(machine, &machine->due_timer, SIM_ITEM_DUE, world->now_ns);
-    }
-}
-
-const char *sim_machine_drift(struct sim_world *world, sim_machine_number number, int64_t drift_ppm)
-{
-    struct sim_machine *machine = sim_machine_at(world, number);
-    sim_clock_set_drift(&machine->clock, world->now_ns, drift_ppm);
-    if (sim_is_member(machine)) {
-        check_drift(world->check, (uint32_t)(drift_ppm < 0 ? -drift_ppm : drift_ppm));
-    }
-    char words[SIM_FAULT_WORDS];
-    sim_fault_set(world, SIM_KIND_DRIFT, number, 0, drift_ppm != 0);
-    sim_drift_words(drift_ppm, words);
-    clock_changed(machine, words);
-    return NULL;
-}
-
-const char *sim_machine_freeze(struct sim_world *world, sim_machine_number number, uint64_t duration_ns)
-{
-    struct sim_machine *machine = sim_machine_at(world, number);
-    sim_clock_freeze(&machine->clock, world->now_ns, duration_ns);
-    if (sim_is_member(machine)) {
-        check_freeze(world->check, duration_ns);
-    }
-    char words[SIM_FAULT_WORDS];
-    sim_fault_begin_for(machine, SIM_KIND_FREEZE, duration_ns);
-    sim_shift_words("clock freezes for", (int64_t)duration_ns, words);
-    clock_changed(machine, words);
-    return NULL;
-}
-
-const char *sim_machine_skew(struct sim_world *world, sim_machine_number number, int64_t skew_ns)
-{
-    struct sim_machine *machine = sim_machine_at(world, number);
-    sim_fault_set(world, SIM_KIND_SKEW, number, 0, skew_ns != machine->clock.wall_offset_ns);
-    machine->clock.wall_offset_ns = skew_ns;
-    char words[SIM_FAULT_WORDS];
-    sim_shift_words("wall clock is off by", skew_ns, words);
-    clock_changed(machine, words);
-    return NULL;
-}
-
-const char *sim_machine_jump(struct sim_world *world, sim_machine_number number, int64_t jump_ns)
-{
-    struct sim_machine *machine = sim_machine_at(world, number);
-    sim_fault_set(world, SIM_KIND_SKEW, number, 0, jump_ns != 0);
-    machine->clock.wall_offset_ns += jump_ns; /* The wall clock only: no member asks it. */
-    char words[SIM_FAULT_WORDS];
-    sim_shift_words("wall clock jumps by", jump_ns, words);
-    world->recorder.span_ns = jump_ns;
-    clock_changed(machine, words);
     return NULL;
 }
 

@@ -74,17 +74,32 @@ static void remove_claim(struct sim_link_owners *owners, uint32_t slot)
             (owners->claim_count - slot) * sizeof *owners->claims);
 }
 
+/* Returns claim_count if the current owner has no such claim. */
+static uint32_t own_claim(const struct sim_link_owners *owners, uint32_t from, uint32_t to,
+                          enum sim_link_aspect aspect)
+{
+    for (uint32_t slot = 0; slot < owners->claim_count; slot++) {
+        if (owners->claims[slot].owner == owners->current &&
+            covers(&owners->claims[slot], from, to, aspect)) {
+            return slot;
+        }
+    }
+    return owners->claim_count;
+}
+
 void sim_link_claim(struct sim_world *world, uint32_t from, uint32_t to, enum sim_link_aspect aspect)
 {
     struct sim_link_owners *owners = owners_of(world);
     assert(aspect == SIM_LINK_CUT || aspect == SIM_LINK_HOLD);
-    for (uint32_t slot = 0; slot < owners->claim_count; slot++) {
-        if (owners->claims[slot].owner == owners->current &&
-            covers(&owners->claims[slot], from, to, aspect)) {
-            return;
-        }
+    if (own_claim(owners, from, to, aspect) == owners->claim_count) {
+        add_claim(owners, (struct sim_link_claim){.from = from, .to = to, .aspects = aspect});
     }
-    add_claim(owners, (struct sim_link_claim){.from = from, .to = to, .aspects = aspect});
+}
+
+bool sim_link_owner_holds(const struct sim_world *world, uint32_t from, uint32_t to)
+{
+    const struct sim_link_owners *owners = owners_of(world);
+    return own_claim(owners, from, to, SIM_LINK_HOLD) < owners->claim_count;
 }
 
 void sim_link_drop_claims(struct sim_world *world, uint32_t from, uint32_t to, enum sim_link_aspect aspect)
@@ -283,6 +298,13 @@ static void end_claim(struct sim_world *world, uint32_t slot)
         reconnect(world, claim.from, claim.to);
     } else {
         sim_release_link(world, claim.from, claim.to);
+    }
+}
+
+void sim_link_owner_release(struct sim_world *world, uint32_t from, uint32_t to)
+{
+    if (sim_link_owner_holds(world, from, to)) {
+        end_claim(world, own_claim(owners_of(world), from, to, SIM_LINK_HOLD));
     }
 }
 

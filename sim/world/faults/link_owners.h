@@ -1,7 +1,7 @@
 /* Which fault has cut, held or slowed each link, so that one fault can end while the others stay.
  *
- * An owner is the number of one c:inject. The scenario's direct calls have the owner 0. A link stays cut or held
- * until its last owner ends. Settings are layers: the scenario's at the bottom, and each owner's on top in the order
+ * An owner is the number of one c:inject, or the turns. The scenario's direct calls have the owner 0. A link stays cut
+ * or held until its last owner ends. Settings are layers: the scenario's at the bottom, and each owner's on top in the order
  * of injection. A link without settings of the scenario's follows the network, also under an owner's layer. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_FAULTS_LINK_OWNERS_H
@@ -10,6 +10,8 @@
 #include "sim/world/options.h"
 
 struct sim_world;
+
+#define SIM_LINK_OWNER_TURNS UINT32_MAX
 
 /* What an owner can claim of a link. These are bits. */
 enum sim_link_aspect {
@@ -37,6 +39,10 @@ void sim_link_owner_heal(struct sim_world *world);
 
 /* The current owner has cut or held the link. */
 void sim_link_claim(struct sim_world *world, uint32_t from, uint32_t to, enum sim_link_aspect aspect);
+/* Does the current owner hold the link? */
+bool sim_link_owner_holds(const struct sim_world *world, uint32_t from, uint32_t to);
+/* Ends the current owner's hold of the link, if it has one. */
+void sim_link_owner_release(struct sim_world *world, uint32_t from, uint32_t to);
 /* The link's cut or hold has ended for all owners. */
 void sim_link_drop_claims(struct sim_world *world, uint32_t from, uint32_t to, enum sim_link_aspect aspect);
 

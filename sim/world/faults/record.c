@@ -125,6 +125,12 @@ static struct sim_fault_entry *find_open(const struct sim_world *world, enum sim
     return NULL;
 }
 
+bool sim_fault_is_set(const struct sim_world *world, enum sim_fault_kind kind, uint32_t machine,
+                      uint32_t peer)
+{
+    return find_open(world, kind, machine, peer) != NULL;
+}
+
 /* A lost volume includes a wipe, and a lost node a power loss. */
 static bool is_part_of_another(const struct sim_world *world, const struct sim_fault_entry *part)
 {
@@ -148,7 +154,7 @@ static void count_in_summary(struct sim_world *world, enum sim_fault_kind kind)
 {
     struct sim_fault_record *record = world->faults;
     uint32_t owner = record->link_owners.current;
-    if (owner == 0) {
+    if (owner == 0 || owner == SIM_LINK_OWNER_TURNS) {
         sim_count_kind(world, kind);
     } else if (owner > record->counted_owners[kind]) {
         record->counted_owners[kind] = owner;

@@ -75,6 +75,8 @@ void sim_fault_begin_for(struct sim_machine *machine, enum sim_fault_kind kind, 
  * network if both are. Does nothing if the fault is in that state already. */
 void sim_fault_set(struct sim_world *world, enum sim_fault_kind kind, uint32_t machine, uint32_t peer,
                    bool is_on);
+bool sim_fault_is_set(const struct sim_world *world, enum sim_fault_kind kind, uint32_t machine,
+                      uint32_t peer);
 /* The scenario's own partition replaces all earlier cuts. `groups` is as for sim_partition. */
 void sim_fault_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count);
 /* Ends the faults that are undone in this way: those of one machine, or all if `machine` is 0. An owner of links

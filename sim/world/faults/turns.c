@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/world/faults/clocks.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/link_hold.h"
@@ -29,8 +30,9 @@ struct taken_turn {
 struct sim_turns {
     struct taken_turn *items;
     uint32_t count, capacity;
-    uint64_t paused; /* By a turn, as bits. */
-    uint32_t slowed; /* A member, or 0. */
+    uint64_t paused;               /* By a turn, as bits. */
+    uint32_t slowed;               /* A member, or 0, */
+    struct sim_drift drift_before; /* and what the turn gives back to it. */
     bool has_pivot_heard;
     uint64_t activity[SIM_MEMBERS_MAX + 1][SIM_TURN_STEP_KINDS];
 };
@@ -57,7 +59,9 @@ static void as_part_of_turn(struct sim_world *world, void (*inject)(struct sim_w
     uint64_t serial = record->amounts.serial;
 
     world->recorder.triggering = (struct sim_triggering){world->now_ns, 0, sim_turn_trigger};
+    uint32_t outer_owner = sim_link_owner_switch(world, SIM_LINK_OWNER_TURNS);
     inject(world, current_turn(world));
+    (void)sim_link_owner_switch(world, outer_owner);
     world->recorder.triggering = outer;
 
     for (uint32_t slot = entry_count; slot < record->count; slot++) {
@@ -72,14 +76,22 @@ static void as_part_of_turn(struct sim_world *world, void (*inject)(struct sim_w
 
 static void open_pair(struct sim_world *world, struct taken_turn *turn, uint32_t a, uint32_t b)
 {
-    bool is_held = sim_link_of(world, a, b)->is_held || sim_link_of(world, b, a)->is_held;
-    if (is_held && turn->plan.loses_messages) {
-        uint32_t count = sim_link_drop_held(world, a, b) + sim_link_drop_held(world, b, a);
+    bool holds_there = sim_link_owner_holds(world, a, b);
+    bool holds_back = sim_link_owner_holds(world, b, a);
+    if ((holds_there || holds_back) && turn->plan.loses_messages) {
+        uint32_t count = 0;
+        if (holds_there) {
+            count += sim_link_drop_held(world, a, b);
+        }
+        if (holds_back) {
+            count += sim_link_drop_held(world, b, a);
+        }
         count += sim_connections_reset_any(world, a, b);
         turn->has_lost_messages |= count > 0;
     }
-    sim_release_link(world, a, b);
-    sim_release_link(world, b, a);
+
+    sim_link_owner_release(world, a, b);
+    sim_link_owner_release(world, b, a);
 }
 
 static void set_links(struct sim_world *world, struct taken_turn *turn)
@@ -117,16 +129,17 @@ static void set_machines(struct sim_world *world, struct taken_turn *turn)
     }
 
     if (turn->plan.slows_pivot) {
+        turns->drift_before = sim_machine_drift_of(world, turn->plan.pivot);
+        (void)sim_machine_drift(world, turn->plan.pivot, SLOW_CLOCK_PPM);
         turns->slowed = turn->plan.pivot;
-        (void)sim_machine_drift(world, turns->slowed, SLOW_CLOCK_PPM);
     }
 }
 
 static void restore_clock(struct sim_world *world, struct taken_turn *turn)
 {
     assert(world->faults->turns->slowed == turn->plan.pivot);
-    (void)sim_machine_drift(world, turn->plan.pivot, 0);
-    world->faults->turns->slowed = 0;
+    sim_machine_set_drift(world, turn->plan.pivot, world->faults->turns->drift_before);
+    assert(world->faults->turns->slowed == 0);
 }
 
 static void cut_pivot_off(struct sim_world *world, struct taken_turn *turn)
@@ -175,8 +188,29 @@ void sim_turn_admit_pivot(struct sim_world *world)
 
 void sim_turn_restore_clock(struct sim_world *world)
 {
-    if (world->faults->turns->slowed != 0) {
+    const struct sim_turns *turns = world->faults->turns;
+    if (turns->slowed == 0) {
+        return;
+    }
+
+    if (turns->drift_before.is_fault) { /* The scenario's fault goes on, under its own name. */
+        restore_clock(world, current_turn(world));
+    } else {
         as_part_of_turn(world, restore_clock);
+    }
+}
+
+void sim_turn_see_pause(struct sim_world *world, uint32_t machine)
+{
+    if (world->faults->turns && machine <= SIM_MEMBERS_MAX) {
+        world->faults->turns->paused &= ~bit_of(machine);
+    }
+}
+
+void sim_turn_see_drift(struct sim_world *world, uint32_t machine)
+{
+    if (world->faults->turns && world->faults->turns->slowed == machine) {
+        world->faults->turns->slowed = 0;
     }
 }
 

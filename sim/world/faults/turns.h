@@ -40,6 +40,10 @@ bool sim_turn_has_reached_step(const struct sim_world *world);
 /* Counts all syncs or sends of these members since the first turn, whether they were steps or not. */
 uint64_t sim_turn_activity(const struct sim_world *world, uint64_t members, enum sim_turn_step kind);
 
+/* A pause or a drift that begins later replaces that of a turn, which then leaves it alone. */
+void sim_turn_see_pause(struct sim_world *world, uint32_t machine);
+void sim_turn_see_drift(struct sim_world *world, uint32_t machine);
+
 /* A server's host reports these for members, before the sync or the send takes effect. */
 void sim_turn_see_sync(struct sim_world *world, uint32_t member);
 void sim_turn_see_transfer(struct sim_world *world, uint32_t machine, uint32_t peer, bool is_sent);
