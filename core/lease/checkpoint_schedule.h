@@ -9,7 +9,11 @@
  * The lease's earlier schedule applies again, but not before `retry_ns`. */
 void lease_checkpoint_dropped(struct lease_lessor *lessor, int64_t id, uint64_t retry_ns);
 
-/* The caller has applied a checkpoint of 0. Periodic checkpoints resume, even if no renewal follows. */
+/* The caller has proposed the checkpoint of 0 that lease_renew has requested. */
+void lease_checkpoint_reset_proposed(struct lease_lessor *lessor, int64_t id);
+
+/* The caller has applied a checkpoint of 0. After the last one in flight, periodic checkpoints resume, even if no
+ * renewal follows. */
 void lease_checkpoints_resume(struct lease_lessor *lessor, int64_t id, uint64_t now_ns);
 
 #endif

@@ -21,22 +21,67 @@ uint64_t lease_seconds_ns(int64_t seconds)
     return (uint64_t)seconds > LEASE_FOREVER / SECOND_NS ? LEASE_FOREVER : (uint64_t)seconds * SECOND_NS;
 }
 
-static void schedule_checkpoint(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns)
+static uint64_t rest_ns(const struct lease *lease)
 {
-    uint64_t expiry_ns = lease->expiry_ns;
-    uint64_t checkpoint_ns = lease_add_ns(now_ns, CHECKPOINT_INTERVAL_NS);
-    if (!lessor->options.checkpoints || expiry_ns == LEASE_FOREVER || expiry_ns <= checkpoint_ns) {
-        checkpoint_ns = LEASE_FOREVER;
-    }
-    lease_queue_set(lessor, LEASE_CHECKPOINT, lease, checkpoint_ns);
+    return lease_seconds_ns(lease->remaining_s > 0 ? lease->remaining_s : lease->ttl_s);
 }
 
-void lease_expire_at(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns, uint64_t expiry_ns)
+/* As in etcd's scheduleCheckpointIfNeeded, a promotion's extension does not count as a part of the lease. */
+static uint64_t next_checkpoint_ns(const struct lease_lessor *lessor, const struct lease *lease,
+                                   uint64_t now_ns)
+{
+    bool is_long = lease->expiry_ns != LEASE_FOREVER && rest_ns(lease) > CHECKPOINT_INTERVAL_NS;
+    if (!lessor->options.checkpoints || !is_long) {
+        return LEASE_FOREVER;
+    }
+    return lease_add_ns(now_ns, CHECKPOINT_INTERVAL_NS);
+}
+
+static void set_expiry(struct lease_lessor *lessor, struct lease *lease, uint64_t expiry_ns)
 {
     assert(lessor->is_primary);
     lease->expiry_ns = expiry_ns;
     lease_queue_set(lessor, LEASE_EXPIRY, lease, expiry_ns);
-    schedule_checkpoint(lessor, lease, now_ns);
+}
+
+void lease_expire_at(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns, uint64_t expiry_ns)
+{
+    set_expiry(lessor, lease, expiry_ns);
+    lease->checkpoint_held_ns = LEASE_FOREVER;
+    lease->reset_count = 0;
+    lease_queue_set(lessor, LEASE_CHECKPOINT, lease, next_checkpoint_ns(lessor, lease, now_ns));
+}
+
+static void suspend_checkpoints(struct lease_lessor *lessor, struct lease *lease)
+{
+    lease->checkpoint_undo_ns = lease->queue_ns[LEASE_CHECKPOINT];
+    if (lease->checkpoint_undo_ns != LEASE_FOREVER) {
+        lease->checkpoint_held_ns = lease->checkpoint_undo_ns;
+    }
+    lease_queue_set(lessor, LEASE_CHECKPOINT, lease, LEASE_FOREVER);
+}
+
+/* A renewal does not postpone a checkpoint. A periodic one must not get behind a checkpoint of 0 that is still in
+ * flight, since a renewal that waits for the latter would not notice it. */
+static void resume_checkpoints(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns)
+{
+    bool is_suspended = lease->queue_ns[LEASE_CHECKPOINT] == LEASE_FOREVER;
+    if (!is_suspended || lease->reset_count > 0) {
+        return;
+    }
+
+    uint64_t due_ns = next_checkpoint_ns(lessor, lease, now_ns);
+    if (lease->checkpoint_held_ns < due_ns) {
+        due_ns = lease->checkpoint_held_ns;
+    }
+    lease->checkpoint_held_ns = LEASE_FOREVER;
+
+    /* The renewals that have waited come first. */
+    uint64_t next_scan_ns = lease_add_ns(now_ns, lessor->options.scan_interval_ns);
+    if (due_ns < next_scan_ns) {
+        due_ns = next_scan_ns;
+    }
+    lease_queue_set(lessor, LEASE_CHECKPOINT, lease, due_ns);
 }
 
 enum base_status lease_renew(struct lease_lessor *lessor, int64_t id, uint64_t now_ns, int64_t *ttl_s)
@@ -53,8 +98,7 @@ enum base_status lease_renew(struct lease_lessor *lessor, int64_t id, uint64_t n
     }
     if (lease->remaining_s > 0 || lease->has_checkpoint_out) {
         /* No other checkpoint may come between the caller's and this renewal. */
-        lease->checkpoint_undo_ns = lease->queue_ns[LEASE_CHECKPOINT];
-        lease_queue_set(lessor, LEASE_CHECKPOINT, lease, LEASE_FOREVER);
+        suspend_checkpoints(lessor, lease);
         return BASE_UNAVAILABLE;
     }
     /* After a promotion the expiry may be later than a whole TTL from now; what
@@ -63,7 +107,8 @@ enum base_status lease_renew(struct lease_lessor *lessor, int64_t id, uint64_t n
     if (expiry_ns < lease->expiry_ns) {
         expiry_ns = lease->expiry_ns;
     }
-    lease_expire_at(lessor, lease, now_ns, expiry_ns);
+    set_expiry(lessor, lease, expiry_ns);
+    resume_checkpoints(lessor, lease, now_ns);
     *ttl_s = lease->ttl_s;
     return BASE_OK;
 }
@@ -71,11 +116,6 @@ enum base_status lease_renew(struct lease_lessor *lessor, int64_t id, uint64_t n
 bool lease_is_primary(const struct lease_lessor *lessor)
 {
     return lessor->is_primary;
-}
-
-static uint64_t rest_ns(const struct lease *lease)
-{
-    return lease_seconds_ns(lease->remaining_s > 0 ? lease->remaining_s : lease->ttl_s);
 }
 
 /* Leases that would fall within one second beyond three quarters of the revoke
@@ -251,17 +291,29 @@ void lease_checkpoint_dropped(struct lease_lessor *lessor, int64_t id, uint64_t 
     }
 
     if (due_ns < lease->expiry_ns) {
+        lease->checkpoint_held_ns = LEASE_FOREVER;
         lease_queue_set(lessor, LEASE_CHECKPOINT, lease, due_ns);
     }
+}
+
+void lease_checkpoint_reset_proposed(struct lease_lessor *lessor, int64_t id)
+{
+    struct lease *lease = lease_find(lessor, id);
+    assert(lessor->is_primary && lease);
+    lease->reset_count++;
 }
 
 void lease_checkpoints_resume(struct lease_lessor *lessor, int64_t id, uint64_t now_ns)
 {
     struct lease *lease = lease_find(lessor, id);
-    bool is_suspended = lessor->is_primary && lease && lease->queue_ns[LEASE_CHECKPOINT] == LEASE_FOREVER;
-    if (is_suspended) {
-        schedule_checkpoint(lessor, lease, now_ns);
+    if (!lessor->is_primary || !lease) {
+        return;
     }
+
+    if (lease->reset_count > 0) { /* Without fencing, an earlier primary may have proposed it. */
+        lease->reset_count--;
+    }
+    resume_checkpoints(lessor, lease, now_ns);
 }
 
 enum base_status lease_checkpoint(struct lease_lessor *lessor, int64_t id, int64_t remaining_s)

@@ -26,6 +26,8 @@ struct lease {
     size_t queue_slot[LEASE_QUEUE_COUNT];
     uint8_t id_bytes[LEASE_ID_BYTES]; /* Big-endian: the map's order is the ids'. */
     uint64_t checkpoint_undo_ns;      /* When a checkpoint was due before the last one was requested. */
+    uint64_t checkpoint_held_ns; /* When the one that a renewal has suspended is due, or LEASE_FOREVER. */
+    uint32_t reset_count;        /* Checkpoints of 0 that this primary has proposed, and not applied. */
 };
 
 /* A key of a lease; in the lease's map and in the lessor's. */
@@ -68,7 +70,7 @@ struct lease *lease_queue_first(const struct lease_lessor *lessor, enum lease_qu
 void lease_queue_clear(struct lease_lessor *lessor, enum lease_queue_kind kind);
 void lease_queue_release(struct lease_lessor *lessor, enum lease_queue_kind kind);
 
-/* Primary: the lease expires then, and its checkpoint is planned from now. */
+/* Primary: the lease expires then, and its first checkpoint is planned from now. */
 void lease_expire_at(struct lease_lessor *lessor, struct lease *lease, uint64_t now_ns, uint64_t expiry_ns);
 
 #endif

@@ -102,7 +102,12 @@ static bool find_or_propose_reset(struct member *member, int64_t lease, uint64_t
 
     const int64_t remaining_s = 0;
     *proposal = member->proposals.first + member->proposals.count;
-    return propose_checkpoints(member, &lease, &remaining_s, 1);
+    if (!propose_checkpoints(member, &lease, &remaining_s, 1)) {
+        return false;
+    }
+
+    lease_checkpoint_reset_proposed(member->lessor.lessor, lease);
+    return true;
 }
 
 /* The remaining TTL in the log must not outlive a renewal, so the primary first resets it to 0.

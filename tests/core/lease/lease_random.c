@@ -28,6 +28,7 @@ struct twin_lease {
     bool is_expiring;
     bool has_checkpoint_out;
     uint64_t checkpoint_ns;
+    uint64_t held_ns; /* Of the checkpoint that a renewal has suspended; 0 none. */
 };
 
 struct world {
@@ -83,13 +84,31 @@ static uint64_t seconds(int64_t count)
     return (uint64_t)count * SECOND_NS;
 }
 
+static uint64_t rest_ns(const struct twin_lease *lease);
+
+static uint64_t next_checkpoint_ns(const struct world *world, const struct twin_lease *lease)
+{
+    return rest_ns(lease) > checkpoint_interval_ns ? world->now_ns + checkpoint_interval_ns : LEASE_FOREVER;
+}
+
 static void set_expiry(struct world *world, struct twin_lease *lease, uint64_t expiry_ns)
 {
     lease->expiry_ns = expiry_ns;
     lease->found_again_ns = expiry_ns;
-    lease->checkpoint_ns = expiry_ns > world->now_ns + checkpoint_interval_ns
-                               ? world->now_ns + checkpoint_interval_ns
-                               : LEASE_FOREVER;
+    lease->checkpoint_ns = next_checkpoint_ns(world, lease);
+    lease->held_ns = 0;
+}
+
+/* A renewal postpones no checkpoint by more than a scan. */
+static void resume_checkpoints(struct world *world, struct twin_lease *lease)
+{
+    if (lease->checkpoint_ns != LEASE_FOREVER) {
+        return;
+    }
+    uint64_t due_ns = lease->held_ns != 0 ? lease->held_ns : LEASE_FOREVER;
+    due_ns = due_ns < next_checkpoint_ns(world, lease) ? due_ns : next_checkpoint_ns(world, lease);
+    lease->checkpoint_ns = due_ns > world->now_ns + SECOND_NS / 2 ? due_ns : world->now_ns + SECOND_NS / 2;
+    lease->held_ns = 0;
 }
 
 static int64_t random_ttl(struct world *world)
@@ -156,6 +175,7 @@ static void maybe_drop_checkpoint(struct world *world, int64_t id, uint64_t due_
     struct twin_lease *lease = &world->leases[id];
     if (due_ns < lease->expiry_ns && retry_ns < lease->expiry_ns) {
         lease->checkpoint_ns = due_ns > retry_ns ? due_ns : retry_ns;
+        lease->held_ns = 0;
     }
 }
 
@@ -174,6 +194,7 @@ static void step_renew(struct world *world)
     assert(status == expected);
     if (status == BASE_UNAVAILABLE && !is_over) {
         uint64_t due_ns = lease->checkpoint_ns;
+        lease->held_ns = due_ns != LEASE_FOREVER ? due_ns : lease->held_ns;
         lease->checkpoint_ns = LEASE_FOREVER;
         maybe_drop_checkpoint(world, id, due_ns);
     }
@@ -182,7 +203,9 @@ static void step_renew(struct world *world)
     }
     assert(ttl_s == lease->ttl_s);
     lease->promise_ns = world->now_ns + seconds(ttl_s);
-    set_expiry(world, lease, lease->promise_ns > lease->expiry_ns ? lease->promise_ns : lease->expiry_ns);
+    lease->expiry_ns = lease->promise_ns > lease->expiry_ns ? lease->promise_ns : lease->expiry_ns;
+    lease->found_again_ns = lease->expiry_ns;
+    resume_checkpoints(world, lease);
 }
 
 static void step_checkpoint(struct world *world)
@@ -203,10 +226,8 @@ static void step_checkpoint(struct world *world)
 
     if (remaining_s == 0) {
         lease_checkpoints_resume(world->lessor, id, world->now_ns);
-        uint64_t next_ns = world->now_ns + checkpoint_interval_ns;
-        bool is_suspended = world->is_primary && lease->is_there && lease->checkpoint_ns == LEASE_FOREVER;
-        if (is_suspended && next_ns < lease->expiry_ns) {
-            lease->checkpoint_ns = next_ns;
+        if (world->is_primary && lease->is_there) {
+            resume_checkpoints(world, lease);
         }
     }
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/lease/checkpoint_schedule.h"
 #include "core/lease/lease.h"
 
 #include <criterion/criterion.h>
@@ -252,6 +253,30 @@ Test(lease_promote, counts_from_the_checkpointed_rest)
     lease_promote(fixture.lessor, 0, 0);
     cr_assert_eq(expiry_of(&fixture, 1), 400 * SECOND_NS);
     cr_assert_eq(fixture_release(&fixture), 0);
+}
+
+/* Behind the second, a periodic checkpoint could be applied after the renewal that waits for that one. */
+Test(lease_checkpoint, none_is_due_while_a_checkpoint_of_0_is_in_flight)
+{
+    struct fixture fixture;
+    int64_t id = 0;
+    int64_t ttl_s = 0;
+    fixture_init(&fixture, (struct lease_options){.checkpoints = true});
+    lease_promote(fixture.lessor, 0, 0);
+    cr_assert_eq(lease_grant(fixture.lessor, 1, 1000, 0, &ttl_s), BASE_OK);
+    cr_assert_eq(lease_checkpoint(fixture.lessor, 1, 900), BASE_OK);
+    for (int attempt = 0; attempt < 2; attempt++) {
+        cr_assert_eq(lease_renew(fixture.lessor, 1, 290 * SECOND_NS, &ttl_s), BASE_UNAVAILABLE);
+        lease_checkpoint_reset_proposed(fixture.lessor, 1);
+    }
+
+    for (uint32_t applied = 1; applied <= 2; applied++) {
+        cr_assert_eq(lease_checkpoint(fixture.lessor, 1, 0), BASE_OK);
+        lease_checkpoints_resume(fixture.lessor, 1, (300 + applied) * SECOND_NS);
+        cr_assert_eq(lease_checkpoints_due(fixture.lessor, (301 + applied) * SECOND_NS, &id, &ttl_s, 1),
+                     applied - 1);
+    }
+    fixture_release(&fixture);
 }
 
 Test(lease_checkpoint, due_after_five_minutes_and_rounded_up)
