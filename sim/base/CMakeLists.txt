@@ -14,6 +14,7 @@ faultline_sources(sim
         bulk_hash.c
         child_wait.c
         console.c
+        console_filter.c
         csv.c
         dist.c
         duration.c
@@ -32,6 +33,7 @@ faultline_sources(sim
         read_file.c
         used_files.c
         tcp_congestion.c
+        spelling.c
         text.c
         trim.c
     HEADERS

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/console.h"
 
+#include "sim/base/console_filter.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 
@@ -15,7 +16,7 @@
 static int columns_of(FILE *out)
 {
     struct winsize size = {0};
-    if (ioctl(fileno(out), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) {
+    if (ioctl(sim_console_descriptor(out), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) {
         return INT_MAX;
     }
     if (size.ws_col < SIM_CONSOLE_COLUMNS_MIN) {
@@ -50,9 +51,6 @@ static size_t line_size(const char *text, int room, int skipped)
     size_t last_blank = 0;
     size_t size = 0;
     for (int column = 0; text[size] != '\0' && text[size] != '\n'; size++) {
-        if (text[size] == '\033') { /* A colour takes no room. */
-            column -= (int)strcspn(text + size, "m") + 1;
-        }
         if (text[size] == ' ' && column > skipped && text[size - 1] != ' ' && !precedes_unit(text + size)) {
             last_blank = size;
         }

@@ -3,6 +3,7 @@
 
 #include "core/base/sha256.h"
 #include "sim/base/memory.h"
+#include "sim/base/spelling.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -17,7 +18,7 @@ enum {
     START_BYTES_MIN = 32 /* and from this size on anywhere. */
 };
 
-/* One way in which a value may be written. */
+/* A value, or one of its encodings, such as base64. A text may spell each of its bytes in several ways. */
 struct form {
     char *replacement;
     char *text;
@@ -79,23 +80,6 @@ static void add_form(const char *name, const char *text, size_t size)
     forms[form_count++] = form;
 }
 
-/* Adds the value as JSON and most languages write it between two such quotes. */
-static void add_escaped_form(const char *name, const char *text, size_t size, char quote)
-{
-    char *escaped = sim_allocate(2 * size);
-    size_t used = 0;
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] == quote || text[i] == '\\') {
-            escaped[used++] = '\\';
-        }
-        escaped[used++] = text[i];
-    }
-    if (used > size) {
-        add_form(name, escaped, used);
-    }
-    free(escaped);
-}
-
 /* Output arrives line by line, so each line of a value counts alone. */
 void sim_environment_add(const char *name, const char *value)
 {
@@ -103,8 +87,6 @@ void sim_environment_add(const char *name, const char *value)
     while (*(value += strspn(value, separators)) != '\0') {
         size_t size = strcspn(value, separators);
         add_form(name, value, size);
-        add_escaped_form(name, value, size, '"');
-        add_escaped_form(name, value, size, '\'');
         value += size;
     }
 }
@@ -136,15 +118,20 @@ static size_t match_size(const struct form *form, struct base_bytes text, size_t
     if (is_at(text, at, form->replacement)) {
         return strlen(form->replacement);
     }
-    size_t size = common_size(text, at, form->text);
-    size_t end = at + size;
-    if (size < form->size) {
+
+    const struct sim_spelled spelled =
+        sim_spelling_match((struct base_bytes){text.data + at, text.size - at},
+                           (struct base_bytes){(const uint8_t *)form->text, form->size});
+    size_t end = at + spelled.text_size;
+    if (spelled.value_size < form->size) {
+        size_t cut =
+            end + sim_spelling_unfinished_size((struct base_bytes){text.data + end, text.size - end});
         bool is_cut =
-            end == text.size || is_at(text, end, "\"") || is_at(text, end, "…") || is_at(text, end, "...");
-        return size >= (is_cut ? CUT_BYTES_MIN : START_BYTES_MIN) ? size : 0;
+            cut == text.size || is_at(text, cut, "\"") || is_at(text, cut, "…") || is_at(text, cut, "...");
+        return spelled.value_size >= (is_cut ? CUT_BYTES_MIN : START_BYTES_MIN) ? spelled.text_size : 0;
     }
     bool is_word = (at == 0 || !isalnum(text.data[at - 1])) && (end == text.size || !isalnum(text.data[end]));
-    return size >= LONG_BYTES_MIN || (hiding == SIM_HIDE_ALL && is_word) ? size : 0;
+    return form->size >= LONG_BYTES_MIN || (hiding == SIM_HIDE_ALL && is_word) ? spelled.text_size : 0;
 }
 
 /* The longest match wins, and then the first name, so the order of the list does not matter. */
@@ -154,7 +141,8 @@ static const struct form *find_form(struct base_bytes text, size_t at, enum sim_
     *size = 0;
     for (uint32_t slot = 0; slot < form_count; slot++) {
         const struct form *form = &forms[slot];
-        if (text.data[at] != '$' && text.data[at] != (uint8_t)form->text[0]) {
+        uint8_t first = text.data[at];
+        if (first != '$' && first != (uint8_t)form->text[0] && !sim_spelling_is_escape(first)) {
             continue;
         }
         size_t found = match_size(form, text, at, hiding);

@@ -42,7 +42,7 @@ function api.secret(name)
   check.that(type(name) == "string" and name:find("^[%a_][%w_]*$"), "secret", name, "an environment variable's name")
   if shared.driver then error("secret: call it at the top of the driver, not inside one of its functions", 0) end
   shared.secrets[name] = native.secret(name)
-  for _, encode in ipairs { api.base64.encode, api.url_encode, api.hex } do
+  for _, encode in ipairs { api.base64.encode, api.hex } do
     native.add_secret_form(name, encode(shared.secrets[name]))
   end
   for offset = 0, 2 do native.add_secret_form(name, inner_base64(shared.secrets[name], offset)) end

@@ -11,6 +11,8 @@ local network = {}
 network.service_ids = {}
 
 local QUOTED_BYTES_MAX = 160
+local REPLY_MIB_MAX = 16
+local DOWNLOAD_MIB_MAX = 64 -- For `http` and `read` in a driver's own functions, which may fetch a backup.
 
 ---Shows a request or a reply on one line.
 ---@type fun(bytes: string): string
@@ -68,6 +70,26 @@ local function fail_closed(socket)
   tasks.raise("fail", socket.name .. ": " .. (cause == "" and "closed by the server" or cause))
 end
 
+---Beyond the limit, the request's outcome is unknown, and the report gets a warning.
+---@type fun(socket: driver.socket, size: integer, limit_mib: integer)
+local function check_size(socket, size, limit_mib)
+  if size <= limit_mib << 20 then return end
+
+  local text = ("a reply is longer than the limit of %d MiB"):format(limit_mib)
+  socket.buffer = ""
+  socket:close()
+  native.note(text)
+  tasks.raise("fail", socket.name .. ": " .. text)
+end
+
+---@type fun(socket: driver.socket, size: integer)
+local function check_download(socket, size)
+  if shared.template_client and tasks.current("read").scope.is_session then
+    check_size(socket, size, REPLY_MIB_MAX)
+  end
+  check_size(socket, size, DOWNLOAD_MIB_MAX)
+end
+
 ---@param socket driver.socket
 ---@return boolean has_grown false at the end of the stream
 local function fill(socket)
@@ -96,6 +118,7 @@ end
 function Socket:read(count)
   handle_of(self, "socket:read")
   check.that(type(count) == "number" and count >= 0 and count % 1 == 0, "socket:read", count, "a number of bytes")
+  check_download(self, count)
   while #self.buffer < count do
     if not fill(self) then fail_closed(self) end
   end
@@ -108,6 +131,7 @@ end
 function Socket:read_line()
   handle_of(self, "socket:read_line")
   while not self.buffer:find("\n", 1, true) do
+    check_size(self, #self.buffer, REPLY_MIB_MAX)
     if not fill(self) then fail_closed(self) end
   end
   local line = self:read((self.buffer:find("\n", 1, true)))
@@ -117,7 +141,7 @@ end
 ---@return string
 function Socket:read_all()
   local handle = handle_of(self, "socket:read_all")
-  repeat until not fill(self)
+  while fill(self) do check_size(self, #self.buffer, REPLY_MIB_MAX) end
   if handle.result ~= "" then fail_closed(self) end
   return self:read(#self.buffer)
 end
@@ -209,14 +233,16 @@ end
 ---@param is_for_head boolean
 ---@return { status: integer, headers: table<string, string>, body: string }
 local function read_response(socket, is_for_head)
-  local parser, pieces = native.http_parser(is_for_head), {}
+  local parser, pieces, size = native.http_parser(is_for_head), {}, 0
   while true do
     local has_ended = socket.buffer == "" and not fill(socket)
     if has_ended and socket.handle.result ~= "" then fail_closed(socket) end
     local piece, response, wrong_line, expected = native.http_feed(parser, socket.buffer, has_ended)
     if wrong_line and shared.template_client then tasks.raise("fail", "the reply is not HTTP") end
     check.that(not wrong_line, "http", wrong_line, expected)
+    size = size + #socket.buffer
     socket.buffer, pieces[#pieces + 1] = "", piece
+    check_download(socket, size)
     if response then
       response.body = table.concat(pieces)
       return response

@@ -72,7 +72,7 @@ end
 
 ---@type fun(object: protobuf.object): driver.reply
 function shapes.grpc_reply(object)
-  return { status = "OK", text = native.hide(protobuf.text(object)), is_json = true, object = object }
+  return { status = "OK", text = protobuf.text(object), is_json = true, object = object }
 end
 
 ---@type fun(reply: driver.reply|driver.shape): integer 0 for a line
@@ -219,7 +219,7 @@ function shapes.match(shape, reply)
 
   local whole = reply.text
   if shape.defaults and reply.object then
-    whole = native.hide(protobuf.text(protobuf.complete(reply.object, shape.defaults)))
+    whole = protobuf.text(protobuf.complete(reply.object, shape.defaults))
   end
   if not capture(parts, 1, whole, 1, captures, 0) then return nil end
 
@@ -283,13 +283,13 @@ function shapes.text(shape, numbers)
     if known == ANY or known == NOT_ZERO and not is_zero(number) then return "#" end
     return number
   end)
-  return with_status(shape.status, text)
+  return with_status(shape.status, native.hide(text))
 end
 
 ---The notation for a reply that fits no shape.
 ---@type fun(reply: driver.reply, key: string, values: table<string, any>): string
 function shapes.text_of_reply(reply, key, values)
-  local text = reply.text:gsub("#", "\\#"):gsub('("?)([%w_.-]+)("?:?)', function(quote, word, rest)
+  local text = native.hide(reply.text):gsub("#", "\\#"):gsub('("?)([%w_.-]+)("?:?)', function(quote, word, rest)
     if tonumber(word) and (quote == "" or reply.object and rest == '":') then return nil end
     if word == key then return quote .. "{key}" .. rest end
     if values[word] then return quote .. "{value}" .. rest end
@@ -300,17 +300,28 @@ function shapes.text_of_reply(reply, key, values)
   return with_status(reply.status, text)
 end
 
+---A report shows a secret as ${NAME}, and so does a declaration that was copied from it.
+---@type fun(text: string, is_json: boolean): string
+local function with_secrets(text, is_json)
+  return (text:gsub("%${([%w_]+)}", function(name)
+    local secret = (native.shared.secrets or {})[name]
+    if secret and is_json then return native.json_encode(secret):sub(2, -2) end
+    return secret
+  end))
+end
+
 ---@type fun(status: integer?, text: string, has_value: boolean): driver.shape
 function shapes.parse(status, text, has_value)
   local numbers = {}
   local has_long_id = type(status) == "string" and text:find(("%d"):rep(19)) -- JSON would round it.
-  text = shapes.reply(status, text, not has_long_id).text:gsub("[\1-\4]", "?")
+  local reply = shapes.reply(status, text, not has_long_id)
+  text = reply.text:gsub("[\1-\4]", "?")
   text = text:gsub("{key}", KEY):gsub("{value}", has_value and VALUE or OTHER_VALUE):gsub("\\?#", function(mark)
     if mark ~= "#" then return "#" end
     table.insert(numbers, ANY)
     return NUMBER
   end)
-  return { status = status, skeleton = base64.encode(text), numbers = numbers }
+  return { status = status, skeleton = base64.encode(with_secrets(text, reply.is_json)), numbers = numbers }
 end
 
 return shapes

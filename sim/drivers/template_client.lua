@@ -31,12 +31,12 @@ local key_count, serial = 0, 0
 ---@type fun(status: integer?, text: string): driver.reply
 local function as_reply(status, text)
   local is_bare_value = is_written[text] or is_written[text:sub(1, -2)] -- A value may itself be JSON.
-  return shapes.reply(status, is_bare_value and text or native.hide(text), not is_bare_value)
+  return shapes.reply(status, text, not is_bare_value)
 end
 
 ---@type fun(reply: grpc.reply): driver.reply
 local function from_grpc(reply)
-  if reply.status ~= "OK" then return shapes.reply(reply.status, native.hide(reply.message), false) end
+  if reply.status ~= "OK" then return shapes.reply(reply.status, reply.message, false) end
   return shapes.grpc_reply(protobuf.interpret(reply.body, replies.is_sent))
 end
 

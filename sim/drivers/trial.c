@@ -8,6 +8,7 @@
 #include "sim/drivers/lua_driver.h"
 
 #include "sim/base/budget.h"
+#include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/check/finding/finding.h"
@@ -259,7 +260,11 @@ static void keep_line(struct server_node *node, const char *line)
             log->items[slot] = log->items[slot + 1];
         }
     }
-    server_arguments_add(log, "%.*s%s", LINE_BYTES, line, strlen(line) > LINE_BYTES ? "…" : "");
+
+    char shown[SERVER_LINE_MAX];
+    (void)snprintf(shown, sizeof shown, "%s", line);
+    sim_environment_hide_in(shown, sizeof shown, SIM_HIDE_LONG);
+    server_arguments_add(log, "%.*s%s", LINE_BYTES, shown, strlen(shown) > LINE_BYTES ? "…" : "");
 }
 
 /* Appends the lines of a member that has exited, or else those of the first. */

@@ -56,9 +56,7 @@ void etcd_output(struct server_node *node, const char *line)
             log->is_poll_fatal =
                 member->monitor.is_asking_status && strstr(seen.text, "failed to find local ID");
             (void)snprintf(log->fatal, sizeof log->fatal, "%s", seen.text);
-            if (node->container) {
-                sim_environment_hide_in(log->fatal, sizeof log->fatal, SIM_HIDE_LONG);
-            }
+            sim_environment_hide_in(log->fatal, sizeof log->fatal, SIM_HIDE_LONG);
         }
         break;
     case ETCD_LINE_OTHER:

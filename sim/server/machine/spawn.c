@@ -98,15 +98,16 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     if (last_line && line.size > 0) {
         (void)snprintf(last_line, sizeof node->last_line, "%s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
+
+        /* What follows decides from the line, so it gets the hidden values too: one may be a word of the log. */
+        if (sim_environment_is_used() && line.size < SERVER_LINE_MAX) {
+            (void)server_printable(line, text, sizeof text);
+        }
         server_exits_see_line(node, text);
         if (node->server->driver->line) {
             node->server->driver->line(node, text);
         }
         if (node->server->driver->output) {
-            if (node->container &&
-                line.size < SERVER_LINE_MAX) { /* A hidden value may be one of the log's words. */
-                (void)server_printable(line, text, sizeof text);
-            }
             node->server->driver->output(node, text);
         }
     }

@@ -36,4 +36,18 @@ for user in "", "a", "ab": print("Basic", __import__("base64").b64encode((user +
 plays 1 violated "$stale"
 gives 1 Basic replay last -v
 is "masked forms" 3 "$(grep -o 'Basic .\{2,4\}[$]{PEER_TOKEN}.\{2,4\}$' out | sort -u | wc -l)"
+
+test_case "each byte is masked in any spelling of URLs and JSON"
+PEER_TOKEN='Kq7Zr+Wx93/tLm P&vé2n%5'
+sed -i 's/== 23/> 0/; /^data, peers = /a\
+from urllib.parse import quote, quote_plus; t = os.environ["TOKEN"]; j = __import__("json").dumps(t)\
+print("spelled", quote(t), quote_plus(t), quote(t, safe="").replace("%2F", "%2f"), j, j.replace("&", "\\\\u0026").replace("/", "\\\\/"))' fan.py
+plays 1 violated "$stale"
+gives 1 'spelled .{PEER_TOKEN} .{PEER_TOKEN} .{PEER_TOKEN} ".{PEER_TOKEN}" ".{PEER_TOKEN}"$' replay last -v
+
+test_case "a secret changes no verdict, even if values and replies contain it"
+for PEER_TOKEN in yellow faultline 123456 '"value"'; do
+    plays 0 '1 held' 'cli = c:client { endpoints = c[1] }; expect(cli:put("k", "a yellow 1234567"))
+      expect(cli:get("k") == "a yellow 1234567")'
+done
 finish
