@@ -6,6 +6,7 @@
 #include "reports/origin_changes.h"
 #include "sim/campaign/print.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #define FILES(condition)                                                                                     \
@@ -24,7 +25,9 @@ static const struct list {
     {"Packed: the changes to Faultline, as a patch for the commit in its name:", FILES("kind = 'patch'"),
      CONSOLE_ROWS_MAX},
     {"Missing, although the runs read them; publish these yourself:",
-     FILES("kind = 'own' AND content IS NULL"), CONSOLE_ROWS_MAX},
+     "SELECT sha256, path FROM used_file WHERE kind = 'own' AND content IS NULL"
+     " ORDER BY path LIKE '/%', nearness(path) DESC, path",
+     CONSOLE_ROWS_MAX},
     {"Missing: snapshots, with their checksums:",
      "SELECT sha256, file FROM script WHERE text IS NULL ORDER BY file", CONSOLE_ROWS_MAX},
     {"Missing: the changes to Faultline, which are too large to pack:",
@@ -63,6 +66,20 @@ static void print_list(sqlite3 *db, const struct list *list, bool is_console, FI
     }
 }
 
+/* In SQL: how many bytes a path shares with that of the results. The console then names the user's own files before
+ * those of an interpreter that no package owns. */
+static void nearness(sqlite3_context *context, int count, sqlite3_value **values)
+{
+    assert(count == 1);
+    const char *results = sqlite3_db_filename(sqlite3_context_db_handle(context), "main");
+    const char *path = (const char *)sqlite3_value_text(values[0]);
+    int size = 0;
+    while (results && path && path[size] != '\0' && path[size] == results[size]) {
+        size++;
+    }
+    sqlite3_result_int(context, size);
+}
+
 static void print_lists(const char *db_path, bool is_console, FILE *out)
 {
     sqlite3 *db = NULL;
@@ -71,6 +88,7 @@ static void print_lists(const char *db_path, bool is_console, FILE *out)
         return; /* report_bundle_fill reports that. */
     }
 
+    (void)sqlite3_create_function(db, "nearness", 1, SQLITE_UTF8, NULL, nearness, NULL, NULL);
     for (size_t slot = 0; slot < sizeof lists / sizeof lists[0]; slot++) {
         if (!is_console || lists[slot].console_rows >= 0) {
             print_list(db, &lists[slot], is_console, out);

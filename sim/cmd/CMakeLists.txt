@@ -46,6 +46,7 @@ target_sources(faultline PRIVATE
     merging.c
     native.c
     pack.c
+    packaged_files.c
     plan.c
     recorded.c
     replay.c

@@ -78,7 +78,12 @@ static void on_run(void *context, const struct campaign_unit *unit, uint64_t see
 /* The results file that runs are put into. false: `error` says why there is none. */
 static bool open_db(struct run *run, const struct campaign_plan *plan, char error[SCRIPT_TEXT_MAX])
 {
-    char *stale = run->resumes && run->used_files ? cmd_sweep_files_find_stale(run->db_path, false) : NULL;
+    char *stale = NULL;
+    if (run->resumes && run->used_files) {
+        bool is_merged =
+            report_db_has_fact(run->db_path, REPORT_FACT_SHARDED) && run->plan.options.shard_count <= 1;
+        stale = cmd_sweep_files_find_stale(run->db_path, !is_merged);
+    }
     if (stale) {
         (void)snprintf(error, SCRIPT_TEXT_MAX,
                        "%.300s: belongs to another campaign: its runs have read %.300s, which has changed; restore that "

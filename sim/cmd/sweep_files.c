@@ -6,6 +6,7 @@
 #include "sim/base/used_files.h"
 #include "sim/campaign/memory.h"
 #include "sim/cmd/commit.h"
+#include "sim/cmd/packaged_files.h"
 #include "sim/server/host/file_hash.h"
 
 #include <stdlib.h>
@@ -19,6 +20,7 @@ struct file {
     uint64_t stamp;                  /* At the read that was hashed last, or awaits that. */
     char sha256[SERVER_SHA256_TEXT]; /* At the first read; "" until it is known. */
     bool is_output;
+    bool is_link; /* Another path of a file, through a link to a folder. */
     bool needs_hash;
 };
 
@@ -28,6 +30,7 @@ struct cmd_sweep_files {
     size_t count;
     size_t stored_bytes;
     const char *changed;
+    struct cmd_packaged_files *packaged; /* NULL until a run reads a file of another folder. */
 };
 
 struct cmd_sweep_files *cmd_sweep_files_new(void)
@@ -49,10 +52,20 @@ void cmd_sweep_files_free(struct cmd_sweep_files *files)
         free(files->items[slot].path);
     }
     free(files->items);
+    cmd_packaged_files_free(files->packaged);
     free(files);
 }
 
 /* --- paths --- */
+
+static const char *shorten(const struct cmd_sweep_files *files, const char *path)
+{
+    const char *rest = sim_after_prefix(path, files->folder);
+    if (rest && rest[0] == '/') {
+        return rest + 1;
+    }
+    return path;
+}
 
 /* Resolves the folder, but not the name: a link that comes to point elsewhere must count as a change. */
 static const char *normalise(const struct cmd_sweep_files *files, const char *path,
@@ -67,8 +80,20 @@ static const char *normalise(const struct cmd_sweep_files *files, const char *pa
     }
 
     (void)snprintf(room + strlen(room), SIM_USED_PATH_BYTES, "/%.*s", SIM_USED_PATH_BYTES - 2, name);
-    const char *rest = sim_after_prefix(room, files->folder);
-    return rest && rest[0] == '/' ? rest + 1 : room;
+    return shorten(files, room);
+}
+
+static bool passes_through_link(const char *path)
+{
+    for (const char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
+        char folder[SIM_USED_PATH_BYTES];
+        struct stat facts;
+        (void)snprintf(folder, sizeof folder, "%.*s", (int)(slash - path), path);
+        if (lstat(folder, &facts) == 0 && S_ISLNK(facts.st_mode)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_hidden(const char *path)
@@ -76,16 +101,16 @@ static bool is_hidden(const char *path)
     return path[0] == '.' || strstr(path, "/.");
 }
 
-/* Version managers and caches keep their files in hidden folders. */
-static bool is_installed(const char *path)
+static bool is_installed(struct cmd_sweep_files *files, const char *path)
 {
-    static const char *const folders[] = {"/usr/", "/lib/", "/lib64/", "/bin/", "/sbin/", "/etc/", "/run/"};
-    for (size_t slot = 0; slot < sizeof folders / sizeof folders[0]; slot++) {
-        if (sim_starts_with(path, folders[slot])) {
-            return true;
-        }
+    if (path[0] != '/') {
+        return false;
     }
-    return path[0] == '/' && is_hidden(path);
+
+    if (!files->packaged) {
+        files->packaged = cmd_packaged_files_read();
+    }
+    return cmd_packaged_files_have(files->packaged, path);
 }
 
 /* --- the files of this sweep --- */
@@ -102,15 +127,28 @@ static struct file *find_or_add(struct cmd_sweep_files *files, const char *path)
     return &files->items[files->count++];
 }
 
-static void take_entry(struct cmd_sweep_files *files, const struct sim_used_file *entry)
+static void note_use(struct file *file, const struct sim_used_file *entry)
 {
-    char room[2 * SIM_USED_PATH_BYTES];
-    struct file *file = find_or_add(files, normalise(files, entry->path, room));
     if (entry->use == SIM_FILE_WRITTEN) {
         file->is_output = true;
     } else if (entry->stamp != file->stamp && !file->needs_hash) {
         file->stamp = entry->stamp;
         file->needs_hash = true;
+    }
+}
+
+static void take_entry(struct cmd_sweep_files *files, const struct sim_used_file *entry)
+{
+    char room[2 * SIM_USED_PATH_BYTES];
+    const char *path = normalise(files, entry->path, room);
+    note_use(find_or_add(files, path), entry);
+
+    /* A link to a folder may come to point elsewhere too. Those of /proc end with their process. */
+    bool has_own_link = !sim_starts_with(entry->path, "/proc/") && passes_through_link(entry->path);
+    if (has_own_link && path != entry->path && !is_installed(files, path)) {
+        struct file *link = find_or_add(files, shorten(files, entry->path));
+        link->is_link = true;
+        note_use(link, entry);
     }
 }
 
@@ -129,7 +167,7 @@ static void hash(struct cmd_sweep_files *files, struct file *file)
         memcpy(file->sha256, sha256, sizeof sha256);
         has_changed = sim_used_file_stamp(file->path) != file->stamp;
     }
-    if (has_changed && !is_installed(file->path)) {
+    if (has_changed) {
         files->changed = file->path;
     }
 }
@@ -148,6 +186,11 @@ static bool may_publish(const struct cmd_sweep_files *files, const char *path, s
 
 static void store(struct cmd_sweep_files *files, const struct file *file, struct report_db *db)
 {
+    if (file->is_link) {
+        report_db_put_used_file(db, REPORT_FILE_LINK, file->path, file->sha256, (struct base_bytes){0});
+        return;
+    }
+
     size_t size = 0;
     uint8_t *content = NULL;
     FILE *in = may_publish(files, file->path, &size) ? fopen(file->path, "rb") : NULL;
@@ -158,7 +201,7 @@ static void store(struct cmd_sweep_files *files, const struct file *file, struct
         (void)fclose(in);
     }
 
-    const char *kind = is_installed(file->path) ? REPORT_FILE_INSTALLED : REPORT_FILE_OWN;
+    const char *kind = is_installed(files, file->path) ? REPORT_FILE_INSTALLED : REPORT_FILE_OWN;
     report_db_put_used_file(db, kind, file->path, file->sha256, (struct base_bytes){content, size});
     free(content);
 }
@@ -206,6 +249,9 @@ static bool has_hash(const char *path, const char *sha256)
 char *cmd_sweep_files_find_stale(const char *db_path, bool with_installed)
 {
     char *path = report_db_find_changed_file(db_path, REPORT_FILE_OWN, has_hash);
+    if (!path) {
+        path = report_db_find_changed_file(db_path, REPORT_FILE_LINK, has_hash);
+    }
     if (!path && with_installed) {
         path = report_db_find_changed_file(db_path, REPORT_FILE_INSTALLED, has_hash);
     }

@@ -46,6 +46,28 @@ on_adapter 0 held failover.lua --shard 2/2 --db 2.db
 [ -e 2.db.earlier-1 ] || fail "the runs of the old version were deleted"
 gives 2 'different versions of raft.py' merge 1.db 2.db -o mixed.db
 
+test_case "a module in another folder, whatever that is called, and a link to it"
+mkdir -p .hidden/one .hidden/two .hidden/experiments
+cp failover.lua .hidden/experiments
+for version in one two; do
+    cp raft.py .hidden/$version
+    printf 'import runpy\nrunpy.run_path(__file__.replace("start", "raft"), run_name="__main__")\n' >.hidden/$version/start.py
+done
+echo '# Another version.' >>.hidden/two/raft.py
+ln -s one .hidden/current
+top=$PWD
+cd .hidden/experiments
+set -- sweep failover.lua --core 'exec:python3 ../current/start.py' --tables --jobs 1 --seeds 1 -o first
+gives 0 held "$@"
+gives 0 '/.hidden/one/raft.py$' bundle first
+ln -sfn two ../current
+gives 2 'current/raft.py, which has changed' "$@" --resume
+ln -sfn one ../current
+gives 0 'reused 1 run' "$@" --resume
+echo '# A change.' >>../one/raft.py
+gives 2 'one/raft.py, which has changed' "$@" --resume
+cd "$top"
+
 test_case "the adapter's environment"
 sed -i 's/3 \* self.election/int(__import__("os").environ.get("FACTOR", 1)) * self.election/' raft.py
 follows 'export FACTOR=2' '.*only --resume' failover.lua --core "$adapter"
