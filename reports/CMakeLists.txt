@@ -36,6 +36,7 @@ faultline_sources(reports
         run.c
         scripts.c
         steps.c
+        spreadsheet.c
         text.c
         trend.c
         trend_write.c

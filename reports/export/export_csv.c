@@ -1,6 +1,7 @@
 /* CSV (RFC 4180): one row per event, with named fields. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/export/export_forms.h"
+#include "reports/spreadsheet.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -26,6 +27,9 @@ static void put_text(const char *text, FILE *out)
 {
     char *clean = report_text_clean(text);
     fputc('"', out);
+    if (report_text_is_formula(clean)) {
+        fputc('\'', out);
+    }
     for (const char *at = clean; *at != '\0'; at++) {
         fputs(*at == '"' ? "\"" : "", out);
         fputc(*at, out);

@@ -4,6 +4,7 @@
 
 #include "reports/plot/draw.h"
 #include "reports/plot/figures_origin.h"
+#include "reports/spreadsheet.h"
 #include "reports/write_error.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/demand.h"
@@ -160,18 +161,10 @@ const char *report_figures_db(const struct report_figures *figures)
 
 /* --- tables --- */
 
-/* A spreadsheet takes a text that begins with one of these for a formula. */
-static bool is_formula(const char *text)
-{
-    char *end;
-    (void)strtod(text, &end);
-    return text[0] != '\0' && strchr("=+-@", text[0]) != NULL && *end != '\0';
-}
-
 /* A cell of a CSV file (RFC 4180), and what stands behind it. */
 static void put_text(FILE *out, const char *text, char after)
 {
-    const char *mark = is_formula(text) ? "'" : "";
+    const char *mark = report_text_is_formula(text) ? "'" : "";
     if (strpbrk(text, ",\"\r\n") == NULL) {
         fprintf(out, "%s%s%c", mark, text, after);
         return;

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/evidence.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/verdict.h"
 
@@ -197,8 +198,24 @@ enum campaign_demand_state campaign_point_reservation(const struct campaign_tall
     return reservation;
 }
 
+/* Has every run called not_tested for one subject? */
+static bool is_untested(const struct campaign_tally *tally)
+{
+    const struct check_evidence *subject = NULL;
+    while (campaign_evidence_next(tally, CHECK_EVIDENCE_SKIPPED_SUBJECT, &subject)) {
+        if (campaign_evidence_runs(tally, subject->kind, subject) >= tally->runs - tally->inapplicable) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const char *campaign_reservation_word(const struct campaign_tally *tally)
 {
+    if (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD && is_untested(tally)) {
+        return "not tested";
+    }
+
     static const char *const words[] = {[CAMPAIGN_OPEN] = "undecided", [CAMPAIGN_PARTS] = "known"};
     return words[campaign_point_reservation(tally)];
 }

@@ -86,8 +86,13 @@ bool campaign_is_first_unused(const struct campaign_tally *tallies, size_t tally
 static bool is_graver(const struct check_evidence *evidence, const struct check_evidence *worst)
 {
     enum check_if_unused if_unused = check_evidence_row(evidence->kind)->if_unused;
-    return if_unused >= CHECK_UNUSED_NOT_JUDGED &&
-           (!worst || if_unused > check_evidence_row(worst->kind)->if_unused);
+    if (if_unused < CHECK_UNUSED_NOT_JUDGED) {
+        return false;
+    }
+
+    /* Any other unused input may be the reason why no assertion ran. */
+    return !worst || worst->kind == CHECK_EVIDENCE_USED_ASSERTIONS ||
+           if_unused > check_evidence_row(worst->kind)->if_unused;
 }
 
 const struct check_evidence *campaign_unused_input(const struct campaign_tally *tallies, size_t tally_count)

@@ -3,13 +3,9 @@
 #include "sim/campaign/print.h"
 
 #include "sim/base/console.h"
+#include "sim/base/console_filter.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/modes/answer.h"
-#include "sim/campaign/modes/advice.h"
-#include "sim/campaign/modes/measured.h"
-#include "sim/campaign/modes/observed.h"
-#include "sim/campaign/modes/print.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/exhaust/map.h"
@@ -20,6 +16,11 @@
 #include "sim/campaign/lock_table.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/advice.h"
+#include "sim/campaign/modes/answer.h"
+#include "sim/campaign/modes/measured.h"
+#include "sim/campaign/modes/observed.h"
+#include "sim/campaign/modes/print.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/recoveries.h"
@@ -32,10 +33,10 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
+#include "sim/check/finding/prose.h"
 #include "sim/script/bounds.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
-#include "sim/check/finding/prose.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -50,7 +51,7 @@ static const char YELLOW[] = "\033[33m";
 bool campaign_wants_colour(FILE *out)
 {
     const char *no_colour = getenv("NO_COLOR");
-    return isatty(fileno(out)) && !(no_colour && no_colour[0] != '\0');
+    return isatty(sim_console_descriptor(out)) && !(no_colour && no_colour[0] != '\0');
 }
 
 const char *campaign_verdict_text(const struct campaign_tally *tally)
@@ -61,7 +62,11 @@ const char *campaign_verdict_text(const struct campaign_tally *tally)
 static void print_word(const struct campaign_printer *printer, const char *word, const char *colour, int columns)
 {
     if (printer->has_colour) {
-        fprintf(printer->out, "  %s%-*s\033[0m  ", colour, columns, word);
+        fputs("  ", printer->out);
+        sim_console_control(printer->out, colour);
+        fprintf(printer->out, "%-*s", columns, word);
+        sim_console_control(printer->out, "\033[0m");
+        fputs("  ", printer->out);
     } else {
         fprintf(printer->out, "  %-*s  ", columns, word);
     }
@@ -118,8 +123,10 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     FILE *out = printer->out;
     const char *on = printer->has_colour ? "\033[1m" : "";
     const char *off = printer->has_colour ? "\033[0m" : "";
-    fprintf(out, "%sscenario \"%s\", %s%s\n", on, tally->scenario->name,
-            exhaust_run_name(tally->scenario, failure->seed).text, off);
+    sim_console_control(out, on);
+    fprintf(out, "scenario \"%s\", %s\n", tally->scenario->name,
+            exhaust_run_name(tally->scenario, failure->seed).text);
+    sim_console_control(out, off);
     struct campaign_failure_text text;
     campaign_failure_text(failure, &text);
     campaign_failure_text_print(out, failure, &text);
@@ -381,8 +388,10 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         fprintf(out, "%s\n", printer->is_short ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
         printer->file = tally->scenario->file;
     }
-    /* Scripts read the verdicts of the full layout. */
-    const char *reservation = printer->is_short ? campaign_reservation_word(tally) : NULL;
+    const char *reservation = campaign_reservation_word(tally);
+    if (!printer->is_short && campaign_point_reservation(tally) == CAMPAIGN_PARTS) {
+        reservation = NULL; /* Scripts read the verdicts of the full layout, and this one was decided. */
+    }
     if (reservation) {
         print_word(printer, reservation, YELLOW, VERDICT_COLUMNS);
     } else {
@@ -546,7 +555,9 @@ static void print_reservations(FILE *out, const struct campaign *campaign)
     size_t open = counts[CAMPAIGN_OPEN];
     size_t known = counts[CAMPAIGN_PARTS];
     if (open > 0) {
-        fprintf(out, "undecided: %zu point%s counted as held; run more seeds, or use --until-sure\n",
+        fprintf(out,
+                "undecided: %zu point%s; run more seeds or use --until-sure, or demand a decision with "
+                "--strict\n",
                 open, open == 1 ? "" : "s");
     }
     if (known > 0) {

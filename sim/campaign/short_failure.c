@@ -2,6 +2,7 @@
 #include "sim/campaign/short_failure.h"
 
 #include "sim/base/console.h"
+#include "sim/base/console_filter.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/failure_text.h"
 #include "sim/campaign/next_steps.h"
@@ -57,8 +58,10 @@ static void print_head(const struct campaign_printer *printer, const struct camp
 {
     const char *on = printer->has_colour ? "\033[1m" : "";
     const char *off = printer->has_colour ? "\033[0m" : "";
-    sim_console_print(printer->out, INDENT, "%sscenario \"%s\", seed %" PRIu64 "%s", on,
-                      tally->scenario->name, exhaust_seed_of(tally->scenario, failure->seed), off);
+    sim_console_control(printer->out, on);
+    sim_console_print(printer->out, INDENT, "scenario \"%s\", seed %" PRIu64, tally->scenario->name,
+                      exhaust_seed_of(tally->scenario, failure->seed));
+    sim_console_control(printer->out, off);
 
     bool has_parameters = failure->drawn && failure->drawn[0] != '\0';
     if (has_parameters && strlen(failure->drawn) <= PARAMETER_BYTES_MAX) {

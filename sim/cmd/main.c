@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/origin_changes.h"
+#include "sim/base/console_filter.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/command_line.h"
@@ -116,6 +117,12 @@ static void on_file_limit(int number)
     (void)number;
 }
 
+/* These commands show what a test program or gdb prints. */
+static bool passes_output_on(const char *command)
+{
+    return strcmp(command, "test") == 0 || strcmp(command, "debug") == 0;
+}
+
 int main(int argc, char **argv)
 {
     static struct cmd_line line;
@@ -137,6 +144,9 @@ int main(int argc, char **argv)
         return cmd_version(&line);
     }
     const struct cmd *command = cmd_named(name);
+    if (command && !passes_output_on(name)) {
+        sim_console_filter_begin();
+    }
     int status =
         command ? check_output(cmd_start(command, &line, argc - 2, argv + 2)) : complain_unknown(name);
     if (status != CMD_HELD) {

@@ -123,7 +123,7 @@ FAULTLINE_OUTPUT=short gives 0 '^  held  *bounds .case=inside' sweep bounds.lua 
 has '^  undecided  *bounds .case=chance'
 has '^  known  *bounds .case=explained'
 has 'case=chance.*<td class="open">undecided' bounds.html
-gives 0 '^undecided: 1 point counted as held' sweep bounds.lua -q --jobs 1
+gives 0 '^undecided: 1 point; .*--strict' sweep bounds.lua -q --jobs 1
 has '^known to differ: 1 point counted as held'
 is "the summary line" "3 scenarios: 3 held, 0 did not (9 runs)" "$(tail -n 1 out)"
 finish

@@ -241,7 +241,7 @@ end
 local function finish_long_catch_up(on)
   local reason = ("no compaction in %d writes; lower the server's threshold"):format(on.write_count)
   if not offers("crash") then reason = "only files show a compaction, and this server keeps its state in memory" end
-  not_tested("snapshots", reason)
+  not_tested("snapshots", reason .. "; --param recovery=compaction demands a test")
 
   local is_first_seed = {}
   for seed = 1, SEED_COUNT do is_first_seed[seed] = seed == 1 end

@@ -221,6 +221,12 @@ static void get_load(lua_State *lua, const void *object, size_t field)
     struct sim_load_counts counts;
     note_use(lua);
     sim_load_counts(load->load, &counts);
+    struct script_run *run = script_state_of(lua)->run;
+    if (run) {
+        run->has_read_unknown |= field == FIELD_unknown;
+        run->has_read_failed_beside_unknown |= field == FIELD_failed && counts.unknown > 0;
+    }
+
     uint64_t value = 0;
     switch ((enum load_field)field) {
     case FIELD_offered: value = counts.offered; break;

@@ -182,6 +182,9 @@ void script_inputs_conclude(const struct script_run *run)
     count_mode(run);
     script_settings_count(run);
     script_evaluated_count(run);
+    if (run->has_read_failed_beside_unknown && !run->has_read_unknown) {
+        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_UNKNOWN, "", "");
+    }
     script_failed_assertion_count(run);
     script_axes_count(run);
     script_points_count(run);

@@ -1,18 +1,63 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/strict/evaluated.h"
 
+#include "sim/base/text.h"
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/calls.h"
+#include "sim/world/ending/evidence/intent.h"
 
+#include <assert.h>
 #include <stdio.h>
+
+enum { FUNCTIONS_MAX = 64, LINES_NAMED_MAX = 8, LINES_TEXT_MAX = 90 };
+
+/* Lua tells only a function's lines. */
+struct span {
+    uint32_t first_line, last_line;
+};
 
 /* In the run's arena. */
 struct script_evaluated {
     const struct script_source *source;
-    uint32_t first_line, last_line;
-    bool lines[]; /* By line. */
+    struct span functions[FUNCTIONS_MAX]; /* The first is `run`. */
+    uint32_t function_count;
+    uint32_t last_line;
+    bool has_any; /* An assertion of the scenario's files has run, whether or not it is among those. */
+    bool *lines;  /* By line. */
 };
+
+/* Adds the function on top of the stack, and those that it refers to. */
+static void add_function(lua_State *lua, struct script_evaluated *evaluated)
+{
+    lua_Debug function;
+    lua_pushvalue(lua, -1);
+    (void)lua_getinfo(lua, ">S", &function);
+    bool is_of_file =
+        script_source_named(script_state_of(lua)->sources, function.source) == evaluated->source;
+    if (!is_of_file || evaluated->function_count == FUNCTIONS_MAX || !lua_checkstack(lua, 2)) {
+        return;
+    }
+
+    const struct span span = {(uint32_t)function.linedefined, (uint32_t)function.lastlinedefined};
+    for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
+        const struct span *known = &evaluated->functions[slot];
+        if (known->first_line == span.first_line && known->last_line == span.last_line) {
+            return;
+        }
+    }
+    evaluated->functions[evaluated->function_count++] = span;
+    if (span.last_line > evaluated->last_line) {
+        evaluated->last_line = span.last_line;
+    }
+
+    for (int slot = 1; lua_getupvalue(lua, -1, slot); slot++) {
+        if (lua_isfunction(lua, -1)) {
+            add_function(lua, evaluated);
+        }
+        lua_pop(lua, 1);
+    }
+}
 
 void script_evaluated_begin(lua_State *lua)
 {
@@ -25,11 +70,14 @@ void script_evaluated_begin(lua_State *lua)
         return;
     }
 
-    size_t size = sizeof *run->evaluated + (size_t)function.lastlinedefined + 1;
-    run->evaluated = memset(base_arena_alloc(run->arena, size), 0, size);
-    run->evaluated->source = source;
-    run->evaluated->first_line = (uint32_t)function.linedefined;
-    run->evaluated->last_line = (uint32_t)function.lastlinedefined;
+    struct script_evaluated *evaluated = base_arena_alloc(run->arena, sizeof *evaluated);
+    *evaluated = (struct script_evaluated){.source = source};
+    add_function(lua, evaluated);
+    assert(evaluated->function_count > 0);
+
+    size_t size = (size_t)evaluated->last_line + 1;
+    evaluated->lines = memset(base_arena_alloc(run->arena, size), 0, size);
+    run->evaluated = evaluated;
 }
 
 void script_evaluated_note(lua_State *lua)
@@ -41,8 +89,11 @@ void script_evaluated_note(lua_State *lua)
     /* The callers count too, since a scenario may wrap expect in a function of that name. */
     for (int level = 1; evaluated && lua_getstack(lua, level, &frame) == 1; level++) {
         (void)lua_getinfo(lua, "Sl", &frame);
-        if (script_source_named(script_state_of(lua)->sources, frame.source) == evaluated->source &&
-            (uint32_t)frame.currentline <= evaluated->last_line) {
+        const struct script_source *source = script_source_named(script_state_of(lua)->sources, frame.source);
+        if (source && level == 1) {
+            evaluated->has_any = true;
+        }
+        if (source == evaluated->source && (uint32_t)frame.currentline <= evaluated->last_line) {
             evaluated->lines[frame.currentline] = true;
         }
     }
@@ -91,35 +142,93 @@ static bool may_jump_over(const struct script_node *assertion, const struct scri
     return false;
 }
 
-/* Lua tells only its lines. Of several functions on those, this takes the first. */
-static const struct script_node *find_function(const struct script_evaluated *evaluated)
+static bool has_span(const struct script_node *node, struct span span)
 {
-    const struct script_node *root = evaluated->source->tree ? evaluated->source->tree->root : NULL;
-    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
-        if (node->kind == SCRIPT_NODE_FUNCTION && node->first->line == evaluated->first_line &&
-            node->last_line == evaluated->last_line) {
-            return node;
+    return node->kind == SCRIPT_NODE_FUNCTION && node->first->line == span.first_line &&
+           node->last_line == span.last_line;
+}
+
+/* The outermost of the scenario's functions around the node, or NULL. */
+static const struct script_node *function_around(const struct script_evaluated *evaluated,
+                                                 const struct script_node *node)
+{
+    const struct script_node *function = NULL;
+    for (; node; node = node->parent) {
+        for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
+            if (has_span(node, evaluated->functions[slot])) {
+                function = node;
+            }
         }
     }
-    return NULL;
+    return function;
+}
+
+/* `expect(false)` marks a branch that no good run takes. */
+static bool is_meant_to_run(const struct script_node *node)
+{
+    struct script_assertion_call call;
+    return script_assertion_call_read(node, &call) &&
+           !script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false");
+}
+
+static void count_assertion(const struct script_run *run, const struct script_node *node,
+                            const struct script_node *function)
+{
+    const struct script_evaluated *evaluated = run->evaluated;
+    bool has_run = evaluated->lines[node->line];
+    const struct script_node *loop = loop_around(node, function);
+    char text[CHECK_EVIDENCE_FIELD_MAX];
+
+    if (has_span(function, evaluated->functions[0]) && loop && !may_jump_over(node, loop, function)) {
+        (void)snprintf(text, sizeof text, "%u", (unsigned)node->line);
+        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTION, text, has_run);
+        return;
+    }
+
+    (void)snprintf(text, sizeof text, "%.250s:%u", evaluated->source->path, (unsigned)node->line);
+    script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_IDLE_ASSERTION,
+                                                     .place = text,
+                                                     .count = has_run});
 }
 
 void script_evaluated_count(const struct script_run *run)
 {
     const struct script_evaluated *evaluated = run->evaluated;
-    const struct script_node *function = evaluated ? find_function(evaluated) : NULL;
-    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
-        struct script_assertion_call call;
-        if (!script_assertion_call_read(node, &call) ||
-            script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false")) {
+    if (!evaluated || !evaluated->source->tree) {
+        return;
+    }
+
+    char lines[LINES_TEXT_MAX] = "";
+    uint32_t line_count = 0;
+    uint32_t last_line = 0;
+    bool has_any = evaluated->has_any;
+    const struct script_node *root = evaluated->source->tree->root;
+    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+        const struct script_node *function = NULL;
+        if (is_meant_to_run(node)) {
+            function = function_around(evaluated, node);
+        }
+        if (!function) {
             continue;
         }
 
-        const struct script_node *loop = loop_around(node, function);
-        if (loop && !may_jump_over(node, loop, function)) {
-            char line[16];
-            (void)snprintf(line, sizeof line, "%u", (unsigned)node->line);
-            script_input_count(run, CHECK_EVIDENCE_USED_ASSERTION, line, evaluated->lines[node->line]);
+        bool may_be_in_trigger = script_node_function(node) != function;
+        if (may_be_in_trigger && sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER)) {
+            continue;
         }
+
+        count_assertion(run, node, function);
+        has_any |= evaluated->lines[node->line];
+        if (node->line != last_line && ++line_count <= LINES_NAMED_MAX) {
+            sim_text_append(lines, sizeof lines, ", %u", (unsigned)node->line);
+        }
+        last_line = node->line;
+    }
+
+    if (line_count > 0) {
+        char subject[2 * LINES_TEXT_MAX];
+        (void)snprintf(subject, sizeof subject, "line%s%s%s", line_count > 1 ? "s" : "", lines + 1,
+                       line_count > LINES_NAMED_MAX ? ", …" : "");
+        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, has_any);
     }
 }

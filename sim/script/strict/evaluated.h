@@ -1,12 +1,16 @@
-/* A loop over an empty list asserts nothing. So an assertion in a `for` loop of a strict scenario's `run` is an input,
- * which some run must evaluate, unless a condition or a jump shows that the author means to skip it. */
+/* Which assertions of a strict scenario have run. They are those of its `run`, and of the functions of the same file to
+ * which that refers.
+ *
+ * Some run must evaluate at least one, and a note names those that none did. A loop over an empty list asserts nothing,
+ * so an assertion in a `for` loop of `run` must run too, unless a condition or a jump shows that the author means to
+ * skip it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_EVALUATED_H
 #define SIM_SCRIPT_STRICT_EVALUATED_H
 
 #include "sim/script/run/run.h"
 
-/* The scenario's `run` is on top of the stack. Without this call, no loop is counted. */
+/* The scenario's `run` is on top of the stack. Without this call, nothing is counted. */
 void script_evaluated_begin(lua_State *lua);
 /* An assertion is being evaluated. */
 void script_evaluated_note(lua_State *lua);
