@@ -137,6 +137,7 @@
 ---@field candidate_timeout? faultline.delay `candidate_timeout = nil`: timeout after campaigning until a leader is known: a duration or {a, b}; nil: the usual timeout
 ---@field backoff? integer `backoff = 1`: multiplies a candidate's timeout after each failed election, up to 1024 times in total
 ---@field vote_resets? "asked"|"granted" `vote_resets = "asked"`: vote requests that reset the election timer: any with a higher term ("asked", etcd) or only "granted" ones (the paper)
+---@field first_timeout? "shortened"|"full" `first_timeout = "shortened"`: a starting member's first election timeout: "shortened" to two heartbeats once it has heard from two peers (etcd), or "full" (the paper)
 ---@field pre_vote? boolean `pre_vote = true`: enable PreVote
 ---@field check_quorum? boolean `check_quorum = true`: a leader steps down without an active quorum; always on in etcd's server
 ---@field strict_timing? boolean `strict_timing = false`: require an election timeout of at least 5 heartbeats, like etcd
@@ -552,6 +553,7 @@
 ---@field candidate_timeout? faultline.delay `candidate_timeout = nil`: replaces cluster.candidate_timeout
 ---@field backoff? integer `backoff = nil`: replaces cluster.backoff
 ---@field vote_resets? "asked"|"granted" `vote_resets = nil`: replaces cluster.vote_resets
+---@field first_timeout? "shortened"|"full" `first_timeout = nil`: replaces cluster.first_timeout
 ---@field pre_vote? boolean `pre_vote = nil`: replaces cluster.pre_vote
 ---@field check_quorum? boolean `check_quorum = nil`: replaces cluster.check_quorum
 ---@field strict_timing? boolean `strict_timing = nil`: replaces cluster.strict_timing

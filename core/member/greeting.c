@@ -70,7 +70,8 @@ void member_greeted(struct member *member, raft_id peer)
     greeting->is_over = true;
     bool is_in_time = greeting->deadline_ns == 0 || member->now_ns <= greeting->deadline_ns;
     uint32_t kept = 2 * member->config.heartbeat_ticks;
-    if (is_in_time && !has_leader(member) && member->config.election_ticks > kept) {
+    bool may_shorten = is_in_time && !member->config.has_full_first_timeout;
+    if (may_shorten && !has_leader(member) && member->config.election_ticks > kept) {
         raft_tick(member->raft, member->config.election_ticks - kept);
     }
 }

@@ -68,6 +68,7 @@ struct member_config {
     bool force_new_cluster; /* Go on alone from the log there is (README.md §4.5). */
     const struct member_engine *engine; /* Whose log it is (engine.h); NULL: the member's own Raft. */
     uint64_t ballast_bytes; /* Added to the size of the store's file, in place of keys that are only modelled. */
+    bool has_full_first_timeout; /* etcd: --initial-election-tick-advance=false. */
 };
 
 /* Why a member came to its end by itself: the first word of what host.stop is told. */

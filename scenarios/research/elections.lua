@@ -12,11 +12,11 @@ elections.rounds = param("rounds", is_server and 10 or 50)
 -- Cluster options under which only timeouts and messages take time.
 function elections.cluster(members, least, range)
   if is_server then -- etcd's range equals its minimum, it ticks once for each heartbeat, and it checks the quorum.
-    return { members = members, election = least, heartbeat = least / 10, pre_vote = false }
+    return { members = members, election = least, heartbeat = least / 10, pre_vote = false, first_timeout = "full" }
   end
   return {
     members = members, tick = 100*us, election = least, election_spread = range, heartbeat = least / 2,
-    pre_vote = false, check_quorum = false,
+    pre_vote = false, check_quorum = false, first_timeout = "full",
   }
 end
 

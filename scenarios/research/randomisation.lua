@@ -84,7 +84,7 @@ experiment "time without a leader, by randomisation" (sized {
   cluster = function(p)
     return {
       members = 5, tick = 100*us, election = 150*ms, election_spread = p.spread*ms, heartbeat = 75*ms,
-      pre_vote = false, check_quorum = false, max_inflight = 1, vote_resets = p.vote_resets,
+      pre_vote = false, check_quorum = false, max_inflight = 1, vote_resets = p.vote_resets, first_timeout = "full",
     }
   end,
   network = { latency = { 1.5*ms, 4.5*ms } },

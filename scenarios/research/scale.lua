@@ -19,7 +19,7 @@ experiment "time without a leader, by timeout" (sized {
   trials = 500,
   cluster = function(p)
     return { members = 5, election = p.timeout, heartbeat = p.timeout / 2, max_inflight = 1,
-             pre_vote = false, check_quorum = false, vote_resets = "granted", tick = 100*us }
+             pre_vote = false, check_quorum = false, vote_resets = "granted", first_timeout = "full", tick = 100*us }
   end,
   network = { latency = { 1.5*ms, 4.5*ms } },
   disk = { sync = { 0, 0.2*ms } },

@@ -13,7 +13,7 @@
 
 enum { SPELLING_MAX = 96 };
 
-enum flag_type { FLAG_BOOL, FLAG_U32, FLAG_U64, FLAG_MS, FLAG_DURATION };
+enum flag_type { FLAG_BOOL, FLAG_NEGATED, FLAG_U32, FLAG_U64, FLAG_MS, FLAG_DURATION };
 
 #define OPTION(name, field, type, flag, always)                                                              \
     {                                                                                                        \
@@ -32,6 +32,7 @@ static const struct option {
     OPTION("heartbeat", heartbeat_ns, FLAG_MS, "heartbeat-interval", false),
     OPTION("election", election_ns, FLAG_MS, "election-timeout", false),
     OPTION("pre_vote", pre_vote, FLAG_BOOL, "pre-vote", true),
+    OPTION("first_timeout", has_full_first_timeout, FLAG_NEGATED, "initial-election-tick-advance", false),
     OPTION("snapshot_entries", snapshot_entries, FLAG_U64, "snapshot-count", true),
     OPTION("catchup_entries", catchup_entries, FLAG_U64, "snapshot-catchup-entries", false),
     OPTION("max_request", max_request_bytes, FLAG_U64, "max-request-bytes", false),
@@ -116,7 +117,7 @@ bool etcd_add_spelled_flag(struct server_command *command, const char *flag, con
 static uint64_t value_of(const struct sim_cluster_options *cluster, const struct option *option)
 {
     const void *field = (const char *)cluster + option->offset;
-    if (option->type == FLAG_BOOL) {
+    if (option->type == FLAG_BOOL || option->type == FLAG_NEGATED) {
         return *(const bool *)field;
     }
     return option->type == FLAG_U32 ? *(const uint32_t *)field : *(const uint64_t *)field;
@@ -131,6 +132,8 @@ static bool add_flag(struct server_command *command, const char *flag, enum flag
     }
     if (type == FLAG_BOOL) {
         server_arguments_add(&command->arguments, "%s=%s", spelling, value ? "true" : "false");
+    } else if (type == FLAG_NEGATED) {
+        server_arguments_add(&command->arguments, "%s=%s", spelling, value ? "false" : "true");
     } else {
         server_arguments_add(&command->arguments, "%s=%" PRIu64 "%s", spelling,
                              type == FLAG_MS ? value / SERVER_MS : value, type == FLAG_DURATION ? "ns" : "");

@@ -197,6 +197,7 @@ static void read_options(struct source *source, struct server_settings *out)
         number_of(source, "max-request-bytes", options->max_request_bytes, INT32_MAX);
     options->lease_checkpoint = is_on(source, "experimental-enable-lease-checkpoint", false) ||
                                 strstr(text_of(source, "feature-gates", ""), "LeaseCheckpoint=true");
+    options->has_full_first_timeout = !is_on(source, "initial-election-tick-advance", true);
     options->pre_vote = is_on(source, "pre-vote", true);
     out->has_default_pre_vote = !find_value(source, "pre-vote", true);
     out->compacts_itself = strcmp(text_of(source, "auto-compaction-retention", "0"), "0") != 0;

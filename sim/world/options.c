@@ -57,9 +57,11 @@ void sim_options_init(struct sim_options *options)
 }
 
 /* Of one member the bounds of strict_timing are its own affair: it will not start. */
-static const char *cluster_check(const struct sim_cluster_options *cluster, bool is_member, char *text,
-                                 uint32_t size)
+static const char *cluster_check(const struct sim_target *target, const struct sim_cluster_options *cluster,
+                                 bool is_member, char *text, uint32_t size)
 {
+    bool is_driver = target && target->hooks;
+    bool is_builtin = !target || sim_target_can(target, SIM_CAN_MODEL);
     uint64_t tick_ns = cluster->tick_ns == 0 ? cluster->heartbeat_ns : cluster->tick_ns;
     uint32_t count = cluster->members + cluster->learners;
     if (cluster->members == 0 || count > SIM_MEMBERS_MAX) {
@@ -88,6 +90,13 @@ static const char *cluster_check(const struct sim_cluster_options *cluster, bool
     } else if (cluster->candidate_timeout.kind != SIM_DIST_CONSTANT &&
                cluster->candidate_timeout.kind != SIM_DIST_UNIFORM) {
         snprintf(text, size, "candidate_timeout: found a distribution, expected a duration or {a, b}");
+    } else if (cluster->election_ns / tick_ns > INT32_MAX && !is_driver) {
+        snprintf(text, size, "election: found %" PRIu64 " ticks, expected at most %d; lengthen the tick",
+                 cluster->election_ns / tick_ns, INT32_MAX);
+    } else if (is_builtin && cluster->read_lease && !cluster->check_quorum) {
+        snprintf(text, size,
+                 "found read = \"lease\" with check_quorum = false, expected check_quorum = true, on which "
+                 "the leader's lease relies");
     } else if (cluster->max_inflight == 0) {
         snprintf(text, size, "max_inflight: found 0, expected 1 or more");
     } else {
@@ -104,7 +113,7 @@ static const char *target_check(const struct sim_options *options, struct sim_cl
         cluster.tick_ns = 1;
         cluster.strict_timing = false;
     }
-    return cluster_check(&cluster, is_member, text, size);
+    return cluster_check(options->target, &cluster, is_member, text, size);
 }
 
 const char *sim_options_check(const struct sim_options *options, char *text, uint32_t size)
