@@ -136,9 +136,10 @@ target_compile_definitions(test_reports PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_S
 faultline_test_program(view reports SOURCES reports/page_read.c reports/view.c ARGUMENTS ${PROJECT_SOURCE_DIR})
 target_link_libraries(view PRIVATE PkgConfig::FAULTLINE_JANSSON)
 
+include(clocks/tests.cmake)
 include(linux/tests.cmake)
 faultline_test(sim . SOURCES disk_rig.c test_clock.c test_disk.c test_disk_random.c test_disk_wal.c test_dist.c
-    test_bulk_hash.c test_fault_spans.c test_memory.c test_queue.c test_random.c test_record.c test_text.c test_trace.c test_world.c)
+    test_bulk_hash.c test_fault_spans.c test_memory.c test_queue.c test_random.c test_record.c test_spelling.c test_text.c test_trace.c test_world.c)
 if(FAULTLINE_HAS_PCG)
     set(fallback ${PROJECT_SOURCE_DIR}/sim/base/pcg_fallback.c)
     faultline_test_program(sim_pcg_fallback sim SOURCES sim/pcg_fallback.c ${fallback})

@@ -21,7 +21,7 @@ faultline_label(core/member "member_.*" script_golden claims)
 faultline_label(core/raft "raft_.*" flight)
 faultline_label(core/wal wal "wal_.*" sim_disk_wal)
 faultline_label(core/wire "wire_.*")
-faultline_label(sim/base "sim_(affinity|dist|heap|pcg_fallback|pool|random)" csv_fuzz input_curves campaign_cpu_count linux_marks)
+faultline_label(sim/base "sim_(affinity|dist|heap|pcg_fallback|pool|random|spelling)" csv_fuzz input_curves campaign_cpu_count linux_marks)
 faultline_label(sim/bench cli)
 faultline_label(sim/campaign "ending_(conclusion|expect|inputs)" exhaust_parsers reports_console campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"
@@ -58,6 +58,7 @@ faultline_label(reports/plot campaign_series "reports_(figure_data|writers)" fig
 faultline_label(reports/systems systems reports_stored_results experiments_comparison)
 
 # The tests of narrower subjects. A change there moves them to the front of CI's sample.
+faultline_label(sim/check/clocks.c check_clocks "clocks_.*")
 faultline_label(sim/server/trail "trail_.*")
 faultline_label(scenarios/ci ci)
 faultline_label(scenarios/compose "compose_(campaigns|orders|rules)")
