@@ -339,5 +339,5 @@ static void on_ended(void *context, int code, const char *text)
 
 struct grpc_tap_events etcd_observed_events(struct etcd_observer *observer)
 {
-    return (struct grpc_tap_events){observer, on_begun, on_message, on_throttled, on_ended};
+    return (struct grpc_tap_events){observer, on_begun, on_message, on_throttled, on_ended, NULL};
 }

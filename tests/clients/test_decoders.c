@@ -240,7 +240,7 @@ static void on_ended(void *context, int code, const char *text)
 static struct grpc_tap *new_tap(void)
 {
     seen_count = 0;
-    return grpc_tap_new(&(struct grpc_tap_events){NULL, on_begun, on_message, on_throttled, on_ended});
+    return grpc_tap_new(&(struct grpc_tap_events){NULL, on_begun, on_message, on_throttled, on_ended, NULL});
 }
 
 static void put_big_endian(struct base_buffer *out, size_t number, int size)

@@ -291,6 +291,9 @@ bool grpc_tap_feed(struct grpc_tap *tap, bool is_request, struct base_bytes byte
             break;
         }
         used += FRAME_HEAD + frame.body.size;
+        if (tap->events.frame) {
+            tap->events.frame(tap->events.context, is_request, FRAME_HEAD + frame.body.size);
+        }
         tap->is_malformed = !read_frame(tap, &frame);
     }
     server_buffer_drop(frames, used);

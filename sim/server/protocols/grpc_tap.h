@@ -21,6 +21,8 @@ struct grpc_tap_events {
     void (*throttled)(void *call);
     /* The call's last callback. The code is GRPC_TAP_NO_STATUS after a reset, or when the tap is freed. */
     void (*ended)(void *call, int code, const char *text);
+    /* May be NULL. Precedes the callbacks for each frame, with the size of the whole frame. */
+    void (*frame)(void *context, bool is_request, size_t size);
 };
 
 struct grpc_tap *grpc_tap_new(const struct grpc_tap_events *events);
