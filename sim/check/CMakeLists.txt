@@ -37,6 +37,7 @@ faultline_sources(sim
         client/writes.c
         clocks.c
         finding/anchor.c
+        finding/broken_rule.c
         finding/cause.c
         finding/finding.c
         finding/others.c
@@ -110,6 +111,19 @@ faultline_sources(sim
         raft/observed/reads.c
         raft/observed/records.c
         raft/observed/run.c
+        raft/observed/shown/arrivals.c
+        raft/observed/shown/breaches.c
+        raft/observed/shown/causes.c
+        raft/observed/shown/clients.c
+        raft/observed/shown/diagnosis.c
+        raft/observed/shown/images.c
+        raft/observed/shown/log_causes.c
+        raft/observed/shown/members.c
+        raft/observed/shown/messages.c
+        raft/observed/shown/offers.c
+        raft/observed/shown/progress.c
+        raft/observed/shown/snapshots.c
+        raft/observed/shown/text.c
         raft/peer_traffic.c
         raft/persisted.c
         raft/reported_configuration.c

@@ -8,7 +8,7 @@ faultline_test_script(findings_moved_lines "campaign" findings/moved_lines.sh $<
 faultline_test_script(findings_causes "server" findings/causes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 
 # README.md explains the pairs of cases, and their guard.
-add_executable(finding_rig findings/rig/layouts.c findings/rig/main.c findings/rig/values.c)
+add_executable(finding_rig findings/rig/layouts.c findings/rig/main.c findings/rig/shown.c findings/rig/values.c)
 target_link_libraries(finding_rig PRIVATE faultline_flags faultline::reports PkgConfig::FAULTLINE_LUA)
 target_include_directories(finding_rig PRIVATE ${PROJECT_SOURCE_DIR})
 file(GLOB pair_files CONFIGURE_DEPENDS findings/pairs/*.lua)

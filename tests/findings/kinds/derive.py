@@ -17,6 +17,7 @@ RELAYS = {"check_finding_copy", "check_finding_next_other", "report_prose", "fin
 # of a rule in them: the text before a list of expressions, and the slot of the rule in that list.
 TABLES = {
     "sim/check/workloads/": (r"sim/check/models/anomalies\.def", {r"^X\(": 1}),
+    "sim/check/raft/observed/shown/": (r"sim/check/raft/observed/shown/rules\.def", {r"^SAFETY\(": 1}),
     "sim/drivers/": (r"sim/drivers/.*\.lua", {r"(native\.violate|  report_flaw)\(": 0}),
     "sim/script/audit/": (r"sim/script/audit/.*\.lua", {r":fail\(": 1, r" fail\(": 0, r"\brule = ": 0}),
     "sim/script/kubernetes/": (r"sim/script/kubernetes/.*\.lua", {r"native\.report\(": 1}),

@@ -7,6 +7,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/check/models/models.h"
 #include "sim/check/raft/observed/rules.h"
+#include "sim/check/raft/observed/shown/shown.h"
 
 /* clang-format off */
 /* NOLINTBEGIN(bugprone-macro-parentheses,bugprone-sizeof-expression) */
@@ -142,6 +143,16 @@ const struct rig_layout rig_layouts[] = {
 #define S check_final_reader
     LAYOUT(NUMBER(members), NUMBER(failed), NUMBER(limit_ns)),
 #undef S
+#define S rules_place
+    LAYOUT(NUMBER(index), NUMBER(term)),
+#undef S
+#define S check_shown_start
+    LAYOUT(NUMBER(cluster_id), NUMBER(voters), NUMBER(has_lost_state), NUMBER(has_lost_unsynced)),
+#undef S
+#define S check_sighting
+    LAYOUT(ENUM(kind, CHECK_SHOWN_), ENUM(outcome, CHECK_SHOWN_), NUMBER(from), NUMBER(to), NUMBER(term),
+           STRUCT(previous, rules_place), STRUCT(last, rules_place), NUMBER(commit)),
+#undef S
 #define S check_timers
     LAYOUT(NUMBER(now_ns), NUMBER(heartbeat_ns), NUMBER(election_ns)),
 #undef S
@@ -201,6 +212,9 @@ const struct rig_constant rig_constants[] = {
     C(CHECK_SERVICE_ACQUIRE), C(CHECK_SERVICE_PROCLAIM), C(CHECK_SERVICE_RELEASE),
     C(CHECK_CHANGE_ADD_VOTER), C(CHECK_CHANGE_ADD_LEARNER), C(CHECK_CHANGE_PROMOTE), C(CHECK_CHANGE_REMOVE),
     C(CHECK_CHANGE_UPDATE),
+    C(CHECK_SHOWN_UNKNOWN), C(CHECK_SHOWN_SNAPSHOT), C(CHECK_SHOWN_PRE_VOTE), C(CHECK_SHOWN_VOTE),
+    C(CHECK_SHOWN_APPEND), C(CHECK_SHOWN_PRE_VOTE_REPLY), C(CHECK_SHOWN_VOTE_REPLY),
+    C(CHECK_SHOWN_APPEND_REPLY), C(CHECK_SHOWN_UNCERTAIN), C(CHECK_SHOWN_ACCEPTED), C(CHECK_SHOWN_REFUSED),
     C(CHECK_STEP_APPEND), C(CHECK_STEP_READ), C(CHECK_STEP_POLL), C(CHECK_STEP_ASSIGN),
     C(CHECK_STEP_SUBSCRIBE), C(CHECK_STEP_SEEK),
     C(CHECK_TXN_LIST_APPEND), C(CHECK_TXN_LOG), C(CHECK_TXN_SET), C(CHECK_TXN_QUEUE), C(CHECK_TXN_COUNTER),

@@ -13,6 +13,7 @@
 #include "sim/check/raft/observed/rules.h"
 #include "sim/check/raft/preconditions.h"
 #include "sim/check/table.h"
+#include "tests/findings/rig/shown.h"
 #include "tests/findings/rig/values.h"
 
 #include <lualib.h>
@@ -257,6 +258,7 @@ static int open_check(lua_State *lua)
         {NULL, NULL},
     };
     luaL_newlib(lua, functions);
+    rig_add_shown(lua, check, &now_ns);
     return 1;
 }
 
@@ -269,9 +271,9 @@ int main(int argc, char **argv)
 
     lua_State *lua = luaL_newstate();
     luaL_openlibs(lua);
+    check = check_new();
     luaL_requiref(lua, "check", open_check, false);
     luaL_checkstack(lua, argc, "arguments");
-    check = check_new();
 
     int status = luaL_loadfile(lua, argv[1]);
     if (status == LUA_OK) {

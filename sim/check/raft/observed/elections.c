@@ -97,6 +97,23 @@ void rules_see_campaign(struct check_rules *rules, struct rules_member *member,
     }
 }
 
+void rules_check_voter_log(struct check_rules *rules, const struct rules_member *member, raft_term term,
+                           struct rules_place log, struct rules_place claimed)
+{
+    if (!rules_is_ahead(log, claimed)) {
+        return;
+    }
+
+    if (rules->shown) {
+        shown_explain_stale_vote(rules, member);
+    } else {
+        rules_report(rules, member, CHECK_VOTE, "vote for a stale log", (struct rules_place){0, term},
+                     "has entry %" PRIu64 " of term %" PRIu64 ", but voted in term %" PRIu64
+                     " for a log that ends with entry %" PRIu64 " of term %" PRIu64,
+                     log.index, log.term, term, claimed.index, claimed.term);
+    }
+}
+
 void rules_see_vote(struct check_rules *rules, struct rules_member *member, const struct raft_message *vote)
 {
     check_vote_is_synced(rules, member, vote->term, vote->to);
@@ -106,12 +123,8 @@ void rules_see_vote(struct check_rules *rules, struct rules_member *member, cons
     /* The vote may leave after a leader has extended the voter's log. */
     bool is_log_comparable = synced->state.term == vote->term && synced->last.term < vote->term &&
                              (term->leader == RAFT_NONE || term->leader == vote->to);
-    if (candidate->is_candidate && is_log_comparable && rules_is_ahead(synced->last, candidate->claimed)) {
-        rules_report(rules, member, CHECK_VOTE, "vote for a stale log", (struct rules_place){0, vote->term},
-                     "has entry %" PRIu64 " of term %" PRIu64 ", but voted in term %" PRIu64
-                     " for a log that ends with entry %" PRIu64 " of term %" PRIu64,
-                     synced->last.index, synced->last.term, vote->term, candidate->claimed.index,
-                     candidate->claimed.term);
+    if (candidate->is_candidate && is_log_comparable) {
+        rules_check_voter_log(rules, member, vote->term, synced->last, candidate->claimed);
     }
 }
 
@@ -123,8 +136,8 @@ void rules_see_leader(struct check_rules *rules, struct rules_member *member, st
     }
     term->leader = member->identity->id;
     struct rules_peer *own = rules_peer(rules, term, term->leader);
-    if (rules->check->options.is_lossy) {
-        own->stored = UINT64_MAX; /* Such a scenario demands no syncs. */
+    if (rules->check->options.is_lossy || rules->shown) {
+        own->stored = UINT64_MAX; /* Such a scenario demands no syncs, and without a WAL none is seen. */
     }
     struct rules_place log = member->written.last;
     term->floor = own->is_candidate ? own->floor : floor_of_candidate(member);
@@ -136,6 +149,8 @@ void rules_see_leader(struct check_rules *rules, struct rules_member *member, st
                      (struct rules_place){0, term->number},
                      "leads term %" PRIu64 " with the votes of %" PRIu32 " of %" PRIu32 " former voters",
                      term->number, tally.count, tally.voter_count);
+    } else if (!tally.is_quorum && rules->shown) {
+        shown_explain_election(rules, member, term, tally);
     } else if (!tally.is_quorum) {
         rules_report(rules, member, CHECK_ELECTION, "elected without a quorum",
                      (struct rules_place){0, term->number},

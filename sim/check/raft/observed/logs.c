@@ -6,8 +6,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/raft/observed/state.h"
 
-static struct rules_term *find_term(const struct rules_cluster *cluster, raft_term number)
+struct rules_term *rules_find_term(const struct rules_cluster *cluster, raft_term number)
 {
+    if (number > cluster->highest_term) {
+        return NULL;
+    }
+
     struct rules_term *term = cluster->terms;
     while (term && term->number != number) {
         term = term->next;
@@ -17,11 +21,12 @@ static struct rules_term *find_term(const struct rules_cluster *cluster, raft_te
 
 struct rules_term *rules_term(struct check_rules *rules, struct rules_cluster *cluster, raft_term number)
 {
-    struct rules_term *term = find_term(cluster, number);
+    struct rules_term *term = rules_find_term(cluster, number);
     if (!term) {
         term = rules_allocate(rules, sizeof *term);
         *term = (struct rules_term){.next = cluster->terms, .number = number};
         cluster->terms = term;
+        cluster->highest_term = rules_max(cluster->highest_term, number);
     }
     return term;
 }
@@ -42,7 +47,7 @@ struct rules_peer *rules_peer(struct check_rules *rules, struct rules_term *term
 struct rules_place rules_entry_at(const struct rules_cluster *cluster, struct rules_place log,
                                   raft_index index)
 {
-    const struct rules_term *term = index <= log.index ? find_term(cluster, log.term) : NULL;
+    const struct rules_term *term = index <= log.index ? rules_find_term(cluster, log.term) : NULL;
     while (term && term->first_index > index) {
         term = term->previous;
     }
@@ -53,6 +58,35 @@ struct rules_place rules_entry_at(const struct rules_cluster *cluster, struct ru
 struct rules_place rules_log_of(raft_term term)
 {
     return (struct rules_place){UINT64_MAX, term};
+}
+
+struct rules_place rules_leader_log(const struct rules_term *term)
+{
+    if (term->first_index == 0) {
+        return term->known;
+    }
+    return rules_log_of(term->number);
+}
+
+struct rules_place rules_common_prefix(const struct rules_cluster *cluster, struct rules_place a,
+                                       struct rules_place b)
+{
+    while (a.term != b.term) {
+        struct rules_place *later = &a;
+        if (b.term > a.term) {
+            later = &b;
+        }
+        const struct rules_term *term = rules_find_term(cluster, later->term);
+        if (!term || !term->previous) {
+            return (struct rules_place){0};
+        }
+        *later = (struct rules_place){term->first_index - 1, term->previous->number};
+    }
+
+    if (b.index < a.index) {
+        return b;
+    }
+    return a;
 }
 
 bool rules_has(const struct rules_cluster *cluster, struct rules_place log, struct rules_place entry)
@@ -82,8 +116,8 @@ void rules_learn_entry(struct check_rules *rules, struct rules_member *member, c
     struct rules_term *term = rules_term(rules, cluster, entry->term);
     if (term->first_index == 0 && previous_term < entry->term) {
         term->first_index = entry->index;
-        term->previous = find_term(cluster, previous_term);
-        if (entry->term == RULES_FOUNDING_TERM) {
+        term->previous = rules_find_term(cluster, previous_term);
+        if (entry->term == cluster->founding_term) {
             term->first_index = 1;
         } else if (member->is_recovering) {
             cluster->excuse = "a member started from a log that its cluster had not written in this run";

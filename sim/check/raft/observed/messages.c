@@ -20,7 +20,13 @@ static void check_pending_changes(struct check_rules *rules, const struct rules_
 static void check_leader_has(struct check_rules *rules, const struct rules_member *member, raft_term term,
                              struct rules_place entry)
 {
-    if (rules_lacks(member->cluster, rules_log_of(term), entry)) {
+    if (!rules_lacks(member->cluster, rules_log_of(term), entry)) {
+        return;
+    }
+
+    if (rules->shown) {
+        shown_explain_changed_log(rules, member, entry);
+    } else {
         rules_report(rules, member, CHECK_APPEND_ONLY, "leader's log changed", entry,
                      "leads term %" PRIu64 " and sent entry %" PRIu64 " with term %" PRIu64
                      ", which had term %" PRIu64 " in its log",
@@ -46,8 +52,8 @@ static void see_append(struct check_rules *rules, struct rules_member *member,
     }
 }
 
-static void see_leader_message(struct check_rules *rules, struct rules_member *member,
-                               const struct raft_message *message)
+void rules_see_leader_message(struct check_rules *rules, struct rules_member *member,
+                              const struct raft_message *message)
 {
     struct rules_cluster *cluster = member->cluster;
     struct rules_term *term = rules_term(rules, cluster, message->term);
@@ -68,8 +74,7 @@ static void see_leader_message(struct check_rules *rules, struct rules_member *m
                          message->to, commit, match, message->term);
         }
     }
-    rules_check_commit(rules, member, message->term,
-                       rules_entry_at(cluster, rules_log_of(message->term), commit));
+    rules_check_commit(rules, member, message->term, rules_entry_at(cluster, rules_leader_log(term), commit));
 }
 
 static void see_snapshot(struct check_rules *rules, struct rules_member *member,
@@ -144,8 +149,8 @@ static void see_acknowledgement(struct check_rules *rules, struct rules_member *
 }
 
 /* The receiver would otherwise have an entry of a term that it has not reached. */
-static void check_content_term(struct check_rules *rules, const struct rules_member *member,
-                               const struct raft_message *message)
+void rules_check_content_term(struct check_rules *rules, const struct rules_member *member,
+                              const struct raft_message *message)
 {
     const char *rule = "entry of a later term";
     struct rules_place last = {0};
@@ -157,7 +162,9 @@ static void check_content_term(struct check_rules *rules, const struct rules_mem
         last = (struct rules_place){entry->index, entry->term};
     }
 
-    if (last.term > message->term) {
+    if (last.term > message->term && rules->shown) {
+        shown_explain_later_term(rules, member, last);
+    } else if (last.term > message->term) {
         rules_report(rules, member, CHECK_LOG_MATCHING, rule, (struct rules_place){last.index, message->term},
                      "sent entry %" PRIu64 " of term %" PRIu64 " in a message of term %" PRIu64, last.index,
                      last.term, message->term);
@@ -185,7 +192,7 @@ void check_rules_sent(struct check_rules *rules, uint32_t number, const struct r
     case RAFT_MSG_APP:
     case RAFT_MSG_HEARTBEAT:
     case RAFT_MSG_READ_INDEX_RESP:
-        see_leader_message(rules, member, message);
+        rules_see_leader_message(rules, member, message);
         break;
     case RAFT_MSG_SNAP:
         see_snapshot(rules, member, message->snapshot);
@@ -206,7 +213,7 @@ void check_rules_sent(struct check_rules *rules, uint32_t number, const struct r
     default:
         break;
     }
-    check_content_term(rules, member, message);
+    rules_check_content_term(rules, member, message);
     rules_read_sent(rules, member, message);
 }
 

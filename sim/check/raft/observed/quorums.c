@@ -9,7 +9,8 @@ static bool supports(const struct rules_question *question, raft_id id)
     while (peer && peer->id != id) {
         peer = peer->next;
     }
-    if (is_leader && question->support != RULES_STORED) {
+    bool needs_entry = question->support == RULES_STORED || question->support == RULES_COPIED;
+    if (is_leader && !needs_entry) {
         return true;
     }
     if (!peer) {
@@ -17,9 +18,12 @@ static bool supports(const struct rules_question *question, raft_id id)
     }
     switch (question->support) {
     case RULES_VOTED:
-        return peer->vote == question->term->leader;
+        return peer->vote == question->term->leader ||
+               (peer->voted_for != 0 && (peer->voted_for >> (question->term->leader - 1) & 1));
     case RULES_STORED:
         return peer->stored >= question->least && (is_leader || peer->match >= question->least);
+    case RULES_COPIED:
+        return peer->stored >= question->least;
     case RULES_CONFIRMED:
         return peer->confirmed_moment >= question->least;
     case RULES_HEARD:
@@ -68,21 +72,46 @@ struct rules_tally rules_count_stored(const struct rules_cluster *cluster, const
                                       raft_index index)
 {
     /* A change has no say in its own commit. */
-    struct rules_place before = rules_entry_at(cluster, rules_log_of(term->number), index - 1);
+    struct rules_place before = rules_entry_at(cluster, rules_leader_log(term), index - 1);
     return rules_count(cluster, (struct rules_question){term, RULES_STORED, index, before, term->floor});
+}
+
+/* An unknown server may use two shortcuts that etcd does not. Raft §5.4.2 lets a leader commit an older entry that is on
+ * every server. And a follower can tell that it has completed a majority before its leader can. */
+static bool has_shortcut(const struct rules_cluster *cluster, const struct rules_term *term, raft_index index,
+                         raft_term last_term)
+{
+    struct rules_question question = {term, RULES_STORED, index, rules_leader_log(term), term->floor};
+    if (term->number < last_term) {
+        question.support = RULES_COPIED;
+    }
+    struct rules_tally tally = rules_count(cluster, question);
+    if (tally.is_quorum && tally.count == tally.voter_count) {
+        return true;
+    }
+
+    question.least = rules_max(index, term->first_index);
+    return term->first_index != 0 && rules_count(cluster, question).is_quorum;
 }
 
 bool rules_may_be_committed(const struct rules_cluster *cluster, struct rules_place entry,
                             raft_term last_term)
 {
-    if (entry.term <= RULES_FOUNDING_TERM || rules_has(cluster, cluster->committed, entry)) {
+    if (entry.term <= cluster->founding_term || rules_has(cluster, cluster->committed, entry)) {
         return true;
     }
     /* Raft §5.4.2: an older entry is committed only through the first one of the leader's own term. */
     for (const struct rules_term *term = cluster->terms; term; term = term->next) {
-        if (term->number >= entry.term && term->number <= last_term &&
-            rules_has(cluster, rules_log_of(term->number), entry) &&
+        if (term->number < entry.term || term->number > last_term ||
+            !rules_has(cluster, rules_leader_log(term), entry)) {
+            continue;
+        }
+        bool has_own_entry = term->first_index != 0;
+        if (has_own_entry &&
             rules_count_stored(cluster, term, rules_max(entry.index, term->first_index)).is_quorum) {
+            return true;
+        }
+        if (cluster->shown && has_shortcut(cluster, term, entry.index, last_term)) {
             return true;
         }
     }
@@ -93,7 +122,10 @@ static void report_commit(struct check_rules *rules, const struct rules_member *
                           const struct rules_term *term, struct rules_place entry)
 {
     struct rules_tally tally = rules_count_stored(member->cluster, term, entry.index);
-    if (tally.is_quorum && entry.term != term->number) {
+    bool is_of_older_term = tally.is_quorum && entry.term != term->number;
+    if (rules->shown) {
+        shown_explain_commit(rules, member, term, entry, is_of_older_term);
+    } else if (is_of_older_term) {
         rules_report(rules, member, CHECK_COMMIT, "commit of an older term's entry", entry,
                      "committed entry %" PRIu64 " of term %" PRIu64
                      " before a quorum had an entry of term %" PRIu64,
@@ -127,8 +159,10 @@ void rules_check_commit(struct check_rules *rules, const struct rules_member *me
         return;
     }
     bool is_new = entry.index > cluster->committed.index;
-    if (is_new ? rules_lacks(cluster, entry, cluster->committed)
-               : rules_lacks(cluster, cluster->committed, entry)) {
+    bool conflicts = is_new ? rules_lacks(cluster, entry, cluster->committed)
+                            : rules_lacks(cluster, cluster->committed, entry);
+    if (conflicts &&
+        !rules->shown) { /* A conflict follows from another member's mistake, so it names no cause. */
         rules_report(rules, member, CHECK_COMMIT, "conflicting commits", entry,
                      "committed entry %" PRIu64 " of term %" PRIu64 ", but the log up to entry %" PRIu64
                      " of term %" PRIu64 " is committed and differs",
@@ -151,7 +185,8 @@ void rules_check_commit(struct check_rules *rules, const struct rules_member *me
     }
     check_quorum_is_current(rules, member, term, entry);
     /* A power loss can still take back what a sole voter has committed. Its sync repeats this call. */
-    if (term->leader != member->identity->id || rules_has(cluster, member->identity->synced.last, entry)) {
+    if (rules->shown || term->leader != member->identity->id ||
+        rules_has(cluster, member->identity->synced.last, entry)) {
         cluster->committed = entry;
     }
 }

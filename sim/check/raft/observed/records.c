@@ -92,25 +92,47 @@ void check_rules_entry(struct check_rules *rules, uint32_t number, const struct 
     member->resurrectable_after = 0;
 }
 
-static void check_hard_state(struct check_rules *rules, const struct rules_member *member,
-                             struct raft_hard_state state)
+bool rules_check_term_and_vote(struct check_rules *rules, const struct rules_member *member,
+                               struct raft_hard_state before, struct raft_hard_state state)
+{
+    struct rules_place place = {state.commit, state.term};
+    bool has_older_term = state.term < before.term;
+    bool has_other_vote = state.term == before.term && before.vote != RAFT_NONE && state.vote != before.vote;
+    if (has_older_term && rules->shown) {
+        shown_explain_term(rules, member);
+    } else if (has_older_term) {
+        rules_report(rules, member, CHECK_VOTE, "term decreased", place,
+                     "saved term %" PRIu64 " after term %" PRIu64, state.term, before.term);
+    } else if (has_other_vote && rules->shown) {
+        shown_explain_second_vote(rules, member, state.term);
+    } else if (has_other_vote) {
+        rules_report(rules, member, CHECK_VOTE, "vote forgotten", place,
+                     "had voted for member %" PRIx64 " in term %" PRIu64 ", but saved the vote %" PRIx64,
+                     before.vote, state.term, state.vote);
+    }
+    return !has_older_term && !has_other_vote;
+}
+
+static void check_commit_index(struct check_rules *rules, const struct rules_member *member,
+                               struct raft_hard_state state)
 {
     const struct raft_hard_state *before = &member->written.state;
     struct rules_place place = {state.commit, state.term};
-    if (state.term < before->term) {
-        rules_report(rules, member, CHECK_VOTE, "term decreased", place,
-                     "saved term %" PRIu64 " after term %" PRIu64, state.term, before->term);
-    } else if (state.term == before->term && before->vote != RAFT_NONE && state.vote != before->vote) {
-        rules_report(rules, member, CHECK_VOTE, "vote forgotten", place,
-                     "had voted for member %" PRIx64 " in term %" PRIu64 ", but saved the vote %" PRIx64,
-                     before->vote, state.term, state.vote);
-    } else if (state.commit < before->commit) {
+    if (state.commit < before->commit) {
         rules_report(rules, member, CHECK_COMMIT, "commit index decreased", place,
                      "saved the commit index %" PRIu64 " after %" PRIu64, state.commit, before->commit);
     } else if (state.commit > member->written.last.index) {
         rules_report(rules, member, CHECK_COMMIT, "commit index beyond the log", place,
                      "saved the commit index %" PRIu64 " when its WAL ended with entry %" PRIu64,
                      state.commit, member->written.last.index);
+    }
+}
+
+static void check_hard_state(struct check_rules *rules, const struct rules_member *member,
+                             struct raft_hard_state state)
+{
+    if (rules_check_term_and_vote(rules, member, member->written.state, state)) {
+        check_commit_index(rules, member, state);
     }
     rules_check_commit(rules, member, rules_max(state.term, member->written.last.term),
                        rules_entry_at(member->cluster, member->written.last, state.commit));

@@ -12,6 +12,25 @@ enum { CHECK_RULES_URLS_MAX = 8 };
 
 struct check_rules;
 
+/* An entry, or the log that ends with it. */
+struct rules_place {
+    raft_index index;
+    raft_term term;
+};
+
+static inline uint64_t rules_min(uint64_t a, uint64_t b)
+{
+    if (a < b) {
+        return a;
+    }
+    return b;
+}
+
+static inline uint64_t rules_max(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
 enum check_change_kind {
     CHECK_CHANGE_ADD_VOTER,
     CHECK_CHANGE_ADD_LEARNER,

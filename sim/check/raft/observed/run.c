@@ -31,13 +31,19 @@ static const char *const state_names[RULES_STATE_COUNT] = {
     [RULES_UNSYNCED_RECOVERY] = "a member restarted from unsynced log records",
 };
 
+struct check_rules *rules_new(struct check *check)
+{
+    assert(!check->rules);
+    check->rules = base_zalloc(&check_memory, sizeof *check->rules);
+    check->rules->check = check;
+    base_arena_init(&check->rules->arena, &check_memory);
+    return check->rules;
+}
+
 struct check_rules *check_rules_at(struct check *check, uint64_t now, check_change_decoder decode)
 {
     if (!check->rules) {
-        check->rules = base_zalloc(&check_memory, sizeof *check->rules);
-        check->rules->check = check;
-        check->rules->decode = decode;
-        base_arena_init(&check->rules->arena, &check_memory);
+        rules_new(check)->decode = decode;
         for (int state = 0; state < RULES_STATE_COUNT; state++) {
             check_state(check, state_names[state], false);
         }
@@ -49,6 +55,7 @@ struct check_rules *check_rules_at(struct check *check, uint64_t now, check_chan
 void check_rules_free(struct check_rules *rules)
 {
     if (rules) {
+        shown_free(rules->shown);
         base_arena_release(&rules->arena);
         check_table_release(&rules->recent[0]);
         check_table_release(&rules->recent[1]);
@@ -108,8 +115,10 @@ void check_rules_opened(struct check_rules *rules, uint32_t number, uint64_t clu
     }
     if (!cluster) {
         cluster = rules_allocate(rules, sizeof *cluster);
-        *cluster =
-            (struct rules_cluster){.next = rules->clusters, .id = cluster_id, .generation = generation};
+        *cluster = (struct rules_cluster){.next = rules->clusters,
+                                          .id = cluster_id,
+                                          .generation = generation,
+                                          .founding_term = RULES_FOUNDING_TERM};
         rules->clusters = cluster;
         if (generation != 0 && generation == generations->forced) {
             cluster->is_forced = true;
@@ -126,7 +135,7 @@ void check_rules_opened(struct check_rules *rules, uint32_t number, uint64_t clu
 
 void rules_reach(struct check_rules *rules, enum rules_state state, bool is_reached)
 {
-    if (is_reached && (rules->reached_states >> state & 1) == 0) {
+    if (is_reached && !rules->shown && (rules->reached_states >> state & 1) == 0) {
         rules->reached_states |= 1u << state;
         check_state(rules->check, state_names[state], true);
     }
@@ -177,6 +186,7 @@ static void add_circumstances(const struct rules_member *member, struct check_fi
 void rules_report(struct check_rules *rules, const struct rules_member *member, enum check_judge checker,
                   const char *rule, struct rules_place place, const char *format, ...)
 {
+    assert(!rules->shown);
     if (member->is_recovering) {
         return; /* These records were checked when they were written. */
     }

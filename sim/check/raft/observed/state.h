@@ -12,7 +12,10 @@
  * But a quorum that elects or commits must overlap those of the newest one.
  *
  * Excuses. Raft assumes that synced data lasts. In a cluster where it has not, a broken rule is an exemption, except
- * those of `persisted`, which concern one process only. */
+ * those of `persisted`, which concern one process only.
+ *
+ * Without a WAL. The folder shown/ derives a member's term, vote and log from its messages, and passes them to the same
+ * rules. Where one is broken, it words a cause in place of the finding. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_RAFT_OBSERVED_STATE_H
 #define SIM_CHECK_RAFT_OBSERVED_STATE_H
@@ -28,12 +31,6 @@
 enum {
     RULES_UNKNOWN_TERM = 0,
     RULES_FOUNDING_TERM = 1 /* Has no leader. Each initial member writes its entries, as committed. */
-};
-
-/* An entry, or the log that ends with it. */
-struct rules_place {
-    raft_index index;
-    raft_term term;
 };
 
 /* What a member would recover from a prefix of its write-ahead log. */
@@ -76,6 +73,8 @@ struct rules_peer {
     bool is_candidate;           /* Then the next two are set. */
     struct rules_place claimed;  /* The log of its vote request. */
     raft_index floor;
+    uint64_t voted_for;       /* Without a WAL, a bit for each candidate that its vote has reached, */
+    struct shown_peer *shown; /* and the messages that prove the other fields; may be NULL. */
 };
 
 struct rules_term {
@@ -95,6 +94,8 @@ struct rules_term {
     uint64_t tick_count; /* A lower bound. */
     uint64_t tick_ns;
     uint64_t restarted_tick;
+    struct rules_place known; /* Without a WAL, the leader's log as far as its messages have shown it. */
+    struct shown_term *shown; /* May be NULL. */
 };
 
 /* What outlasts the processes of a member id. */
@@ -115,11 +116,14 @@ struct rules_cluster {
     uint32_t generation;
     bool is_forced;
     raft_term inherited_term; /* A forced cluster takes the entries up to this term as given. */
+    raft_term founding_term;  /* The entries up to this term count as committed from the start. */
+    raft_term highest_term;   /* In `terms`. */
     struct rules_term *terms;
     struct rules_configuration *configurations;
     struct rules_identity *identities;
     struct rules_place committed;
-    const char *excuse; /* Or NULL. */
+    const char *excuse;          /* Or NULL. */
+    struct shown_cluster *shown; /* NULL with a WAL. */
 };
 
 /* The present process of a machine. */
@@ -153,6 +157,7 @@ struct check_rules {
     struct rules_member members[RAFT_MEMBERS_MAX + 1];
     struct check_table recent[2]; /* The newer first. */
     uint32_t reached_states;
+    struct shown_run *shown; /* NULL with a WAL. */
 };
 
 /* --- run.c --- */
@@ -185,6 +190,7 @@ enum rules_topic {
     RULES_READ_FLOOR
 };
 
+struct check_rules *rules_new(struct check *check);
 void *rules_allocate(struct check_rules *rules, size_t size);
 /* NULL unless the machine has opened its log. */
 struct rules_member *rules_member(struct check_rules *rules, uint32_t number);
@@ -202,6 +208,10 @@ void rules_report(struct check_rules *rules, const struct rules_member *member, 
 
 /* --- records.c --- */
 
+/* Checks that the member may go from one term and vote to the other, and returns whether it may. */
+bool rules_check_term_and_vote(struct check_rules *rules, const struct rules_member *member,
+                               struct raft_hard_state before, struct raft_hard_state state);
+
 /* A message of the member relies on this term, and on the vote and the entry unless they are zero. Reports a finding
  * if they only count as synced. */
 void rules_rely(struct check_rules *rules, const struct rules_member *member, raft_term term, raft_id vote,
@@ -209,6 +219,8 @@ void rules_rely(struct check_rules *rules, const struct rules_member *member, ra
 
 /* --- logs.c --- */
 
+/* Returns NULL if it has not been seen. */
+struct rules_term *rules_find_term(const struct rules_cluster *cluster, raft_term number);
 /* Both create what is missing. */
 struct rules_term *rules_term(struct check_rules *rules, struct rules_cluster *cluster, raft_term number);
 struct rules_peer *rules_peer(struct check_rules *rules, struct rules_term *term, raft_id id);
@@ -217,6 +229,11 @@ struct rules_place rules_entry_at(const struct rules_cluster *cluster, struct ru
                                   raft_index index);
 /* The log of a term's leader, however long it grows. */
 struct rules_place rules_log_of(raft_term term);
+/* The same, but also while the term has no entry of its own. */
+struct rules_place rules_leader_log(const struct rules_term *term);
+/* The last entry that both logs are known to have. */
+struct rules_place rules_common_prefix(const struct rules_cluster *cluster, struct rules_place a,
+                                       struct rules_place b);
 /* Both return false in doubt. */
 bool rules_has(const struct rules_cluster *cluster, struct rules_place log, struct rules_place entry);
 bool rules_lacks(const struct rules_cluster *cluster, struct rules_place log, struct rules_place entry);
@@ -247,7 +264,13 @@ uint32_t rules_roles(const struct rules_configuration *configuration, raft_id id
 /* --- quorums.c --- */
 
 /* What a voter must have done to count. */
-enum rules_support { RULES_VOTED, RULES_STORED, RULES_CONFIRMED, RULES_HEARD };
+enum rules_support {
+    RULES_VOTED,
+    RULES_STORED,
+    RULES_COPIED, /* It has stored the entry, whether or not the leader knows that. */
+    RULES_CONFIRMED,
+    RULES_HEARD
+};
 
 struct rules_question {
     const struct rules_term *term;
@@ -279,7 +302,33 @@ struct rules_tally rules_count_stored(const struct rules_cluster *cluster, const
 void rules_see_campaign(struct check_rules *rules, struct rules_member *member,
                         const struct raft_message *request);
 void rules_see_vote(struct check_rules *rules, struct rules_member *member, const struct raft_message *vote);
+/* `log` is one that the voter had when it voted, or a prefix of that. */
+void rules_check_voter_log(struct check_rules *rules, const struct rules_member *member, raft_term term,
+                           struct rules_place log, struct rules_place claimed);
 void rules_see_leader(struct check_rules *rules, struct rules_member *member, struct rules_term *term);
+
+/* --- messages.c --- */
+
+/* The member sends an append, a heartbeat or a read index. */
+void rules_see_leader_message(struct check_rules *rules, struct rules_member *member,
+                              const struct raft_message *message);
+void rules_check_content_term(struct check_rules *rules, const struct rules_member *member,
+                              const struct raft_message *message);
+
+/* --- shown/causes.c: what the rules above report without a WAL. The message at fault is the current one. --- */
+
+void shown_explain_election(struct check_rules *rules, const struct rules_member *member,
+                            const struct rules_term *term, struct rules_tally tally);
+void shown_explain_stale_vote(struct check_rules *rules, const struct rules_member *member);
+void shown_explain_term(struct check_rules *rules, const struct rules_member *member);
+void shown_explain_second_vote(struct check_rules *rules, const struct rules_member *member, raft_term term);
+void shown_explain_commit(struct check_rules *rules, const struct rules_member *member,
+                          const struct rules_term *term, struct rules_place entry, bool is_of_older_term);
+void shown_explain_changed_log(struct check_rules *rules, const struct rules_member *member,
+                               struct rules_place entry);
+void shown_explain_later_term(struct check_rules *rules, const struct rules_member *member,
+                              struct rules_place entry);
+void shown_free(struct shown_run *run);
 
 /* --- reads.c --- */
 
@@ -288,10 +337,5 @@ void rules_read_sent(struct check_rules *rules, struct rules_member *member,
                      const struct raft_message *message);
 void rules_read_delivered(struct check_rules *rules, struct rules_member *member,
                           const struct raft_message *message);
-
-static inline uint64_t rules_max(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 #endif

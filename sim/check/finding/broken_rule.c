@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/finding/broken_rule.h"
+
+#include "sim/check/state.h"
+
+#include <assert.h>
+
+static void set_text(struct check_finding *finding, const char *name, const char *text)
+{
+    if (text[0] != '\0') {
+        check_finding_bytes(finding, name, CHECK_OPERAND_TEXT, base_bytes_of(text));
+    }
+}
+
+void check_name_broken_rule(struct check *check, const struct check_broken_rule *rule)
+{
+    assert(check->is_violated);
+    set_text(check->finding, "broken_rule", rule->name);
+    check_finding_number(check->finding, "broken_by", CHECK_OPERAND_MACHINE, rule->member);
+    set_text(check->finding, "broken_how", rule->cause);
+    set_text(check->finding, "rule_text", rule->text);
+    set_text(check->finding, "also_broken", rule->others);
+    check_finding_hide_environment(check->finding);
+}
+
+static const char *text_of(const struct check_finding *finding, const char *name)
+{
+    const struct check_operand *operand = check_finding_operand(finding, name);
+    if (!operand || operand->kind != CHECK_OPERAND_TEXT) {
+        return "";
+    }
+    return (const char *)operand->bytes.data;
+}
+
+bool check_finding_broken_rule(const struct check_finding *finding, struct check_broken_rule *out)
+{
+    if (!finding || !check_finding_operand(finding, "broken_by")) {
+        return false;
+    }
+
+    *out = (struct check_broken_rule){.name = text_of(finding, "broken_rule"),
+                                      .member = (uint32_t)check_finding_operand(finding, "broken_by")->number,
+                                      .cause = text_of(finding, "broken_how"),
+                                      .text = text_of(finding, "rule_text"),
+                                      .others = text_of(finding, "also_broken")};
+    return out->cause[0] != '\0';
+}

@@ -1,0 +1,22 @@
+/* The rule of Raft whose breach has caused a finding. Its parts are operands, so they are stored with the finding, and
+ * change neither sentence nor signature. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CHECK_FINDING_BROKEN_RULE_H
+#define SIM_CHECK_FINDING_BROKEN_RULE_H
+
+#include "sim/check/finding/finding.h"
+
+struct check_broken_rule {
+    const char *name;   /* The operand `broken_rule`. */
+    uint32_t member;    /* `broken_by` */
+    const char *cause;  /* `broken_how`: what the member did. */
+    const char *text;   /* `rule_text`: what the rule demands. */
+    const char *others; /* `also_broken`: the run's other breaches; may be "". */
+};
+
+/* Adds them to the run's violation. */
+void check_name_broken_rule(struct check *check, const struct check_broken_rule *rule);
+/* Returns false if the finding, which may be NULL, has no such cause. The texts are borrowed. */
+bool check_finding_broken_rule(const struct check_finding *finding, struct check_broken_rule *out);
+
+#endif

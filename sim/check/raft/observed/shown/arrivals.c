@@ -1,0 +1,146 @@
+/* What the arrival of each message entitles its receiver to, and what it may have done to the receiver's log. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/observed/shown/state.h"
+
+static void receive_append(struct check_rules *rules, const struct rules_member *member,
+                           const struct check_sighting *append)
+{
+    struct shown_member *own = shown_member(rules, member->number);
+    struct rules_term *term = rules_term(rules, member->cluster, append->term);
+    struct shown_peer *peer = shown_peer(rules, term, member->number);
+    peer->reach = rules_max(peer->reach, append->last.index);
+    own->heard_term = rules_max(own->heard_term, append->term);
+    shown_offer(rules, member, append->last, append->previous.index);
+    shown_image_cut(rules, member, append->term, term->known);
+}
+
+/* A snapshot may replace the whole log. What a leader sends in an unknown form may be one, or any of its entries. */
+static void receive_state(struct check_rules *rules, const struct rules_member *member,
+                          const struct check_shown_message *message)
+{
+    const struct check_sighting *own = &message->own;
+    struct shown_member *receiver = shown_member(rules, member->number);
+    struct rules_place kept = own->last;
+    struct rules_place offered = own->last;
+    if (own->kind == CHECK_SHOWN_UNKNOWN && own->term != 0) {
+        struct rules_term *term = rules_term(rules, member->cluster, own->term);
+        shown_offer(rules, member, rules_log_of(own->term), 0);
+        shown_peer(rules, term, member->number)->reach = UINT64_MAX;
+        offered = term->known;
+    } else if (offered.index == 0) {
+        offered = member->cluster->committed;
+    }
+
+    receiver->has_snapshot = true;
+    receiver->known_commit = rules_max(receiver->known_commit, offered.index);
+    shown_offer(rules, member, offered, 0);
+    shown_image_cut(rules, member, UINT64_MAX, kept);
+    if (own->kind == CHECK_SHOWN_SNAPSHOT && kept.index > 0 &&
+        !rules_has(member->cluster, receiver->tip, kept)) {
+        receiver->tip = kept;
+    }
+}
+
+static void receive_vote(struct check_rules *rules, const struct rules_member *member,
+                         const struct check_shown_message *message)
+{
+    const struct check_sighting *own = &message->own;
+    bool is_certain = own->kind == CHECK_SHOWN_VOTE_REPLY && own->outcome == CHECK_SHOWN_ACCEPTED;
+    struct shown_member *candidate = shown_member(rules, member->number);
+    raft_term number = candidate->campaign_term;
+    if (is_certain) {
+        number = message->request.term;
+    }
+    candidate->may_have_voted |= candidate->queried & shown_bit(own->from);
+
+    struct rules_term *term = rules_term(rules, member->cluster, number);
+    struct shown_peer *voter = shown_peer(rules, term, own->from);
+    if (is_certain || (voter->asked_by & shown_bit(member->number))) {
+        rules_peer(rules, term, own->from)->voted_for |= shown_bit(member->number);
+    }
+    if (is_certain) {
+        voter->grant = *own;
+        voter->grant_count++;
+    }
+    if (is_certain && number < candidate->campaign_term) {
+        candidate->old_grant = (struct shown_exchange){message->request, *own};
+        candidate->old_grant_moment = rules->moment;
+    }
+}
+
+static void receive_acknowledgement(struct check_rules *rules, const struct rules_member *member,
+                                    const struct check_shown_message *message)
+{
+    struct rules_term *term = rules_term(rules, member->cluster, message->request.term);
+    struct rules_peer *peer = rules_peer(rules, term, message->own.from);
+    struct shown_peer *shown = shown_peer(rules, term, message->own.from);
+    const struct shown_exchange exchange = {message->request, message->own};
+    if (message->highest_index > peer->match) {
+        peer->match = message->highest_index;
+        shown->matched = exchange;
+    }
+    if (message->last_sent_moment > peer->confirmed_moment) {
+        peer->confirmed_moment = message->last_sent_moment;
+        shown->confirmed = exchange;
+    }
+
+    struct rules_term *led = shown_led_term(rules, member);
+    if (led && message->own.kind == CHECK_SHOWN_APPEND_REPLY) {
+        shown_term(rules, led)->reply_moment = rules->moment;
+        if (led->number > term->number) {
+            shown_term(rules, led)->old_reply = exchange;
+        }
+    }
+}
+
+/* A follower that rejects entries in the leader's own term still confirms the leader. */
+static void receive_rejection(struct check_rules *rules, const struct rules_member *member,
+                              const struct check_shown_message *message)
+{
+    struct rules_term *term = rules_term(rules, member->cluster, message->request.term);
+    struct rules_peer *peer = rules_peer(rules, term, message->own.from);
+    struct shown_peer *shown = shown_peer(rules, term, message->own.from);
+    if (message->own.term > term->number) {
+        shown->objected_moment = (uint32_t)rules_max(shown->objected_moment, message->last_sent_moment);
+    } else if (message->last_sent_moment > peer->confirmed_moment) {
+        peer->confirmed_moment = message->last_sent_moment;
+        shown->confirmed = (struct shown_exchange){message->request, message->own};
+    }
+}
+
+void check_shown_arrived(struct check_rules *rules, const struct check_shown_message *message,
+                         struct check_stamp arrival)
+{
+    const struct check_sighting *own = &message->own;
+    const struct rules_member *member = shown_started_member(rules, own->to);
+    if (member->cluster != shown_started_member(rules, own->from)->cluster) {
+        shown_forget_member(rules, member);
+        shown_doubt_logs(rules, member->cluster,
+                         "members from before and after a restore or forced restart exchanged messages");
+        member->cluster->excuse = member->cluster->shown->logs_doubt;
+        return;
+    }
+
+    bool is_unknown = own->kind == CHECK_SHOWN_UNKNOWN;
+    if (is_unknown) {
+        shown_member(rules, own->from)->queried |= shown_bit(own->to);
+    }
+    if (own->kind == CHECK_SHOWN_APPEND) {
+        receive_append(rules, member, own);
+    } else if (own->kind == CHECK_SHOWN_VOTE) {
+        shown_peer(rules, rules_term(rules, member->cluster, own->term), own->to)->asked_by |=
+            shown_bit(own->from);
+    } else if (own->kind == CHECK_SHOWN_SNAPSHOT || (is_unknown && (own->term != 0 || message->is_bulky))) {
+        receive_state(rules, member, message);
+    }
+
+    if (is_unknown || (own->kind == CHECK_SHOWN_VOTE_REPLY && own->outcome != CHECK_SHOWN_REFUSED)) {
+        receive_vote(rules, member, message);
+    }
+    if (shown_may_acknowledge(own) && message->request.term != 0) {
+        receive_acknowledgement(rules, member, message);
+    } else if (own->kind == CHECK_SHOWN_APPEND_REPLY && shown_is_set(&message->request)) {
+        receive_rejection(rules, member, message);
+    }
+    shown_progress_see_arrival(rules, member, message, arrival);
+}

@@ -1,0 +1,174 @@
+/* Keeps a run's breaches, and turns them into findings or warnings. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/observed/shown/state.h"
+
+#include "sim/check/state.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Of each rule, the first and the latest breaches are kept. */
+enum { FIRST_KEPT = 128, ALL_KEPT = 1024 };
+
+static const struct {
+    const char *name;
+    enum check_judge checker;
+    const char *text;
+} table[CHECK_RULE_COUNT] = {
+#define SAFETY(id, name, checker, text) {name, CHECK_##checker, text},
+#define EXPLAINS(id, name, text) {name, CHECK_COUNT, text},
+#include "sim/check/raft/observed/shown/rules.def"
+};
+
+const char *shown_rule_name(enum check_shown_rule rule)
+{
+    return table[rule].name;
+}
+
+const char *shown_rule_text(enum check_shown_rule rule)
+{
+    return table[rule].text;
+}
+
+enum check_judge shown_rule_checker(enum check_shown_rule rule)
+{
+    return table[rule].checker;
+}
+
+void shown_remove_breach(struct shown_run *run, uint32_t slot)
+{
+    assert(slot < run->breach_count);
+    free(run->breaches[slot]);
+    run->breach_count--;
+    memmove(&run->breaches[slot], &run->breaches[slot + 1],
+            (run->breach_count - slot) * sizeof(struct check_breach *));
+}
+
+static void make_room(struct shown_run *run, enum check_shown_rule rule)
+{
+    uint32_t passed_count = 0;
+    for (uint32_t slot = 0; run->rule_counts[rule] == ALL_KEPT; slot++) {
+        if (slot == run->breach_count) { /* Some were withdrawn, or have got another rule. */
+            run->rule_counts[rule] = passed_count;
+        } else if (run->breaches[slot]->rule == rule && passed_count++ == FIRST_KEPT) {
+            shown_remove_breach(run, slot);
+            run->rule_counts[rule]--;
+        }
+    }
+
+    run->rule_counts[rule]++;
+    if (run->breach_count == run->breach_capacity) {
+        run->breach_capacity = check_grown(run->breach_capacity, run->breach_count + 1);
+        run->breaches = check_resize(run->breaches, run->breach_capacity, sizeof(struct check_breach *));
+    }
+}
+
+struct check_breach *shown_breach(struct check_rules *rules, const struct rules_member *member,
+                                  enum check_shown_rule rule, raft_term term)
+{
+    struct shown_run *run = rules->shown;
+    struct check_breach *breach = &run->discarded;
+    if (!member->cluster->excuse && !run->has_stopped) {
+        make_room(run, rule);
+        breach = run->breaches[run->breach_count++] = check_resize(NULL, 1, sizeof *breach);
+    }
+
+    *breach = (struct check_breach){.rule = rule,
+                                    .member = member->number,
+                                    .term = term,
+                                    .is_certain = table[rule].checker != CHECK_COUNT};
+    if (run->message) {
+        breach->at = run->message->own.sent;
+        shown_cite(breach, &run->message->own);
+    } else if (run->call) {
+        breach->at = run->call->answered;
+        breach->call = run->call->id;
+    } else {
+        breach->at = check_shown_stamp(rules, member->number, 0);
+    }
+    if (run->write) {
+        breach->write = run->write->id;
+    }
+    return breach;
+}
+
+void shown_say(struct check_breach *breach, const char *format, ...)
+{
+    size_t length = strlen(breach->cause);
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(breach->cause + length, sizeof breach->cause - length, format, arguments);
+    va_end(arguments);
+}
+
+void shown_cite(struct check_breach *breach, const struct check_sighting *message)
+{
+    if (!message || !shown_is_set(message) || message->kind < CHECK_SHOWN_SNAPSHOT) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < breach->proof_count; slot++) {
+        if (breach->proof[slot].sent.moment == message->sent.moment) {
+            return;
+        }
+    }
+    if (breach->proof_count < CHECK_PROOF_MAX) {
+        breach->proof[breach->proof_count++] = *message;
+    }
+}
+
+void shown_cite_exchange(struct check_breach *breach, const struct shown_exchange *exchange)
+{
+    shown_cite(breach, &exchange->reply);
+    shown_cite(breach, &exchange->request);
+}
+
+bool shown_cite_restart(struct check_breach *breach, const struct check_sighting *earlier)
+{
+    if (earlier->sent.incarnation == breach->at.incarnation) {
+        return false;
+    }
+    breach->restart_after_ns = earlier->sent.time_ns;
+    breach->restart_before_ns = breach->at.time_ns;
+    return true;
+}
+
+/* --- the end of the run --- */
+
+static void defer(struct check_rules *rules, const struct check_breach *breach)
+{
+    struct check_finding *finding = check_finding_new(table[breach->rule].checker, breach->at.time_ns,
+                                                      breach->member, table[breach->rule].name);
+    check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, breach->member);
+    check_finding_number(finding, "term", CHECK_OPERAND_TERM, (int64_t)breach->term);
+    check_finding_describe(finding, "m%" PRIu32 " broke this rule at %s", breach->member,
+                           shown_time(breach->at.time_ns).text);
+    check_defer(rules->check, finding);
+}
+
+void check_shown_report(struct check_rules *rules)
+{
+    const struct shown_run *run = rules->shown;
+    bool is_reported[CHECK_RULE_COUNT] = {false};
+    for (uint32_t slot = 0; slot < run->breach_count; slot++) {
+        const struct check_breach *breach = run->breaches[slot];
+        if (!breach->is_certain || is_reported[breach->rule]) {
+            continue;
+        }
+
+        is_reported[breach->rule] = true;
+        if (run->options.reports_findings) {
+            defer(rules, breach);
+        } else if (!check_first(rules->check)) {
+            check_limit(rules->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                        "a member broke a rule of Raft, although no client noticed: %s. The rule is: %s. To "
+                        "fail on it, "
+                        "with its messages, add protocol = \"raft\" to the driver",
+                        table[breach->rule].name, table[breach->rule].text);
+        }
+    }
+
+    if (run->options.reports_findings && run->excuse) {
+        check_limit(rules->check, CHECK_LIMIT_EVIDENCE, CHECK_SHOWN_CHECKERS, "%s", run->excuse);
+    }
+}

@@ -1,0 +1,253 @@
+/* Chooses the breach that explains a violation. A server may break several rules, and the first breach may have done no harm.
+ *
+ *     for a lack of progress   what keeps the cluster from working now
+ *     for a wrong read         the read's own mistake, if the write that it missed is still in the log;
+ *                              else the first breach of safety since that write's term; else the read's own mistake
+ *     otherwise                the first breach of safety, as a possible cause
+ *
+ * The cause says "possibly" unless the messages also show the harm: a lost write, or logs that disagree. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/observed/shown/state.h"
+
+#include "sim/base/text.h"
+#include "sim/check/finding/broken_rule.h"
+#include "sim/check/state.h"
+
+struct search {
+    const struct shown_run *run;
+    const struct check_shown_failure *failure;
+    uint64_t until_ns; /* What came after the wrong reply has not caused it. */
+    raft_term from_term;
+    uint32_t from_moment;
+    bool has_lost_write;
+    bool shows_harm;
+};
+
+static bool is_of_safety(const struct check_breach *breach)
+{
+    return shown_rule_checker(breach->rule) != CHECK_COUNT;
+}
+
+static bool is_of_witness(const struct search *search, const struct check_breach *breach)
+{
+    for (uint32_t slot = 0; slot < search->failure->write_count; slot++) {
+        if (breach->write == search->failure->writes[slot]->id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_related(const struct search *search, const struct check_breach *breach)
+{
+    return breach->term >= search->from_term || breach->at.moment >= search->from_moment;
+}
+
+static bool is_in_time(const struct search *search, const struct check_breach *breach)
+{
+    return breach->at.time_ns <= search->until_ns;
+}
+
+/* A breach that concerns a read only counts for that read. */
+static bool is_eligible(const struct search *search, const struct check_breach *breach)
+{
+    return is_of_safety(breach) && is_in_time(search, breach) && (breach->is_certain || breach->call == 0);
+}
+
+static void focus_on(struct search *search, const struct check_shown_write *write)
+{
+    search->from_moment = (uint32_t)rules_min(search->from_moment, write->first_moment);
+    for (uint32_t slot = 0; slot < write->entry_count && slot < CHECK_WRITE_ENTRIES_MAX; slot++) {
+        search->from_term = rules_min(search->from_term, write->entries[slot].term);
+    }
+}
+
+static void read_witness(struct check_rules *rules, struct search *search)
+{
+    const struct check_shown_failure *failure = search->failure;
+    const struct rules_member *reader = shown_started_member(rules, failure->reads[0]->member);
+    const struct check_shown_write *latest = NULL;
+    search->until_ns = 0;
+    for (uint32_t slot = 0; slot < failure->read_count; slot++) {
+        search->until_ns = rules_max(search->until_ns, failure->reads[slot]->answered.time_ns);
+    }
+
+    for (uint32_t slot = 0; slot < failure->write_count; slot++) {
+        const struct check_shown_write *write = failure->writes[slot];
+        if (!write->has_succeeded || write->cluster_id != reader->cluster->id) {
+            continue;
+        }
+        if (shown_is_lost(reader->cluster, write)) {
+            search->has_lost_write = true;
+            focus_on(search, write);
+        }
+        if (!latest || write->first_moment > latest->first_moment) {
+            latest = write;
+        }
+    }
+
+    if (latest) {
+        focus_on(search, latest);
+    }
+    search->shows_harm = search->has_lost_write || reader->cluster->shown->logs_doubt != NULL;
+}
+
+/* A breach that is not certain counts if none is, or if the same member has gone on to commit one. */
+static const struct check_breach *find_first(const struct search *search, bool must_be_related)
+{
+    const struct check_breach *doubtful[RAFT_MEMBERS_MAX + 1] = {NULL};
+    const struct check_breach *first_doubtful = NULL;
+    for (uint32_t slot = 0; slot < search->run->breach_count; slot++) {
+        const struct check_breach *breach = search->run->breaches[slot];
+        if (!is_eligible(search, breach) || (must_be_related && !is_related(search, breach))) {
+            continue;
+        }
+
+        if (!doubtful[breach->member]) {
+            doubtful[breach->member] = breach;
+        }
+        if (breach->is_certain) {
+            return doubtful[breach->member];
+        }
+        if (!first_doubtful) {
+            first_doubtful = breach;
+        }
+    }
+    return first_doubtful;
+}
+
+static const struct check_breach *find_of_witness(const struct search *search)
+{
+    for (uint32_t slot = search->run->breach_count; slot-- > 0;) {
+        const struct check_breach *breach = search->run->breaches[slot];
+        if (is_eligible(search, breach) && is_of_witness(search, breach)) {
+            return breach;
+        }
+    }
+    return NULL;
+}
+
+/* Any read of the witness may have returned too much, but only the first can have returned too little. */
+static const struct check_breach *find_of_reads(const struct search *search)
+{
+    for (uint32_t read = 0; read < search->failure->read_count; read++) {
+        for (uint32_t slot = 0; slot < search->run->breach_count; slot++) {
+            const struct check_breach *breach = search->run->breaches[slot];
+            if (breach->call == search->failure->reads[read]->id && (read == 0 || is_of_safety(breach))) {
+                return breach;
+            }
+        }
+    }
+    return NULL;
+}
+
+static bool concerns_elections(const struct check_breach *breach)
+{
+    enum check_judge checker = shown_rule_checker(breach->rule);
+    return checker == CHECK_ELECTION || checker == CHECK_VOTE;
+}
+
+static const struct check_breach *choose_for_reads(const struct search *search, bool *is_sure)
+{
+    const struct check_breach *of_read = find_of_reads(search);
+    const struct check_breach *related = find_first(search, true);
+    const struct check_breach *of_witness = find_of_witness(search);
+    *is_sure = true;
+
+    /* A lease rests on the rules of elections. */
+    bool may_have_lease =
+        of_read && of_read->rule == CHECK_RULE_UNCONFIRMED_READ && related && concerns_elections(related);
+    if (of_read && !is_of_safety(of_read) && !search->has_lost_write && !may_have_lease) {
+        return of_read;
+    }
+    if (of_witness && (!related || related->member == of_witness->member) &&
+        (!related || shown_rule_checker(related->rule) == CHECK_COMMIT)) {
+        return of_witness;
+    }
+    if (related && (search->shows_harm || of_read || of_witness)) {
+        return related;
+    }
+    if (of_read) {
+        return of_read;
+    }
+
+    *is_sure = false;
+    return related;
+}
+
+static const struct check_breach *find_reported(const struct shown_run *run,
+                                                const struct check_finding *finding)
+{
+    for (uint32_t slot = 0; finding->rule && slot < run->breach_count; slot++) {
+        const struct check_breach *breach = run->breaches[slot];
+        if (breach->at.time_ns == finding->time_ns && breach->member == finding->machine &&
+            strcmp(shown_rule_name(breach->rule), finding->rule) == 0) {
+            return breach;
+        }
+    }
+    return NULL;
+}
+
+static void list_other_rules(const struct shown_run *run, const struct check_breach *cause, char *out,
+                             size_t capacity)
+{
+    uint64_t listed[CHECK_RULE_COUNT] = {0};
+    listed[cause->rule] = UINT64_MAX;
+    for (uint32_t slot = 0; slot < run->breach_count; slot++) {
+        const struct check_breach *breach = run->breaches[slot];
+        if (breach->is_certain && listed[breach->rule] == 0) {
+            listed[breach->rule] = 1;
+            sim_text_append_item(out, capacity, "; ", "%s (m%" PRIu32 " at %s)",
+                                 shown_rule_name(breach->rule), breach->member,
+                                 shown_time(breach->at.time_ns).text);
+        }
+    }
+}
+
+const struct check_breach *check_shown_explain(struct check_rules *rules,
+                                               const struct check_shown_failure *failure, bool *is_sure)
+{
+    struct shown_run *run = rules->shown;
+    assert(check_first(rules->check));
+    const struct check_finding *finding = check_finding_of(rules->check, check_first(rules->check));
+    struct search search = {.run = run,
+                            .failure = failure,
+                            .until_ns = finding->time_ns,
+                            .from_term = UINT64_MAX,
+                            .from_moment = UINT32_MAX};
+
+    *is_sure = true;
+    const struct check_breach *cause = find_reported(run, finding);
+    if (!cause && failure->read_count > 0) {
+        shown_explain_witness(rules, failure);
+        read_witness(rules, &search);
+        cause = choose_for_reads(&search, is_sure);
+    } else if (!cause && finding->checker == CHECK_PROGRESS) {
+        uint32_t count = run->breach_count;
+        shown_explain_standstill(rules, failure);
+        if (run->breach_count > count) {
+            cause = run->breaches[count];
+        }
+    }
+    if (!cause) {
+        *is_sure = false;
+        cause = find_first(&search, false);
+    }
+    if (!cause) {
+        return NULL;
+    }
+
+    char text[CHECK_CAUSE_BYTES + 40] = "";
+    char others[CHECK_CAUSE_BYTES] = "";
+    if (!*is_sure) {
+        sim_text_append(text, sizeof text, "possibly this earlier mistake: ");
+    }
+    sim_text_append(text, sizeof text, "%s", cause->cause);
+    list_other_rules(run, cause, others, sizeof others);
+    check_name_broken_rule(rules->check, &(struct check_broken_rule){.name = shown_rule_name(cause->rule),
+                                                                     .member = cause->member,
+                                                                     .cause = text,
+                                                                     .text = shown_rule_text(cause->rule),
+                                                                     .others = others});
+    return cause;
+}

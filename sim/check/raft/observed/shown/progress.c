@@ -1,0 +1,355 @@
+/* Explains a lack of progress by the rules of figure 2 that say when a member must act.
+ *
+ * A member is only blamed for a time in which no fault began, ended or slowed it, and that lasted several elections by both
+ * its own clock and the true one. Each case needs messages that have arrived, so a broken link causes none. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/observed/shown/state.h"
+
+enum { PATIENCE_ELECTIONS = 5, REJECTIONS_MIN = 10, WITHHELD_TERMS_MIN = 3, SILENT_TERMS_MIN = 3 };
+
+/* --- observing --- */
+
+static void restart_timer(struct shown_member *own, struct check_stamp stamp)
+{
+    own->timer = stamp;
+    own->refusal_count = 0;
+}
+
+/* Whether the member may have a log that is ahead of the candidate's. */
+static bool may_be_ahead(struct check_rules *rules, const struct rules_member *member,
+                         struct rules_place claimed)
+{
+    const struct shown_member *own = shown_member(rules, member->number);
+    if (own->claim_moment > own->leader_heard.moment && own->led_term < own->campaign_term) {
+        return rules_is_ahead(own->claimed, claimed);
+    }
+
+    for (struct rules_term *term = member->cluster->terms; term; term = term->next) {
+        const struct shown_peer *peer = shown_peer(rules, term, member->number);
+        if (term->number >= claimed.term && term->leader == member->number) {
+            return true;
+        }
+        for (uint32_t slot = 0; slot < peer->offer_count; slot++) {
+            if (rules_is_ahead((struct rules_place){peer->offers[slot].last, term->number}, claimed)) {
+                return true;
+            }
+        }
+        if (term->number < claimed.term && term->leader != RAFT_NONE) {
+            break;
+        }
+    }
+    return own->has_snapshot || claimed.term <= member->cluster->founding_term;
+}
+
+static void see_refusal(struct check_rules *rules, const struct rules_member *member,
+                        const struct check_shown_message *reply)
+{
+    struct shown_member *own = shown_member(rules, member->number);
+    const struct check_sighting *request = &reply->request;
+    own->refusal = (struct shown_exchange){*request, reply->own};
+    own->refusal_count++;
+    if (reply->own.term != request->term || !reply->is_exact || own->withheld.request.term == request->term) {
+        return;
+    }
+
+    const struct shown_peer *peer =
+        shown_peer(rules, rules_term(rules, member->cluster, request->term), member->number);
+    bool is_free = !shown_is_set(&peer->ballot) && !shown_is_set(&peer->campaign);
+    if (is_free && !may_be_ahead(rules, member, request->last)) {
+        own->withheld = own->refusal;
+        own->withheld_count++;
+    }
+}
+
+static void see_rejection(struct shown_member *own, const struct check_shown_message *reply)
+{
+    struct shown_rejections *rejections = &own->rejections;
+    const struct shown_exchange exchange = {reply->request, reply->own};
+    bool continues = rejections->count > 0 && rejections->first.request.term == reply->request.term &&
+                     rejections->first.request.previous.index <= reply->request.previous.index;
+    if (!continues) {
+        *rejections = (struct shown_rejections){.first = exchange};
+    }
+    rejections->latest = exchange;
+}
+
+void shown_progress_see_sent(struct check_rules *rules, const struct rules_member *member,
+                             const struct check_shown_message *message)
+{
+    struct shown_member *own = shown_member(rules, member->number);
+    const struct check_sighting *sent = &message->own;
+    bool is_refusal = sent->outcome == CHECK_SHOWN_REFUSED && shown_is_set(&message->request);
+    if (sent->kind == CHECK_SHOWN_VOTE) {
+        own->claimed = sent->last;
+        own->claim_moment = sent->sent.moment;
+        own->withheld_count -= own->withheld_count > 0 && own->withheld.request.term == sent->term;
+    }
+
+    if (sent->kind == CHECK_SHOWN_VOTE_REPLY && is_refusal) {
+        see_refusal(rules, member, message);
+    } else if (sent->kind == CHECK_SHOWN_VOTE_REPLY) {
+        restart_timer(own, sent->sent);
+        own->withheld_count = 0;
+    } else if (sent->kind == CHECK_SHOWN_APPEND_REPLY && is_refusal && sent->term <= message->request.term) {
+        see_rejection(own, message);
+    } else if (sent->kind == CHECK_SHOWN_APPEND_REPLY && !is_refusal) {
+        own->rejections.count = 0;
+    } else if (sent->kind >= CHECK_SHOWN_UNKNOWN && sent->kind <= CHECK_SHOWN_APPEND) {
+        restart_timer(own, sent->sent);
+    }
+}
+
+void shown_progress_see_arrival(struct check_rules *rules, const struct rules_member *member,
+                                const struct check_shown_message *message, struct check_stamp arrival)
+{
+    struct shown_member *own = shown_member(rules, member->number);
+    struct shown_member *sender = shown_member(rules, message->own.from);
+    const struct check_sighting *sent = &message->own;
+    if (sent->kind == CHECK_SHOWN_APPEND ||
+        (sent->kind <= CHECK_SHOWN_SNAPSHOT && sender->status.role == RAFT_LEADER)) {
+        restart_timer(own, arrival);
+        own->leader_heard = arrival;
+        own->withheld_count = 0;
+    }
+    if (sent->kind == CHECK_SHOWN_SNAPSHOT || sent->kind == CHECK_SHOWN_UNKNOWN) {
+        own->rejections.count = 0; /* The leader is trying something else. */
+    }
+
+    struct rules_term *led = shown_led_term(rules, member);
+    if (!led) {
+        return;
+    }
+    struct shown_term *term = led->shown;
+    bool is_rejection = sent->kind == CHECK_SHOWN_APPEND_REPLY && sent->outcome == CHECK_SHOWN_REFUSED;
+    sender->rejections.count += is_rejection && message->request.term == led->number &&
+                                sent->term <= led->number &&
+                                sender->rejections.first.request.term == led->number;
+    if (is_rejection && sent->term > led->number && !shown_is_set(&term->objection)) {
+        term->objection = *sent;
+        term->objected = arrival;
+    } else if (sent->kind == CHECK_SHOWN_VOTE && sent->term > led->number &&
+               !shown_is_set(&term->challenge)) {
+        term->challenge = *sent;
+        term->challenged = arrival;
+        term->was_silent =
+            own->status.role == RAFT_LEADER && own->asking_moment == term->latest.sent.moment &&
+            shown_peer(rules, led, sent->from)->confirmed.request.sent.time_ns == term->latest.sent.time_ns;
+    }
+}
+
+/* --- explaining --- */
+
+struct inquiry {
+    struct check_rules *rules;
+    const struct check_shown_failure *failure;
+    const struct rules_member *member;
+    const struct shown_member *own;
+};
+
+static bool has_lasted(const struct inquiry *inquiry, struct check_stamp from, uint64_t to_ns,
+                       uint64_t to_clock_ns)
+{
+    uint64_t patience_ns = PATIENCE_ELECTIONS * inquiry->failure->election_ns;
+    uint64_t from_ns = rules_max(from.time_ns, inquiry->failure->calm_ns);
+    return to_ns > from_ns + patience_ns && to_clock_ns > from.clock_ns + patience_ns;
+}
+
+static bool has_lasted_until_now(const struct inquiry *inquiry, struct check_stamp from)
+{
+    return has_lasted(inquiry, from, inquiry->rules->now,
+                      inquiry->failure->clocks_ns[inquiry->member->number]);
+}
+
+static bool is_recent(const struct inquiry *inquiry, struct check_stamp stamp)
+{
+    return stamp.time_ns >= inquiry->failure->calm_ns &&
+           stamp.time_ns + PATIENCE_ELECTIONS * inquiry->failure->election_ns >= inquiry->rules->now;
+}
+
+static void check_higher_term(const struct inquiry *inquiry)
+{
+    const struct rules_term *led = shown_led_term(inquiry->rules, inquiry->member);
+    if (!led || !shown_is_set(&led->shown->objection)) {
+        return;
+    }
+
+    const struct shown_term *term = led->shown;
+    if (is_recent(inquiry, term->latest.sent) &&
+        has_lasted(inquiry, term->objected, term->latest.sent.time_ns, term->latest.sent.clock_ns)) {
+        struct check_breach *breach =
+            shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_HIGHER_TERM_IGNORED, led->number);
+        shown_say(breach,
+                  "m%" PRIu32 " got a reply of term %" PRIu64 " from m%" PRIu32
+                  " at %s, but still leads term %" PRIu64 ".",
+                  breach->member, term->objection.term, term->objection.from,
+                  shown_time(term->objected.time_ns).text, led->number);
+        shown_cite(breach, &term->objection);
+        shown_cite(breach, &term->latest);
+    }
+}
+
+static void check_rejections(const struct inquiry *inquiry)
+{
+    struct check_rules *rules = inquiry->rules;
+    const struct shown_rejections *rejections = &inquiry->own->rejections;
+    const struct check_sighting *first = &rejections->first.request;
+    const struct check_sighting *latest = &rejections->latest.request;
+    if (rejections->count < REJECTIONS_MIN || !is_recent(inquiry, latest->sent) || inquiry->own->is_damaged ||
+        !has_lasted(inquiry, first->sent, latest->sent.time_ns, latest->sent.clock_ns) ||
+        first->previous.index == 0) {
+        return;
+    }
+
+    struct check_breach *breach = shown_breach(rules, shown_started_member(rules, first->from),
+                                               CHECK_RULE_REJECTION_IGNORED, first->term);
+    shown_say(breach,
+              "m%" PRIu32 " has rejected %" PRIu32 " messages of m%" PRIu32
+              " in a row since %s, but m%" PRIu32 " has not gone back from %s, nor sent a snapshot.",
+              first->to, rejections->count, first->from, shown_time(first->sent.time_ns).text, first->from,
+              shown_entry(rules, first->previous).text);
+    if (shown_may_have(rules, inquiry->member, first->previous)) {
+        shown_say(breach, " Either it ignores the rejections, or m%" PRIu32 " rejects an entry that it has.",
+                  first->to);
+    }
+    shown_cite_exchange(breach, &rejections->first);
+    shown_cite_exchange(breach, &rejections->latest);
+}
+
+static void check_candidate(const struct inquiry *inquiry)
+{
+    const struct shown_member *own = inquiry->own;
+    if (own->status.role != RAFT_CANDIDATE) {
+        return;
+    }
+
+    struct rules_term *term = rules_term(inquiry->rules, inquiry->member->cluster, own->status.term);
+    const struct check_sighting *first = &shown_peer(inquiry->rules, term, inquiry->member->number)->campaign;
+    bool has_heard_leader = own->leader_heard.moment > first->sent.moment;
+    bool is_alive =
+        own->status.latest.sent.moment > first->sent.moment && is_recent(inquiry, own->status.latest.sent);
+    if (!has_heard_leader && is_alive && has_lasted_until_now(inquiry, first->sent)) {
+        struct check_breach *breach =
+            shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_CANDIDATE_STAYS, term->number);
+        shown_say(breach,
+                  "m%" PRIu32 " has been a candidate of term %" PRIu64
+                  " since %s. It has heard no leader, and has not "
+                  "started another election.",
+                  breach->member, term->number, shown_time(first->sent.time_ns).text);
+        shown_cite(breach, first);
+        shown_cite(breach, &own->status.latest);
+    }
+}
+
+static void check_withheld_votes(const struct inquiry *inquiry)
+{
+    const struct shown_member *own = inquiry->own;
+    const struct check_sighting *request = &own->withheld.request;
+    if (own->withheld_count < WITHHELD_TERMS_MIN || request->sent.time_ns < inquiry->failure->calm_ns ||
+        own->is_damaged) {
+        return;
+    }
+
+    struct check_breach *breach =
+        shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_VOTE_WITHHELD, request->term);
+    shown_say(breach,
+              "m%" PRIu32 " refuses m%" PRIu32 " its vote in term %" PRIu64
+              ", although it has not voted in that term, "
+              "has heard no leader, and its log is not ahead. It has done so in %" PRIu32 " terms.",
+              breach->member, request->from, request->term, own->withheld_count);
+    shown_cite_exchange(breach, &own->withheld);
+}
+
+static void check_timer(const struct inquiry *inquiry)
+{
+    const struct shown_member *own = inquiry->own;
+    const struct rules_cluster *cluster = inquiry->member->cluster;
+    uint64_t peers = inquiry->failure->peers[inquiry->member->number] & inquiry->failure->unhindered;
+    bool is_voter = rules_roles(cluster->configurations, inquiry->member->number) == RULES_VOTER;
+    if (!is_voter || peers == 0 || own->status.role == RAFT_LEADER ||
+        !has_lasted_until_now(inquiry, own->timer)) {
+        return;
+    }
+
+    struct check_breach *breach =
+        shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_NO_CAMPAIGN, own->status.term);
+    shown_say(breach, "m%" PRIu32 " has not heard a leader, granted a vote or asked for one since ",
+              breach->member);
+    if (own->timer.moment == own->started.moment) {
+        shown_say(breach, "its start at ");
+        breach->restart_after_ns = breach->restart_before_ns = own->started.time_ns;
+    }
+    shown_say(breach, "%s.", shown_time(own->timer.time_ns).text);
+
+    if (own->refusal_count > 0 && is_recent(inquiry, own->refusal.reply.sent)) {
+        shown_say(breach,
+                  " It has refused %" PRIu32
+                  " requests for votes meanwhile. Either a refusal restarts its election "
+                  "timer, or that timer is not running",
+                  own->refusal_count);
+        shown_cite_exchange(breach, &own->refusal);
+    } else {
+        shown_say(breach, " Either its election timer is not running, or it is stuck");
+        shown_cite(breach, &own->status.latest);
+    }
+    if (inquiry->failure->reconnecting & shown_bit(breach->member)) {
+        shown_say(breach, ", or it has not reconnected to its peers");
+    }
+    shown_say(breach, ".");
+}
+
+/* The leader's last append was answered, and it sent nothing more until that follower campaigned. */
+static void check_heartbeats(struct check_rules *rules, const struct rules_cluster *cluster,
+                             uint64_t election_ns)
+{
+    const struct rules_term *latest = NULL;
+    uint32_t count = 0;
+    for (const struct rules_term *term = cluster->terms; term; term = term->next) {
+        const struct shown_term *shown = term->shown;
+        if (term->leader == RAFT_NONE || !shown_is_set(&shown->challenge)) {
+            continue;
+        }
+        if (!shown->was_silent ||
+            shown->challenged.clock_ns < shown->latest.sent.clock_ns + election_ns / 3) {
+            break;
+        }
+        count++;
+        if (!latest) {
+            latest = term;
+        }
+    }
+
+    if (latest && count >= SILENT_TERMS_MIN) {
+        const struct shown_term *shown = latest->shown;
+        struct check_breach *breach =
+            shown_breach(rules, shown_started_member(rules, (uint32_t)latest->leader),
+                         CHECK_RULE_NO_HEARTBEATS, latest->number);
+        shown_say(breach,
+                  "m%" PRIu32 " led term %" PRIu64 ", but sent nothing for %s, until m%" PRIu32
+                  " campaigned. The last "
+                  "%" PRIu32 " leaders have ended so.",
+                  breach->member, latest->number,
+                  shown_time(shown->challenged.time_ns - shown->latest.sent.time_ns).text,
+                  shown->challenge.from, count);
+        shown_cite(breach, &shown->latest);
+        shown_cite(breach, &shown->challenge);
+    }
+}
+
+/* The more specific cases come first, since the first breach becomes the cause. */
+void shown_explain_standstill(struct check_rules *rules, const struct check_shown_failure *failure)
+{
+    static void (*const checks[])(const struct inquiry *) = {check_higher_term, check_rejections,
+                                                             check_candidate, check_withheld_votes,
+                                                             check_timer};
+    for (size_t slot = 0; slot < sizeof checks / sizeof checks[0]; slot++) {
+        for (uint32_t number = 1; number <= RAFT_MEMBERS_MAX; number++) {
+            const struct rules_member *member = rules_member(rules, number);
+            if (member && (failure->unhindered & shown_bit(number))) {
+                checks[slot](&(struct inquiry){rules, failure, member, shown_member(rules, number)});
+            }
+        }
+    }
+    if (rules->clusters) {
+        check_heartbeats(rules, rules->clusters, failure->election_ns);
+    }
+}
