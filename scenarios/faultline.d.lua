@@ -889,6 +889,7 @@ function cluster:cost() end
 ---@field descriptors integer with --server: open descriptors of its processes; nil while it is down
 ---@field threads integer with --server: threads of its processes; nil while it is down
 ---@field goroutines integer with --server: goroutines, including the runtime's; nil unless it runs a Go program
+---@field snapshots_received integer with a driver: messages with a snapshot that have reached it in this run; nil unless the server's Raft is recognised
 local member = {}
 
 ---`m:term_at(i)`: return the term of log entry i, or nil

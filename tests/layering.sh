@@ -79,7 +79,8 @@ BEGIN {
     allow("sim/etcd", "core/ sim/base/ sim/check/* sim/disk/* sim/linux/* sim/server/ sim/target/ sim/world/ sim/yaml/ " \
         "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h")
     allow("sim/drivers", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/server/ sim/target/ sim/world/ " \
-        "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h")
+        "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h " \
+        "sim/check/raft/observed/shown/shown.h sim/trace/details.h sim/trace/trail.h")
     allow("sim/drivers/products.c", "sim/drivers/ sim/etcd/ sim/server/")
     allow("sim/cluster", "core/ sim/base/ sim/check/* sim/etcd/ sim/server/")
     allow("sim/suites", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/server/ sim/symbols/* sim/world/ sim/debug/debug.h")

@@ -34,6 +34,9 @@ function follow(state, slot) {
     case KIND.append:
       state.log = index;
       break;
+    case KIND["shown log"]:
+      Object.assign(state, { log: index, commit: data.b[slot] });
+      break;
     case KIND.truncate:
       state.log = Math.min(state.log, index - 1);
       break;

@@ -80,6 +80,7 @@ faultline_sources(sim
         timeline/account.c
         timeline/calls.c
         timeline/causes.c
+        timeline/cited_restart.c
         timeline/cluster_state.c
         timeline/commits.c
         timeline/holds.c

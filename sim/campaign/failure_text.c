@@ -6,6 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/remedies.h"
+#include "sim/check/finding/broken_rule.h"
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/prose.h"
 #include "sim/check/verdict.h"
@@ -38,11 +39,23 @@ static void split(const struct check_finding *finding, struct check_violation *h
     }
 }
 
+static void fill_breach(const struct check_finding *finding, struct campaign_failure_text *out)
+{
+    struct check_broken_rule rule;
+    out->breach[0] = out->breached_rule[0] = out->other_breaches[0] = '\0';
+    if (check_finding_broken_rule(finding, &rule)) {
+        append(out->breach, sizeof out->breach, "", rule.cause);
+        append(out->breached_rule, sizeof out->breached_rule, "", rule.text);
+        append(out->other_breaches, sizeof out->other_breaches, "", rule.others);
+    }
+}
+
 static void fill(const char *sentence, const struct check_finding *finding, bool is_unjudged,
                  struct campaign_failure_text *out)
 {
     const char *cause = finding ? check_finding_cause(finding) : NULL;
     out->rule[0] = out->cause[0] = out->details[0] = out->doubt[0] = '\0';
+    fill_breach(finding, out);
     if (!finding || (!cause && !is_unjudged)) {
         append(out->rule, sizeof out->rule, "", sentence);
         return;
@@ -82,6 +95,9 @@ void campaign_failure_text_print_cause(FILE *out, const char *indent,
     if (text->details[0] != '\0') {
         fprintf(out, "%sdetails: %s\n", indent, text->details);
     }
+    if (text->breach[0] != '\0') {
+        fprintf(out, "%scause: %s\n%srule:  %s\n", indent, text->breach, indent, text->breached_rule);
+    }
 }
 
 char *campaign_failure_line(const struct campaign_failure *failure)
@@ -93,8 +109,22 @@ char *campaign_failure_line(const struct campaign_failure *failure)
     (void)snprintf(line, capacity, "%s%s", text.doubt[0] != '\0' ? CHECK_UNCONFIRMED : "", text.rule);
     append(line, capacity, "; likely cause: ", text.cause);
     append(line, capacity, "; details: ", text.details);
+    append(line, capacity, "; cause: ", text.breach);
+    append(line, capacity, " Rule: ", text.breached_rule);
     append(line, capacity, "; unconfirmed because ", text.doubt);
     return line;
+}
+
+static void print_breach(FILE *out, const struct campaign_failure_text *text)
+{
+    const int indent = (int)strlen("cause: ");
+    if (text->other_breaches[0] != '\0') {
+        sim_console_print(out, indent, "also broken: %s", text->other_breaches);
+    }
+    if (text->breach[0] != '\0') {
+        sim_console_print(out, indent, "cause: %s", text->breach);
+        sim_console_print(out, indent, "rule:  %s", text->breached_rule);
+    }
 }
 
 void campaign_failure_text_print(FILE *out, const struct campaign_failure *failure,
@@ -127,6 +157,7 @@ void campaign_failure_text_print(FILE *out, const struct campaign_failure *failu
     if (text->details[0] != '\0') {
         sim_console_print(out, indent, "details: %s", text->details);
     }
+    print_breach(out, text);
 }
 
 void campaign_failure_print_stacks(FILE *out, const struct campaign_failure *failure)

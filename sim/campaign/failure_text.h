@@ -1,5 +1,5 @@
 /* The text of a failed run, in the order in which every output gives it: the rule that was broken, the likely cause
- * with the user's file and line, the details, and last any reason to doubt the failure. */
+ * with the user's file and line, the details, the rule of Raft behind it, and last any reason to doubt the failure. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_FAILURE_TEXT_H
 #define SIM_CAMPAIGN_FAILURE_TEXT_H
@@ -14,7 +14,10 @@ struct campaign_failure_text {
         [SCRIPT_TEXT_MAX]; /* Without a cause, the whole sentence. That of an unconfirmed one names its checker. */
     char cause[SCRIPT_TEXT_MAX];
     char details[SCRIPT_TEXT_MAX];
-    char doubt[SCRIPT_TEXT_MAX]; /* Why a run with a finding is not judged. */
+    char doubt[SCRIPT_TEXT_MAX];          /* Why a run with a finding is not judged. */
+    char breach[SCRIPT_TEXT_MAX];         /* What a member did against a rule of Raft, */
+    char breached_rule[SCRIPT_TEXT_MAX];  /* what that rule demands, */
+    char other_breaches[SCRIPT_TEXT_MAX]; /* and the others that the run has broken. */
 };
 
 void campaign_failure_text(const struct campaign_failure *failure, struct campaign_failure_text *out);

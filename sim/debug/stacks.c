@@ -205,6 +205,20 @@ bool debug_print_stacks(const struct debug_subject *subject)
     return true;
 }
 
+/* A finding names the member that a client has asked, but one that has fallen silent is more likely stuck. */
+static struct server_node *choose_node(struct sim_world *world, const struct script_outcome *outcome)
+{
+    struct server_node *blamed = debug_node_blamed(world, outcome);
+    for (const struct sim_machine *machine = NULL;
+         !(blamed && blamed->is_silent) && (machine = sim_machine_next(world, machine));) {
+        struct server_node *node = machine->target_state;
+        if (node && node->is_silent) {
+            return node;
+        }
+    }
+    return blamed;
+}
+
 static char *stacks_text(struct sim_world *world, const struct script_outcome *outcome, bool is_summary)
 {
     int fd = memfd_create("stacks", MFD_CLOEXEC);
@@ -212,7 +226,7 @@ static char *stacks_text(struct sim_world *world, const struct script_outcome *o
     if (!file) {
         return NULL;
     }
-    struct server_node *node = debug_node_blamed(world, outcome);
+    struct server_node *node = choose_node(world, outcome);
     struct linux_thread_view thread;
     node = node && debug_find_process(node, 0, &thread) ? node : NULL;
     print_job((struct job){.subject = {.world = world, .node = node, .out = file}, .is_summary = is_summary});
@@ -244,8 +258,9 @@ static bool is_idle(const struct server_node *node)
 
 char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *outcome)
 {
-    const struct server_node *blamed = debug_node_blamed(world, outcome);
-    bool says_nothing = server_trail_has_quotes(world); /* Beyond the timeline. */
+    const struct server_node *blamed = choose_node(world, outcome);
+    bool says_nothing =
+        server_trail_has_quotes(world) && !(blamed && blamed->is_silent); /* Beyond the timeline. */
     for (const struct sim_machine *machine = NULL;
          says_nothing && (machine = sim_machine_next(world, machine));) {
         const struct server_node *node = machine->target_state;

@@ -8,10 +8,24 @@ target_sources(faultline_server PRIVATE
     host_files.c
     http.c
     leader_search.c
+    member_rows.c
     messages.c
     natives.c
     open.c
     products.c
+    raft/boot.c
+    raft/calls.c
+    raft/conclusion.c
+    raft/details.c
+    raft/dialect.c
+    raft/evidence.c
+    raft/learn.c
+    raft/learn_appends.c
+    raft/learn_replies.c
+    raft/learn_votes.c
+    raft/observer.c
+    raft/reader.c
+    raft/writes.c
     requests.c
     sandbox.c
     secrets.c

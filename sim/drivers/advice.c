@@ -39,7 +39,7 @@ int driver_note_unlearned(lua_State *lua)
     return 0;
 }
 
-static const char *doubt_about(const struct driver_run *run, const char *key)
+const char *driver_doubt_about(const struct driver_run *run, const char *key)
 {
     for (uint32_t slot = 0; slot < run->doubts.count; slot += 2) {
         if (strcmp(run->doubts.items[slot], key) == 0) {
@@ -54,7 +54,7 @@ int driver_note_doubt(lua_State *lua)
     struct driver_run *run = driver_context(lua);
     const char *key = luaL_checkstring(lua, 1);
     const char *advice = luaL_checkstring(lua, 2);
-    if (!doubt_about(run, key) && !check_first(run->world->check)) {
+    if (!driver_doubt_about(run, key) && !check_first(run->world->check)) {
         server_arguments_add(&run->doubts, "%s", key);
         server_arguments_add(&run->doubts, "%s", advice);
     }
@@ -87,7 +87,7 @@ static const char *find_doubt(const struct driver_run *run, const struct check_f
 {
     const struct check_operand *key = check_finding_operand(finding, "key");
     if (key) {
-        return doubt_about(run, (const char *)key->bytes.data);
+        return driver_doubt_about(run, (const char *)key->bytes.data);
     }
 
     bool is_about_reply = finding->checker == CHECK_PERSISTED && check_finding_operand(finding, "client");
@@ -136,7 +136,7 @@ void driver_advise(const struct driver_run *run)
             check, path,
             "a member restarted, and in the first boot a restart lost the server's state. If it is "
             "meant to be in memory, add: tolerates = { crash = false }");
-    } else if (trial->has_stale_reads && is_wrong_read) {
+    } else if (trial->has_stale_reads && is_wrong_read && !run->has_other_cause) {
         check_suggest_cause(
             check, path,
             "a stale read, as in the first boot, unless the write was lost. If stale reads are intended, "

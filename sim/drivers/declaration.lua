@@ -27,7 +27,7 @@ local HOOKS = {
   add_member = "function", remove_member = "function", backup = "function", status = "function", modes = "table",
   uses_token = "boolean", add_before_start = "boolean", stop_before_remove = "boolean", claims = "table",
   log_status = "function", get_own = "function or string", move_leader = "function",
-  election = "number", stale_reads = "boolean", leads = "string", join = "string", protocol = "string",
+  election = "number", stale_reads = "boolean", leads = "string", join = "string", protocol = "string or table",
   env = "table", files = "table", headers = "table", replies = "table",
 }
 -- The functions that each capability needs.
@@ -206,7 +206,7 @@ local function declare_hooks()
   requires("log_status", driver.log_status, has_leader, "leader or status")
   requires("move_leader", driver.move_leader, has_leader, "leader or status")
   if driver.log_status or shared.announcement then native.read_lines() end
-  if driver.protocol then native.use_messages() end
+  if shared.is_maelstrom then native.use_messages() end
   local has_status = driver.status or driver.log_status
   for _, id in ipairs(list("claims")) do check.one_of(at("claims"), id, native.claims()) end
   for name, is_offered in pairs {
@@ -335,7 +335,7 @@ end
 ---@param members integer
 local function plan_trial(members)
   local has_templates = shared.template_client ~= nil
-  if native.has_services() and (has_templates or driver.protocol) then
+  if native.has_services() and (has_templates or shared.is_maelstrom) then
     error(at("put") .. ": a deployment learns no replies, so its driver needs `put` and `get` as functions", 0)
   end
 
@@ -345,8 +345,9 @@ local function plan_trial(members)
   local is_wanted = has_templates
     or is_plain and (shared.is_short or lacks_leader or lacks_stop) and not native.has_services()
   shared.learned.is_brief = not (shared.is_short or lacks_leader)
-  local is_scalable = driver.protocol
+  local is_scalable = shared.is_maelstrom
     or shared.is_template.start and require("drivers.template_start").depends_on_size()
+  if shared.is_raft then native.declare_raft(is_plain and not native.has_services()) end
   native.plan_trial(native.json_encode(shared.learned), {
     is_wanted = is_wanted, is_short_form = shared.is_short, has_templates = has_templates,
     has_join = driver.join ~= nil,

@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/finding/cause.h"
+#include "sim/drivers/raft/observer.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/world/ending/give_up.h"
 #include "sim/world/faults/counts.h"
@@ -165,6 +166,7 @@ static void start_member(struct server_node *node)
                        "needs a restart, but the driver has tolerates = { crash = false }");
     }
     driver_terms_start(run_of(node), node->machine);
+    driver_raft_see_start(run_of(node), node);
     member->scope = driver_open_scope(node, "start", node->machine->number);
     member->scope->binary = node->next.binary;
     node->next.binary = NULL;
@@ -178,6 +180,7 @@ static void end_member(struct server_node *node)
     }
     driver_close_scope(member->scope);
     member->scope = NULL;
+    driver_raft_see_end(run_of(node), node);
     run_of(node)->members[node->machine->number].terms.has_lost_power =
         node->machine->killed_by == SIM_DOOM_POWER_OFF;
     for (struct driver_scope *scope = run_of(node)->scopes; scope; scope = scope->next) {
@@ -265,6 +268,8 @@ static void conclude(struct sim_world *world)
     if (run) {
         driver_conclude_hooks(run);
         driver_terms_conclude(run);
+        driver_raft_conclude(run);
+        driver_describe_members(run);
         driver_advise(run);
     }
     if (sim_steps_have_fault(world)) {
@@ -304,6 +309,7 @@ static void end_run(struct sim_world *world)
     drain(run);
     driver_clusters_release(run);
     driver_advice_release(run);
+    driver_raft_end_run(run);
     free(run);
 }
 
@@ -355,7 +361,7 @@ void driver_bind(struct driver_file *file)
     table->open = open_session;
     table->send = send_message;
     table->close = close_session;
-    table->learn = driver_learn;
     table->conclude = conclude;
     table->end_run = end_run;
+    driver_raft_bind(file);
 }

@@ -2,7 +2,7 @@
  * would log in there. It ends when the driver's function does, or with that member. The scenario's side retries, and
  * successive attempts for the same change go round the members. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/drivers/lua_driver.h"
+#include "sim/drivers/raft/observer.h"
 
 #include "sim/base/memory.h"
 
@@ -93,6 +93,9 @@ void driver_call_hook(struct sim_world *world, enum sim_hook hook, sim_machine_n
                                       .done = done,
                                       .context = context};
     run->calls = call;
+    if (is_change(hook)) {
+        driver_raft_see_membership(run, member, hook == SIM_HOOK_ADD_MEMBER);
+    }
     if (hook == SIM_HOOK_REMOVE_MEMBER) {
         node->removal.is_uncertain = true;
         node->removal.open_count++;

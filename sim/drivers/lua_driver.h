@@ -39,6 +39,16 @@ struct driver_trial {
     uint32_t answer; /* Of a further boot. */
 };
 
+/* What is known about the members' use of Raft; see raft/observer.h. */
+struct driver_raft {
+    bool is_declared; /* The driver has `protocol = "raft"`, */
+    bool can_boot;    /* and all that a first boot needs. */
+    bool is_learning;
+    struct driver_dialect *dialect; /* Owned; NULL unless the server is recognised. */
+    const char *refusal;            /* Otherwise, why not, */
+    bool needs_evidence;            /* and whether more elections might help. */
+};
+
 /* A driver file and the host files that it names, in server.driver_state. */
 enum driver_place { DRIVER_PLACE_EXITS, DRIVER_PLACE_READY, DRIVER_PLACE_LEADER, DRIVER_PLACE_COUNT };
 
@@ -57,6 +67,7 @@ struct driver_file {
     struct server_arguments places; /* "FILE:LINE", by enum driver_place. */
     struct sim_hooks hooks;
     struct driver_trial trial;
+    struct driver_raft raft;
 };
 
 /* A member's incarnation or a client's session. It owns sockets, timers and programs. */
@@ -94,6 +105,12 @@ struct driver_refusal {
     uint64_t time_ns;
 };
 
+struct driver_last_reply {
+    char text[160]; /* Empty without one. */
+    uint64_t time_ns;
+    uint64_t unanswered_count; /* Of the requests since. */
+};
+
 struct driver_membership {
     uint32_t cluster;      /* Its id, from 1. */
     enum driver_mode mode; /* Of every start until the member is ready. */
@@ -104,6 +121,7 @@ struct driver_membership {
     uint64_t redirected; /* and the one that the last attempt named. */
     struct driver_terms terms;
     struct driver_refusal refused_read, refused_write; /* The last of its clients. */
+    struct driver_last_reply last_reply;
 };
 
 struct driver_leadership {
@@ -158,6 +176,9 @@ struct driver_run {
     uint64_t unrecognised_ns;
     struct server_arguments
         doubts; /* Pairs of a key and the unlearned reply that counted as a success for it. */
+    struct driver_recording *recording; /* Of a boot from which the dialect of Raft is learned. */
+    struct driver_observer *observer;   /* In any later run of a recognised server. */
+    bool has_other_cause; /* A broken rule explains the violation, and is no design for stale reads. */
 };
 
 /* sandbox.c: runs the driver file in a new state, then passes its table to the module `user`, which
@@ -259,6 +280,8 @@ int driver_reaches_majority(lua_State *lua);
 /* native.plan_trial(what is known, as JSON; { is_wanted, is_short_form, has_templates, has_open_size }) */
 int driver_plan_trial(lua_State *lua);
 bool driver_learn(struct server *server, char *error);
+/* Boots a cluster, on which the event `question` of runtime.lua starts a task. Returns its answer. */
+uint32_t driver_ask_further_boot(struct server *server, const char *question, uint32_t member_count);
 uint32_t driver_largest_value(const struct sim_target *target);
 bool driver_boots_with(const struct sim_target *target, uint32_t member_count);
 /* native.save_trial(what is known, as JSON; the report; the further fields of struct driver_trial) */
@@ -293,8 +316,19 @@ int driver_note_unlearned(lua_State *lua);
 int driver_note_doubt(lua_State *lua);
 /* native.note_refusal(the member that a client has asked, whether for a read, who has refused and how) */
 int driver_note_refusal(lua_State *lua);
+/* Returns the unlearned reply that has counted as a success for the key, or NULL. */
+const char *driver_doubt_about(const struct driver_run *run, const char *key);
 void driver_advise(const struct driver_run *run);
 void driver_advice_release(struct driver_run *run);
+
+/* member_rows.c */
+/* native.wants_replies() returns whether the report will show each member's last reply. */
+int driver_wants_replies(lua_State *lua);
+/* native.note_reply(member, what it has answered to a client, or nil if it has not) */
+int driver_note_reply(lua_State *lua);
+/* native.silent_since(member) returns when it last sent anything, if it runs and that is 10 s ago; or nothing. */
+int driver_silent_since(lua_State *lua);
+void driver_describe_members(const struct driver_run *run);
 
 /* messages.c */
 /* native.use_messages(): from now on, each line of a server's standard output is an event, and no part of its log. */

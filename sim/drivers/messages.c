@@ -4,6 +4,7 @@
 #include "sim/drivers/lua_driver.h"
 
 #include "sim/check/finding/finding.h"
+#include "sim/drivers/raft/observer.h"
 #include "sim/server/trail/trail.h"
 
 /* A packet has these fields, and then the line. No packet of a kernel begins with this mark. */
@@ -97,7 +98,8 @@ int driver_send_line(lua_State *lua)
 
 int driver_encode_write(lua_State *lua)
 {
-    const struct driver_run *run = driver_context(lua);
+    struct driver_run *run = driver_context(lua);
+    driver_raft_see_encoding(run, driver_bytes(lua, 1), driver_bytes(lua, 3));
     server_trail_see_encoding(run->world, driver_bytes(lua, 1), driver_bytes(lua, 2), driver_bytes(lua, 3));
     return 0;
 }

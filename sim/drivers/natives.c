@@ -8,7 +8,7 @@
  * handles, so nothing that a driver began outlives a crash. Ids are never reused in a run, which makes closing an
  * ended handle harmless. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/drivers/lua_driver.h"
+#include "sim/drivers/raft/observer.h"
 
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
@@ -638,6 +638,11 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"learn_optional_calls", driver_learn_optional_calls},
                                    {"note_doubt", driver_note_doubt},
                                    {"note_refusal", driver_note_refusal},
+                                   {"begin_call", driver_begin_call},
+                                   {"end_call", driver_end_call},
+                                   {"wants_replies", driver_wants_replies},
+                                   {"silent_since", driver_silent_since},
+                                   {"note_reply", driver_note_reply},
                                    {"restart_all", driver_restart_all},
                                    {"note_unrecognised", driver_note_unrecognised},
                                    {"send_line", driver_send_line},

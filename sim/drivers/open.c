@@ -5,6 +5,7 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
+#include "sim/drivers/raft/observer.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/needs.h"
 #include "sim/server/host/identity.h"
@@ -297,6 +298,7 @@ static void free_file(struct server *server)
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         server_arguments_release(&file->exit_messages[kind]);
     }
+    free(file->raft.dialect);
     free(file);
 }
 
@@ -324,6 +326,7 @@ bool driver_open_file(struct server *server, char error[SERVER_ERROR_MAX])
                                        {"host_path", host_path},
                                        {"plan_trial", driver_plan_trial},
                                        {"use_messages", driver_use_messages},
+                                       {"declare_raft", driver_declare_raft},
                                        {"has_services", has_services},
                                        {"finish", finish},
                                        {NULL, NULL}};

@@ -2,6 +2,7 @@
 -- Calls a driver's functions during a run. Returns the handler of the events that events.c posts.
 local require = ...
 local native = require "native"
+local attempts = require "drivers.attempts"
 local check = require "drivers.check"
 local network = require "drivers.network"
 local operations = require "drivers.operations"
@@ -113,9 +114,11 @@ end
 function shared.ask(task, id, timeout, name, key, value)
   if value and shared.template_client then shared.template_client.note_write(key, value) end
   local finish = begin_write(name, key)
+  local observed = attempts.begin(name, { made_at = native.now(), key = key, value = value })
   local ok, result = call(task, function()
     return (driver[name](shared.connection_for(name, members[id]), key, value))
   end, native.now() + timeout)
+  attempts.finish(observed, task, id, ok, result)
 
   local answer = { name = name, member = id, key = key, value = value, ended_at = native.now() }
   answer.is_ok = ok and (name == "get" or name == "get_own" or result == true)
@@ -155,7 +158,7 @@ local function start(task, m)
     command.directory = command.directory or "/data"
     native.launch(command)
   end
-  if driver.protocol then tasks.spawn(task.scope, require("drivers.maelstrom").initialise, m) end
+  if shared.is_maelstrom then tasks.spawn(task.scope, require("drivers.maelstrom").initialise, m) end
 end
 
 ---@param task driver.task
@@ -431,9 +434,9 @@ end
 ---@return boolean?
 local function needs_own_copy(request, id)
   if request.name ~= "get" or not (driver.get_own and running[id]) or request.uses_program then return false end
-  local attempts = native.own_copy_attempts(id, request.key)
-  if attempts and attempts >= PASSED_ON_MAX then running[id].passes_reads_on = true end
-  return attempts and running[id].passes_reads_on
+  local count = native.own_copy_attempts(id, request.key)
+  if count and count >= PASSED_ON_MAX then running[id].passes_reads_on = true end
+  return count and running[id].passes_reads_on
 end
 
 ---Shows `faultline server` the exchange.
@@ -486,7 +489,9 @@ local function attempt(task, request, id)
   end
   local perform_with = request.wants_own_copy and driver.get_own or function_for(request)
   task.follows_redirects = native.follows_redirects()
+  local observed = attempts.begin(request.wants_own_copy and "get_own" or request.name, request)
   local ok, result, extra = call(task, perform_with, request.deadline, connection.value, operands(request))
+  attempts.finish(observed, task, id, ok, result)
   request.is_offline, request.member = ok and not task.has_sent, task.performer or id
   if not ok then note_refusal(task, request) end
   report_attempt(task, request, id, ok, result)
@@ -528,7 +533,7 @@ local function choose_member(request, id)
   local will_redirect = learned.has_redirects and (not learned.probe or running[id] and running[id].redirects)
   local is_futile = is_template_write and learned.refuses_writes and not will_redirect
     or request.name == "get" and learned.ignores_reads
-    or request.name ~= "get" and driver.protocol and learned.refuses_writes
+    or request.name ~= "get" and shared.is_maelstrom and learned.refuses_writes
   if not (is_futile and shared.is_short and running[id] and native.follows_redirects()) then return id end
 
   if evidence then evidence.prepare_write() end
@@ -724,7 +729,9 @@ function events.message(scope, is_for_client, line)
   require("drivers.maelstrom").deliver(scope, is_for_client == 1, line)
 end
 
-for event, name in pairs { trial = "run", trial_of_size = "try_size", trial_of_values = "try_values" } do
+for event, name in pairs {
+  trial = "run", trial_of_size = "try_size", trial_of_values = "try_values", trial_of_raft = "try_elections",
+} do
   events[event] = function(scope)
     update_members()
     scope.is_session = true

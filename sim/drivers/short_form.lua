@@ -41,6 +41,18 @@ local function take_announcement()
   shared.announcement, driver.leader = { field = "leader", text = driver.leader }, nil
 end
 
+---Maelstrom's protocol is that of the nodes' streams, and Raft that of their messages, so a driver may have both.
+local function take_protocols()
+  local names = driver.protocol
+  if type(names) ~= "table" then names = { names } end
+  for slot, name in pairs(names) do
+    check.that(math.type(slot) == "integer", check.at("protocol"), slot, "a name, or a list of names")
+    check.one_of(check.at("protocol"), name, { "maelstrom", "raft" })
+    shared.is_maelstrom = shared.is_maelstrom or name == "maelstrom"
+    shared.is_raft = shared.is_raft or name == "raft"
+  end
+end
+
 ---The fields' types have been checked.
 function short_form.complete()
   local has_requests = false
@@ -48,6 +60,7 @@ function short_form.complete()
     has_requests = has_requests or type(driver[name]) == "string"
   end
   take_announcement()
+  take_protocols()
 
   local program = driver.programs and driver.programs[1]
   if type(driver.start) == "string" then program = require("drivers.template_start").install(driver) end
@@ -66,13 +79,12 @@ function short_form.complete()
       check.that(has_requests, check.at(field), driver[field], "them only if `put` or `get` is a string")
     end
   end
-  if driver.protocol then
-    check.one_of(check.at("protocol"), driver.protocol, { "maelstrom" })
-    check.that(not has_requests, check.at("protocol"), driver.protocol, "no templates for `put` and `get` beside it")
+  if shared.is_maelstrom then
+    check.that(not has_requests, check.at("protocol"), "maelstrom", "no templates for `put` and `get` beside it")
     require("drivers.maelstrom").install(driver)
   end
 
-  shared.is_short = next(shared.is_template) ~= nil or driver.protocol ~= nil
+  shared.is_short = next(shared.is_template) ~= nil or shared.is_maelstrom == true
   if shared.is_short then
     driver.name = driver.name or (tostring(program):match("(%w[%w_-]*)[^/]*$") or "server"):sub(1, 31)
     driver.guarantees = driver.guarantees

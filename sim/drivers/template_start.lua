@@ -55,7 +55,7 @@ local function build_command(m)
   end
 
   -- Python would keep its log in a buffer. A node of Maelstrom must flush its messages itself.
-  words.env = { PYTHONUNBUFFERED = not shared.driver.protocol and "1" or nil, PYTHONPATH = "/app" }
+  words.env = { PYTHONUNBUFFERED = not shared.is_maelstrom and "1" or nil, PYTHONPATH = "/app" }
   for name, parts in pairs(environment) do variables[name] = template.fill(parts, m) end
   for name, value in pairs(variables) do words.env[name] = learned.paths[value] or value end
   return words

@@ -388,7 +388,7 @@ static bool boot_members(struct server *server, const char *question, uint32_t m
 }
 
 /* A script asks while it loads, and the boot must not count towards the time limit of that. */
-static uint32_t ask_further_boot(struct server *server, const char *question, uint32_t member_count)
+uint32_t driver_ask_further_boot(struct server *server, const char *question, uint32_t member_count)
 {
     struct driver_trial *trial = &((struct driver_file *)server->driver_state)->trial;
     if (trial->is_repeated) {
@@ -411,7 +411,7 @@ bool driver_boots_with(const struct sim_target *target, uint32_t member_count)
     assert(target->hooks->has_open_size);
     if (!(trial->tried_sizes & driver_bit(member_count))) {
         trial->tried_sizes |= driver_bit(member_count);
-        if (ask_further_boot(server, "trial_of_size", member_count) != 0) {
+        if (driver_ask_further_boot(server, "trial_of_size", member_count) != 0) {
             trial->served_sizes |= driver_bit(member_count);
         }
     }
@@ -424,7 +424,7 @@ uint32_t driver_largest_value(const struct sim_target *target)
     struct driver_trial *trial = &((struct driver_file *)server->driver_state)->trial;
     if (!trial->has_tried_values && !target->deployment) {
         trial->has_tried_values = true;
-        trial->largest_value = ask_further_boot(server, "trial_of_values", target->default_members);
+        trial->largest_value = driver_ask_further_boot(server, "trial_of_values", target->default_members);
     }
     return trial->largest_value;
 }
@@ -526,6 +526,6 @@ const char *driver_trial_report(const struct sim_target *target)
     const struct driver_file *file = ((const struct server *)target->context)->driver_state;
     bool has_effect = file->trial.is_short_form || file->trial.has_leader || file->trial.has_stop_status ||
                       file->trial.is_suspect || file->trial.stalled_victim != 0 ||
-                      file->server->learned_calls.count > 0;
+                      file->server->learned_calls.count > 0 || file->raft.dialect || file->raft.is_declared;
     return has_effect && file->trial.report.count > 0 ? file->trial.report.items[0] : NULL;
 }

@@ -25,6 +25,7 @@ local get, put, await_value = requests.get, requests.put, requests.await_value
 local trial = {}
 
 local PATIENCE, STOP_PATIENCE, SETTLING = 60, 15, 2
+local ELECTION_TURNS, WRITES_PER_TURN = 5, 3
 local VALUE_SIZES = { 110, 900, 7000 }
 -- Only lines with such a word are candidates. Who has printed them, and when, decides.
 local LEADER_WORDS = { "leader", "elected", "won", "primary", "master" }
@@ -102,6 +103,7 @@ end
 
 ---@return driver.answer? write that was stored
 ---@return string? problem
+---@return trial.attempt[]? attempts the last one on each member
 local function find_writer()
   local began, problem = native.now(), await_ready()
   if problem then return nil, problem end
@@ -114,7 +116,7 @@ local function find_writer()
       if is_stored then return write end
       attempts[id], early_writes[id] = { write = write, read = read }, write
     end
-    if has_lost_member or native.now() > deadline then return nil, report.no_writer(attempts) end
+    if has_lost_member or native.now() > deadline then return nil, report.no_writer(attempts), attempts end
     tasks.sleep(pause)
   end
 end
@@ -371,9 +373,24 @@ local function has_stopped_serving(first)
   return true
 end
 
+---A member that waits for the rest of a wrong request still talks to its peers. One that has fallen silent towards
+---everyone, while another answers the same request, hangs.
+---@type fun(attempts: trial.attempt[]?): boolean
+local function has_hanging_member(attempts)
+  local silent, has_answer
+  for id, attempt in ipairs(attempts or {}) do
+    has_answer = has_answer or attempt.write.received ~= nil
+    if attempt.write.sent and attempt.write.kind == "timeout" and native.silent_since(id) then silent = silent or id end
+  end
+  if not (silent and has_answer and guarantees("progress")) then return false end
+
+  report_flaw("a member hangs in the first boot", report.hang(silent, native.silent_since(silent)), silent, "progress")
+  return true
+end
+
 ---Ends with native.end_trial, whose problem keeps the driver from being used.
 function trial.run()
-  local write, problem = find_writer()
+  local write, problem, attempts = find_writer()
   learned.boot = native.now()
   if write then
     native.mark_healthy()
@@ -382,7 +399,8 @@ function trial.run()
   if problem and shared.first_victim then return native.end_trial() end -- The earlier attempt's result stays.
   if problem then
     -- Functions can do without the trial, and their runs will meet the same problem.
-    learned.has_failed = shared.template_client and (write and has_stopped_serving(write) or has_lost_member)
+    learned.has_failed = shared.template_client
+      and (write and has_stopped_serving(write) or has_lost_member or has_hanging_member(attempts))
     report.save()
     return native.end_trial((learned.is_other_workload or shared.template_client) and problem or nil)
   end
@@ -404,7 +422,7 @@ function trial.run()
   native.end_trial()
 end
 
--- --- further boots, which only the fuzzers ask for ---
+-- --- further boots ---
 
 ---Answers 1 if all members of a cluster of another size run, and the learned replies apply.
 function trial.try_size()
@@ -429,6 +447,25 @@ function trial.try_values()
     if not (write.is_ok and read.result == value and put(first.member).is_ok) or has_lost_member then break end
     native.answer_trial(size)
   end
+  native.end_trial()
+end
+
+---Gives the learner of Raft's messages what a first boot may lack: elections after some writes, and a rejection. Each
+---member is cut off in turn, so the leader is among them, and its successor meets a member that has missed entries.
+function trial.try_elections()
+  local write = find_writer()
+  local first = write and write.member
+  for turn = 0, math.min(#members, ELECTION_TURNS) - 1 do
+    if not write or has_lost_member then break end
+    for _ = 1, WRITES_PER_TURN do put(write.member) end
+
+    local victim = (first - 1 + turn) % #members + 1
+    native.isolate(0)
+    native.isolate(victim)
+    write = write_without(victim)
+  end
+  native.isolate(0)
+  tasks.sleep(SETTLING)
   native.end_trial()
 end
 

@@ -12,6 +12,7 @@ local report = {}
 
 -- Deadlines are multiples of E, and neither a start nor TCP's retransmission gets faster with a short election.
 local ELECTION_MIN, ELECTION_UNKNOWN = 0.5, 1
+local EXCHANGES_MAX = 3
 
 ---Returns the time of the reply, cut to milliseconds as in a timeline.
 ---@type fun(answer: driver.answer): number
@@ -51,6 +52,12 @@ function report.stop(failure, seconds)
   return ("%s; that began at %.3f s, with %s%s on m%d (reply: %s)"):format(text, time_of(failure), quote(failure.sent),
     failure.is_of_absent_key and ", for an absent key," or "", failure.member,
     failure.received and quote(failure.received) or failure.reason)
+end
+
+---@type fun(id: integer, since: number): string
+function report.hang(id, since)
+  return ("without any fault, m%d has sent nothing to a client or a peer since %.3f s, and no member stored a value")
+    :format(id, math.floor(since * 1000) / 1000)
 end
 
 ---@type fun(write: driver.answer, read: driver.answer): string
@@ -123,9 +130,32 @@ local function hint_for(answer, name, is_unanimous)
   return ("the driver's `%s` does not fit the server; compare the request with what the server expects"):format(name)
 end
 
+---Returns the members that left the write unanswered, unless all did.
+---@type fun(attempts: trial.attempt[]): string?
+local function list_unanswered(attempts)
+  local names = {}
+  for _, attempt in ipairs(attempts) do
+    if attempt.write.sent and attempt.write.kind == "timeout" and not attempt.write.received then
+      table.insert(names, "m" .. attempt.write.member)
+    end
+  end
+  if #names == 0 or #names == #attempts then return nil end
+  return table.concat(names, " and ")
+end
+
+---@type fun(attempts: trial.attempt[], unanswered: string): string
+local function no_answer(attempts, unanswered)
+  local text = ("%s: in the first boot, no member accepted a write"):format(check.at("put"))
+  for slot = 1, math.min(#attempts, EXCHANGES_MAX) do text = text .. exchange(attempts[slot].write) end
+  return ("%s\n  hint: %s did not answer. If that is the leader, it cannot commit; check the peers in `start`. "
+    .. "Otherwise the server is stuck, or waits for more than `put` sends"):format(text, unanswered)
+end
+
 ---@type fun(attempts: trial.attempt[]): string
 function report.no_writer(attempts)
   local attempt, is_unanimous = most_telling(attempts)
+  if not attempt.read and list_unanswered(attempts) then return no_answer(attempts, list_unanswered(attempts)) end
+
   local write, read = attempt.write, attempt.read
   learned.is_other_workload = write.is_unsupported
   if not read or read.received and read.received == write.received then

@@ -74,6 +74,13 @@ add_library(faultline_server STATIC
     members/login.c
     members/survey.c
     others.c
+    peers/connection.c
+    peers/gob.c
+    peers/json.c
+    peers/protobuf.c
+    peers/traffic.c
+    peers/value.c
+    peers/words.c
     protocols/buffer.c
     protocols/grpc.c
     protocols/grpc_tap.c
@@ -93,6 +100,7 @@ add_library(faultline_server STATIC
     trail/log_lines.c
     trail/messages.c
     trail/pattern.c
+    trail/pieces.c
     trail/transfers.c
     trail/writes.c
     tls/certificates.c

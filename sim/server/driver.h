@@ -41,6 +41,8 @@ struct server_command {
 };
 
 /* `output`, `traffic`, `random`, `replied`, `refresh`, `pause` and those from `conclude` on may be NULL. */
+struct server_piece;
+
 struct server_driver {
     const char *name;
     const char *program;        /* The server binary's file name. */
@@ -127,6 +129,12 @@ struct server_driver {
      * is then no part of the log. The second returns false for a packet that is meant for the kernel. */
     void (*take_message)(struct server_node *node, struct base_bytes line);
     bool (*take_packet)(struct server_node *node, struct base_bytes packet);
+    /* These three may be NULL. Takes what members send each other. Returns whether it reads their messages, and then names
+     * the piece in `label`, which is NULL or has SIM_LABEL_BYTES. */
+    bool (*peer_traffic)(struct sim_world *world, const struct server_piece *piece, char *label);
+    void (*client_traffic)(struct sim_world *world, uint32_t member,
+                           uint32_t client); /* The member sends bytes. */
+    void (*defer)(struct sim_world *world);  /* The last moment to defer a finding. */
 };
 
 /* What the target needs to know about all products, whichever driver it has. `error` has SERVER_ERROR_MAX bytes. */

@@ -133,6 +133,7 @@ static void on_contact(void *context, const struct linux_contact *contact)
         server_other_unobserved(other, "used a member's Unix socket");
     } else if (contact->kind == LINUX_CONTACT_FILE && !other->keeps_data &&
                is_data_file(node, contact->path)) {
+        node->outside_change_count++;
         server_other_unobserved(other, "changed a member's files");
     }
 }

@@ -67,6 +67,9 @@ static void conclude(struct sim_world *world)
     server_holds_conclude(world);
     server_check_final_states(world);
     server_syncs_conclude(world);
+    if (driver_of(world)->defer) {
+        driver_of(world)->defer(world);
+    }
     check_deferred_conclude(world->check);
     server_members_note(world);
     server_note_preemption(world);

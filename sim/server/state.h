@@ -119,8 +119,12 @@ struct server_node {
     struct server_exchange *exchanges; /* The scenario's HTTP requests. */
     struct server_other *sender;       /* While an HTTP request is being sent. */
     int first_other_pid; /* The oldest program of the scenario since the last kill; 0 if none. */
-    bool has_sdk;        /* Its outputs are installed. */
-    bool has_programs;   /* Those of applications are mounted. */
+    uint64_t
+        last_sent_ns; /* With a Lua driver: when the member last sent bytes; 0 until it has sent a peer any. */
+    bool is_silent;   /* After a lack of progress: it has long left requests unanswered, and sent nothing. */
+    uint32_t outside_change_count; /* Wipes, and changes of a member's files by the scenario's programs. */
+    bool has_sdk;                  /* Its outputs are installed. */
+    bool has_programs;             /* Those of applications are mounted. */
 
     struct server_container *container; /* NULL unless it is both a member and a service. */
 

@@ -64,6 +64,8 @@ struct sim_hooks {
     /* NULL, unless each run is the driver's first boot in place of its scenario. Call it before each step, until it
      * returns false. */
     bool (*continue_first_boot)(struct sim_world *world);
+    /* How many messages with a snapshot have reached the member; -1 unless the server's Raft is recognised. */
+    int64_t (*count_snapshots)(struct sim_world *world, sim_machine_number member);
 };
 
 /* Does a driver's cluster show no leader? Waits and released scenarios then use a ready member in its place, whose role

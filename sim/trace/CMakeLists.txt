@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         call_text.c
         details.c
+        trail.c
         diff.c
         event_text.c
         read.c

@@ -14,7 +14,7 @@ void sim_details_ask(struct sim_sink *sink, struct sim_trail *trail)
 void sim_details_record(const struct sim_recorder *recorder, struct sim_event event)
 {
     assert(sim_details_are_wanted(recorder));
-    assert(sim_event_is_detail(event.kind));
+    assert(sim_event_is_detail(event.kind) || (event.kind == SIM_EVENT_ROLE && recorder->has_detailed_roles));
 
     event.number = recorder->count;
     recorder->detail_sink->event(recorder->detail_sink->context, &event);
@@ -23,7 +23,7 @@ void sim_details_record(const struct sim_recorder *recorder, struct sim_event ev
 bool sim_event_is_detail(enum sim_event_kind kind)
 {
     return kind == SIM_EVENT_SEND_DATA || kind == SIM_EVENT_RECEIVE_DATA || kind == SIM_EVENT_NAME_LOST ||
-           kind == SIM_EVENT_LEASE_GIVEN_UP;
+           kind == SIM_EVENT_LEASE_GIVEN_UP || kind == SIM_EVENT_SHOWN_LOG;
 }
 
 bool sim_event_begins_transfer(enum sim_event_kind kind)

@@ -1,5 +1,6 @@
 /* Details are events that a run produces only for a sink that asks: transfers between members, lost names of files,
- * and leases that their holders give up.
+ * leases that their holders give up, and the logs that a server's messages show. If those messages also show its roles,
+ * the recorder `has_detailed_roles`, and that sink gets them in place of the run's own ROLE events.
  *
  * A detail is not hashed or counted, so asking changes no digest. Its number is that of the last ordinary event. */
 /* SPDX-License-Identifier: Apache-2.0 */

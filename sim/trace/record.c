@@ -115,7 +115,11 @@ __attribute__((noinline)) static void tell_sinks(const struct sim_recorder *reco
         event.fields[i] = fields[i];
     }
     for (const struct sim_sink *sink = recorder->sinks; sink; sink = sink->next) {
-        sink->event(sink->context, &event);
+        bool is_replaced =
+            kind == SIM_EVENT_ROLE && recorder->has_detailed_roles && sink == recorder->detail_sink;
+        if (!is_replaced) {
+            sink->event(sink->context, &event);
+        }
     }
 }
 

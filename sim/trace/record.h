@@ -137,6 +137,7 @@ struct sim_recorder {
     struct sim_sink *detail_sink;
     void *trail;
     const void *detail;
+    bool has_detailed_roles;
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

@@ -17,7 +17,9 @@ enum {
     SIM_TRAIL_STALLS_MAX = 2,
     SIM_TRAIL_LINES_MAX = 8,
     SIM_TRAIL_LINE_BYTES = 320,
-    SIM_TRAIL_MESSAGES_MAX = 4
+    SIM_TRAIL_MESSAGES_MAX = 4,
+    SIM_TRAIL_STATEMENTS_MAX = 20,
+    SIM_STATEMENT_BYTES = 480
 };
 
 /* The state of a member's most durable copy, in ascending order. */
@@ -101,6 +103,21 @@ struct sim_last_message {
     uint64_t count; /* So many in a row had this label and size. */
 };
 
+/* A row that a driver has worded: a message that proves a cause, or where a member stands. */
+struct sim_statement {
+    uint64_t time_ns;
+    uint64_t event;
+    uint32_t member;
+    char text[SIM_STATEMENT_BYTES];
+};
+
+/* A cause rests on the member's first end after one time, and on its last start up to another. */
+struct sim_cited_restart {
+    uint32_t member;
+    uint64_t after_ns;
+    uint64_t before_ns; /* 0 if it rests on none. */
+};
+
 struct check_finding;
 
 struct sim_trail {
@@ -114,11 +131,19 @@ struct sim_trail {
     uint32_t omitted_line_count;
     struct sim_last_message messages[SIM_TRAIL_MESSAGES_MAX];
     uint32_t message_count;
+    struct sim_statement statements[SIM_TRAIL_STATEMENTS_MAX];
+    uint32_t statement_count;
+    struct sim_cited_restart restart;
+    bool has_proof; /* The statements explain the finding, so the ways of its writes would only distract. */
 };
+
+/* Adds a statement, if there is room. */
+void sim_trail_state(struct sim_trail *trail, uint32_t member, uint64_t time_ns, uint64_t event,
+                     const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 static inline bool sim_trail_has_quotes(const struct sim_trail *trail)
 {
-    return trail && trail->line_count + trail->message_count > 0;
+    return trail && trail->line_count + trail->message_count + trail->statement_count > 0;
 }
 
 #endif

@@ -9,8 +9,12 @@ here=$(cd "$(dirname "$0")" && pwd)
 cp "$here"/cases/* "$here/../turns/raft.py" .
 
 test_case "a lack of progress has the repeated line once, and the last exchange"
-gives 1 'log: .*append rejected by.* ([0-9]* times' run behind.lua --server plain.lua --server-args short_memory
-is "rows with that line" 1 "$(grep -c 'append rejected' out)"
+mkdir unreadable
+cp plain.lua unreadable
+sed 's/\*\*fields)).encode()/&[::-1]/; s/udp.recv([^)]*)/&[::-1]/' raft.py >unreadable/raft.py
+chmod +x unreadable/raft.py
+gives 1 'log: .*append rejected by.* ([0-9]* times' run behind.lua --server unreadable/plain.lua --server-args short_memory
+is "rows with that line" 1 "$(grep -c '  log: append rejected' out)"
 is "last messages" 2 "$(grep -c 'last message from m' out)"
 lacks 'note: audit\|stacks at the end\|log: .*became leader'
 

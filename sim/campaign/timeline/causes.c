@@ -648,6 +648,10 @@ static int compare_numbers(const void *a, const void *b)
     if (left->event.number != right->event.number) {
         return left->event.number < right->event.number ? -1 : 1;
     }
+    if (left->event.kind == SIM_EVENT_ROLE &&
+        right->event.kind == SIM_EVENT_ROLE) { /* Details share numbers. */
+        return (left > right) - (left < right);
+    }
     if (left->period && right->period) {
         return (left > right) - (left < right);
     }

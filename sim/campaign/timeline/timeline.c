@@ -7,6 +7,7 @@
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/causes.h"
+#include "sim/campaign/timeline/cited_restart.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -665,6 +666,7 @@ struct campaign_event *campaign_story_take(struct campaign_story *timeline, size
          CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + 2) *
         sizeof events[0]);
     campaign_account_apply(timeline);
+    campaign_mark_cited_restart(timeline);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
     size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_CAUSE_ROWS);

@@ -21,7 +21,7 @@
 
 enum {
     CLOSE_NS = 50000000,
-    QUOTE_BYTES = CAMPAIGN_FACT_BYTES + SIM_TRAIL_LINE_BYTES,
+    QUOTE_BYTES = CAMPAIGN_FACT_BYTES + SIM_STATEMENT_BYTES,
     MEMBERS_PER_ROW = 4,
     OLDER_ROWS_MAX = 2,
     LATEST_ROWS_MAX = CAMPAIGN_WRITE_ROWS - OLDER_ROWS_MAX - SIM_TRAIL_STALLS_MAX - 1
@@ -49,7 +49,7 @@ void campaign_trail_free(struct sim_trail *trail)
 /* `age` is 0 for the latest. Returns NULL if there is no such write. */
 static const struct sim_followed_write *write_of(const struct sim_trail *trail, uint32_t age)
 {
-    if (!trail || age >= trail->write_count) {
+    if (!trail || age >= trail->write_count || trail->has_proof) {
         return NULL;
     }
     return &trail->writes[(trail->write_count - 1 - age) % SIM_TRAIL_WRITES_MAX];
@@ -69,7 +69,7 @@ static bool is_storing(const struct sim_fact *fact)
 bool campaign_trail_has_facts(const struct sim_trail *trail)
 {
     const struct sim_followed_write *write = write_of(trail, 0);
-    return write && write->fact_count > 0;
+    return (trail && trail->has_proof) || (write && write->fact_count > 0);
 }
 
 bool campaign_trail_has_loss(const struct sim_trail *trail)
@@ -410,6 +410,14 @@ size_t campaign_trail_merge(const struct sim_trail *trail, struct campaign_event
     }
     for (uint32_t slot = 0; trail && slot < trail->message_count; slot++) {
         add_message(&table, &trail->messages[slot]);
+    }
+    for (uint32_t slot = 0; trail && slot < trail->statement_count; slot++) {
+        const struct sim_statement *statement = &trail->statements[slot];
+        (void)insert(&table,
+                     (struct campaign_event){.time_ns = statement->time_ns,
+                                             .number = statement->event,
+                                             .machine = statement->member},
+                     statement->text);
     }
 
     assert(table.count <= count + CAMPAIGN_TRAIL_ROWS);

@@ -10,19 +10,20 @@
 #include "sim/script/bindings/processes.h"
 #include "sim/script/bindings/stopping.h"
 #include "sim/script/file.h"
-#include "sim/script/run/inputs.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
+#include "sim/target/hooks.h"
 #include "sim/world/bootstrap.h"
-#include "sim/world/programs/application.h"
 #include "sim/world/deployment.h"
-#include "sim/world/programs/processes.h"
 #include "sim/world/faults/tear.h"
-#include "sim/world/programs/services.h"
 #include "sim/world/network/sites.h"
+#include "sim/world/programs/application.h"
+#include "sim/world/programs/processes.h"
+#include "sim/world/programs/services.h"
 #include "sim/world/stage.h"
 
 #include <assert.h>
@@ -215,6 +216,16 @@ static void push_resource(lua_State *lua, struct sim_world *world, sim_machine_n
     }
 }
 
+static void push_snapshot_count(lua_State *lua, struct sim_world *world, sim_machine_number member)
+{
+    const struct sim_hooks *hooks = script_target(lua)->hooks;
+    if (hooks && hooks->count_snapshots(world, member) >= 0) {
+        lua_pushinteger(lua, hooks->count_snapshots(world, member));
+    } else {
+        lua_pushnil(lua);
+    }
+}
+
 static void get_member(lua_State *lua, const void *object, size_t field)
 {
     const struct member_object *member = object;
@@ -305,6 +316,9 @@ static void get_member(lua_State *lua, const void *object, size_t field)
         break;
     case FIELD_goroutines:
         push_resource(lua, run->world, view.number, SIM_RESOURCE_GOROUTINES);
+        break;
+    case FIELD_snapshots_received:
+        push_snapshot_count(lua, run->world, view.number);
         break;
     case FIELD_COUNT:
         break;

@@ -392,6 +392,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         server_tools_end(node, true);
         forget_colocated_files(machine);
         node->term_count = 0;
+        node->outside_change_count++;
         node->has_lost_directory = machine->has_started;
         server_forget_cluster(node);
         break;

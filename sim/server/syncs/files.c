@@ -69,6 +69,11 @@ static struct dirty_file *find_file(const struct server_dirty_files *dirty, cons
     return NULL;
 }
 
+bool server_syncs_has_dirty(const struct server_node *node)
+{
+    return node->dirty && node->dirty->file_count > 0;
+}
+
 bool server_syncs_is_dirty(const struct server_node *node, struct sim_disk *disk, disk_file file)
 {
     const struct dirty_file *found = node->dirty ? find_file(node->dirty, disk, file) : NULL;

@@ -44,6 +44,7 @@ void server_syncs_see_file(void *context, const struct linux_file_event *event);
 /* The member's processes are gone. */
 void server_syncs_forget(struct server_node *node);
 /* Whether the member has written to the file since its start, and not synced all of that. */
+bool server_syncs_has_dirty(const struct server_node *node);
 bool server_syncs_is_dirty(const struct server_node *node, struct sim_disk *disk, disk_file file);
 /* Names the functions that are making the current system call; "" if they are unknown. */
 void server_syncs_name_caller(const struct server_node *node, char out[SERVER_CALLER_MAX]);

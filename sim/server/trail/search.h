@@ -4,6 +4,7 @@
 #define SIM_SERVER_TRAIL_SEARCH_H
 
 #include "sim/check/finding/finding.h"
+#include "sim/server/peers/traffic.h"
 #include "sim/server/trail/pattern.h"
 #include "sim/server/trail/trail.h"
 #include "sim/trace/trail.h"
@@ -17,6 +18,7 @@ struct server_transfer {
     uint32_t from;
     uint32_t to;
     bool is_one_way;  /* Its receiver has sent nothing on this connection, beyond a greeting. */
+    bool is_read;     /* The driver reads such messages, and has given the label. */
     uint32_t carried; /* A bit for each followed write that it has. */
     char label[SIM_LABEL_BYTES];
 };
@@ -133,5 +135,10 @@ void server_exchanges_see_delivery(struct sim_world *world, const struct server_
 
 void server_search_observe_disks(const struct sim_world *world, bool is_on);
 bool server_is_on_any_disk(const struct sim_world *world, const struct server_pattern *pattern);
+
+/* pieces.c. Both return whether the driver reads its members' messages, and then give its name for the piece, or "". */
+bool server_show_piece(struct sim_world *world, const struct server_piece *piece,
+                       char label[SIM_LABEL_BYTES]);
+bool server_show_stream(struct server_node *node, const struct linux_tap *tap, char label[SIM_LABEL_BYTES]);
 
 #endif

@@ -8,7 +8,7 @@
 #include "sim/server/state.h"
 
 /* transfers.c */
-void server_transfers_see_stream(const struct server_node *node, const struct linux_tap *tap);
+void server_transfers_see_stream(struct server_node *node, const struct linux_tap *tap);
 void server_transfers_see_datagram(void *context, const struct linux_tap *tap);
 
 /* A message of Maelstrom's protocol. */

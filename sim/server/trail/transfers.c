@@ -64,13 +64,17 @@ static bool is_shown(const struct sim_world *world, const struct server_transfer
     return is_member(transfer->from) && is_member(transfer->to) && !server->driver->traffic;
 }
 
+/* `label` is the driver's, or NULL if that does not read the messages. */
 static struct server_transfer make_transfer(const struct sim_world *world, uint32_t from, uint32_t to,
-                                            uint64_t serial, struct base_bytes bytes)
+                                            uint64_t serial, struct base_bytes bytes, const char *label)
 {
     uint64_t hash = base_hash_u64(base_hash_u64(serial, from), to);
     struct server_transfer transfer = {
         .id = ID_BIT | hash % ID_BIT, .sent_ns = world->now_ns, .size = bytes.size, .from = from, .to = to};
-    if (is_shown(world, &transfer)) {
+    transfer.is_read = label != NULL;
+    if (label) {
+        (void)snprintf(transfer.label, sizeof transfer.label, "%s", label);
+    } else if (is_shown(world, &transfer)) {
         server_message_label(bytes, transfer.label);
     }
     return transfer;
@@ -96,7 +100,7 @@ static void report(struct sim_world *world, const struct server_transfer *transf
         return;
     }
 
-    if (!is_sent) {
+    if (!is_sent && !transfer->is_read) {
         server_exchanges_see_delivery(world, transfer);
     }
 
@@ -142,6 +146,20 @@ static void tell_turn(const struct server_node *node, const struct linux_tap *ta
 
 /* --- UDP and Maelstrom --- */
 
+static void see_datagram(struct sim_world *world, const struct server_piece *piece, uint32_t carried)
+{
+    char label[SIM_LABEL_BYTES];
+    bool is_named = server_show_piece(world, piece, label) && label[0] != '\0';
+    if (!sim_details_are_wanted(&world->recorder) || !is_member(piece->from) || !is_member(piece->to)) {
+        return;
+    }
+
+    struct server_transfer transfer =
+        make_transfer(world, piece->from, piece->to, piece->serial, piece->bytes, is_named ? label : NULL);
+    transfer.carried = carried;
+    report(world, &transfer, piece->kind == SERVER_PIECE_SENT);
+}
+
 void server_transfers_see_datagram(void *context, const struct linux_tap *tap)
 {
     const struct server_node *node = context;
@@ -149,27 +167,31 @@ void server_transfers_see_datagram(void *context, const struct linux_tap *tap)
     uint32_t own = node->machine->number;
     server_baseline_see_message(world, tap->bytes);
     tell_turn(node, tap);
-    if (!sim_details_are_wanted(&world->recorder) || !is_member(own)) {
+    bool is_wanted = sim_details_are_wanted(&world->recorder) || node->server->driver->peer_traffic;
+    if (!is_wanted || !is_member(own)) {
         return;
     }
 
-    uint64_t serial = base_hash_bytes(tap->connection, tap->bytes);
+    struct server_piece piece = {.kind = SERVER_PIECE_ARRIVED,
+                                 .carrier = SERVER_BY_UDP,
+                                 .from = server_machine_at(world, tap->peer_address),
+                                 .to = own,
+                                 .serial = base_hash_bytes(tap->connection, tap->bytes),
+                                 .bytes = tap->bytes};
     uint32_t carried = find_writes(world, tap->bytes);
-    uint32_t addressed = server_machine_at(world, tap->peer_address);
-    for (uint32_t peer = 1; peer <= world->member_count; peer++) {
-        bool is_addressed = peer == addressed || tap->peer_address == UINT32_MAX;
-        if (peer == own || !is_addressed) {
-            continue;
-        }
+    if (tap->kind == LINUX_TAP_SENT) {
+        piece.kind = SERVER_PIECE_SENT;
+        piece.to = piece.from;
+        piece.from = own;
+    }
+    if (tap->peer_address != UINT32_MAX && piece.from != piece.to) {
+        see_datagram(world, &piece, carried);
+    }
 
-        struct server_transfer transfer;
-        if (tap->kind == LINUX_TAP_SENT) {
-            transfer = make_transfer(world, own, peer, serial, tap->bytes);
-        } else {
-            transfer = make_transfer(world, peer, own, serial, tap->bytes);
+    for (piece.to = 1; tap->peer_address == UINT32_MAX && piece.to <= world->member_count; piece.to++) {
+        if (piece.to != own) {
+            see_datagram(world, &piece, carried);
         }
-        transfer.carried = carried;
-        report(world, &transfer, tap->kind == LINUX_TAP_SENT);
     }
 }
 
@@ -205,15 +227,29 @@ void server_transfers_emit_line(struct sim_world *world, enum sim_event_kind kin
         peer = line->to;
     }
     sim_turn_see_transfer(world, own, (uint32_t)peer, is_sent);
+
+    char label[SIM_LABEL_BYTES];
+    struct server_piece piece = {.kind = SERVER_PIECE_ARRIVED,
+                                 .carrier = SERVER_BY_MAELSTROM,
+                                 .from = line->from,
+                                 .to = line->to,
+                                 .serial = line->serial,
+                                 .bytes = line->text};
+    if (is_sent) {
+        piece.kind = SERVER_PIECE_SENT;
+    }
+    bool is_named = server_show_piece(world, &piece, label) && label[0] != '\0';
     if (!sim_details_are_wanted(&world->recorder)) {
         sim_emit_text(world, kind, own, &peer, base_bytes_of(line->type));
         return;
     }
 
     struct base_bytes body = body_of(line->text);
-    struct server_transfer transfer =
-        make_transfer(world, line->from, line->to, line->serial, (struct base_bytes){0});
-    server_message_label(body, transfer.label);
+    struct server_transfer transfer = make_transfer(world, line->from, line->to, line->serial,
+                                                    (struct base_bytes){0}, is_named ? label : NULL);
+    if (!is_named) {
+        server_message_label(body, transfer.label);
+    }
     transfer.carried = find_writes(world, body);
     const struct sim_transfer_end end = tell_search(world, &transfer, is_sent);
 
@@ -288,7 +324,8 @@ static uint32_t find_writes_in_stream(struct sim_world *world, struct direction 
     return carried;
 }
 
-static void see_write(const struct server_node *node, struct stream *stream, const struct linux_tap *tap)
+static void see_write(const struct server_node *node, struct stream *stream, const struct linux_tap *tap,
+                      const char *label)
 {
     struct sim_world *world = node->world;
     struct direction *direction = &stream->directions[tap->is_initiator];
@@ -306,7 +343,7 @@ static void see_write(const struct server_node *node, struct stream *stream, con
     pending->event = world->recorder.count;
     pending->transfer =
         make_transfer(world, from, to, base_hash_u64(base_hash_u64(0, tap->connection), direction->sent),
-                      tap->bytes);
+                      tap->bytes, label);
     pending->transfer.connection = tap->connection;
     pending->transfer.is_one_way = tap->is_initiator && stream->directions[0].write_count <= 1;
     pending->transfer.carried = find_writes_in_stream(world, direction, tap->bytes);
@@ -320,8 +357,10 @@ static void see_write(const struct server_node *node, struct stream *stream, con
     report(world, &pending->transfer, true);
 }
 
-void server_transfers_see_stream(const struct server_node *node, const struct linux_tap *tap)
+void server_transfers_see_stream(struct server_node *node, const struct linux_tap *tap)
 {
+    char label[SIM_LABEL_BYTES];
+    bool is_read = server_show_stream(node, tap, label);
     tell_turn(node, tap);
     if (tap->kind == LINUX_TAP_SENT) {
         server_baseline_see_message(node->world, tap->bytes);
@@ -333,7 +372,7 @@ void server_transfers_see_stream(const struct server_node *node, const struct li
     struct server_transfers *transfers = transfers_of(node->world);
     struct stream *stream = stream_of(transfers, tap);
     if (tap->kind == LINUX_TAP_SENT) {
-        see_write(node, stream, tap);
+        see_write(node, stream, tap, is_read ? label : NULL);
     } else if (tap->kind == LINUX_TAP_DELIVERED) {
         struct direction *direction = &stream->directions[!tap->is_initiator];
         direction->delivered += tap->bytes.size;

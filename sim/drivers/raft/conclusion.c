@@ -1,0 +1,188 @@
+/* Ends a run: reports the broken rules, names the cause of the violation, and gives a rerun's trail the proof. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/drivers/raft/state.h"
+
+#include "sim/base/text.h"
+#include "sim/check/evidence.h"
+#include "sim/check/finding/finding.h"
+#include "sim/check/verdict.h"
+#include "sim/trace/details.h"
+#include "sim/trace/trail.h"
+#include "sim/world/faults/spans.h"
+
+#include <inttypes.h>
+
+void driver_raft_report(struct sim_world *world)
+{
+    const struct driver_run *run = ((const struct server_run *)world->target_state)->driver_state;
+    if (run && run->observer) {
+        check_shown_report(driver_rules_of(run->observer));
+    }
+}
+
+/* --- the circumstances of a lack of progress --- */
+
+static bool is_open(struct sim_world *world, uint32_t from, uint32_t to)
+{
+    return !sim_link_is_obstructed(sim_link_of(world, from, to)) &&
+           server_route(sim_machine_at(world, from)->target_state,
+                        server_address_of(sim_machine_at(world, to))) == LINUX_ROUTE_OPEN;
+}
+
+static bool has_connection(const struct driver_observer *observer, uint32_t member, uint64_t peers)
+{
+    for (uint32_t peer = 1; peer <= SIM_MEMBERS_MAX; peer++) {
+        if ((peers & driver_bit(peer)) && observer->members[member].connections[peer] != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A fault that lasts hinders its victims. One of links does not, since the rules count only what was sent or has arrived. */
+static void describe_fault(const struct driver_observer *observer, const struct sim_fault_span *span,
+                           struct check_shown_failure *out)
+{
+    const struct sim_world *world = observer->run->world;
+    bool lasts = span->to_ns > world->now_ns;
+    bool is_of_clients = span->machines.members == 0 && sim_machine_set_count(&span->machines) > 0;
+    if (is_of_clients) {
+        return;
+    }
+
+    out->calm_ns = rules_max(out->calm_ns, span->from_ns);
+    enum sim_fault_undo undo = sim_fault_row(span->kind)->undo;
+    bool is_of_links = undo == SIM_UNDO_HEAL || undo == SIM_UNDO_RELEASE || span->peers.members != 0;
+    if (!lasts) {
+        out->calm_ns = rules_max(out->calm_ns, span->to_ns);
+    } else if (!is_of_links) {
+        out->unhindered &= ~span->machines.members;
+    }
+
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        bool is_own = span->machines.members == driver_bit(member) && undo == SIM_UNDO_RESTART;
+        if (!is_own && span->to_ns > observer->members[member].started_ns) {
+            out->reconnecting |= driver_bit(member);
+        }
+    }
+}
+
+static void describe_standstill(const struct driver_observer *observer, struct check_shown_failure *out)
+{
+    struct sim_world *world = observer->run->world;
+    out->election_ns = world->options.cluster.election_ns;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        const struct sim_machine *machine = sim_machine_at(world, member);
+        out->clocks_ns[member] = sim_machine_now(machine);
+        out->unhindered |= driver_bit(member) * (machine->is_alive && !machine->is_paused);
+        for (uint32_t peer = 1; peer <= world->member_count; peer++) {
+            bool is_peer = peer != member && machine->is_alive && sim_machine_at(world, peer)->is_alive &&
+                           is_open(world, member, peer) && is_open(world, peer, member);
+            out->peers[member] |= driver_bit(peer) * is_peer;
+        }
+    }
+
+    uint32_t count = 0;
+    const struct sim_fault_span *spans = sim_fault_spans(world, &count);
+    for (uint32_t slot = 0; slot < count; slot++) {
+        describe_fault(observer, &spans[slot], out);
+    }
+    if (sim_fault_spans_dropped(world) > 0) {
+        out->calm_ns = world->now_ns;
+    }
+
+    /* gRPC waits up to two minutes before it connects again. */
+    enum server_framing framing = observer->run->file->raft.dialect->framing;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        if (framing >= SERVER_FRAMING_DATAGRAMS || has_connection(observer, member, out->peers[member])) {
+            out->reconnecting &= ~driver_bit(member);
+        }
+        if (framing == SERVER_FRAMING_GRPC && (out->reconnecting & driver_bit(member))) {
+            out->peers[member] = 0;
+        }
+    }
+}
+
+/* --- the proof --- */
+
+static void add_message(const struct check_rules *rules, const struct check_sighting *message,
+                        struct sim_trail *trail)
+{
+    char label[CHECK_SIGHTING_TEXT_BYTES];
+    check_sighting_text(rules, message, label);
+    sim_trail_state(trail, message->from, message->sent.time_ns, message->sent.event, "sends %s to m%" PRIu32,
+                    label, message->to);
+}
+
+static void add_answer(const struct driver_attempt *attempt, struct sim_trail *trail)
+{
+    const struct check_shown_call *call = &attempt->shown;
+    if (!attempt->is_read) {
+        sim_trail_state(trail, call->member, call->answered.time_ns, call->answered.event,
+                        "acknowledges the write of %s to %s", attempt->write->shown.value, call->key);
+        return;
+    }
+    sim_trail_state(trail, call->member, call->answered.time_ns, call->answered.event,
+                    "answers the read of %s", call->key);
+}
+
+static void add_proof(const struct driver_observer *observer, const struct check_breach *cause, bool is_sure,
+                      struct sim_trail *trail)
+{
+    const struct check_rules *rules = driver_rules_of(observer);
+    for (uint32_t slot = 0; slot < cause->proof_count; slot++) {
+        add_message(rules, &cause->proof[slot], trail);
+    }
+
+    const struct driver_attempt *attempt = driver_attempt_of(observer->calls, cause->call);
+    if (attempt) {
+        add_answer(attempt, trail);
+    }
+    trail->restart =
+        (struct sim_cited_restart){cause->member, cause->restart_after_ns, cause->restart_before_ns};
+    trail->has_proof = is_sure && !cause->concerns_disk && cause->rule != CHECK_RULE_ENTRIES_FORGOTTEN;
+}
+
+static void explain(const struct driver_observer *observer, struct sim_trail *trail)
+{
+    const struct check *check = observer->run->world->check;
+    const struct check_finding *finding = check_finding_of(check, check_first(check));
+    struct driver_witness witness;
+    struct check_shown_failure failure = {0};
+    driver_calls_find_witness(observer->calls, finding, &witness, &failure);
+    if (finding->checker == CHECK_PROGRESS) {
+        describe_standstill(observer, &failure);
+    }
+
+    bool is_sure = false;
+    const struct check_breach *cause = check_shown_explain(driver_rules_of(observer), &failure, &is_sure);
+    observer->run->has_other_cause = cause && is_sure && cause->rule != CHECK_RULE_FOLLOWER_READ;
+    if (cause && trail) {
+        add_proof(observer, cause, is_sure, trail);
+    }
+}
+
+void driver_raft_conclude(const struct driver_run *run)
+{
+    struct sim_world *world = run->world;
+    struct sim_trail *trail = NULL;
+    if (sim_details_are_wanted(&world->recorder) && world->recorder.trail) {
+        trail = world->recorder.trail;
+        trail->statement_count = 0; /* The run may have started again. */
+    }
+
+    if (run->observer && check_first(world->check)) {
+        explain(run->observer, trail);
+    }
+
+    bool would_pass = !check_first(world->check) && !sim_world_halted(world, NULL);
+    if (run->file->raft.is_declared && !run->observer && would_pass) {
+        const char *why = run->file->raft.refusal;
+        if (run->file->raft.dialect) {
+            why = "a native run does not show them";
+        }
+        sim_world_halt(world, SIM_HALT_UNJUDGED,
+                       "%s: protocol = \"raft\", but the members' messages were not recognised: %s",
+                       run->file->sources.items[0].path, why);
+    }
+}
