@@ -60,6 +60,9 @@ faultline_label(reports/systems systems reports_stored_results experiments_compa
 # The tests of narrower subjects. A change there moves them to the front of CI's sample.
 faultline_label(sim/check/clocks.c check_clocks "clocks_.*")
 faultline_label(sim/server/trail "trail_.*")
+faultline_label(sim/server/peers "raft_rules_.*")
+faultline_label(sim/drivers/raft "raft_rules_.*")
+faultline_label(sim/check/raft/observed/shown check_pairs "raft_rules_.*")
 faultline_label(scenarios/ci ci)
 faultline_label(scenarios/compose "compose_(campaigns|orders|rules)")
 faultline_label(scenarios/cores "cores_(adapters|etcd|libraft)")

@@ -162,6 +162,9 @@ pair 'no recovery in the first boot' first_boot boot-hang sound d.lua
 cp "$root"/tests/server/raft/*.lua .
 pair 'no failover in the first boot' first_boot flaw=elects-once '' driver.lua
 
+CC=$compiler sh "$root/tests/flaws/raft/prepare.sh"
+pair 'a member hangs in the first boot' first_boot leader_hangs '' driver.lua
+
 # --- lock_check and client_check ---
 
 build store lock_check/store.c

@@ -4,6 +4,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "raftkv.h"
 
+#include <unistd.h>
+
 enum { ROUNDS_KEPT = 1024, SMALL_VALUE_BYTES = 100, NEVER_MS = 1000000 };
 
 static long next[MEMBERS_MAX], match[MEMBERS_MAX], confirmed[MEMBERS_MAX];
@@ -124,6 +126,9 @@ static void become_leader(void)
     if (!has("silent")) {
         dprintf(2, "became leader in term %ld\n", raft.term);
     }
+    while (has("leader_hangs")) {
+        pause();
+    }
     memset(transfers, 0, sizeof transfers);
     memset(confirmed, 0, sizeof confirmed);
     if (!has("match_not_reset")) {
@@ -194,6 +199,23 @@ static void count_vote(int voter)
     voters |= 1 << voter;
     if (is_majority(vote_count) || (vote_count >= 2 && has("minority_wins"))) {
         become_leader();
+    }
+}
+
+/* With `prevote`, a member campaigns only if a majority has no leader and would vote for it. */
+static int prevoters;
+
+static void ask_prevotes(void)
+{
+    reset_timer();
+    raft.role = FOLLOWER;
+    prevoters = 1 << raft.id;
+    for (int peer = 1; peer <= raft.count; peer++) {
+        struct text message = {0};
+        if (peer != raft.id) {
+            add(&message, "PREVOTE %d %ld %ld %ld", raft.id, raft.term, raft.last, term_at(raft.last));
+            call(peer, &message);
+        }
     }
 }
 
@@ -384,6 +406,28 @@ static bool honours_lease(void)
     return has("lease") && raft.role == FOLLOWER && raft.now < heard_at + ELECTION_MS;
 }
 
+static void on_prevote(struct text *reply, char *rest)
+{
+    long index = number(&rest);
+    bool has_leader = raft.role == LEADER || raft.now < heard_at + ELECTION_MS;
+    add(reply, "PREVOTED %d %ld %d\n", raft.id, raft.term,
+        !has_leader && is_up_to_date(index, number(&rest)));
+}
+
+static void on_prevoted(int peer, char *rest)
+{
+    bool is_open = prevoters && raft.role == FOLLOWER && raft.now >= heard_at + ELECTION_MS;
+    if (!is_open || !number(&rest)) {
+        return;
+    }
+
+    prevoters |= 1 << peer;
+    if (is_majority(__builtin_popcount((unsigned)prevoters))) {
+        prevoters = 0;
+        campaign();
+    }
+}
+
 void raft_on_peer(struct text *reply, char *rest)
 {
     const char *kind = word(&rest);
@@ -400,6 +444,10 @@ void raft_on_peer(struct text *reply, char *rest)
         on_vote(reply, peer, term, rest);
     } else if (strcmp(kind, "VOTED") == 0) {
         on_voted(peer, term, rest);
+    } else if (strcmp(kind, "PREVOTE") == 0) {
+        on_prevote(reply, rest);
+    } else if (strcmp(kind, "PREVOTED") == 0) {
+        on_prevoted(peer, rest);
     } else if (strcmp(kind, "APPEND") == 0) {
         on_append(reply, term, rest);
     } else if (strcmp(kind, "SNAPSHOT") == 0) {
@@ -541,7 +589,10 @@ void raft_start(void)
 
 void raft_tick(void)
 {
-    if (raft.role != LEADER && raft.now >= raft.election_at) {
+    bool is_due = raft.role != LEADER && raft.now >= raft.election_at;
+    if (is_due && has("prevote")) {
+        ask_prevotes();
+    } else if (is_due) {
         campaign();
     }
     if (raft.role != FOLLOWER && raft.now >= raft.heartbeat_at) {

@@ -1,0 +1,58 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# benchmark.sh PROGRAM COMPILER: the causes of the example's mistake and of some of the benchmark's, under the fuzzer.
+set -eu
+# shellcheck source=tests/raft_rules/common.sh
+. "$(dirname "$0")/common.sh"
+CC=$2 sh "$root/tests/flaws/raft/prepare.sh"
+
+fuzzes() {
+    words=$1 pattern=$2
+    shift 2
+    gives 1 "$pattern" fuzz --server driver.lua --server-args "$words" --fail-fast --jobs 1 "$@"
+}
+
+test_case "the example ends with its cause"
+gives 0 . init kv --example replicated
+FAULTLINE_OUTPUT=short gives 1 "^rule:  count copies only for an entry of the current term (figure 8)$" \
+    fuzz --server kv/driver.lua --fail-fast --jobs 1
+has '^cause: m., leader of term .*, committed entry .* because a majority had it. No majority had an entry of term'
+has 'sends AppendEntries(term .*, after entry'
+lacks '\["append"'
+
+test_case "a cause that lies long before the failure has its restart"
+fuzzes 'stream vote_not_synced' '^cause: m. .* but after a restart .* Its term was not durable' --seeds 1820001..1820200
+culprit=$(sed -n 's/^cause: \(m.\).*/\1/p' out)
+has " $culprit  *power off"
+has " $culprit  *restarts"
+
+test_case "a lack of progress shows where each member stands"
+fuzzes 'stream candidate_never_retries' '^cause: m. has been a candidate of term' --seeds 1..40 --json report.json
+is "stuck candidates" 2 "$(grep -c 'candidate in term .*; last reply at .*NOT_LEADER.*; last log line: starting election' out)"
+lacks 'last message from'
+is "the rule" "election not repeated" "$(operand broken_rule)"
+
+test_case "a leader that hangs is the server's failure"
+fuzzes 'stream leader_hangs' 'a member hangs in the first boot' --seeds 1
+has 'm1  *last reply .* requests are unanswered; it last sent anything at .*became leader'
+has 'm2  *last reply .*NOT_LEADER'
+has 'in pause: .*raft_on_peer'
+lacks 'does not fit'
+
+test_case "a snapshot is recognised, although the first boot has none"
+echo 'scenario "catch-up" { seeds = 1, run = function(c)
+  local leader = c:await_leader()
+  local late = c[leader.id % 3 + 1]
+  local client = c:client { endpoints = leader }
+  late:crash()
+  for n = 1, param("writes", 0) do expect(client:put("key" .. n, unique_value())) end
+  late:restart()
+  sleep(3*s)
+  print("snapshots", leader.snapshots_received, late.snapshots_received)
+end }' >catch-up.lua
+for words in rpc stream; do
+    gives 0 'snapshots	0	[1-9]' replay catch-up.lua --seed 1 -v --server driver.lua --server-args $words --param writes=200
+    has 'receives InstallSnapshot(term 1, ends with entry'
+done
+gives 0 'snapshots	0	0' replay catch-up.lua --seed 1 -v --server driver.lua --param writes=5
+finish
