@@ -46,14 +46,32 @@ if command -v ninja >/dev/null 2>&1; then
     export CMAKE_GENERATOR="${CMAKE_GENERATOR:-Ninja}" NINJA_STATUS='[%p] '
 fi
 
-# build PROFILE
-build() {
+# configure PROFILE UNITY
+configure() {
     [ -n "$1$destination$pgo" ] && quick=OFF || quick=ON
-    # The tests link the objects of the quick build, so those need their machine code.
-    [ -z "$1$destination" ] && [ "$quick $testing" = "OFF OFF" ] && slim=ON || slim=OFF
+    # The tests link the libraries' objects, so those need their machine code.
+    slim=OFF
+    if [ -z "$1$destination" ] && [ "$testing" = OFF ] && [ ! -d "$folder/tests" ]; then slim=ON; fi
     cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING="$testing" -DFAULTLINE_PROFILE="$1" \
-        -DFAULTLINE_SLIM_LTO="$slim" -DFAULTLINE_QUICK_BUILD="$quick" &&
-        cmake --build "$folder" --target "$target" -j "$(nproc)"
+        -DFAULTLINE_SLIM_LTO="$slim" -DFAULTLINE_QUICK_BUILD="$quick" -DFAULTLINE_UNITY_BUILD="$2"
+}
+
+compile() { cmake --build "$folder" --target "$target" -j "$(nproc)"; }
+
+# build PROFILE: files compile in groups, with two exceptions. Both builds of a profile need the same objects, and a
+# program that links an installed library should get only the files that it uses.
+build() {
+    if [ -n "$1$destination" ] || [ -e "$folder/ungrouped" ]; then
+        configure "$1" OFF && compile
+        return
+    fi
+    configure '' ON || return
+    compile && return
+
+    # CI has compiled the same groups, but this system's headers may declare a name that is static in another file.
+    [ -z "$(git -C "$root" status --porcelain core reports sim 2>/dev/null)" ] || return
+    echo "rebuilding each file by itself, after an error"
+    configure '' OFF && compile && : >"$folder/ungrouped"
 }
 
 # A violated run trains the compiler as well as any other.

@@ -125,6 +125,7 @@ faultline_test_program(raft_random core SOURCES core/raft/cluster_host.c core/ra
 faultline_test_program(raft_conformance core SOURCES conformance/changer.c conformance/cluster.c
     conformance/interact.c conformance/main.c conformance/quorum.c conformance/script.c conformance/store.c
     ARGUMENTS ${test_data}/conformance)
+set_property(TARGET raft_conformance PROPERTY LINK_LIBRARIES faultline_flags faultline_core) # It has names of sim/script.
 faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create.c test_damage.c test_failure.c test_snapshot.c
     test_wal.c)
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
@@ -132,6 +133,9 @@ faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
 faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_rank_test.c test_reduce.c test_story.c test_text.c)
 faultline_test(reports . SOURCES ../campaign/fake_script.c ../campaign/fixture.c page_read.c test_agreement.c test_db.c
     test_flight.c test_page.c test_perfetto.c test_reports.c tiny.c NEEDS PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_XML)
+# A group of the unity build brings the real functions along. Those of fake_script.c come first, and so are used.
+target_link_options(test_campaign PRIVATE LINKER:--allow-multiple-definition)
+target_link_options(test_reports PRIVATE LINKER:--allow-multiple-definition)
 target_compile_definitions(test_reports PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/reports")
 faultline_test_program(view reports SOURCES reports/page_read.c reports/view.c ARGUMENTS ${PROJECT_SOURCE_DIR})
 target_link_libraries(view PRIVATE PkgConfig::FAULTLINE_JANSSON)

@@ -79,7 +79,8 @@ lint_tidy() {
     cp sim/guest/core.h build-lint/include/faultline/core.h
     # The static analyser's default budget per function takes ten times as long.
     [ "${FAULTLINE_DEEP:-}" = 1 ] && nodes=225000 || nodes=10000
-    changed_sources | sort -u | xargs -r -P "$jobs" -n 8 clang-tidy -p build-lint --quiet \
+    # The other builds compile files in groups, and so without -Wshadow.
+    changed_sources | sort -u | xargs -r -P "$jobs" -n 8 clang-tidy -p build-lint --quiet --checks=clang-diagnostic-shadow \
         "--extra-arg=-I$PWD/build-lint/include" \
         --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
 }

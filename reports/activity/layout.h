@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-enum report_form {
+enum report_shape_form {
     REPORT_BOX,   /* From `from_s` to `to_s`, and from `y` down. Its text is a tooltip. */
     REPORT_MARK,  /* A symbol at `from_s`, centred on `y`. */
     REPORT_LABEL, /* Text on the baseline `y`, which must fit between the two times. */
@@ -20,7 +20,7 @@ enum report_form {
 };
 
 struct report_shape {
-    enum report_form form;
+    enum report_shape_form form;
     const char *style;
     double from_s;
     double to_s;

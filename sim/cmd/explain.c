@@ -31,7 +31,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-struct command {
+struct explaining {
     struct cmd_plan plan;
     struct explain_options options;
     uint64_t limit_ns;
@@ -55,7 +55,7 @@ static void show_progress(const char *phase, uint64_t runs, uint64_t planned)
     }
 }
 
-static void run_original(struct command *command, struct script_faults *faults,
+static void run_original(struct explaining *command, struct script_faults *faults,
                          struct script_outcome *outcome)
 {
     const struct campaign_unit *unit = command->options.unit;
@@ -75,7 +75,7 @@ static void run_original(struct command *command, struct script_faults *faults,
 }
 
 /* Returns whether the run repeats exactly. */
-static bool rerun(const struct command *command, const struct report_run *run, struct sim_sink *sink)
+static bool rerun(const struct explaining *command, const struct report_run *run, struct sim_sink *sink)
 {
     struct script_outcome outcome;
     report_run_play(run, command->options.unit->file, sink, &outcome);
@@ -84,7 +84,7 @@ static bool rerun(const struct command *command, const struct report_run *run, s
     return is_same;
 }
 
-static bool write_file(const struct command *command, const struct report_run *run, const char *path,
+static bool write_file(const struct explaining *command, const struct report_run *run, const char *path,
                        bool is_page)
 {
     FILE *out = sim_guard_open(path, "w");
@@ -102,7 +102,7 @@ static bool write_file(const struct command *command, const struct report_run *r
     return fclose(out) == 0 && is_good;
 }
 
-static int write_reports(const struct command *command, const struct report_run *run)
+static int write_reports(const struct explaining *command, const struct report_run *run)
 {
     const struct campaign_failure *failure = run->failure;
     int status = CMD_VIOLATED;
@@ -124,7 +124,7 @@ static int write_reports(const struct command *command, const struct report_run 
     return status;
 }
 
-static int explain_failure(const struct command *command, struct campaign_tally *tally,
+static int explain_failure(const struct explaining *command, struct campaign_tally *tally,
                            const struct script_outcome *outcome, const struct script_faults *faults)
 {
     struct campaign_failure *failure = &tally->failures[0];
@@ -166,7 +166,7 @@ static int explain_failure(const struct command *command, struct campaign_tally 
     return status;
 }
 
-static int explain_seed(struct command *command)
+static int explain_seed(struct explaining *command)
 {
     uint64_t seed = command->plan.options.seed_first;
     struct script_faults faults = {0};
@@ -195,7 +195,7 @@ static int explain_seed(struct command *command)
     return status;
 }
 
-static int explain_plan(struct command *command)
+static int explain_plan(struct explaining *command)
 {
     const char *const outputs[] = {command->json, command->html};
     struct campaign_plan plan;
@@ -236,17 +236,17 @@ void cmd_explain_notes(FILE *out)
 int cmd_explain(struct cmd_line *line)
 {
     const struct campaign_command *given = &line->command;
-    struct command command = {.plan.options.kind = CAMPAIGN_BOTH,
-                              .options = {.plan = &command.plan.options,
-                                          .jobs = (uint32_t)campaign_command_number(given, OPTION_JOBS,
-                                                                                    campaign_cpu_count()),
-                                          .runs = (uint32_t)campaign_command_number(given, OPTION_RUNS, 0),
-                                          .avoids_checkpoints = cmd_has(line, OPTION_NO_CHECKPOINTS),
-                                          .progress = show_progress},
-                              .limit_ns = campaign_command_duration(given, OPTION_TIME, 0),
-                              .json = cmd_text(line, OPTION_JSON),
-                              .html = cmd_text(line, OPTION_HTML),
-                              .is_markdown = cmd_has(line, OPTION_MARKDOWN)};
+    struct explaining command = {.plan.options.kind = CAMPAIGN_BOTH,
+                                 .options = {.plan = &command.plan.options,
+                                             .jobs = (uint32_t)campaign_command_number(given, OPTION_JOBS,
+                                                                                       campaign_cpu_count()),
+                                             .runs = (uint32_t)campaign_command_number(given, OPTION_RUNS, 0),
+                                             .avoids_checkpoints = cmd_has(line, OPTION_NO_CHECKPOINTS),
+                                             .progress = show_progress},
+                                 .limit_ns = campaign_command_duration(given, OPTION_TIME, 0),
+                                 .json = cmd_text(line, OPTION_JSON),
+                                 .html = cmd_text(line, OPTION_HTML),
+                                 .is_markdown = cmd_has(line, OPTION_MARKDOWN)};
     if (!cmd_plan_read(&command.plan, given, NULL)) {
         return CMD_WRONG;
     }

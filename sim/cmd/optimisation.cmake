@@ -6,19 +6,26 @@
 # Only the core is optimised across files. For the simulator, that would gain 4 %, and compile it twice, because the
 # tests link its objects.
 set(hot "^core/")
-# The simulation of cores, and what takes long on large inputs, or runs at each step.
+# The simulation of cores, and what runs at each step.
 string(JOIN "|" warm "^sim/(base|disk|trace|target|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
     "^sim/world(/client|/ending|/faults|/memory|/network)?/[^/]*$"
-    "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run/(life|tasks).c")
+    "^sim/(bench|guest/(effects|library|storage))/|^sim/guest/[^/]*$"
+    "^sim/script/(bindings/point|run/life|run/tasks|state).c")
+# What takes long only on large inputs.
+set(mild "^sim/check/(histories|models)/")
 # What runs once per command or failure.
-string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|debug|deployment|etcd/config|explain|image|shrink|suites|world/plant)/"
-    "^sim/script/(catalogue|deployment|experiment|kubernetes)/" "^sim/server/(apps|containers|host|kubernetes|members)/")
+string(JOIN "|" cold "^reports/([^/]*$|activity/|ci/|html/|plot/|systems/)" "^sim/campaign/(exhaust|modes|timeline)/"
+    "^sim/(cluster|cmd|compat|debug|deployment|explain|image|shrink|suites)/"
+    "^sim/(check/finding|etcd/config|linux/(ipc|native|proc)|world/plant)/"
+    "^sim/script/(catalogue|cluster|comparison|deployment|experiment|kubernetes|regression)/"
+    "^sim/server/(apps|containers|host|kubernetes|members)/")
 
-set(targets faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
+set(targets faultline faultline_core faultline_sim faultline_server faultline_reports faultline_compose faultline_image
     faultline_deployment faultline_kubernetes faultline_symbols)
 
 if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
     set(warm_options -O2 -fno-lto)
+    set(mild_options -O1 -fno-lto)
     set(other_options -Og -fno-lto)
     set(cold_options -O0 -fno-lto)
     if(FAULTLINE_SANITIZE) # Instrumented code is slow to optimise, and clang's -Og is -O1.
@@ -38,6 +45,7 @@ if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
 else()
     # Link-time optimisation compiles a file a second time, which cold code does not repay.
     set(warm_options "")
+    set(mild_options "")
     set(other_options "")
     set(cold_options -fno-lto)
 endif()
@@ -51,12 +59,23 @@ foreach(target ${targets})
         if(name MATCHES "${hot}")
             continue()
         elseif(name MATCHES "${warm}")
-            set(options ${warm_options})
+            set(heat warm)
+        elseif(name MATCHES "${mild}")
+            set(heat mild)
         elseif(name MATCHES "${cold}")
-            set(options ${cold_options})
+            set(heat cold)
         else()
-            set(options ${other_options})
+            set(heat other)
         endif()
-        set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${options})
+        set_property(SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY FAULTLINE_HEAT ${heat})
+        set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${${heat}_options})
     endforeach()
+endforeach()
+
+# The mutation tests compile single files of the core again and again, and another test wraps its functions.
+if(NOT FAULTLINE_SLIM_LTO AND NOT FAULTLINE_SANITIZE)
+    list(REMOVE_ITEM targets faultline_core)
+endif()
+foreach(target ${targets})
+    faultline_unity(${target})
 endforeach()

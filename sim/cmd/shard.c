@@ -36,7 +36,7 @@ static const char *value_of(const char *variable)
 }
 
 /* Parses an environment variable. Sets `error` on failure. */
-static bool read(const char *variable, uint64_t *out, char error[CMD_SHARD_ERROR_MAX])
+static bool read_variable(const char *variable, uint64_t *out, char error[CMD_SHARD_ERROR_MAX])
 {
     const char *value = value_of(variable);
     if (value && campaign_text_u64(value, out)) {
@@ -52,7 +52,8 @@ static bool is_whole_array(uint64_t count, char error[CMD_SHARD_ERROR_MAX])
 {
     uint64_t first;
     uint64_t last;
-    if (!read("SLURM_ARRAY_TASK_MIN", &first, error) || !read("SLURM_ARRAY_TASK_MAX", &last, error)) {
+    if (!read_variable("SLURM_ARRAY_TASK_MIN", &first, error) ||
+        !read_variable("SLURM_ARRAY_TASK_MAX", &last, error)) {
         return false;
     }
     if (first != 1 || count < 2 || last != count) {
@@ -98,7 +99,7 @@ bool cmd_shard_auto(const char *text, uint32_t *shard, uint32_t *count, char err
     bool is_slurm = slot == 0;
     uint64_t number;
     uint64_t all = 0;
-    if (!read(scheduler->number, &number, error)) {
+    if (!read_variable(scheduler->number, &number, error)) {
         return false;
     }
     if (has_count) {
@@ -107,7 +108,7 @@ bool cmd_shard_auto(const char *text, uint32_t *shard, uint32_t *count, char err
         (void)snprintf(error, CMD_SHARD_ERROR_MAX,
                        "found %s, which does not give the shard count, expected auto/N", scheduler->number);
         return false;
-    } else if (!read(scheduler->count, &all, error) || (is_slurm && !is_whole_array(all, error))) {
+    } else if (!read_variable(scheduler->count, &all, error) || (is_slurm && !is_whole_array(all, error))) {
         return false;
     }
     if (number < scheduler->first || number - scheduler->first >= all || all > UINT32_MAX) {

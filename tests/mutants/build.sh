@@ -18,15 +18,34 @@ mkdir -p "$out/patched/$(dirname "$file")"
 cp "$source/$file" "$out/patched/$file"
 perl "$here/apply.pl" "$2" "$out/patched"
 
-# compile FILE: compile a file of the tree, preferring the patched copy of it and of its headers.
-compile() {
-    command=$(FILE=$source/$1 perl -ne '
+# command_of PATH: the command that compiles a source, up to its output.
+command_of() {
+    FILE=$1 perl -ne '
         $command = $1 =~ s/\\(.)/$1/gr if /^\s*"command": "(.*?) -o /;
-        if (/^\s*"file": "\Q$ENV{FILE}\E"/) { print $command; exit }' "$build/compile_commands.json")
-    [ -n "$command" ] || return 0
+        if (/^\s*"file": "\Q$ENV{FILE}\E"/) { print $command; exit }' "$build/compile_commands.json"
+}
+
+# group_of PATH: the source of a unity build that includes it.
+group_of() {
+    sed -n 's|^ *"file": "\(.*/Unity/.*\)",*$|\1|p' "$build/compile_commands.json" | tr '\n' '\0' |
+        xargs -0 -r grep -lF "\"$1\"" || true
+}
+
+# compile FILE: compile a file of the tree or its group, preferring the patched copy of it and of its headers.
+compile() {
     input=$out/patched/$1
     [ -f "$input" ] || input=$source/$1
     object=$out/patched/$(echo "$1" | tr / _).o
+    command=$(command_of "$source/$1")
+    if [ -z "$command" ]; then
+        group=$(group_of "$source/$1")
+        object=$out/patched/${group##*/}.o
+        if [ -z "$group" ] || [ -e "$object" ]; then return 0; fi
+        command=$(command_of "$group")
+        OLD=$source/$1 NEW=$input perl -pe 's/"\Q$ENV{OLD}\E"/"$ENV{NEW}"/' "$group" >"${object%.o}"
+        input=${object%.o}
+    fi
+
     eval "set -- $command"
     # A mutant may cause warnings, but not these: its bug would then be another one, and gcc 14 refuses them.
     "$@" -Wno-error -Werror=implicit -Werror=int-conversion -Werror=incompatible-pointer-types \
