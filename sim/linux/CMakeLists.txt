@@ -7,7 +7,7 @@ if(NOT FAULTLINE_HAS_SUPERVISOR)
 endif()
 
 # The stub runs inside supervised programs: no C library, sanitizer, profiling or vector register.
-set(stub_sources stub/entry.c stub/predict.c stub/vdso.c)
+set(stub_sources stub/entry.c stub/predict.c stub/sockets.c stub/vdso.c)
 set(stub ${CMAKE_CURRENT_BINARY_DIR}/stub)
 add_custom_command(OUTPUT ${stub}.c
     COMMAND ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
@@ -16,7 +16,7 @@ add_custom_command(OUTPUT ${stub}.c
         -o ${stub}.so ${stub_sources}
     COMMAND ${CMAKE_COMMAND} -D NAME=linux_stub -D INPUT=${stub}.so -D OUTPUT=${stub}.c
         -P ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
-    DEPENDS ${stub_sources} stub/page.h stub/stub.lds ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
+    DEPENDS ${stub_sources} stub/page.h stub/predict.h stub/stub.lds ${PROJECT_SOURCE_DIR}/sim/base/embed.cmake
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 add_custom_target(faultline_stub DEPENDS ${stub}.c)
 add_dependencies(faultline_sim faultline_stub)

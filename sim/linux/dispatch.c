@@ -75,8 +75,9 @@ void linux_emulated_kernel_hook_call(struct linux_kernel *kernel, const char *na
 {
     static_assert(ENTRY_COUNT < 8 * sizeof kernel->hooked, "an unknown name sets a bit without an entry");
     uint32_t number = number_of(name);
-    /* The stub can then still predict these two calls on sockets. */
-    bool spares_sockets = !with_sockets && (number == SYS_read || number == SYS_write);
+    /* The stub can then still predict these calls on sockets. */
+    bool spares_sockets =
+        !with_sockets && (number == SYS_read || number == SYS_write || number == SYS_sendto);
     struct linux_call_set *set = spares_sockets ? &kernel->hooked_except_on_sockets : &kernel->hooked;
     set->words[number / 64] |= UINT64_C(1) << number % 64;
 }

@@ -237,7 +237,7 @@ void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behavio
 /* Switching the hook changes neither the schedule nor the digest. */
 void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on);
 /* Switches it on for one more call. Hooked calls are slower, so this beats hooking them all. Without
- * `with_sockets`, the hook misses `read` and `write` on sockets, which then stay fast. */
+ * `with_sockets`, the hook misses `read`, `write` and `sendto` on sockets, which then stay fast. */
 void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets);
 /* Is this the name of an emulated system call? */
 bool linux_is_call_name(const char *name);

@@ -58,6 +58,26 @@ static size_t transfer(struct linux_tracee *tracee, bool writes, uint64_t addres
     return done < 0 ? 0 : (size_t)done;
 }
 
+/* The stub must not fault, as it would beyond the end of a mapped file. What it has just read is not beyond it. */
+static bool can_stub_store(const struct linux_tracee *tracee, uint64_t address, size_t size)
+{
+    const struct linux_record *record = tracee->arena->record;
+    bool was_read = false;
+    for (int i = 0; i < 2 && tracee->arena->recorder == tracee; i++) {
+        was_read = was_read || (record->addresses[i] == address && record->sizes[i] >= size);
+    }
+
+    for (uint64_t end = address; end - address < size;) {
+        const struct linux_region *region = linux_layout_find(tracee->layout, end);
+        if (!region || region->is_shared || (region->has_file && !was_read) ||
+            !(region->protection & PROT_WRITE)) {
+            return false;
+        }
+        end = region->end;
+    }
+    return true;
+}
+
 bool linux_tracee_maybe_defer(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size)
 {
     struct linux_stores *stores = &tracee->stores;
@@ -65,10 +85,7 @@ bool linux_tracee_maybe_defer(struct linux_tracee *tracee, uint64_t address, con
         size > LINUX_STORE_BYTES - stores->total_bytes) {
         return false;
     }
-    const struct linux_region *region = linux_layout_find(tracee->layout, address);
-    /* The stub must not fault, as it would beyond the end of a file. */
-    if (!region || region->is_shared || region->has_file || !(region->protection & PROT_WRITE) ||
-        size > region->end - address) {
+    if (!can_stub_store(tracee, address, size)) {
         return false;
     }
     tracee->arena->recorder = NULL;

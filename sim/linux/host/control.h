@@ -25,7 +25,8 @@ enum {
     LINUX_GADGET_CODE = 0xcc050f,
     LINUX_SYSCALL_OPCODE = 0x050f,
     LINUX_XSAVE_BYTES_MAX = 1 << 15,
-    LINUX_TRAMPOLINE_AREA_COUNT = 3
+    LINUX_TRAMPOLINE_AREA_COUNT = 3,
+    LINUX_PATCH_COUNT_MAX = 256
 };
 
 enum {
@@ -38,6 +39,14 @@ extern const size_t linux_stub_size;
 
 /* The stub ends with a syscall instruction and a breakpoint. The filter lets only that call pass. */
 #define LINUX_GADGET_ADDRESS (LINUX_STUB_ADDRESS + LINUX_STUB_BYTES - 16)
+
+/* A word of the program's code, in which a jump to a trampoline has replaced five bytes. */
+struct linux_patch {
+    uint64_t address;
+    uint8_t jump_at;
+    uint8_t jump[5];
+    uint8_t original[5];
+};
 
 struct linux_tracee {
     struct linux_arena *arena;
@@ -69,6 +78,8 @@ struct linux_tracee {
     siginfo_t fault;
     struct linux_stores stores; /* Not yet in its memory: see access.c. */
     uint32_t trampoline_bytes[LINUX_TRAMPOLINE_AREA_COUNT];
+    uint32_t patch_count;
+    struct linux_patch patches[LINUX_PATCH_COUNT_MAX];
     uint8_t site_hits[1021]; /* By address, modulo its size. */
     struct linux_breakpoints breakpoints;
     size_t xsave_size;

@@ -159,6 +159,14 @@ uint32_t linux_address_encode(const struct linux_address *address, struct sockad
     return size;
 }
 
+void linux_address_describe(const struct linux_address *address, struct linux_hint *hint)
+{
+    struct sockaddr_storage raw;
+    hint->peer_size = linux_address_encode(address, &raw);
+    assert(hint->peer_size <= sizeof hint->peer);
+    memcpy(hint->peer, &raw, sizeof hint->peer);
+}
+
 int linux_address_out(struct linux_thread *thread, uint64_t to, uint64_t size_at,
                       const struct linux_address *address)
 {

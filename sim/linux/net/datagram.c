@@ -145,9 +145,48 @@ static int datagram_connect(struct linux_socket *socket, const struct linux_addr
     return error;
 }
 
+static void describe_input(const struct linux_socket *socket, struct linux_hint *hint)
+{
+    struct envelope envelope;
+    if (socket->is_read_shut || !has_room(socket)) {
+        return;
+    }
+    if (linux_queue_peek(&socket->received, &envelope, sizeof envelope) == 0) {
+        hint->rest = LINUX_REST_NONE;
+        return;
+    }
+    if (envelope.size == 0 || envelope.size > sizeof hint->unread) {
+        return;
+    }
+
+    hint->unread_size = (uint32_t)envelope.size;
+    memcpy(hint->unread, socket->received.front + sizeof envelope, envelope.size);
+    linux_address_describe(&envelope.source, hint);
+    if (socket->received.size == sizeof envelope + envelope.size) {
+        hint->rest = LINUX_REST_NONE;
+    }
+}
+
+static void datagram_describe(struct linux_file *file, struct linux_hint *hint)
+{
+    const struct linux_socket *socket = (struct linux_socket *)file;
+    if (!linux_is_ip_family(socket->local.family) || socket->is_icmp || socket->error != 0) {
+        return;
+    }
+    hint->is_udp = true;
+    describe_input(socket, hint);
+
+    bool sends_whole =
+        socket->options[LINUX_UDP_SEGMENT] == 0 && socket->options[LINUX_IP_MTU_DISCOVER] < IP_PMTUDISC_DO;
+    hint->reaches_remote =
+        socket->is_bound && !socket->is_write_shut && sends_whole && linux_network_reaches_remote(socket);
+    hint->is_peer_remote = socket->peer.family == AF_INET && socket->peer.port != 0 &&
+                           linux_network_is_remote(file->kernel, socket->peer.ip);
+}
+
 const struct linux_protocol linux_datagram = {
     .file = {S_IFSOCK, datagram_read, datagram_write, datagram_poll, datagram_available, linux_unix_close,
-             NULL},
+             datagram_describe},
     .size = sizeof(struct linux_socket),
     .connect = datagram_connect,
     .shutdown = linux_unix_shutdown,

@@ -7,6 +7,7 @@
 #include "sim/linux/io/file.h"
 #include "sim/linux/io/queue.h"
 #include "sim/linux/net/ip.h"
+#include "sim/linux/stub/page.h"
 
 #include <sys/queue.h>
 
@@ -202,6 +203,12 @@ bool linux_network_has_route(struct linux_ip ip);
 int linux_network_mtu(const struct linux_kernel *kernel, struct linux_ip to);
 /* Finds the address from which a socket reaches `to`. Returns 0 or -errno. */
 int linux_network_route(const struct linux_socket *socket, struct linux_ip to, struct linux_ip *source);
+/* For the stub's hints. A remote address is the IPv4 address of one other machine. */
+bool linux_network_is_remote(const struct linux_kernel *kernel, struct linux_ip ip);
+bool linux_network_reaches_remote(const struct linux_socket *socket);
+void linux_network_describe(const struct linux_kernel *kernel, struct linux_route_hint *routes);
+/* Sets the hint's `peer` to an address of IPv4 or IPv6. */
+void linux_address_describe(const struct linux_address *address, struct linux_hint *hint);
 
 /* --- binding.c --- */
 

@@ -104,6 +104,38 @@ int linux_network_route(const struct linux_socket *socket, struct linux_ip to, s
                : 0;
 }
 
+bool linux_network_is_remote(const struct linux_kernel *kernel, struct linux_ip ip)
+{
+    return linux_ip_is_v4(ip) && !linux_network_is_local(kernel, ip) && !is_for_many(kernel, ip) &&
+           !linux_ip_equals(ip, linux_ipv4(LINUX_NAME_SERVER));
+}
+
+/* All such addresses have the same route, so one stands for them: the first for documentation (RFC 5737). */
+bool linux_network_reaches_remote(const struct linux_socket *socket)
+{
+    struct linux_ip sample = linux_ipv4(0xc0000201);
+    struct linux_ip source;
+    return socket->local.family == AF_INET && linux_network_is_remote(socket->file.kernel, sample) &&
+           linux_network_route(socket, sample, &source) == 0;
+}
+
+void linux_network_describe(const struct linux_kernel *kernel, struct linux_route_hint *routes)
+{
+    routes->are_known = false;
+    routes->special[0] = LINUX_NAME_SERVER;
+    routes->special_count = 1;
+
+    struct linux_own_address own;
+    for (uint32_t slot = 0; (own = linux_own_address_at(kernel, slot)).address != 0; slot++) {
+        if (routes->special_count + 2 > LINUX_SPECIAL_ADDRESS_COUNT_MAX) {
+            return;
+        }
+        routes->special[routes->special_count++] = own.address;
+        routes->special[routes->special_count++] = own.address | ~linux_mask_of(own);
+    }
+    routes->are_known = !kernel->host.redirect;
+}
+
 /* --- packets --- */
 
 /* A container also finds it where Docker's embedded one is. */

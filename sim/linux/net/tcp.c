@@ -281,20 +281,55 @@ static void tcp_close(struct linux_file *file)
     linux_tcp_end(stream, 0);
 }
 
+static void describe_listener(const struct linux_socket *listener, struct linux_hint *hint)
+{
+    const struct linux_socket *caller = STAILQ_FIRST(&listener->backlog);
+    hint->is_listener = true;
+    if (!caller || !STAILQ_NEXT(caller, in_backlog)) {
+        hint->rest = LINUX_REST_NONE;
+    }
+    if (caller) {
+        hint->has_caller = true;
+        hint->is_caller_local = linux_network_is_local(listener->file.kernel, caller->peer.ip);
+        linux_address_describe(&caller->peer, hint);
+    }
+}
+
+static void describe_input(const struct linux_stream *stream, struct linux_hint *hint)
+{
+    const struct linux_socket *socket = &stream->socket;
+    /* A read may reopen a tiny window, and a sender on this machine would fill it at once. */
+    bool may_refill = hint->is_loopback && (size_t)socket->options[LINUX_SO_RCVBUF] < 2 * sizeof hint->unread;
+    if (socket->received.size > sizeof hint->unread || may_refill || socket->error != 0) {
+        return;
+    }
+
+    hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);
+    if (stream->has_fin) {
+        hint->rest = LINUX_REST_END;
+    } else if (!socket->is_read_shut) {
+        hint->rest = LINUX_REST_NONE;
+    }
+}
+
 static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
 {
     const struct linux_stream *stream = (struct linux_stream *)file;
     const struct linux_socket *socket = &stream->socket;
     hint->is_tcp = true;
     hint->is_loopback = socket->is_listening || linux_network_is_local(file->kernel, socket->peer.ip);
-    hint->is_idle_listener = socket->is_listening && socket->backlog_count == 0 && (file->flags & O_NONBLOCK);
-    if (stream->state != LINUX_TCP_ESTABLISHED || socket->is_read_shut || socket->is_write_shut) {
-        return;
+
+    if (socket->is_listening) {
+        describe_listener(socket, hint);
+    } else if (stream->state == LINUX_TCP_FRESH) {
+        hint->reaches_remote = !stream->is_connecting && linux_network_reaches_remote(socket);
+    } else if (stream->state == LINUX_TCP_ESTABLISHED) {
+        describe_input(stream, hint);
+        size_t capacity = linux_tcp_send_buffer(stream);
+        if (!socket->is_write_shut) {
+            hint->room_bytes = (uint32_t)(capacity - linux_min(capacity, stream->outgoing.size));
+        }
     }
-    size_t capacity = linux_tcp_send_buffer(stream);
-    hint->room_bytes = (uint32_t)(capacity - linux_min(capacity, stream->outgoing.size));
-    hint->knows_unread = (file->flags & O_NONBLOCK) && socket->received.size <= sizeof hint->unread;
-    hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);
 }
 
 const struct linux_protocol linux_tcp = {

@@ -52,7 +52,7 @@ void linux_hints_note_call(struct linux_thread *thread)
 
 static void describe(struct linux_file *file, struct linux_hint *hint)
 {
-    memset(hint, 0, offsetof(struct linux_hint, unread));
+    memset(hint, 0, offsetof(struct linux_hint, peer));
     if (!file || file->owner != 0) { /* A predicted call must not raise SIGIO. */
         return;
     }
@@ -79,6 +79,33 @@ static bool is_disk_sound(const struct linux_process *process)
            process->limits[RLIMIT_FSIZE].rlim_cur == RLIM_INFINITY;
 }
 
+static void list_free_descriptors(const struct linux_process *process, struct linux_thread_hint *hint)
+{
+    hint->fd_count = (uint32_t)linux_min(process->limits[RLIMIT_NOFILE].rlim_cur, 8 * sizeof hint->free_fds);
+    hint->free_fds = UINT64_MAX;
+    if (hint->fd_count < 8 * sizeof hint->free_fds) {
+        hint->free_fds = (UINT64_C(1) << hint->fd_count) - 1;
+    }
+
+    uint64_t count = linux_min(hint->fd_count, process->descriptor_capacity);
+    for (uint32_t fd = 0; fd < count; fd++) {
+        hint->free_fds ^= (uint64_t)(process->descriptors[fd].file != NULL) << fd;
+    }
+}
+
+static void foresee_draws(struct linux_kernel *kernel, struct linux_thread_hint *hint)
+{
+    struct linux_hints *hints = &kernel->hints;
+    if (memcmp(&hints->entropy, &kernel->entropy, sizeof hints->entropy) != 0) {
+        struct sim_random copy = kernel->entropy;
+        hints->entropy = copy;
+        for (int slot = 0; slot < LINUX_DRAW_COUNT; slot++) {
+            hints->draws[slot] = sim_random_u64(&copy);
+        }
+    }
+    memcpy(hint->draws, hints->draws, sizeof hint->draws);
+}
+
 static void describe_thread(const struct linux_thread *thread, struct linux_page *page)
 {
     const struct linux_process *process = thread->process;
@@ -90,6 +117,9 @@ static void describe_thread(const struct linux_thread *thread, struct linux_page
         .is_disk_sound = is_disk_sound(process),
         .naps = linux_go_monitor_naps(thread),
         .mask = thread->mask};
+    list_free_descriptors(process, &page->thread);
+    foresee_draws(thread->kernel, &page->thread);
+
     /* The table is too large to copy every time. Runtimes set their actions in one long series. */
     if (thread->call == SYS_rt_sigaction) {
         static_assert(sizeof page->actions == sizeof process->actions, "they have the same layout");
@@ -115,6 +145,7 @@ void linux_hints_publish(struct linux_thread *thread)
     struct linux_page *page = thread->kernel->arena.page;
     for (int fd = 0; hints->pid != thread->process->pid && fd < LINUX_HINT_COUNT; fd++) {
         linux_hints_forget(hints->files[fd]);
+        page->hints[fd].is_open = false; /* A process that was killed while ahead may have opened it. */
     }
     hints->pid = thread->process->pid;
     for (int word = 0; word < LINUX_HINT_COUNT / 64; word++) {
@@ -125,4 +156,5 @@ void linux_hints_publish(struct linux_thread *thread)
     }
     describe_thread(thread, page);
     list_waiters(thread, page);
+    linux_network_describe(thread->kernel, &page->routes);
 }

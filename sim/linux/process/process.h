@@ -338,6 +338,8 @@ struct linux_hints {
     int pid;
     uint64_t stale[LINUX_HINT_COUNT / 64];
     struct linux_file *files[LINUX_HINT_COUNT];
+    struct sim_random entropy;        /* The kernel's, when it would next yield */
+    uint64_t draws[LINUX_DRAW_COUNT]; /* these. */
 };
 
 static inline struct linux_tracee *linux_tracee_of(const struct linux_thread *thread)

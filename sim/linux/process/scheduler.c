@@ -11,8 +11,8 @@
  * - A choice depends only on the seed and on the threads' states, in order of creation; never on the host's
  *   timing.
  * - A thread that has run ahead on predicted results is chosen again until the emulation has caught up. So the
- *   stub never predicts the last call of a slice or burst, and a predicted call must not block or deschedule its
- *   thread.
+ *   stub never predicts the last call of a burst, nor that of a slice unless the thread is sure to get the next. A
+ *   predicted call must not block or deschedule its thread.
  * - linux_scheduler_next may ask for a burst in which nothing can run, but is late only by a wait's declared
  *   slack. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -123,6 +123,45 @@ static uint32_t count_runnable(struct linux_kernel *kernel)
     return count;
 }
 
+struct slice {
+    uint64_t place; /* Of its thread, among the runnable ones. */
+    uint64_t calls;
+    bool is_delay_due;
+};
+
+static struct slice draw_slice(struct sim_random *random, uint32_t runnable_count, uint32_t delay_ppm)
+{
+    struct slice slice;
+    slice.place = sim_random_below(random, runnable_count);
+    slice.calls = sim_random_between(random, 1, SLICE_CALLS_MAX);
+    slice.is_delay_due = sim_random_ppm(random, delay_ppm);
+    return slice;
+}
+
+/* How many calls the current thread is sure to continue after. A machine's only thread also gets the next slices,
+ * unless a timer fires, a delay is drawn or the cost of a call changes between them. */
+static uint32_t count_sure_calls(const struct linux_kernel *kernel)
+{
+    const struct linux_scheduler *scheduler = &kernel->scheduler;
+    uint64_t count = scheduler->slice_calls - 1;
+    bool is_alone = !scheduler->threads->next && !scheduler->current->process->has_go_monitor;
+    bool has_steady_cost =
+        scheduler->busy_cost_ns == 0 && scheduler->busy_calls + SLICE_CALLS_MAX < BUSY_CALLS;
+    if (!is_alone || kernel->timers || !has_steady_cost) {
+        return (uint32_t)count;
+    }
+
+    struct sim_random random = scheduler->random;
+    while (count < LINUX_PREDICTION_COUNT_MAX) {
+        struct slice next = draw_slice(&random, 1, scheduler->delay_ppm);
+        if (next.is_delay_due) {
+            break;
+        }
+        count += next.calls;
+    }
+    return (uint32_t)linux_min(count, LINUX_PREDICTION_COUNT_MAX);
+}
+
 static struct linux_thread *choose(struct linux_kernel *kernel)
 {
     struct linux_scheduler *scheduler = &kernel->scheduler;
@@ -135,21 +174,21 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
         scheduler->busy_calls = 0;
         return NULL;
     }
-    uint64_t place = sim_random_below(&scheduler->random, count);
+    struct slice slice = draw_slice(&scheduler->random, count, scheduler->delay_ppm);
     for (struct linux_thread *thread = scheduler->threads; thread && !scheduler->current;
          thread = thread->next) {
-        if (can_run(thread) && place-- == 0) {
+        if (can_run(thread) && slice.place-- == 0) {
             scheduler->current = thread;
         }
     }
-    scheduler->slice_calls = sim_random_between(&scheduler->random, 1, SLICE_CALLS_MAX);
+    scheduler->slice_calls = slice.calls;
     if (count == 1 && scheduler->load.is_high && scheduler->current->process->has_go_monitor) {
         /* It would mostly be chosen again. */
         scheduler->slice_calls = SLICE_CALLS_MAX;
     }
     scheduler->busy_cost_ns =
         (LINUX_US << linux_min(scheduler->busy_calls / BUSY_CALLS, BUSY_DOUBLINGS_MAX)) - LINUX_US;
-    scheduler->is_delay_due = sim_random_ppm(&scheduler->random, scheduler->delay_ppm);
+    scheduler->is_delay_due = slice.is_delay_due;
     return scheduler->current;
 }
 
@@ -184,12 +223,12 @@ static bool execute(struct linux_thread *thread)
         memset(&page->hooked, 0xff, sizeof page->hooked);
     }
     bool is_due = linux_memory_limit_prepare(thread);
-    page->prediction_limit = (uint32_t)scheduler->slice_calls - 1;
-    if (is_due || linux_polling_may_sleep_soon(thread) || linux_pacing_is_on(kernel) ||
-        linux_has_call_sites(thread)) {
-        page->prediction_limit = 0;
-    }
     if (kernel->arena.has_fast_path && !linux_tracee_is_ahead(linux_tracee_of(thread))) {
+        page->prediction_limit = count_sure_calls(kernel);
+        if (is_due || linux_polling_may_sleep_soon(thread) || linux_pacing_is_on(kernel) ||
+            linux_has_call_sites(thread)) {
+            page->prediction_limit = 0;
+        }
         linux_hints_publish(thread);
     }
     thread->is_relieved = false;

@@ -24,6 +24,8 @@ enum {
     LINUX_STORE_COUNT_MAX = 4,
     LINUX_STORE_BYTES = 8192,
     LINUX_HINT_COUNT = 128,
+    LINUX_DRAW_COUNT = 8,
+    LINUX_SPECIAL_ADDRESS_COUNT_MAX = 9,
     LINUX_WAITER_COUNT_MAX = 64
 };
 
@@ -37,6 +39,9 @@ static inline bool linux_call_set_has(const struct linux_call_set *set, uint64_t
     return number < 8 * sizeof *set && (set->words[number / 64] >> number % 64 & 1);
 }
 
+/* What follows the bytes or the connection that a hint has. */
+enum linux_rest { LINUX_REST_UNKNOWN, LINUX_REST_NONE, LINUX_REST_END };
+
 /* What the stub may assume about a descriptor. Zeros allow no prediction. */
 struct linux_hint {
     bool is_open;
@@ -47,16 +52,25 @@ struct linux_hint {
     bool is_unwatched;   /* No epoll instance watches the file. */
     bool is_epoll;
     bool is_quiet_epoll;
-    bool is_idle_listener; /* accept fails with EAGAIN. */
-    bool is_output;        /* Standard output or error, on which every write succeeds. */
-    bool is_tcp;
-    bool is_loopback; /* A call on it may change other sockets of this machine. */
+    bool is_output; /* Standard output or error, on which every write succeeds. */
     bool knows_position;
-    bool knows_unread; /* Reads return `unread`, and then EAGAIN. */
-    uint32_t unread_size;
     uint32_t room_bytes; /* Writes of up to this much in all succeed in full. */
     int64_t position;
-    uint8_t unread[480];
+
+    bool is_tcp;
+    bool is_udp;
+    bool is_loopback; /* A call on it may change other sockets of this machine. */
+    bool
+        reaches_remote; /* For another machine's IPv4 address, TCP begins to connect, and UDP sends a record's bytes. */
+    bool is_peer_remote; /* A UDP socket is connected to such an address. */
+    bool is_listener;
+    bool has_caller; /* accept succeeds. */
+    bool is_caller_local;
+    enum linux_rest rest;
+    uint32_t unread_size;
+    uint32_t peer_size;
+    uint8_t peer[28];    /* The sockaddr of the caller, or of the datagram's sender. */
+    uint8_t unread[480]; /* The next bytes of a stream, or the next datagram. */
 };
 
 /* A system call that entered the stub, with up to two ranges of the memory that it reads. */
@@ -88,6 +102,18 @@ struct linux_thread_hint {
     bool is_disk_sound; /* No write to a file fails. */
     bool naps;          /* See linux_go_monitor_naps. */
     uint64_t mask;
+    uint32_t fd_count;                /* So many descriptors are below both 64 and the process's limit, */
+    uint64_t free_fds;                /* and these of them are free. */
+    uint64_t draws[LINUX_DRAW_COUNT]; /* The next ones of getrandom, */
+    uint32_t used_draw_count;         /* after so many. */
+};
+
+/* Any IPv4 address that is neither special, nor reserved for loopback or multicast, is that of one other machine. */
+struct linux_route_hint {
+    bool are_known;
+    uint32_t special_count;
+    uint32_t special
+        [LINUX_SPECIAL_ADDRESS_COUNT_MAX]; /* The machine's own, its broadcasts, and the name server. */
 };
 
 struct linux_page {
@@ -105,6 +131,7 @@ struct linux_page {
     bool is_in_stub;              /* Then one more record follows the predicted ones. */
     bool swaps_vectors;
     struct linux_thread_hint thread;
+    struct linux_route_hint routes;
     struct user_regs_struct registers;
     uint32_t waiter_count;                    /* Beyond the maximum, `waiters` is incomplete. */
     uint64_t waiters[LINUX_WAITER_COUNT_MAX]; /* Futex addresses. */

@@ -4,7 +4,7 @@
  *
  * A bad pointer faults here. The supervisor then takes the record as an ordinary call. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/linux/stub/page.h"
+#include "sim/linux/stub/predict.h"
 
 #include <asm/errno.h>
 #include <asm/unistd.h>
@@ -12,30 +12,17 @@
 #include <linux/fcntl.h>
 #include <linux/fs.h>
 #include <linux/futex.h>
-#include <stddef.h>
 
-enum { UNKNOWN = -5000, TIMESPEC_BYTES = 16, POLLFD_BYTES = 8, ACTION_BYTES = 32 };
+enum { TIMESPEC_BYTES = 16, POLLFD_BYTES = 8, ACTION_BYTES = 32 };
 enum { MASK_BLOCK, MASK_UNBLOCK, MASK_SET, SIGNAL_KILL = 9, SIGNAL_STOP = 19 };
-enum {
-    LEVEL_SOCKET = 1,
-    OPTION_KEEPALIVE = 9,
-    LEVEL_TCP = 6,
-    OPTION_NODELAY = 1,
-    OPTION_KEEPIDLE = 4,
-    OPTION_KEEPCNT = 6
-};
-
-static void copy(void *to, const void *from, size_t size)
-{
-    __asm__ volatile("rep movsb" : "+D"(to), "+S"(from), "+c"(size) : : "memory");
-}
 
 static void capture(struct linux_record *record, int slot, uint64_t address, uint64_t size)
 {
-    if (address == 0 || size > LINUX_RECORD_BYTES) {
+    uint64_t used = record->sizes[0];
+    if (address == 0 || size > LINUX_RECORD_BYTES - used) {
         return;
     }
-    copy(record->bytes + (slot == 0 ? 0 : record->sizes[0]), (const void *)address, size);
+    stub_copy(record->bytes + used, (const void *)address, size);
     record->addresses[slot] = address;
     record->sizes[slot] = size;
 }
@@ -43,7 +30,7 @@ static void capture(struct linux_record *record, int slot, uint64_t address, uin
 static int64_t predict_wake(struct linux_page *page, uint64_t address, int count)
 {
     if (page->waiter_count > LINUX_WAITER_COUNT_MAX || address == 0 || address % 4 != 0 || count < 1) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     int woken = 0;
     for (uint32_t i = 0; i < page->waiter_count && woken < count; i++) {
@@ -55,62 +42,26 @@ static int64_t predict_wake(struct linux_page *page, uint64_t address, int count
     return woken;
 }
 
-static int64_t predict_read(struct linux_hint *hint, uint64_t address, uint64_t size)
+static int64_t predict_write(struct linux_page *page, struct linux_hint *hint,
+                             const struct linux_record *record)
 {
-    if (!hint->knows_unread || size == 0) {
-        return UNKNOWN;
+    uint64_t size = record->sizes[0];
+    if (hint->is_tcp || hint->is_udp) {
+        return stub_predict_send(page, hint, record);
     }
-
-    /* Go reads the first byte of a message by itself. The forward copy may overlap. */
-    uint32_t count = size < hint->unread_size ? (uint32_t)size : hint->unread_size;
-    copy((void *)address, hint->unread, count);
-    hint->unread_size -= count;
-    copy(hint->unread, hint->unread + count, hint->unread_size);
-    return count == 0 ? -EAGAIN : (int64_t)count;
-}
-
-/* What a call sends to the same machine arrives at once, which outdates other hints. */
-static void note_output(struct linux_page *page, const struct linux_hint *hint)
-{
-    if (hint->is_loopback) {
-        page->prediction_limit = 0;
+    if (size == 0 || page->thread.is_output_hooked) {
+        return STUB_UNKNOWN;
     }
-}
-
-static int64_t predict_write(struct linux_page *page, struct linux_hint *hint, uint64_t size)
-{
-    if (hint->is_output && !page->thread.is_output_hooked) {
+    if (hint->is_output) {
         return (int64_t)size;
     }
-    if (size > hint->room_bytes) {
-        return UNKNOWN;
-    }
-    if (hint->knows_position && (page->thread.is_output_hooked || !page->thread.is_disk_sound)) {
-        return UNKNOWN;
+
+    if (size > hint->room_bytes || !page->thread.is_disk_sound) {
+        return STUB_UNKNOWN;
     }
     hint->position += (int64_t)size;
     hint->room_bytes -= (uint32_t)size;
-    note_output(page, hint);
     return (int64_t)size;
-}
-
-/* The options that Go sets on every connection, with values that net/options.def accepts. */
-static int64_t predict_option(struct linux_page *page, const struct linux_hint *hint,
-                              const struct linux_record *record)
-{
-    int level = (int)record->registers.rsi;
-    int name = (int)record->registers.rdx;
-    int value = 0;
-    copy(&value, record->bytes, sizeof value);
-    bool is_known = level == LEVEL_SOCKET
-                        ? name == OPTION_KEEPALIVE
-                        : level == LEVEL_TCP &&
-                              (name == OPTION_NODELAY || (name >= OPTION_KEEPIDLE && name <= OPTION_KEEPCNT));
-    if (!hint->is_tcp || !is_known || value < 1 || value > (name == OPTION_KEEPCNT ? INT8_MAX : INT16_MAX)) {
-        return UNKNOWN;
-    }
-    note_output(page, hint);
-    return 0;
 }
 
 /* Go sets and clears O_NONBLOCK on every file that it opens. */
@@ -120,11 +71,9 @@ static int64_t predict_fcntl(struct linux_hint *hint, int command, int flags)
         return hint->flags;
     }
     if (command != F_SETFL || ((flags ^ hint->flags) & ~O_NONBLOCK)) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     hint->flags = flags;
-    hint->knows_unread = false;
-    hint->is_idle_listener = false;
     return 0;
 }
 
@@ -137,7 +86,7 @@ static struct linux_hint *find_hint(struct linux_page *page, uint64_t fd)
 static int64_t predict_interest(struct linux_hint *epoll, int operation, struct linux_hint *file)
 {
     if (!epoll->is_epoll || !epoll->is_unwatched || !file || file->is_epoll) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     if (file->is_unwatchable) {
         return -EPERM;
@@ -152,18 +101,7 @@ static int64_t predict_interest(struct linux_hint *epoll, int operation, struct 
         file->watcher = 0;
         return 0;
     }
-    return UNKNOWN;
-}
-
-/* Closing anything but a socket may release locks, or notify a reader. */
-static int64_t predict_close(struct linux_page *page, struct linux_hint *hint)
-{
-    if (!hint->is_tcp) {
-        return UNKNOWN;
-    }
-    note_output(page, hint);
-    hint->is_open = false;
-    return 0;
+    return STUB_UNKNOWN;
 }
 
 static int64_t predict_on_descriptor(struct linux_page *page, const struct linux_record *record)
@@ -172,36 +110,43 @@ static int64_t predict_on_descriptor(struct linux_page *page, const struct linux
     struct linux_hint *hint = find_hint(page, call->rdi);
     bool has_input = record->sizes[0] > 0;
     if (!hint) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     switch (call->rax) {
     case __NR_read:
-        return predict_read(hint, call->rsi, call->rdx);
+    case __NR_recvfrom:
+        return stub_predict_receive(hint, record);
     case __NR_write:
-        return has_input ? predict_write(page, hint, call->rdx) : UNKNOWN;
+        return predict_write(page, hint, record);
+    case __NR_sendto:
+        return stub_predict_send(page, hint, record);
     case __NR_setsockopt:
-        return record->sizes[0] == sizeof(int) ? predict_option(page, hint, record) : UNKNOWN;
+        return stub_predict_option(page, hint, record);
+    case __NR_connect:
+        return stub_predict_connect(page, hint, record);
     case __NR_lseek:
-        return hint->knows_position && call->rsi == 0 && call->rdx == SEEK_CUR ? hint->position : UNKNOWN;
+        return hint->knows_position && call->rsi == 0 && call->rdx == SEEK_CUR ? hint->position
+                                                                               : STUB_UNKNOWN;
     case __NR_fcntl:
         return predict_fcntl(hint, (int)call->rsi, (int)call->rdx);
     case __NR_close:
-        return predict_close(page, hint);
+        return stub_predict_close(page, hint);
+    case __NR_accept:
     case __NR_accept4:
-        return hint->is_idle_listener && !((int)call->r10 & ~(O_NONBLOCK | O_CLOEXEC)) ? -EAGAIN : UNKNOWN;
+        return stub_predict_accept(page, hint, record);
     case __NR_epoll_ctl:
         if (!has_input && (int)call->rsi != EPOLL_CTL_DEL) {
-            return UNKNOWN;
+            return STUB_UNKNOWN;
         }
         return predict_interest(hint, (int)call->rsi, find_hint(page, call->rdx));
     case __NR_epoll_wait:
     case __NR_epoll_pwait:
         if (call->rax == __NR_epoll_pwait && call->r8 != 0) {
-            return UNKNOWN;
+            return STUB_UNKNOWN;
         }
-        return hint->is_quiet_epoll && (int)call->rdx > 0 && (int)call->r10 == 0 ? 0 : UNKNOWN;
+        return hint->is_quiet_epoll && (int)call->rdx > 0 && (int)call->r10 == 0 ? 0 : STUB_UNKNOWN;
     default:
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
 }
 
@@ -209,16 +154,16 @@ static int64_t predict_mask(struct linux_thread_hint *thread, const struct linux
 {
     const struct user_regs_struct *call = &record->registers;
     if (thread->has_pending_signal || call->rdi > MASK_SET) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     if (call->rdx != 0) {
-        copy((void *)call->rdx, &thread->mask, sizeof thread->mask);
+        stub_copy((void *)call->rdx, &thread->mask, sizeof thread->mask);
     }
     if (call->rsi == 0) {
         return 0;
     }
     uint64_t set = 0;
-    copy(&set, record->bytes, sizeof set);
+    stub_copy(&set, record->bytes, sizeof set);
     set &= ~(UINT64_C(1) << (SIGNAL_KILL - 1) | UINT64_C(1) << (SIGNAL_STOP - 1));
     if (call->rdi == MASK_BLOCK) {
         thread->mask |= set;
@@ -236,13 +181,13 @@ static int64_t predict_action(struct linux_page *page, const struct linux_record
     uint64_t signal = call->rdi;
     if (!page->thread.knows_actions || signal < 1 || signal > sizeof page->actions / ACTION_BYTES ||
         signal == SIGNAL_KILL || signal == SIGNAL_STOP) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     if (call->rdx != 0) {
-        copy((void *)call->rdx, page->actions[signal - 1], ACTION_BYTES);
+        stub_copy((void *)call->rdx, page->actions[signal - 1], ACTION_BYTES);
     }
     if (call->rsi != 0) {
-        copy(page->actions[signal - 1], record->bytes, ACTION_BYTES);
+        stub_copy(page->actions[signal - 1], record->bytes, ACTION_BYTES);
     }
     return 0;
 }
@@ -250,14 +195,26 @@ static int64_t predict_action(struct linux_page *page, const struct linux_record
 static int64_t predict_nap(struct linux_page *page, const struct linux_record *record)
 {
     uint64_t duration[2] = {0};
-    copy(duration, record->bytes, record->sizes[0]);
+    stub_copy(duration, record->bytes, record->sizes[0]);
     if (!page->thread.naps || duration[0] != 0 || duration[1] != LINUX_NAP_NS ||
         page->clock_ns + page->call_cost_ns + LINUX_NAP_NS >= page->burst_end_ns) {
-        return UNKNOWN;
+        return STUB_UNKNOWN;
     }
     page->thread.naps = false;
     page->clock_ns += LINUX_NAP_NS;
     return 0;
+}
+
+/* As linux_random_bytes, which discards the rest of its last draw. */
+static int64_t predict_random(struct linux_thread_hint *thread, uint64_t address, uint64_t size)
+{
+    const uint64_t draw_bytes = sizeof thread->draws[0];
+    if (size == 0 || size > (LINUX_DRAW_COUNT - thread->used_draw_count) * draw_bytes) {
+        return STUB_UNKNOWN;
+    }
+    stub_copy((void *)address, &thread->draws[thread->used_draw_count], size);
+    thread->used_draw_count += (uint32_t)((size + draw_bytes - 1) / draw_bytes);
+    return (int64_t)size;
 }
 
 static int64_t predict(struct linux_page *page, const struct linux_record *record)
@@ -265,13 +222,18 @@ static int64_t predict(struct linux_page *page, const struct linux_record *recor
     const struct user_regs_struct *call = &record->registers;
     switch (call->rax) {
     case __NR_futex:
-        return (int)call->rsi == FUTEX_WAKE_PRIVATE ? predict_wake(page, call->rdi, (int)call->rdx) : UNKNOWN;
+        return (int)call->rsi == FUTEX_WAKE_PRIVATE ? predict_wake(page, call->rdi, (int)call->rdx)
+                                                    : STUB_UNKNOWN;
     case __NR_rt_sigprocmask:
         return predict_mask(&page->thread, record);
     case __NR_rt_sigaction:
         return predict_action(page, record);
     case __NR_nanosleep:
         return predict_nap(page, record);
+    case __NR_getrandom:
+        return predict_random(&page->thread, call->rdi, call->rsi);
+    case __NR_socket:
+        return stub_predict_socket(page, record);
     case __NR_getpid:
         return page->thread.pid;
     case __NR_gettid:
@@ -293,9 +255,17 @@ static void capture_input(struct linux_record *record)
     switch (call->rax) {
     case __NR_write:
     case __NR_pwrite64:
-    case __NR_sendto:
     case __NR_connect:
         capture(record, 0, call->rsi, call->rdx);
+        break;
+    case __NR_sendto:
+        capture(record, 0, call->rsi, call->rdx);
+        capture(record, 1, call->r8, (uint32_t)call->r9);
+        break;
+    case __NR_recvfrom:
+        if (call->r8 != 0) {
+            capture(record, 0, call->r9, sizeof(uint32_t));
+        }
         break;
     case __NR_setsockopt:
         capture(record, 0, call->r10, (uint32_t)call->r8);
@@ -303,6 +273,7 @@ static void capture_input(struct linux_record *record)
     case __NR_getsockopt:
         capture(record, 0, call->r8, sizeof(uint32_t));
         break;
+    case __NR_accept:
     case __NR_accept4:
     case __NR_getsockname:
     case __NR_getpeername:
@@ -347,7 +318,7 @@ void linux_stub_store(const struct linux_page *page)
     const struct linux_stores *stores = &page->stores;
     const uint8_t *bytes = stores->bytes;
     for (uint32_t i = 0; i < stores->count; i++) {
-        copy((void *)stores->addresses[i], bytes, stores->sizes[i]);
+        stub_copy((void *)stores->addresses[i], bytes, stores->sizes[i]);
         bytes += stores->sizes[i];
     }
 }
@@ -355,7 +326,7 @@ void linux_stub_store(const struct linux_page *page)
 bool linux_stub_predict(struct linux_page *page)
 {
     struct linux_record *record = &page->records[page->predicted_count];
-    copy(&record->registers, &page->registers, sizeof page->registers);
+    stub_copy(&record->registers, &page->registers, sizeof page->registers);
     record->clock_ns = page->clock_ns;
     record->sizes[0] = 0;
     record->sizes[1] = 0;
@@ -366,7 +337,7 @@ bool linux_stub_predict(struct linux_page *page)
         return false;
     }
     record->result = predict(page, record);
-    if (record->result == UNKNOWN) {
+    if (record->result == STUB_UNKNOWN) {
         return false;
     }
     page->registers.rax = (unsigned long long)record->result;
