@@ -5,15 +5,21 @@ local native = require "native"
 local shared = native.shared
 local check = {}
 
+---@type table<any, string> by key. Each request names its place in case it fails, and the search is slow.
+local found_places = {}
+
 ---Tables record no lines, so this looks for the field in the text.
 ---@param key any
 ---@return string
 function check.place_of(key)
   local place = type(shared.driver[key]) == "function" and native.place(shared.driver[key])
   if place then return place end
+  if found_places[key] then return found_places[key] end
+
   local code = (" " .. shared.text):gsub("%f[%S]%-%- [^\n]*", "")
   local offset = code:find("%f[%w_-]" .. tostring(key):gsub("%p", "%%%0") .. "%s*=") or 1
-  return ("%s:%d"):format(shared.path, select(2, code:sub(1, offset):gsub("\n", "")) + 1)
+  found_places[key] = ("%s:%d"):format(shared.path, select(2, code:sub(1, offset):gsub("\n", "")) + 1)
+  return found_places[key]
 end
 
 ---@param key string

@@ -200,11 +200,14 @@ end
 ---@param cluster integer
 ---@return integer id of the member that most recently began to lead, or 0
 local function newest_leader(cluster)
-  local newest = { member = 0, term = -1 }
-  for id, scope in pairs(running) do
-    if scope.leader == id and scope.term > newest.term and belongs(id, cluster) then newest = scope end
+  local leader, newest_term = 0, -1
+  for id = 1, #members do -- This runs at each reply, and `pairs` would sort.
+    local scope = running[id]
+    if scope and scope.leader == id and scope.term > newest_term and belongs(id, cluster) then
+      leader, newest_term = id, scope.term
+    end
   end
-  return newest.member
+  return leader
 end
 shared.newest_leader = newest_leader
 

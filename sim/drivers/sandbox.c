@@ -8,7 +8,7 @@
 #include "sim/script/modules.h"
 #include "sim/script/value.h"
 
-enum { NAMES_MAX = 128 };
+enum { NAMES_MAX = 128, DATA_DEPTH_MAX = 3 };
 
 struct loading {
     struct driver_file *file;
@@ -132,6 +132,27 @@ static int sha256(lua_State *lua)
     return 1;
 }
 
+/* Whether the value on top of the stack has no code, and at most `depth` levels of tables. */
+static bool is_plain_data(lua_State *lua, int depth)
+{
+    if (!lua_istable(lua, -1)) {
+        return lua_isstring(lua, -1) || lua_isboolean(lua, -1);
+    }
+    if (depth == 0) {
+        return false;
+    }
+
+    int top = lua_gettop(lua);
+    bool is_plain = lua_getmetatable(lua, top) == 0;
+    lua_pushnil(lua);
+    while (is_plain && lua_next(lua, top) != 0) {
+        is_plain = is_plain_data(lua, depth - 1);
+        lua_pop(lua, 1);
+    }
+    lua_settop(lua, top);
+    return is_plain;
+}
+
 static int load(lua_State *lua)
 {
     static const luaL_Reg common[] = {{"assert", script_internal_assert},
@@ -178,6 +199,10 @@ static int load(lua_State *lua)
 
     script_source_load(lua, source);
     lua_call(lua, 0, 1);
+    if (is_plain_data(lua, DATA_DEPTH_MAX)) {
+        /* Only our own modules run from here on. The hook that finds endless loops slows each of their instructions. */
+        lua_sethook(lua, NULL, 0, 0);
+    }
     lua_setfield(lua, shared, "driver");
     push_module(lua, require, loading->user);
     return 1;
@@ -188,6 +213,7 @@ bool driver_call(struct script_state *state, lua_CFunction function, void *argum
 {
     lua_State *lua = state->lua;
     script_state_begin_step(state);
+    script_state_collect(state); /* Otherwise only the count hook would. */
     lua_pushcfunction(lua, locate_error);
     lua_pushcfunction(lua, function);
     lua_pushlightuserdata(lua, argument);
