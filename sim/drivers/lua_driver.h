@@ -27,6 +27,7 @@ struct driver_trial {
     struct server_arguments logs[SIM_MEMBERS_MAX + 1]; /* Each member's first and last lines. */
     uint64_t election_ns;                              /* 0 unless it replaces the driver's. */
     bool has_leader;
+    bool has_leader_reads;
     bool reads_log;
     bool has_stale_reads;
     bool loses_state;

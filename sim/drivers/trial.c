@@ -59,6 +59,7 @@ int driver_save_trial(lua_State *lua)
     replace_text(&trial->result, luaL_checkstring(lua, 1));
     replace_text(&trial->report, luaL_checkstring(lua, 2));
     trial->has_leader = flag_at(lua, 3, "has_leader");
+    trial->has_leader_reads = flag_at(lua, 3, "has_leader_reads");
     trial->reads_log = flag_at(lua, 3, "reads_log");
     trial->has_stale_reads = flag_at(lua, 3, "has_stale_reads");
     trial->loses_state = flag_at(lua, 3, "loses_state");
@@ -500,6 +501,7 @@ bool driver_learn(struct server *server, char *error)
         replace_text(&trial->learned, trial->result.items[0]);
     }
 
+    ((struct driver_file *)server->driver_state)->hooks.has_leader_reads = trial->has_leader_reads;
     if (trial->has_leader) {
         server->target.capabilities |= SIM_CAN(LEADER);
     }

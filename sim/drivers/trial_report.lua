@@ -236,7 +236,7 @@ function report.save()
     add("leader", conclude_leader())
     add("election", text)
     facts.election, facts.has_leader = election, learned.probe or learned.phrase
-    facts.reads_log = learned.phrase
+    facts.reads_log, facts.has_leader_reads = learned.phrase, learned.refuses_reads
   end
 
   if shared.first_victim then

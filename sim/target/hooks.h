@@ -66,6 +66,7 @@ struct sim_hooks {
     bool (*continue_first_boot)(struct sim_world *world);
     /* How many messages with a snapshot have reached the member; -1 unless the server's Raft is recognised. */
     int64_t (*count_snapshots)(struct sim_world *world, sim_machine_number member);
+    bool has_leader_reads; /* In the first boot, each follower refused a read or redirected it. */
 };
 
 /* Does a driver's cluster show no leader? Waits and released scenarios then use a ready member in its place, whose role

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_test(clients . SOURCES test_decoders.c test_leases.c test_ledger.c test_others.c test_rewrites.c test_stalls.c ../check/client_rig.c
+    test_final_reads.c
     test_refusals.c
     test_retention.c
     test_services.c

@@ -51,6 +51,28 @@ void check_final_next_pages(struct check_clients *clients, const struct check_fi
     }
 }
 
+/* Where followers pass reads on, all reads end at the leader, and one key shows that a follower serves. A member that
+ * answers that read itself may have other values, so it is then asked for every key. */
+static bool needs_only_one_key(const struct check_clients *clients, const struct check_final_reader *reader,
+                               uint32_t member)
+{
+    bool compares_members = (clients->check->plan.black_box & CHECK_BIT(STORE)) || clients->needs_final_round;
+    bool is_performer = clients->final_performers >> (member - 1) & 1;
+    return reader->main_member != 0 && member != reader->main_member && !compares_members && !is_performer;
+}
+
+/* Returns the members that have answered their one key, but must be asked for all. */
+static uint64_t insufficient_samples(const struct check_clients *clients,
+                                     const struct check_final_reader *reader)
+{
+    uint64_t members = clients->final_sampled & clients->final_performers;
+    bool has_read_all = (clients->final_members & ~clients->final_sampled) != 0;
+    if (!has_read_all && reader->main_member != 0) { /* The former main member has failed, or has left. */
+        members |= UINT64_C(1) << (reader->main_member - 1);
+    }
+    return members;
+}
+
 /* A member that has failed a round must first answer for one key, so that a dead one costs little. */
 static void read_registers(struct check_clients *clients, const struct check_final_reader *reader,
                            uint32_t member)
@@ -58,11 +80,16 @@ static void read_registers(struct check_clients *clients, const struct check_fin
     uint64_t bit = UINT64_C(1) << (member - 1);
     bool is_first = true;
     clients->final_paging &= ~bit;
+    clients->final_sampled &= ~bit;
 
     struct seen_range all = check_seen_all(clients);
     for (const struct seen_key *key; (key = check_seen_next(&all));) {
         if (!key->is_written) {
             continue;
+        }
+        if (!is_first && needs_only_one_key(clients, reader, member)) {
+            clients->final_sampled |= bit;
+            return;
         }
         if (!is_first && (reader->failed & bit)) {
             clients->final_paging |= bit;
@@ -166,6 +193,7 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
         return false;
     }
     clients->final_members &= ~(reader->failed | clients->final_paging);
+    clients->final_members &= ~insufficient_samples(clients, reader);
     uint64_t unread = reader->members & ~clients->final_members;
     if (unread & clients->final_refusers) {
         check_clients_limit(
@@ -192,12 +220,12 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
                                      check_replicas_may_join(clients, check_replicas_unread(clients, reader));
     }
     uint64_t wanted = clients->needs_final_round ? reader->members : unread;
-    clients->needs_final_round &= !may_send;
     for (uint32_t member = 1; may_send && member <= RAFT_MEMBERS_MAX; member++) {
         if (wanted >> (member - 1) & 1) {
             read_member(clients, reader, member);
         }
     }
+    clients->needs_final_round &= !may_send;
     bool is_lagging =
         check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, may_send);
     if (wanted == 0 && !is_lagging) {

@@ -10,6 +10,8 @@ struct check_final_reader {
     uint64_t members;  /* Bit n - 1 for each member n that should serve reads. */
     uint64_t failed;   /* Those whose reads in the last round did not all succeed. */
     uint64_t limit_ns; /* For all rounds together. */
+    /* Not 0 if followers are known to pass reads on. It is the member to ask for every key, best the leader. */
+    uint32_t main_member;
     void *context;
     /* Starts a call from `client`, or from the reader's own client if that is 0. */
     void (*send)(void *context, uint32_t client, uint32_t member, const struct wire_request *request);

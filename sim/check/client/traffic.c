@@ -306,6 +306,10 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
         !check_client_is_observed(request->client)) {
         uint64_t bit = UINT64_C(1) << (request->member - 1);
         clients->final_members |= response->status == BASE_OK ? bit : 0;
+        if (response->status == BASE_OK && (clients->final_sampled & bit) &&
+            performer_of(clients, request, response) == request->member) {
+            clients->final_performers |= bit;
+        }
         if (response->status == BASE_NOT_SUPPORTED_FOR_LEARNER) {
             clients->final_learners |= bit;
             /* Learners serve serializable reads, so it was the login that failed. */

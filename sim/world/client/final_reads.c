@@ -4,6 +4,7 @@
 #include "core/client/modes.h"
 #include "sim/check/client/final_reads.h"
 #include "sim/check/workloads/operations.h"
+#include "sim/target/hooks.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
 
@@ -69,12 +70,27 @@ static bool has_watch(void *context, uint32_t client, uint64_t watch)
     return sim_client_has_watch(context, client, watch);
 }
 
+static uint32_t choose_main_member(struct sim_world *world, uint64_t members)
+{
+    const struct sim_hooks *hooks = world->target->hooks;
+    if (!hooks || !hooks->has_leader_reads || members == 0) {
+        return 0;
+    }
+
+    uint32_t leader = sim_leader(world);
+    if (leader != 0 && (members >> (leader - 1) & 1)) {
+        return leader;
+    }
+    return (uint32_t)__builtin_ctzll(members) + 1;
+}
+
 static struct check_final_reader reader_of(struct sim_world *world, uint64_t members)
 {
     return (struct check_final_reader){
         .members = members & world->final_reads.members,
         .failed = world->final_reads.failed,
         .limit_ns = world->options.limit_ns / 2 < LIMIT_NS ? world->options.limit_ns / 2 : LIMIT_NS,
+        .main_member = choose_main_member(world, members & world->final_reads.members),
         .context = world,
         .send = send_read,
         .has_watch = has_watch,
