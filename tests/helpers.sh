@@ -14,6 +14,7 @@ campaign= # The process id of a background campaign, which must not outlive the 
 has_finished='' case_name='' last_command='' last_output='' last_error=''
 # Tests are about results and their details, which this layout has. campaign/layout.sh tests the console's default.
 export FAULTLINE_OUTPUT=full
+export FAULTLINE_PROGRESS=0 # The output must not depend on the machine's speed.
 
 # Prints the lines of the test's own file that led here, outermost first: "FILE:12" or "FILE:12, via line 5".
 # shellcheck disable=SC3044

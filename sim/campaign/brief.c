@@ -3,6 +3,8 @@
 
 #include "sim/base/console.h"
 #include "sim/base/encoding.h"
+#include "sim/base/text.h"
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
@@ -212,6 +214,62 @@ static void print_remaining_claims(const struct claim_table *table)
     }
 }
 
+static bool upholds(const struct campaign_claims *claims, const char *id)
+{
+    for (size_t slot = 0; slot < claims->count; slot++) {
+        if (strcmp(claims->rows[slot].id, id) == 0) {
+            return is_upheld(&claims->rows[slot]);
+        }
+    }
+    return false;
+}
+
+/* "8 of 8" alone would say that the documentation is right. */
+static void print_corrections(FILE *out, const struct campaign_claims *claims)
+{
+    static const struct {
+        const char *id, *truth;
+    } corrections[] = {
+#define CLAIM(...)
+#define CORRECTED(id, truth) {id, truth},
+#include "sim/campaign/claims.def"
+#undef CLAIM
+    };
+
+    char truths[SCRIPT_TEXT_MAX] = "";
+    size_t count = 0;
+    for (size_t slot = 0; slot < sizeof corrections / sizeof corrections[0]; slot++) {
+        if (upholds(claims, corrections[slot].id)) {
+            sim_text_append_item(truths, sizeof truths, ", and ", "%s", corrections[slot].truth);
+            count++;
+        }
+    }
+
+    if (count > 0) {
+        int used =
+            fprintf(out, "%zu claim%s only in a corrected form: ", count, count == 1 ? " holds" : "s hold");
+        sim_console_fill(out, used, 2, truths);
+    }
+}
+
+/* A checker that has had nothing to examine is left out. */
+static void print_invariants(FILE *out, const struct campaign *campaign)
+{
+    uint64_t exercised = 0;
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        for (int checker = 0; checker < CHECK_COUNT; checker++) {
+            exercised |= (uint64_t)(campaign->tallies[slot].armed[checker] > 0) << checker;
+        }
+    }
+    exercised &= ~CHECK_BIT(EXPECT);
+
+    char names[CAMPAIGN_CHECKERS_TEXT_MAX];
+    if (exercised != 0) {
+        int used = fprintf(out, "invariants checked (faultline help checkers): ");
+        sim_console_fill(out, used, 2, campaign_checkers_names(exercised, names));
+    }
+}
+
 static void print_bug_count(FILE *out, const struct campaign *campaign)
 {
     const struct script_bugs *bugs = campaign->options->bugs;
@@ -381,9 +439,13 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
 
     if (claims.count > 0) {
         print_claims(printer, campaign, &claims, model);
+        print_corrections(printer->out, &claims);
         print_bug_count(printer->out, campaign);
     } else {
         print_scenarios(printer, campaign);
+    }
+    if (campaign_has_modes(campaign) && !campaign->tallies[0].scenario->cluster_summary) {
+        print_invariants(printer->out, campaign);
     }
 
     struct campaign_printer in_full = *printer;

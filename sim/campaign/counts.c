@@ -292,6 +292,17 @@ static void add_totals(const struct campaign_tally *tallies, size_t tally_count,
     }
 }
 
+static bool has_unused_input(const struct campaign_tally *tallies, size_t tally_count)
+{
+    for (size_t slot = 0; slot < tally_count; slot++) {
+        if (tallies[slot].unused) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* In the short layout, a scenario's row has named its unused input already. */
 static void add_warnings(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
                          struct campaign_count_lines *out)
 {
@@ -300,7 +311,7 @@ static void add_warnings(const struct campaign_tally *tallies, size_t tally_coun
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "%s", warning);
     }
     const struct check_evidence *unused = campaign_unused_input(tallies, tally_count);
-    if (unused) {
+    if (unused && !(is_short && has_unused_input(tallies, tally_count))) {
         char text[SCRIPT_TEXT_MAX];
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "unused input: %s",
                         campaign_input_text(unused, text));

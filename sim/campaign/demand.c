@@ -4,6 +4,8 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/evidence.h"
+#include "sim/campaign/exhaust/map.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/verdict.h"
 
@@ -143,6 +145,7 @@ static void judge_shows(const struct campaign_tally *tally, struct campaign_dema
 void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct campaign_demand *out)
 {
     out->plain_at = 0;
+    out->is_unused_input = false;
     assert(slot < campaign_demand_count(tally));
     *out = (struct campaign_demand){0};
     if (has_arms(tally)) {
@@ -156,6 +159,8 @@ void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct
     }
     if (slot < tally->sometimes_count) {
         judge_sometimes(tally, &tally->sometimes[slot], out);
+        out->is_unused_input = campaign_lacks_sometimes(tally) &&
+                               strcmp(tally->unused->subject, tally->sometimes[slot].name) == 0;
         return;
     }
     slot -= tally->sometimes_count;
@@ -210,9 +215,24 @@ static bool is_untested(const struct campaign_tally *tally)
     return false;
 }
 
+/* The time of a fuzz campaign may end after the run that lists the steps. */
+static bool has_tried_no_step(const struct campaign_tally *tally)
+{
+    if (!tally->scenario->exhaust) {
+        return false;
+    }
+
+    struct exhaust_map map;
+    exhaust_map_init(&map, tally);
+    bool has_tried_none = map.levels[0].total > 0 && map.levels[0].tried == 0;
+    exhaust_map_release(&map);
+    return has_tried_none;
+}
+
 const char *campaign_reservation_word(const struct campaign_tally *tally)
 {
-    if (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD && is_untested(tally)) {
+    if (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD &&
+        (is_untested(tally) || has_tried_no_step(tally))) {
         return "not tested";
     }
 

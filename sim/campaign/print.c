@@ -248,6 +248,9 @@ static void print_demands(const struct campaign_printer *printer, const struct c
     struct campaign_demand demand;
     for (size_t i = 0; i < campaign_demand_count(tally); i++) {
         campaign_demand_get(tally, i, &demand);
+        if (printer->is_short && demand.is_unused_input) {
+            continue;
+        }
         if (demand.state != CAMPAIGN_MET || printer->with_demands || printer->volume == CAMPAIGN_LOUD) {
             const char *sentence = demand.sentence + (printer->is_short && demand.state == CAMPAIGN_OPEN ? demand.plain_at : 0);
             (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_demand_verdict(demand.state),
@@ -425,7 +428,12 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     if (tally->scenario->exhaust && !is_one_failure) {
         exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
-    campaign_remedy_print(out, 14, campaign_remedy_of_scenario(tally));
+    const struct campaign_remedy *remedy = campaign_remedy_of_scenario(tally);
+    if (remedy && tally->unused && printer->is_short) { /* The input's sentence has its own advice. */
+        fprintf(out, "              see faultline help verdicts#%s\n", remedy->section);
+    } else {
+        campaign_remedy_print(out, 14, remedy);
+    }
     print_demands(printer, tally);
     print_worst(out, &campaign->options->plan, tally);
     suggest_figure_metrics(out, tally);

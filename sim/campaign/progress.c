@@ -5,11 +5,26 @@
 #include "sim/campaign/workers/pool.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <unistd.h>
+
+static uint64_t read_interval_ns(void)
+{
+    enum { USUAL_S = 30, LONGEST_S = 86400 };
+    const char *text = getenv("FAULTLINE_PROGRESS");
+    char *end = NULL;
+    double seconds = text ? strtod(text, &end) : USUAL_S;
+    if (text && (end == text || *end != '\0' || !(seconds >= 0 && seconds <= LONGEST_S))) {
+        seconds = USUAL_S;
+    }
+    return (uint64_t)(seconds * 1e9);
+}
 
 void campaign_progress_init(struct campaign_progress *progress, FILE *out)
 {
-    *progress = (struct campaign_progress){.out = out, .is_shown = isatty(fileno(out)) != 0};
+    *progress = (struct campaign_progress){.out = out,
+                                           .is_shown = isatty(fileno(out)) != 0,
+                                           .interval_ns = read_interval_ns()};
 }
 
 /* Real seconds left: by the limit when there is one, else by the pace so far. */
@@ -29,21 +44,12 @@ static uint64_t seconds_left(const struct campaign *campaign, uint64_t took_ns)
     return (uint64_t)(by_pace / 1e9);
 }
 
-void campaign_progress_show(struct campaign_progress *progress, const struct campaign *campaign)
+static void print_state(const struct campaign_progress *progress, const struct campaign *campaign)
 {
-    if (!progress->is_shown) {
-        uint64_t total = campaign->plan.task_count;
-        uint64_t quarters = total == UINT64_MAX || total == 0 ? 0 : campaign->finished * 4 / total;
-        if (progress->says_quarters && quarters > progress->quarters && quarters < 4) {
-            fprintf(progress->out, "%" PRIu64 " of %" PRIu64 " runs\n", campaign->finished, total);
-            progress->quarters = quarters;
-        }
-        return;
-    }
     uint64_t took_ns = campaign_real_ns() - campaign->began_ns + 1;
     double seconds = (double)took_ns / 1e9;
     uint64_t left = seconds_left(campaign, took_ns);
-    fprintf(progress->out, "\r\033[K%" PRIu64, campaign->finished);
+    fprintf(progress->out, "%" PRIu64, campaign->finished);
     if (campaign->plan.task_count != UINT64_MAX) {
         fprintf(progress->out, "/%" PRIu64, campaign->plan.task_count);
     }
@@ -61,6 +67,36 @@ void campaign_progress_show(struct campaign_progress *progress, const struct cam
     if (campaign->finished > 0 || campaign->options->time_ns > 0) {
         fprintf(progress->out, "  %" PRIu64 ":%02" PRIu64 " left", left / 60, left % 60);
     }
+}
+
+static void report_in_pipe(struct campaign_progress *progress, const struct campaign *campaign)
+{
+    uint64_t now_ns = campaign_real_ns();
+    uint64_t total = campaign->plan.task_count;
+    uint64_t quarters = total == UINT64_MAX || total == 0 ? 0 : campaign->finished * 4 / total;
+    uint64_t since_ns = progress->said_ns > campaign->began_ns ? progress->said_ns : campaign->began_ns;
+
+    if (progress->says_quarters && quarters > progress->quarters && quarters < 4) {
+        fprintf(progress->out, "%" PRIu64 " of %" PRIu64 " runs\n", campaign->finished, total);
+        progress->quarters = quarters;
+        progress->said_ns = now_ns;
+    } else if (progress->interval_ns > 0 && now_ns - since_ns >= progress->interval_ns) {
+        fputs("progress: ", progress->out);
+        print_state(progress, campaign);
+        fputc('\n', progress->out);
+        progress->said_ns = now_ns;
+    }
+}
+
+void campaign_progress_show(struct campaign_progress *progress, const struct campaign *campaign)
+{
+    if (!progress->is_shown) {
+        report_in_pipe(progress, campaign);
+        return;
+    }
+
+    fputs("\r\033[K", progress->out);
+    print_state(progress, campaign);
     (void)fflush(progress->out);
     progress->is_there = true;
 }

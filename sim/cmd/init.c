@@ -262,6 +262,14 @@ static void print_next(void)
 
 /* --- the kinds of project --- */
 
+static void add_editor_files(struct init *init)
+{
+    struct campaign_text_stream text;
+    add_embedded(init, ".luarc.json", "init/luarc.json");
+    script_define(campaign_text_open(&text));
+    add_text(init, "faultline.d.lua", campaign_text_close(&text));
+}
+
 static bool begin_example(struct init *init)
 {
     const struct cmd_example *example = init->example;
@@ -274,6 +282,9 @@ static bool begin_example(struct init *init)
         return false;
     }
     size_t own_count = init->files.count;
+    if (example->has_scenarios) {
+        add_editor_files(init);
+    }
     if (init->has_ci) {
         struct cmd_job job = {.server = example->server,
                               .packages = example->packages,
@@ -407,9 +418,7 @@ static bool begin_project(struct init *init)
     struct campaign_text_stream text;
     add_embedded(init, "scenarios/first.lua",
                  init->server ? "init/server.lua" : "scenarios/examples/01-first.lua");
-    add_embedded(init, ".luarc.json", "init/luarc.json");
-    script_define(campaign_text_open(&text));
-    add_text(init, "faultline.d.lua", campaign_text_close(&text));
+    add_editor_files(init);
     if (init->is_maelstrom) {
         add_text(init, init->server,
                  campaign_text_copy(

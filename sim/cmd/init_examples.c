@@ -43,6 +43,7 @@ static const struct row {
     const struct edit *edits; /* Of its only file, or NULL. */
 } rows[] = {
     {{.name = "failures",
+      .has_scenarios = true,
       .summary = "etcd's five failures, each as a short scenario",
       .arguments = "run follower.lua leader.lua majority.lua partition.lua bootstrap.lua"},
      .shipped = "examples/failures"},

@@ -19,6 +19,7 @@ struct cmd_example {
     const char *build;     /* A shell command that CI runs first, or NULL. */
     /* If set, the user runs `go test -exec` with these arguments, which also rebuilds the test after a fix. */
     const char *go_wrapper;
+    bool has_scenarios; /* To edit, so the example comes with the definitions for an editor. */
 };
 
 struct cmd_example_file {

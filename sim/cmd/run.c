@@ -271,6 +271,9 @@ static void prepare(struct run *run)
     run->printer.is_brief = run->printer.is_brief && run->printer.volume != CAMPAIGN_LOUD;
     run->printer.is_short = run->printer.volume != CAMPAIGN_LOUD && cmd_layout_is_short();
     campaign_progress_init(&run->progress, stderr);
+    if (run->printer.volume == CAMPAIGN_QUIET) {
+        run->progress.interval_ns = 0;
+    }
     run->progress.says_quarters = run->printer.is_brief && run->printer.volume != CAMPAIGN_QUIET;
     run->campaign.with_events = true;
     run->campaign.context = run;

@@ -112,7 +112,8 @@ remedy() {
 remedy the-cluster-did-not-serve run several.lua --scenario unjudged --seeds 1 --db r.db
 remedy the-cluster-did-not-serve merge r.db -o merged.db
 scenario point 'at("before:sync", { nth = 100000 }, function() end) c:await_leader()' >point.lua
-remedy an-input-was-not-used run point.lua --seeds 1
+gives 3 '^ *see faultline help verdicts#an-input-was-not-used$' run point.lua --seeds 1
+has 'correct its point or options'
 scenario endless 'while true do sleep(0) end' >endless.lua
 remedy the-run-took-too-long run endless.lua --seeds 1 --seed-time 200ms
 scenario wiped 'c:await_healthy() local m = c:followers()[1] m:crash() m:wipe() m:restart() sleep(5*s)' 'strict = true,' >wiped.lua

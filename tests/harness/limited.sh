@@ -29,7 +29,7 @@ for name in $for_tools $for_downloads $for_tests; do
     [ -z "$value" ] || set -- "$name=$value" "$@"
 done
 # The layout is that of helpers.sh, which not all tests use.
-set -- env -i LANG=C.UTF-8 TERM=xterm PYTHONDONTWRITEBYTECODE=1 FAULTLINE_OUTPUT=full "$@"
+set -- env -i LANG=C.UTF-8 TERM=xterm PYTHONDONTWRITEBYTECODE=1 FAULTLINE_OUTPUT=full FAULTLINE_PROGRESS=0 "$@"
 
 status=0
 "$@" || status=$?

@@ -123,6 +123,48 @@ static struct standing standing_of(const struct campaign *campaign,
     return standing;
 }
 
+static const char *title_of(const struct campaign_tally *tally)
+{
+    const char *title = campaign_row_title(tally);
+    for (const struct campaign_mode *mode = campaign_modes;
+         !title && mode < campaign_modes + CAMPAIGN_MODE_COUNT; mode++) {
+        if (tally->scenario->failure_mode &&
+            strcmp(tally->scenario->failure_mode, sim_failure_mode_name(mode->id)) == 0) {
+            title = mode->title;
+        }
+    }
+    return title ? title : tally->scenario->name;
+}
+
+/* The table counts from the fault, so these rows may show more than an objective that is met. */
+static void print_repaired_rows(FILE *out, const struct campaign *campaign,
+                                const struct campaign_objective *objective)
+{
+    const struct campaign_tally *worst = NULL;
+    const char *separator = "; counted from the repair in ";
+    double longest = 0;
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
+        const struct script_expect *bound = campaign_objective_bound(tally, objective);
+        bool is_of_gap = objective == &campaign_objectives[CAMPAIGN_OBJECTIVE_WRITE_GAP] ||
+                         objective == &campaign_objectives[CAMPAIGN_OBJECTIVE_READ_GAP];
+        if (!bound || !is_of_gap || strcmp(bound->of, objective->name) == 0 ||
+            campaign_measured_of(tally, bound->of).count == 0) {
+            continue;
+        }
+
+        fprintf(out, "%s\"%s\"", separator, title_of(tally));
+        separator = " and ";
+        if (!worst || campaign_expect_found(tally, bound) > longest) {
+            worst = tally;
+            longest = campaign_expect_found(tally, bound);
+        }
+    }
+    if (worst) {
+        fprintf(out, " (at most %s)", objective->format(longest).text);
+    }
+}
+
 /* `first` to `last` are the objectives that share this line. */
 static void print_objective(FILE *out, const struct campaign *campaign, struct standing standing,
                             enum campaign_objective_id first, enum campaign_objective_id last)
@@ -138,7 +180,9 @@ static void print_objective(FILE *out, const struct campaign *campaign, struct s
         return;
     }
     if (!standing.is_missed) {
-        fputs(standing.is_unknown ? "unknown, since not every run has measured it\n" : "met\n", out);
+        fputs(standing.is_unknown ? "unknown, since not every run has measured it" : "met", out);
+        print_repaired_rows(out, campaign, named);
+        fputc('\n', out);
         return;
     }
 

@@ -20,6 +20,7 @@ return {
   -- Writes per second.
   load = { rate = 20 },
 
-  -- The command fails if writes stop for longer in any run.
+  -- The command fails if writes stop for longer in any run. No cluster accepts writes without a quorum, so the rows
+  -- of a lost majority and of a late start count from the repair.
   objectives = { write_gap = 6*s },
 }
