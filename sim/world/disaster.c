@@ -42,6 +42,13 @@ const char *sim_member_force(struct sim_world *world, sim_machine_number member)
     machine->as_member.is_forced = true;
     const char *refusal = sim_member_start(world, member, NULL);
     machine->as_member.is_forced = false;
+
+    /* The survivor has removed the others, but etcd does not tell them. Started again, they would go on as the old cluster. */
+    bool is_etcd = sim_world_can(world, SIM_CAN_PROCESSES) && sim_world_can(world, SIM_CAN_ETCD);
+    for (uint32_t other = 1; is_etcd && !refusal && other <= world->member_count; other++) {
+        world->machines[other]->as_member.is_left_behind =
+            other != member && !world->machines[other]->is_alive;
+    }
     return refusal;
 }
 

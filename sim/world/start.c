@@ -139,6 +139,9 @@ static void begin_incarnation(struct sim_machine *machine)
     machine->has_started = true;
     sim_fault_note_start(machine);
     machine->is_wiped = false;
+    if (sim_is_member(machine)) {
+        machine->as_member.is_left_behind = false;
+    }
     machine->exit[0] = '\0';
     machine->end = MEMBER_END_OTHER;
     machine->busy_until_ns = world->now_ns;

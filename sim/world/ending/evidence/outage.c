@@ -14,7 +14,8 @@ struct ending_fate served_observe_fate(const struct sim_machine *member)
                                 .is_wiped = member->is_wiped,
                                 .was_killed = member->killed_by != SIM_DOOM_NONE,
                                 .end = member->end,
-                                .is_removed = served_removal_of(member) == SIM_REMOVED,
+                                .is_removed = served_removal_of(member) == SIM_REMOVED ||
+                                              member->as_member.is_left_behind,
                                 .started_ns = world->served->members[member->number].started_ns,
                                 .election_ns = world->options.cluster.election_ns,
                                 .runs_servers = sim_world_can(world, SIM_CAN_PROCESSES),
