@@ -59,8 +59,9 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/recoveries.h"
 #include "sim/campaign/states.h"
-#include "sim/check/ledger.h"
+#include "sim/campaign/timeline/script/print.h"
 #include "sim/check/evidence.h"
+#include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
 #include "sim/world/plant/kinds.h"
 
@@ -275,6 +276,10 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
         json_object_set_new(one, "events", report_json_events(failure->events, failure->event_count));
+        if (campaign_rows_are_view(failure->events, failure->event_count)) {
+            json_object_set_new(one, "statements",
+                                report_json_statements(failure->events, failure->event_count));
+        }
         if (failure->stacks) {
             json_object_set_new(one, "stacks", lines(failure->stacks));
         }

@@ -16,10 +16,34 @@ json_t *report_json_text(const char *text)
 json_t *report_json_events(const struct campaign_event *events, size_t count)
 {
     json_t *all = json_array();
-    for (size_t i = 0; i < count; i++) {
-        json_array_append_new(all, json_pack("{sI so so}", "time_ns", (json_int_t)events[i].time_ns, "member",
-                                             report_json_text(events[i].member), "what",
-                                             report_json_text(events[i].text)));
+    for (const struct campaign_event *row = events; row < events + count; row++) {
+        if (row->kind == CAMPAIGN_ROW_STATEMENT) {
+            continue;
+        }
+
+        json_t *one = json_pack("{sI so so}", "time_ns", (json_int_t)row->time_ns, "member",
+                                report_json_text(row->member), "what", report_json_text(row->text));
+        if (row->line != 0) {
+            json_object_set_new(one, "line", json_integer(row->line));
+        }
+        json_array_append_new(all, one);
+    }
+    return all;
+}
+
+json_t *report_json_statements(const struct campaign_event *events, size_t count)
+{
+    json_t *all = json_array();
+    json_int_t event_count = 0;
+    for (const struct campaign_event *row = events; row < events + count; row++) {
+        if (row->kind != CAMPAIGN_ROW_STATEMENT) {
+            event_count++;
+            continue;
+        }
+        json_array_append_new(all, json_pack("{sI sI so si sb sI}", "time_ns", (json_int_t)row->time_ns,
+                                             "line", (json_int_t)row->line, "text",
+                                             report_json_text(row->text), "depth", (int)row->depth, "failing",
+                                             row->is_marked, "events_before", event_count));
     }
     return all;
 }

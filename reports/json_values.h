@@ -11,5 +11,7 @@
 json_t *report_json_text(const char *text);
 /* [{time_ns member what}] */
 json_t *report_json_events(const struct campaign_event *events, size_t count);
+/* The rows that report_json_events leaves out. */
+json_t *report_json_statements(const struct campaign_event *events, size_t count);
 
 #endif

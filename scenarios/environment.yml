@@ -17,6 +17,7 @@ dependencies:
   - mimalloc
   - sqlite
   - jansson
+  - libedit
   - zstd
   - zlib
   - libseccomp

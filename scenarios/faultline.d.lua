@@ -784,7 +784,7 @@ function cluster:backup(m) end
 ---@return faultline.member[]|false, faultline.error?
 function cluster:restore(backup, options) end
 
----`c:force_new_cluster(m)`: restart a stopped survivor as a one-member cluster
+---`c:force_new_cluster(m)`: restart a stopped survivor as a one-member cluster; on etcd, the final healing leaves the other stopped members down
 ---@return boolean, faultline.error?
 function cluster:force_new_cluster(m) end
 
@@ -987,7 +987,7 @@ function member:list_files(path) end
 ---@param options? faultline.member_stall_options
 function member:stall(options) end
 
----`m:slow(factor, stage)`: slow the CPU, or one stage: raft storage apply lessor reads
+---`m:slow(factor, stage)`: multiply the CPU times, which are microseconds, of the member or of one stage: raft storage apply lessor reads
 function member:slow(factor, stage) end
 
 ---`m:disk{latency=, sync=, stall=, only=, full=, error={…}, rot=, file=, truncate=, remove=, misdirect=, lie=}`: inject disk faults
@@ -1513,7 +1513,7 @@ function checker_runs(name) end
 ---`note(text)`: add a line to the trace
 function note(text) end
 
----`print(…)`: add a line to the trace, formatted like Lua's print
+---`print(…)`: add a line to the trace, formatted like Lua's print, but with the contents of tables
 ---@param ... any
 function print(...) end
 
@@ -1586,7 +1586,7 @@ function quantile(delay, share) end
 ---`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its points known to the report; a true cond says that a fault has struck there
 function recovery_step(recovery, step, cond) end
 
----`not_tested(subject, reason)`: for a fuzzer of your own: make the report warn that a subject was not tested; the verdict stays
+---`not_tested(subject, reason)`: make the report warn that a subject was not tested; if every run says so, so does its row on the console, but the verdict stays
 function not_tested(subject, reason) end
 
 ---`reached(name, cond)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it

@@ -6,7 +6,7 @@
 set -eu
 
 wanted="gcc g++ cmake make ninja-build pkg-config liblua5.4-dev libpcg-cpp-dev libmimalloc-dev libsqlite3-dev
-libjansson-dev libzstd-dev zlib1g-dev
+libjansson-dev libzstd-dev zlib1g-dev libedit-dev
 libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-dev libyaml-dev libdw-dev libssl-dev"
 # Debian's gnuplot packages exclude each other, and any of them will do.
 command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
@@ -53,7 +53,7 @@ is_present() {
     libjansson-dev) pkg-config jansson ;;
     zlib1g-dev) pkg-config zlib ;;
     libyaml-dev) pkg-config yaml-0.1 ;;
-    libzstd-dev | libnghttp2-dev | libprotobuf-c-dev | libseccomp-dev | libarchive-dev | libdw-dev | libssl-dev)
+    libedit-dev | libzstd-dev | libnghttp2-dev | libprotobuf-c-dev | libseccomp-dev | libarchive-dev | libdw-dev | libssl-dev)
         pkg-config "${1%-dev}"
         ;;
     *) command -v "$1" || return 2 ;;

@@ -13,6 +13,7 @@
 #include "sim/campaign/finding_json.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
+#include "sim/campaign/timeline/script/print.h"
 #include "sim/campaign/workers/pool.h"
 
 #include <assert.h>
@@ -32,6 +33,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_METRIC] = "INSERT OR REPLACE INTO metric VALUES(?,?,?,?,?)",
     [DB_PUT_SOMETIMES] = "INSERT OR REPLACE INTO sometimes VALUES(?,?,?,?,?)",
     [DB_PUT_EVENT] = "INSERT OR REPLACE INTO event VALUES(?,?,?,?,?,?,?,?)",
+    [DB_PUT_SCRIPT_ROW] = "INSERT OR REPLACE INTO script_row VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?)",
     [DB_PUT_DRAWN] = "INSERT OR REPLACE INTO drawn VALUES(?,?,?,?,?)",
     [DB_PUT_INPUTS] = "INSERT OR REPLACE INTO inputs VALUES(?,?,?)",
     [DB_PUT_MARKS] = "INSERT OR REPLACE INTO marks VALUES(?,?,?)",
@@ -404,25 +406,52 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     put_coverage(db, id, seed, outcome->coverage);
 }
 
-void report_db_put_events(struct report_db *db, const struct campaign_tally *tally)
+static void bind_row(sqlite3_stmt *statement, sqlite3_int64 id, uint64_t seed, size_t place,
+                     const struct campaign_event *row)
+{
+    (void)sqlite3_bind_int64(statement, 1, id);
+    report_db_bind_number(statement, 2, seed);
+    report_db_bind_number(statement, 3, place);
+    report_db_bind_number(statement, 4, row->time_ns);
+    report_db_bind_number(statement, 5, row->number);
+    report_db_bind_number(statement, 6, row->machine);
+    report_db_bind_text(statement, 7, row->member);
+    report_db_bind_text(statement, 8, row->text);
+}
+
+/* Readers of earlier releases find the events of a script's view in `event`, so `script_row` repeats them. */
+static void put_rows(struct report_db *db, sqlite3_int64 id, const struct campaign_failure *failure)
 {
     sqlite3_stmt *event = db->statements[DB_PUT_EVENT];
+    sqlite3_stmt *script_row = db->statements[DB_PUT_SCRIPT_ROW];
+    bool is_view = campaign_rows_are_view(failure->events, failure->event_count);
+    size_t event_count = 0;
+    for (size_t place = 0; place < failure->event_count; place++) {
+        const struct campaign_event *row = &failure->events[place];
+        if (row->kind != CAMPAIGN_ROW_STATEMENT) {
+            bind_row(event, id, failure->seed, event_count++, row);
+            report_db_step(db, event);
+        }
+
+        if (is_view) {
+            bind_row(script_row, id, failure->seed, place, row);
+            report_db_bind_number(script_row, 9, row->kind);
+            report_db_bind_number(script_row, 10, row->line);
+            report_db_bind_number(script_row, 11, row->depth);
+            report_db_bind_number(script_row, 12, row->is_marked);
+            report_db_bind_number(script_row, 13, row->is_restated);
+            report_db_step(db, script_row);
+        }
+    }
+}
+
+void report_db_put_events(struct report_db *db, const struct campaign_tally *tally)
+{
     sqlite3_int64 id = tally->failure_count > 0 ? report_db_scenario(db, tally->scenario) : 0;
     for (size_t i = 0; i < tally->failure_count; i++) {
         const struct campaign_failure *failure = &tally->failures[i];
         put_word(db, DB_PUT_STACKS, id, failure->seed, failure->stacks);
         put_word(db, DB_PUT_DIAGRAM, id, failure->seed, failure->diagram);
-        for (size_t place = 0; place < failure->event_count; place++) {
-            const struct campaign_event *row = &failure->events[place];
-            (void)sqlite3_bind_int64(event, 1, id);
-            report_db_bind_number(event, 2, failure->seed);
-            report_db_bind_number(event, 3, place);
-            report_db_bind_number(event, 4, row->time_ns);
-            report_db_bind_number(event, 5, row->number);
-            report_db_bind_number(event, 6, row->machine);
-            report_db_bind_text(event, 7, row->member);
-            report_db_bind_text(event, 8, row->text);
-            report_db_step(db, event);
-        }
+        put_rows(db, id, failure);
     }
 }

@@ -16,6 +16,7 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/signature.h"
+#include "sim/script/lines/lines.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -212,20 +213,50 @@ static void free_text(const char *text)
     free((void *)(uintptr_t)text);
 }
 
+static struct campaign_event *load_row(sqlite3_stmt *row, struct campaign_failure *failure)
+{
+    failure->events = campaign_grow(failure->events, failure->event_count, sizeof failure->events[0]);
+    struct campaign_event *event = &failure->events[failure->event_count++];
+    *event = (struct campaign_event){.time_ns = report_db_number(row, 0),
+                                     .number = report_db_number(row, 1),
+                                     .machine = (uint32_t)report_db_number(row, 2),
+                                     .text = report_db_text(row, 4)};
+    report_db_copy(row, 3, event->member, sizeof event->member);
+    return event;
+}
+
+/* An earlier release may have deleted the timeline from `event`, without knowing this table. */
+static void load_view(sqlite3 *handle, sqlite3_int64 id, struct campaign_failure *failure)
+{
+    sqlite3_stmt *row = report_db_query(handle,
+                                        "SELECT time_ns, number, machine, member, text, kind, line, depth, "
+                                        "is_marked, is_restated FROM script_row"
+                                        " WHERE scenario = ?1 AND seed = ?2 AND EXISTS (SELECT 1 FROM event "
+                                        "WHERE scenario = ?1 AND seed = ?2)"
+                                        " ORDER BY place",
+                                        id, failure->seed);
+    while (report_db_next(row)) {
+        struct campaign_event *event = load_row(row, failure);
+        uint64_t kind = report_db_number(row, 5);
+        event->kind = kind <= CAMPAIGN_ROW_STATEMENT ? (enum campaign_row_kind)kind : CAMPAIGN_ROW_EVENT;
+        event->line = (uint32_t)report_db_number(row, 6);
+        event->depth = (uint8_t)(report_db_number(row, 7) % SCRIPT_CALLERS_MAX);
+        event->is_marked = report_db_number(row, 8) != 0;
+        event->is_restated = report_db_number(row, 9) != 0;
+    }
+    (void)sqlite3_finalize(row);
+}
+
 static void load_events(sqlite3 *handle, sqlite3_int64 id, struct campaign_failure *failure)
 {
+    load_view(handle, id, failure);
+    bool has_view = failure->event_count > 0;
     sqlite3_stmt *row = report_db_query(handle,
                               "SELECT time_ns, number, machine, member, text FROM event"
                               " WHERE scenario = ? AND seed = ? ORDER BY place",
                               id, failure->seed);
-    while (report_db_next(row)) {
-        failure->events = campaign_grow(failure->events, failure->event_count, sizeof failure->events[0]);
-        struct campaign_event *event = &failure->events[failure->event_count++];
-        *event = (struct campaign_event){.time_ns = report_db_number(row, 0),
-                                         .number = report_db_number(row, 1),
-                                         .machine = (uint32_t)report_db_number(row, 2),
-                                         .text = report_db_text(row, 4)};
-        report_db_copy(row, 3, event->member, sizeof event->member);
+    while (!has_view && report_db_next(row)) {
+        (void)load_row(row, failure);
     }
     (void)sqlite3_finalize(row);
     row = report_db_query(handle, "SELECT text FROM stacks WHERE scenario = ? AND seed = ?", id, failure->seed);

@@ -34,6 +34,7 @@ static const char superseding[] =
                 "DELETE FROM main.metric_time WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.sometimes WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.event WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.script_row WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.inputs WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.marks WHERE (scenario, seed) IN superseded;"
@@ -87,12 +88,16 @@ static const struct {
                 " JOIN other.run AS theirs USING(scenario, seed) JOIN same ON scenario = old"
                 " WHERE theirs.sentence = (SELECT ours.sentence FROM main.run AS ours"
                 " WHERE ours.scenario = new AND ours.seed = theirs.seed);"},
+    {"script_row",
+     "INSERT OR IGNORE INTO script_row SELECT new, seed, place, time_ns, number, machine, member,"
+     " text, kind, line, depth, is_marked, is_restated FROM other.script_row"
+     " JOIN same ON scenario = old;"},
     {"stacks",
      "INSERT OR IGNORE INTO stacks SELECT new, seed, text FROM other.stacks JOIN same ON scenario = old;"},
     {"diagram",
      "INSERT OR IGNORE INTO diagram SELECT new, seed, json FROM other.diagram JOIN same ON scenario = old;"},
-    {"activity",
-     "INSERT OR IGNORE INTO activity SELECT new, seed, json FROM other.activity JOIN same ON scenario = old;"},
+    {"activity", "INSERT OR IGNORE INTO activity SELECT new, seed, json FROM other.activity JOIN same ON "
+                 "scenario = old;"},
     {"covered",
      "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.covered JOIN same ON scenario = old;"},
     {"coverage",
@@ -125,6 +130,7 @@ static const char settling[] =
     " AND (scenario, seed) NOT IN (SELECT scenario, min(seed) FROM run"
     " LEFT JOIN finding USING(scenario, seed) WHERE verdict = 1"
     " GROUP BY scenario, signature(judge, sentence, json));"
+    "DELETE FROM script_row WHERE (scenario, seed) NOT IN (SELECT scenario, seed FROM event);"
     "CREATE TEMP TABLE whole AS SELECT campaign, shards, min(id) AS old, substr(campaign, 1, 16) || ' 1/1' "
     "AS new"
     " FROM part GROUP BY campaign, shards HAVING count(*) = shards AND min(state = 'done') AND"

@@ -329,6 +329,7 @@ struct report_db *report_db_resume(const char *path, const struct campaign_plan 
     }
     /* Failure timelines are rebuilt when each scenario completes. */
     report_db_put(db, "DELETE FROM event", NULL);
+    report_db_put(db, "DELETE FROM script_row", NULL);
     forget_killed_runs(db);
     report_db_put_plan(db, plan, words);
     report_db_reader_init(&db->reader, db->handle);
@@ -388,8 +389,8 @@ struct report_db *report_db_grow(const char *path, const struct campaign_plan *p
     }
     report_words_release(&stored);
     if (db) {
-        static const char *const old[] = {"DELETE FROM event", "DELETE FROM part", "DELETE FROM asked",
-                                          "DELETE FROM range"};
+        static const char *const old[] = {"DELETE FROM event", "DELETE FROM script_row", "DELETE FROM part",
+                                          "DELETE FROM asked", "DELETE FROM range"};
         for (size_t i = 0; i < sizeof old / sizeof old[0]; i++) {
             report_db_put(db, old[i], NULL);
         }

@@ -21,7 +21,7 @@ const char *report_fault_marks_class(const json_t *marks, const struct campaign_
     if (!json_is_array(marks)) {
         return kind == CAMPAIGN_ROW_FAULT ? "fault" : "mark";
     }
-    bool is_event = kind != CAMPAIGN_ROW_STATE;
+    bool is_event = campaign_row_is_event(row);
     for (size_t i = 0; is_event && i < json_array_size(marks); i++) {
         if ((uint64_t)json_integer_value(json_array_get(marks, i)) == row->number) {
             return "fault";

@@ -11,6 +11,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/row_kind.h"
+#include "sim/campaign/timeline/script/print.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -22,16 +23,27 @@ enum { SEEDS = 12 };
 static void write_timeline(const struct campaign_failure *failure, FILE *out)
 {
     uint32_t digits = campaign_events_digits(failure->events, failure->event_count);
+    bool is_view = campaign_rows_are_view(failure->events, failure->event_count);
     json_t *marks = report_fault_marks(failure->activity);
     fputs("<ol class=\"story\" aria-label=\"failure timeline\">\n", out);
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
+        if (event->is_restated) {
+            continue;
+        }
+
         char when[32];
         campaign_text_time(event->time_ns, when);
-        fprintf(out, "<li class=\"%s\"><span class=\"when\">%.*s s</span><span class=\"who\">",
-                report_fault_marks_class(marks, event), (int)(strlen(when) - 10 + digits), when);
-        report_text_escape(out, campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE ? "" : event->member);
-        fputs("</span><span>", out);
+        bool is_statement = event->kind == CAMPAIGN_ROW_STATEMENT;
+        fprintf(out, "<li class=\"%s%s\"><span class=\"when\">%.*s s</span><span class=\"who\">",
+                is_statement ? "statement" : report_fault_marks_class(marks, event),
+                is_view && event->is_marked ? " marked" : "", (int)(strlen(when) - 10 + digits), when);
+        if (campaign_row_is_event(event)) {
+            report_text_escape(out, event->member);
+        } else if (event->line != 0) {
+            fprintf(out, "line %" PRIu32, event->line);
+        }
+        fprintf(out, "</span><span>%*s", 2 * event->depth, "");
         report_text_escape(out, event->text);
         fputs("</span></li>\n", out);
     }

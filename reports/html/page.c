@@ -14,22 +14,23 @@
 #include "reports/activity/plot.h"
 #include "reports/explanation.h"
 #include "reports/flight.h"
+#include "reports/html/anomaly.h"
 #include "reports/html/fault_marks.h"
 #include "reports/html/page_source.h"
-#include "reports/origin.h"
-#include "reports/html/anomaly.h"
 #include "reports/html/page_text.h"
+#include "reports/json_values.h"
+#include "reports/origin.h"
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/trail_rows.h"
+#include "sim/script/run/account.h"
 #include "sim/trace/details.h"
 #include "sim/trace/event_text.h"
-#include "sim/campaign/timeline/row_kind.h"
-#include "sim/script/run/account.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -55,6 +56,7 @@ struct report_page {
     uint64_t outline; /* Seen so far. */
     uint64_t number;  /* Of the event written last, */
     uint64_t time_ns; /* and its time. */
+    uint32_t line;    /* Of the script, for the events from here on. */
     uint8_t bytes[BYTES];
     size_t size;
 };
@@ -190,6 +192,18 @@ static void put_event(struct report_page *page, const struct sim_event *event, u
     page->number = event->number;
 }
 
+/* The record of a line has the kind after the last. */
+static void put_line(struct report_page *page)
+{
+    uint32_t line = page->sink.recorder ? page->sink.recorder->cause.line : 0;
+    if (line != page->line) {
+        put_varint(page, 0);
+        put_varint(page, (uint64_t)SIM_EVENT_COUNT * 4);
+        put_varint(page, line);
+        page->line = line;
+    }
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct report_page *page = context;
@@ -210,6 +224,7 @@ static void take(void *context, const struct sim_event *event)
     bool is_kept = event->number > left_out(survey) ||
                    (outlines && page->outline + survey->outline_max > survey->outline);
     if (is_kept) {
+        put_line(page);
         put_event(page, event, sent);
     }
 }
@@ -315,6 +330,9 @@ static json_t *story(const struct campaign_failure *failure)
     json_t *all = json_array();
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
+        if (event->kind == CAMPAIGN_ROW_STATEMENT) {
+            continue;
+        }
         json_array_append_new(all, json_pack("[I,I,s,o,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
                                              event->member, own_text(report_text_clean(event->text)),
                                              campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE));
@@ -411,6 +429,10 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "details_left_out", json_integer((json_int_t)details_left_out(page->survey)));
     json_object_set_new(all, "drawn", drawn(run->outcome));
     json_object_set_new(all, "story", story(run->failure));
+    if (run->failure) {
+        json_object_set_new(all, "statements",
+                            report_json_statements(run->failure->events, run->failure->event_count));
+    }
     json_object_set_new(all, "impairments", shades(page));
     json_object_set_new(all, "fault_events", report_fault_marks(run->outcome->activity));
     json_object_set_new(all, "activity", report_activity_for_page(run->outcome->activity));

@@ -7,8 +7,8 @@
 #include "sim/base/encoding.h"
 #include "sim/base/environment.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/script/print.h"
 #include "sim/check/finding/finding.h"
-#include "sim/script/run/account.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -21,23 +21,20 @@ static const struct check_finding *finding_of(const struct report_run *run)
     return run->failure ? run->failure->finding : NULL;
 }
 
-/* The line of the request that exposed the violation; 0 unless the scenario's own file has made it. */
-static uint32_t line_of_witness(const struct report_run *run)
+/* The last marked row of that kind in the script's view, or NULL. */
+static const struct campaign_event *find_marked(const struct report_run *run, enum campaign_row_kind kind)
 {
-    const struct check_finding *finding = finding_of(run);
-    if (!finding || finding->witness_count == 0 || !run->outcome->account) {
-        return 0;
+    const struct campaign_failure *failure = run->failure;
+    if (!failure || !campaign_rows_are_view(failure->events, failure->event_count)) {
+        return NULL;
     }
 
-    const struct script_landmarks *landmarks = &run->outcome->account->landmarks;
-    for (uint32_t slot = landmarks->request_count; slot-- > 0;) {
-        const struct script_request *request = &landmarks->requests[slot];
-        if (request->client == finding->witness[0].client) {
-            bool is_exposing = request->sent_ns <= finding->witness[0].sent_ns;
-            return is_exposing && request->is_in_own_file ? request->line : 0;
+    for (size_t slot = failure->event_count; slot-- > 0;) {
+        if (failure->events[slot].is_marked && failure->events[slot].kind == kind) {
+            return &failure->events[slot];
         }
     }
-    return 0;
+    return NULL;
 }
 
 /* Returns UTF-8 with newlines, for free(); or NULL. */
@@ -81,7 +78,8 @@ json_t *report_page_source(const struct report_run *run)
     char path[PATH_BYTES];
     const struct check_finding *finding = finding_of(run);
     const char *colon = finding && finding->location ? strrchr(finding->location, ':') : NULL;
-    long failing = line_of_witness(run);
+    const struct campaign_event *statement = find_marked(run, CAMPAIGN_ROW_STATEMENT);
+    long failing = statement ? (long)statement->line : 0;
     if (colon && finding->checker == CHECK_EXPECT) {
         (void)snprintf(path, sizeof path, "%.*s", (int)(colon - finding->location), finding->location);
         failing = strtol(colon + 1, NULL, 10);
@@ -122,15 +120,11 @@ json_t *report_page_wrong_replies(const struct report_run *run)
         return replies;
     }
 
+    const struct campaign_event *reply = find_marked(run, CAMPAIGN_ROW_EVENT);
     if (finding->witness_count > 0 && finding->witness[0].returned_ns != 0) {
         add_reply(replies, finding->witness[0].client, finding->witness[0].returned_ns);
-    }
-    const struct script_account *account = finding->checker == CHECK_EXPECT ? run->outcome->account : NULL;
-    for (uint32_t slot = 0; account && slot < account->landmarks.request_count; slot++) {
-        const struct script_request *request = &account->landmarks.requests[slot];
-        if (request->is_in_assertion) {
-            add_reply(replies, request->client, request->sent_ns + 1);
-        }
+    } else if (finding->witness_count == 0 && reply) {
+        add_reply(replies, reply->machine, reply->time_ns);
     }
     return replies;
 }

@@ -78,7 +78,7 @@ static size_t lanes_of(const struct campaign_failure *failure, uint32_t lanes[LA
     for (size_t i = 0; i < failure->event_count; i++) {
         uint32_t machine = failure->events[i].machine;
         size_t place = 0;
-        if (campaign_row_kind_of(&failure->events[i]) == CAMPAIGN_ROW_STATE) {
+        if (!campaign_row_is_event(&failure->events[i])) {
             continue;
         }
         while (place < count && lanes[place] < machine) {
@@ -98,7 +98,7 @@ static const char *name_of(const struct campaign_failure *failure, uint32_t mach
 {
     const char *name = "";
     for (size_t i = 0; i < failure->event_count; i++) {
-        if (failure->events[i].machine == machine) {
+        if (failure->events[i].machine == machine && failure->events[i].kind != CAMPAIGN_ROW_STATEMENT) {
             name = failure->events[i].member;
         }
     }
@@ -170,8 +170,8 @@ void report_svg_timeline(const struct campaign_failure *failure, FILE *out)
         while (lane < lane_count && lanes[lane] != event->machine) {
             lane++;
         }
-        if (lane == lane_count || campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE) {
-            continue; /* How things stand is no event. */
+        if (lane == lane_count || !campaign_row_is_event(event)) {
+            continue;
         }
         double part = span_ns == 0 ? 0 : (double)(event->time_ns - first_ns) / (double)span_ns;
         const char *kind = report_fault_marks_class(marks, event);

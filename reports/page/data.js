@@ -41,10 +41,12 @@ function readEvents() {
   const onTrail = new Uint8Array(room);
   const sentAt = new Map(); /* The slots of sends: by event number, or by a transfer's id, which is greater. */
   const place = new Uint32Array(room);
+  const line = new Uint32Array(room); /* Of the statement that caused the event or was waiting; 0 if unknown. */
   let at = 0;
   let count = 0;
   let now = 0;
   let last = 0;
+  let currentLine = 0;
 
   function varint() {
     let value = 0;
@@ -62,7 +64,12 @@ function readEvents() {
   while (at < bytes.length) {
     now += varint();
     const head = varint();
+    if (head >> 2 === about.kinds.length) {
+      currentLine = varint();
+      continue;
+    }
     last += head & 2 ? varint() : 1;
+    line[count] = currentLine;
     time[count] = now;
     number[count] = last;
     kind[count] = head >> 2;
@@ -102,7 +109,7 @@ function readEvents() {
     }
     count++;
   }
-  return { count, time, number, kind, machine, noted, place, peer, onTrail, a: field[0], b: field[1], c: field[2] };
+  return { count, time, number, kind, machine, noted, place, line, peer, onTrail, a: field[0], b: field[1], c: field[2] };
 }
 
 /* --- words for an event --- */

@@ -192,6 +192,8 @@ element("list").onclick = (event) => {
   const row = event.target.closest("li");
   if (row && row.dataset.slot !== undefined) {
     select(Number(row.dataset.slot), true);
+  } else if (row?.dataset.line) {
+    selectLine(Number(row.dataset.line));
   }
 };
 window.addEventListener("resize", redraw);

@@ -228,10 +228,22 @@ function fillOther(list) {
   }
 }
 
+function addStatement(list, statement) {
+  const row = child(list, "li", "", statement.failing ? "step statement failing" : "step statement");
+  child(row, "span", "");
+  child(row, "span", secondsText(statement.time_ns, 3), "when");
+  child(row, "span", statement.line || "", "when");
+  child(row, "span", "  ".repeat(statement.depth) + statement.text);
+  if (linesWithEvents.has(statement.line)) {
+    row.dataset.line = statement.line;
+  }
+}
+
 /* How it came to that: rows of the report, each at its event if that is here. */
 function fillStory(list) {
   list.replaceChildren();
   for (const [place, [time, number, member, text]] of about.story.entries()) {
+    (about.statements ?? []).filter((one) => one.events_before === place).forEach((one) => addStatement(list, one));
     const row = child(list, "li", "", timelineRows[place]?.isWrong ? "step wrong" : "step");
     child(row, "span", place < timelineRows.length ? place + 1 : "", place < timelineRows.length ? "badge" : "");
     const slot = slotOfRow(time, number);
@@ -330,6 +342,7 @@ function markRow() {
   for (const row of element("list").children) {
     const isOwn = Number(row.dataset.slot) === focus.selected && row.dataset.slot !== undefined;
     row.setAttribute("aria-selected", String(isOwn));
+    row.classList.toggle("current", Number(row.dataset.line) === focus.line);
     if (isOwn) {
       row.scrollIntoView({ block: "nearest" });
     }
@@ -362,6 +375,7 @@ function sayDetail() {
   }
   child(detail, "p", `${machineName(data.machine[slot])}: ${eventText(slot)}`);
   child(detail, "p", `${timeText(data.time[slot])} · event ${data.number[slot].toLocaleString("en")}`, "soft mono");
+  sayLine(detail);
   const text = fateText(slot);
   if (text !== "") {
     child(detail, "p", text, "soft");
@@ -396,6 +410,7 @@ function select(slot, isCentred) {
     setMoment(slot);
   }
   keepLink();
+  followLine();
   sayDetail();
   markRow();
   redraw();

@@ -14,7 +14,7 @@ const canvas = document.getElementById("scene");
 const context = canvas.getContext("2d");
 const view = { from: 0, to: runEnd, scroll: 0 };
 const shown = { messages: new Set(MESSAGES.keys()), marks: new Set(MARKS.keys()) };
-const focus = { hover: -1, selected: -1, past: null }; /* Events; of each machine the last in the past. */
+const focus = { hover: -1, selected: -1, past: null, line: 0, lineSlots: [] }; /* Events; of each machine the last in the past. */
 const size = { width: 0, height: 0, content: 0 };
 let palette = {};
 let laneList = []; /* Those that are shown, from the top. */
@@ -687,6 +687,7 @@ function draw() {
     drawLabels(messages);
   }
   drawPast();
+  focus.lineSlots.forEach((slot) => drawFocus(slot, 1));
   drawFocus(focus.selected, 2.5);
   drawFocus(focus.hover, 2);
   drawMoment();

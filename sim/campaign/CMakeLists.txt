@@ -78,6 +78,7 @@ faultline_sources(sim
         text.c
         text_stream.c
         timeline/account.c
+        timeline/assembly.c
         timeline/calls.c
         timeline/causes.c
         timeline/cited_restart.c
@@ -86,9 +87,13 @@ faultline_sources(sim
         timeline/holds.c
         timeline/moments.c
         timeline/relevant.c
-        timeline/replies.c
+        timeline/removals.c
         timeline/ring.c
         timeline/row_kind.c
+        timeline/script/folding.c
+        timeline/script/items.c
+        timeline/script/print.c
+        timeline/script/view.c
         timeline/subject.c
         timeline/fact_text.c
         timeline/timeline.c

@@ -37,6 +37,10 @@ static void put_events(struct base_buffer *buffer, const struct campaign_event *
         base_put_u64(buffer, events[i].number);
         base_put_u32(buffer, events[i].machine);
         base_put_u8(buffer, (uint8_t)events[i].kind);
+        base_put_u32(buffer, events[i].line);
+        base_put_u8(buffer, events[i].depth);
+        base_put_u8(buffer, events[i].is_marked);
+        base_put_u8(buffer, events[i].is_restated);
         base_put_bytes(buffer, base_bytes_of(events[i].member));
         base_put_bytes(buffer, base_bytes_of(events[i].text));
     }
@@ -63,6 +67,10 @@ static void get_events(struct base_reader *reader, struct campaign_failure *fail
         event->number = base_get_u64(reader);
         event->machine = base_get_u32(reader);
         event->kind = (enum campaign_row_kind)base_get_u8(reader);
+        event->line = base_get_u32(reader);
+        event->depth = base_get_u8(reader);
+        event->is_marked = base_get_u8(reader) != 0;
+        event->is_restated = base_get_u8(reader) != 0;
         char *member = get_text(reader);
         assert(strlen(member) < sizeof event->member);
         memcpy(event->member, member, strlen(member) + 1);

@@ -77,6 +77,16 @@ target_sources(faultline PRIVATE
     workflow.c
 )
 
+# Without libedit, the prompt of replay -i has no history and no completion.
+pkg_check_modules(FAULTLINE_LIBEDIT IMPORTED_TARGET GLOBAL libedit)
+target_sources(faultline PRIVATE prompt/input.c prompt/prompt.c prompt/transcript.c)
+if(FAULTLINE_LIBEDIT_FOUND)
+    target_sources(faultline PRIVATE prompt/editor.c)
+    target_link_libraries(faultline PRIVATE PkgConfig::FAULTLINE_LIBEDIT)
+else()
+    target_sources(faultline PRIVATE prompt/no_editor.c)
+endif()
+
 # The build writes the completions, and a program outside the source tree would not find these names then.
 set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
 file(GLOB page_names RELATIVE ${scenarios}/manual CONFIGURE_DEPENDS ${scenarios}/manual/[a-z]*.md)

@@ -28,7 +28,7 @@ const struct cmd cmd_all[] = {
      .example = "failover.lua -o figures"},
     {"check", "check a recorded client history against a consistency model", cmd_check,
      "FILE... --model MODEL", "history.edn --model cas-register", .print_notes = cmd_check_notes},
-    {"replay", "rerun one seed and show its events", cmd_replay, "PATH --seed N | last [options]",
+    {"replay", "rerun one seed and show its events", cmd_replay, "PATH --seed N | last | -i [options]",
      "mine.lua --seed 7 --html run.html", .task = "Understand a failure", .is_single_run = true},
     {"explain", "find which faults a failure needs, and when it became inevitable", cmd_explain,
      "PATH --seed N | last [options]", "mine.lua --seed 7", cmd_explain_notes, .is_single_run = true},

@@ -18,7 +18,7 @@
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/text.h"
-#include "sim/campaign/timeline/account.h"
+#include "sim/campaign/timeline/assembly.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
@@ -35,6 +35,7 @@
 #include "sim/cmd/layout.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/prompt/prompt.h"
 #include "sim/cmd/recorded.h"
 #include "sim/script/run/last_check.h"
 #include "sim/script/run/progress.h"
@@ -48,7 +49,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EXPORTS_MAX = 8, ROWS = 40, SEARCHED_ROWS = 4096, TEXT_MAX = 2048 };
+enum { EXPORTS_MAX = 8, TEXT_MAX = 2048 };
 
 struct replay {
     struct cmd_plan plan; /* First: shared setters take it. */
@@ -63,6 +64,7 @@ struct replay {
     const char *disks; /* The folder to leave the members' directories in. */
     bool is_loud;
     bool is_markdown;
+    bool is_interactive;
     struct campaign_printer printer;
     struct script_worlds *worlds;
     struct script_variation variation;
@@ -85,7 +87,7 @@ struct loud {
 
 /* What is shown of a run that held. */
 struct overview {
-    struct campaign_event *events; /* The last ones; none if all were printed. */
+    struct campaign_event *events; /* None if all were printed. */
     size_t count;
     uint64_t total; /* As many as its trace has. */
 };
@@ -128,6 +130,7 @@ static bool read_options(struct replay *replay, const struct cmd_line *line)
     replay->disks = cmd_text(line, OPTION_DISKS);
     replay->is_loud = cmd_has(line, OPTION_VERBOSE);
     replay->is_markdown = cmd_has(line, OPTION_MARKDOWN);
+    replay->is_interactive = cmd_has(line, OPTION_INTERACTIVE);
     return cmd_plan_read(&replay->plan, &line->command, setters) && cmd_inspect_read(&line->command);
 }
 
@@ -457,55 +460,18 @@ static int write_files(struct replay *replay, const struct campaign_plan *plan)
     return failed ? CMD_WRONG : CMD_HELD;
 }
 
-/* Keeps the rows from `first` up to `end`. */
-static void trim(struct overview *overview, size_t first, size_t end)
+static struct overview run_keeping_events(struct replay *replay, const struct campaign_unit *unit,
+                                          struct script_outcome *outcome)
 {
-    for (size_t slot = 0; slot < overview->count; slot++) {
-        if (slot < first || slot >= end) {
-            free(overview->events[slot].text);
-        }
-    }
-    memmove(overview->events, overview->events + first, (end - first) * sizeof *overview->events);
-    overview->count = end - first;
-}
+    struct campaign_story story;
+    campaign_story_init_held(&story);
+    run(replay, unit, &story.sink, outcome);
+    story.account = outcome->account;
+    story.until_ns = outcome->time_ns;
 
-/* Keeps the last rows. A run that has measured a gap in writes is about that gap, so it keeps those from the
- * measured fault to the gap's end. */
-static void select_rows(struct overview *overview, const struct script_account *account)
-{
-    const struct script_write_gap *gap = account ? &account->landmarks.write_gap : NULL;
-    if (!gap || gap->to_ns == gap->from_ns) {
-        trim(overview, overview->count > ROWS ? overview->count - ROWS : 0, overview->count);
-        return;
-    }
-
-    uint64_t from_ns = gap->fault_ns < gap->from_ns ? gap->fault_ns : gap->from_ns;
-    size_t first = 0;
-    while (first < overview->count && overview->events[first].time_ns < from_ns) {
-        first++;
-    }
-    size_t end = first;
-    while (end < overview->count && overview->events[end].time_ns <= gap->to_ns &&
-           end - first < ROWS - CAMPAIGN_GAP_ROWS) {
-        end++;
-    }
-    trim(overview, first, end);
-
-    overview->events =
-        campaign_resize(overview->events, (overview->count + CAMPAIGN_GAP_ROWS) * sizeof *overview->events);
-    overview->count = campaign_account_merge_gap(gap, overview->events, overview->count);
-}
-
-static struct overview run_keeping_last_events(struct replay *replay, const struct campaign_unit *unit,
-                                               struct script_outcome *outcome)
-{
-    struct campaign_ring ring;
-    campaign_ring_init(&ring, SEARCHED_ROWS, campaign_overview(), UINT64_MAX);
-    run(replay, unit, &ring.sink, outcome);
-    struct overview overview = {.total = ring.offered};
-    overview.events = campaign_ring_take_events(&ring, &overview.count);
-    campaign_ring_release(&ring);
-    select_rows(&overview, outcome->account);
+    struct overview overview = {.total = story.event_count};
+    overview.events = campaign_story_take(&story, &overview.count);
+    campaign_story_release(&story);
     return overview;
 }
 
@@ -516,7 +482,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     FILE *out = replay->printer.out;
     if (!replay->is_loud) {
         print_head(replay, unit);
-        campaign_events_print(overview->events, overview->count, ROWS, out);
+        campaign_events_print(overview->events, overview->count, overview->count, out);
     }
     char time[32];
     campaign_text_time(outcome->time_ns, time);
@@ -576,7 +542,7 @@ static struct overview run_for_verdict(struct replay *replay, const struct campa
     struct overview overview = {0};
     if (replay->plan.options.server) {
         replay->is_inspected = true;
-        return (replay->is_loud ? run_printing_events : run_keeping_last_events)(replay, unit, outcome);
+        return (replay->is_loud ? run_printing_events : run_keeping_events)(replay, unit, outcome);
     }
     struct script_outcome shown = {0};
     if (replay->is_loud) {
@@ -585,7 +551,7 @@ static struct overview run_for_verdict(struct replay *replay, const struct campa
     replay->is_inspected = true;
     run(replay, unit, NULL, outcome);
     if (!replay->is_loud && outcome->verdict == SCRIPT_HELD) {
-        overview = run_keeping_last_events(replay, unit, &shown);
+        overview = run_keeping_events(replay, unit, &shown);
     }
     script_outcome_release(&shown);
     return overview;
@@ -732,7 +698,8 @@ static bool open_one(const struct replay *replay, struct campaign_plan *plan)
         return false;
     }
     if (plan->unit_count != 1) {
-        fprintf(stderr, "faultline replay: --native needs one scenario; select it with --scenario\n");
+        fprintf(stderr, "faultline replay: %s needs one scenario; select it with --scenario\n",
+                replay->is_interactive ? "-i" : "--native");
         campaign_plan_release(plan);
         return false;
     }
@@ -789,15 +756,66 @@ static int replay_natively(struct replay *replay)
     return status;
 }
 
+/* A prompt continues one run, and writes no file but its scenario. Returns false after printing an error. */
+static bool allows_prompt(const struct cmd_line *line)
+{
+    static const enum campaign_option_id others[] = {OPTION_NATIVE,  OPTION_PLANT,    OPTION_BASE_BINARY,
+                                                     OPTION_VERBOSE, OPTION_MARKDOWN, OPTION_HTML,
+                                                     OPTION_TRACE,   OPTION_EXPORT,   OPTION_PERFETTO,
+                                                     OPTION_DISKS,   OPTION_PCAP,     OPTION_AT,
+                                                     OPTION_STACKS,  OPTION_RUN,      OPTION_CORE_FILE,
+                                                     OPTION_COPY,    OPTION_GDB,      OPTION_TRAP};
+    for (size_t slot = 0; slot < sizeof others / sizeof others[0]; slot++) {
+        if (cmd_has(line, others[slot])) {
+            fprintf(stderr,
+                    "faultline replay: -i and %s cannot be combined; save the scenario, and replay that\n",
+                    campaign_option(others[slot])->name);
+            return false;
+        }
+    }
+    return true;
+}
+
+static int replay_with_prompt(struct replay *replay)
+{
+    struct script_run_options options = {.until_ns = replay->until_ns};
+    struct campaign_plan plan;
+    if (replay->plan.options.path_count == 0) {
+        return cmd_prompt(&replay->plan, NULL, options);
+    }
+    if (!open_one(replay, &plan)) {
+        return CMD_WRONG;
+    }
+
+    int status = CMD_WRONG;
+    cmd_plan_doubt(&plan);
+    if (!replay->plan.options.without || omit_faults(replay, &plan)) {
+        bool is_varied = replay->plan.options.branch || replay->plan.options.without;
+        options.variation = is_varied ? &replay->variation : NULL;
+        status = cmd_prompt(&replay->plan, plan.units, options);
+    }
+    script_worlds_free(replay->worlds);
+    campaign_plan_release(&plan);
+    return status;
+}
+
+static int replay_any(struct replay *replay)
+{
+    if (replay->is_interactive) {
+        return replay_with_prompt(replay);
+    }
+    return replay->plan.options.native ? replay_natively(replay) : replay_all(replay);
+}
+
 int cmd_replay(struct cmd_line *line)
 {
     struct replay *replay = campaign_alloc(sizeof *replay);
     int status = CMD_WRONG;
-    if (!read_options(replay, line)) {
+    if (!read_options(replay, line) || (replay->is_interactive && !allows_prompt(line))) {
         status = CMD_WRONG;
-    } else if (line->word_count == 0) {
+    } else if (line->word_count == 0 && !replay->is_interactive) {
         fprintf(stderr, "faultline replay: found no PATH, expected a scenario file\n");
-    } else if (!replay->plan.options.has_seeds) {
+    } else if (!replay->plan.options.has_seeds && !replay->is_interactive) {
         fprintf(stderr, "faultline replay: found no --seed, expected the seed to replay\n");
     } else if (replay->against && !replay->html) {
         fprintf(stderr, "faultline replay: --compare requires --html\n");
@@ -812,12 +830,16 @@ int cmd_replay(struct cmd_line *line)
         replay->plan.options.paths = line->words;
         replay->plan.options.path_count = line->word_count;
         replay->plan.options.kind = CAMPAIGN_BOTH;
+        if (!replay->plan.options.has_seeds) {
+            replay->plan.options.has_seeds = true;
+            replay->plan.options.seed_first = replay->plan.options.seed_last = 1;
+        }
         replay->printer =
             (struct campaign_printer){.out = stdout, .has_colour = campaign_wants_colour(stdout)};
         replay->printer.is_short = !replay->is_loud && cmd_layout_is_short();
         replay->printer.is_replaying = true;
         if (cmd_plan_use_core(&replay->plan, "replay")) {
-            status = replay->plan.options.native ? replay_natively(replay) : replay_all(replay);
+            status = replay_any(replay);
         }
         status = cmd_inspect_close(status);
     }

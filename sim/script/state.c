@@ -398,19 +398,21 @@ static int write_code(lua_State *lua, const void *data, size_t size, void *conte
 }
 
 /* What sees the values in demands (sim/script/diagnostics/instrument.h), as a local of the whole file. */
-static const char watcher[] = "operand__";
+static const char watcher[] = SCRIPT_WATCHER;
 
 /* Put the function on top of the stack in place of itself, with demands watched: a
  * function inside of one that has the watcher. When that does not compile (a function may
  * have too many variables already), it stays. */
-static void watch_demands(lua_State *lua, const struct script_tree *tree, size_t from, const char *chunk)
+static void watch_demands(lua_State *lua, const struct script_source *source, size_t from, const char *chunk)
 {
+    const struct script_insertions more = {source->place_insertions, source->tree};
     static const char head[] = "local operand__, " SCRIPT_SPY " return function(...) ";
     static const char tail[] = "\nend";
     struct base_buffer watched = {0};
     base_buffer_init(&watched, &script_memory);
     memcpy(base_buffer_extend(&watched, sizeof head - 1), head, sizeof head - 1);
-    bool is_watched = tree && script_instrument(tree, from, watcher, true, &watched);
+    bool is_watched =
+        source->tree && script_instrument_with(source->tree, from, more.place ? &more : NULL, &watched);
     memcpy(base_buffer_extend(&watched, sizeof tail - 1), tail, sizeof tail - 1);
     if (is_watched) {
         bool is_good = luaL_loadbufferx(lua, (const char *)watched.data, watched.size, chunk, "t") == LUA_OK;
@@ -425,7 +427,7 @@ static void watch_demands(lua_State *lua, const struct script_tree *tree, size_t
 }
 
 /* A function that was compiled apart has its globals and the watcher from here. */
-static void give_upvalues(lua_State *lua)
+void script_source_bind(lua_State *lua)
 {
     const char *name = NULL;
     for (int i = 1; (name = lua_getupvalue(lua, -1, i)) != NULL; i++) {
@@ -457,10 +459,10 @@ void script_source_load(lua_State *lua, struct script_source *source)
         (void)lua_error(lua);
     }
     if (!is_compiled) {
-        watch_demands(lua, source->tree, skipped, chunk);
+        watch_demands(lua, source, skipped, chunk);
         (void)lua_dump(lua, write_code, &source->code, 0);
     }
-    give_upvalues(lua);
+    script_source_bind(lua);
     lua_remove(lua, -2);
 }
 

@@ -29,6 +29,10 @@ struct script_source {
     struct base_buffer text;
     struct base_buffer code; /* Compiled; empty before the first use. */
     struct script_tree *tree; /* sim/script/syntax/tree.h; NULL for a table, and if the text is not Lua. */
+    bool is_typed;            /* At the prompt; see sim/script/prompt/typed.h. */
+    /* May be NULL. It is given the tree; see struct script_insertions. */
+    void (*place_insertions)(const void *tree, void (*insert)(void *, size_t, bool, const char *),
+                             void *context);
 };
 
 /* What states of one file share: read and compiled once. */

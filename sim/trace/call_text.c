@@ -6,6 +6,7 @@
 #include "sim/base/private_values.h"
 #include "sim/base/text.h"
 #include "sim/check/utf8.h"
+#include "sim/trace/quoted_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -35,6 +36,13 @@ static void put_quoted(struct sim_text *line, struct base_bytes bytes, size_t ma
         shown++;
     }
     sim_text_add(line, "%s\"", at < bytes.size ? "…" : "");
+}
+
+void sim_quoted_text(struct base_bytes bytes, char out[SIM_CALL_TEXT])
+{
+    enum { SHOWN_MAX = 80 };
+    struct sim_text line = sim_text_in(out, SIM_CALL_TEXT);
+    put_quoted(&line, sim_value_shown(bytes), SHOWN_MAX);
 }
 
 static void put_operation(struct sim_text *line, const struct kv_op *op)
@@ -261,7 +269,7 @@ static void put_found(struct sim_text *line, const struct wire_request *request,
 {
     const struct kv_result *result = &response->result;
     bool is_plain = request->kind == WIRE_KV && request->op.kind != KV_TXN;
-    if (response->lease != 0) {
+    if (response->lease != 0 && request->kind != WIRE_BACKUP) {
         sim_text_add(line, ", lease %" PRIx64, (uint64_t)response->lease);
     } else if (request->kind == WIRE_KV && !is_plain && request->op.txn &&
                request->op.txn->compare_count > 0) {

@@ -108,6 +108,20 @@ struct sim_attempt {
     const struct wire_message *message;
 };
 
+enum sim_cause_kind {
+    SIM_CAUSE_NONE,     /* The event has happened while the script was waiting. */
+    SIM_CAUSE_DIRECT,   /* A statement has called the function that caused it. */
+    SIM_CAUSE_INDIRECT, /* A module or a built-in function has called that function for the script. */
+    SIM_CAUSE_WORKLOAD  /* A load has caused it, or a task that a module has spawned. */
+};
+
+/* What in the script has caused the event that sinks are taking. A reply has the cause of its request. */
+struct sim_cause {
+    enum sim_cause_kind kind;
+    uint32_t step; /* See sim/script/lines/lines.h; 0 if unknown. */
+    uint32_t line; /* That of the step, or else the line in which the script is waiting; 0 if unknown. */
+};
+
 struct sim_recorder {
     uint64_t digest[2];
     uint64_t count;
@@ -138,6 +152,7 @@ struct sim_recorder {
     void *trail;
     const void *detail;
     bool has_detailed_roles;
+    struct sim_cause cause; /* Stale for a detail. */
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

@@ -15,13 +15,13 @@ for spelling in stored inline; do
 done
 
 test_case "also after later requests, and beside a load"
-runs 1 'get "early" ← ok, not found' 'c:await_healthy() c:load { rate = 200 }
+runs 1 '^> .* get "early" ← ok, not found' 'c:await_healthy() c:load { rate = 200 }
     local cli = c:client()
     local found = cli:get("early")
     cli:get("unrelated")
     for i = 1, 20 do cli:put("late", i) sleep(100*ms) end
     expect(found)'
-lacks '"unrelated"'
+lacks '^> .*"unrelated"'
 
 test_case "a final read names the member that answered"
 echo 'local d = require "memory_driver"

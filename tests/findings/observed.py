@@ -45,8 +45,8 @@ class Base(unittest.TestCase):
 class Cases(Base):
     def test_a_cut_ends_when_it_is_repaired(self):
         (failure,) = self.failures("overlap.lua", "--seed", 1).values()
-        (row,) = [row for row in failure["events"] if "cut off" in row["what"]]
-        self.assertRegex(row["what"], rf"^m. is cut off \(until {row['time_ns'] // 10**6 / 1000 + 10:.3f}s\)$")
+        start, end = [row for row in failure["events"] if "cut off" in row["what"]]
+        self.assertEqual(("healed: " + start["what"], start["time_ns"] + 10**10), (end["what"], end["time_ns"]))
 
     def test_a_repeated_fault_keeps_its_start(self):
         path = self.write({"twice": "c:await_healthy() sleep(5 - now()) local m = c:leader()\n"
@@ -83,10 +83,10 @@ class Cases(Base):
             self.assertIn(f"exit status 4 after: {error}\n", done.stdout + done.stderr)
 
     def check_gap(self, text):
-        self.assertRegex(text, r"(?s) power off.* writes resume after")
+        self.assertRegex(text, r"(?s)power.off.* writes resume after")
         self.assertRegex(text, r"(?s) writes stop\n.* leads term .* writes resume after")
-        self.assertNotIn("note: record", text)
-        stop, resume, length = re.search(r"(?s)([\d.]+)s +world +writes stop.*?([\d.]+)s +world +writes resume after (\S+) s",
+        self.assertNotIn("note: record write_gap", text)
+        stop, resume, length = re.search(r"(?s)([\d.]+)s +writes stop.*?([\d.]+)s +writes resume after (\S+) s",
                                          text).groups()
         self.assertAlmostEqual(float(resume) - float(stop), float(length), delta=0.06)
         return float(length)
@@ -246,9 +246,27 @@ class Property(Base):
             self.assertLessEqual(facts_of(what), trace.state(row["time_ns"]) & trace.state(end_ns))
         return bool(end)
 
-    def test_each_time_and_state_agrees_with_the_trace(self):
-        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(80)}
+    def test_the_view_of_a_script_has_each_fault_of_the_trace_and_no_other(self):
+        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(30)}
         path = self.write(bodies, "cluster = { members = 4 },")
+        for name, failure in self.failures(path, "--seed", 1).items():
+            trace = Trace(self.call(1, "replay", path, "--scenario", name, "--seed", 1, "-v"))
+            rows = failure["events"][:-1]
+            with self.subTest(body=bodies[name]):
+                shown = {(row["time_ns"], member, row["what"]) for row in rows for member in row["member"].split()}
+                faults = {(time, member, what) for time, member, kind, what in trace.events
+                          if kind in ("crash", "power off", "restart", "pause", "resume", "fault")}
+                self.assertLessEqual(faults, shown)
+
+                of_links = [row for row in rows if row["member"] == "world" and not row["what"].startswith("note")]
+                starts = {row["time_ns"] for row in of_links if not row["what"].startswith("healed")}
+                ends = {row["time_ns"] for row in of_links if row["what"].startswith("healed")}
+                self.assertLessEqual({event[0] for event in trace.events if event[2] in ("cut", "hold")}, starts)
+                self.assertLessEqual(ends, {event[0] for event in trace.events if event[2] in ("heal", "release")})
+
+    def test_each_time_and_state_of_a_selection_agrees_with_the_trace(self):
+        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(80)}
+        path = self.write(bodies, "cluster = { members = 4 }, tags = { 'swarm' },")
         failures = self.failures(path, "--seed", 1)
         self.assertEqual(len(bodies), len(failures))
         end_count = 0

@@ -13,7 +13,7 @@ cc=$2
 state() {
     echo "scenario 'case' { run = function(c) local all = c:compose() local a, b = all.a, all.b sleep(1)
         $2 sleep(0.01) expect(false) end }" >case.lua
-    gives 1 " world  *now $1\$" run case.lua --compose compose.yaml --images fixed.tar --seed 1 --jobs 1
+    gives 1 "s  *now $1\$" run case.lua --compose compose.yaml --images fixed.tar --seed 1 --jobs 1
 }
 
 test_case "the last row has the faults of services"
@@ -24,7 +24,7 @@ state 'no fault is in effect' 'a:power_off() sleep(1) a:restart()'
 
 test_case "it has a member's name that does not resolve"
 echo "scenario 'case' { cluster = { members = 1 }, run = function(c) c:dns(c[1], false) expect(false) end }" >case.lua
-gives 1 ' world  *now name lookups of m1 fail or are slow$' run case.lua --server driver.lua --seed 1 --jobs 1
+gives 1 's  *now name lookups of m1 fail or are slow$' run case.lua --server driver.lua --seed 1 --jobs 1
 
 # The cost of a run is estimated from its simulated time, and this program is idle.
 test_case "explain stops at its budget, and tests the latest faults first"

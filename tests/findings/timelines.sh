@@ -22,7 +22,7 @@ has 'put "slow" = "v" ← ok, .* a late reply'
 
 test_case "a lost write appears with the crash that lost it"
 has 'put "k" = "lost" ← ok'
-has ' m1 m2 m3  *crashes'
+has ':crash() .* -- m1 m2 m3$'
 
 test_case "both reads of a returning value appear, and its write appears once"
 is "reads" 2 "$(grep -c 'get "flipping" ← ok, "unacknowledged"' out)"

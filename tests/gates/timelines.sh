@@ -5,9 +5,12 @@ set -eu
 # shellcheck source=tests/gates/common.sh
 . "$(dirname "$0")/common.sh"
 
+# write_fuzzer BODY: only a fuzzer's timeline is a selection.
+write_fuzzer() { echo "scenario 'case' { seeds = 1, tags = { 'swarm' }, run = function(c) $1 end }" >case.lua; }
+
 # The second application claims the lead, and the first works on. FAULTS run between their first lines.
 leaders() {
-    write_case "local leader
+    write_fuzzer "local leader
         local function start(script)
           local app = c:app { 'sh', '-c', script }
           app:on('^leads', function() leader = app end)
@@ -39,9 +42,9 @@ leaders "local fault = c:inject('slow', { on = first, factor = 3 }); sleep(2); f
 has '^ *1.600s  a2 .*(until 3.600s)'
 
 test_case "no member resumes without its pause"
-write_case 'local leader = c:await_leader()
+write_fuzzer 'local leader = c:await_leader()
     leader:pause(); sleep(0.2)
-    for i = 1, 12 do c:followers()[1]:clock { jump = i }; sleep(0.01) end
+    for i = 1, 25 do c:followers()[1]:clock { jump = i }; sleep(0.01) end
     leader:resume(); note("a"); sleep(0.001); expect(false)'
 gives 1 ' paused (resumed at' run case.lua
 

@@ -9,7 +9,7 @@ shows_failure() {
     has '^not judged: .*unsupported system call (userfaultfd).*emulation.s$'
     has '^unconfirmed failure: expect: case.lua:2: .*the answer is 42'
     has '^at 2\.[0-9]*s of simulated time'
-    has ' world  *note: about to check$'
+    has 'print("about to check")'
 }
 write_case 'c:exec({ "member", "unsupported" }, { on = c[1] }); sleep(2); print("about to check"); expect(41 == 42, "the answer is 42")'
 on_member 3 'not judged' run case.lua --db 1.db --json 1.json --junit 1.xml --html 1.html

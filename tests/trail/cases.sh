@@ -35,6 +35,7 @@ has 'acknowledges "purple"'
 lacks 'answers the read without'
 
 test_case "damage has its row, whichever faults begin at its instant or follow it"
+sed -i 's/run = function/tags = { "swarm" }, &/' damage.lua # Only a fuzzer's timeline is a selection.
 for damage in 'lie:power off' 'wipe:disk wiped' 'remove:loss of files'; do
     gives 1 "m1  *${damage#*:}" run damage.lua --server replica.lua --param "damage=${damage%:*}" --seed 1 --jobs 1
     lacks 'wiped (until\|state" (until'
@@ -91,6 +92,9 @@ gives 1 'm1  *truncates /data/state, its last copy found of "[a-p]\{8\}' run los
 
 test_case "a hold of messages has its start and its release"
 sed 's/always(.*/expect(false)/' old-votes.lua >held.lua
+gives 1 '  hold of some MsgVoteResp from m. to m.$' run held.lua --seed 1
+has ' votes:undo()$'
+sed -i 's/run = function/tags = { "swarm" }, &/' held.lua
 gives 1 'world  *hold of some MsgVoteResp from m. to m. (until' run held.lua --seed 1
 has 'world  *hold of some MsgVoteResp from m. to m. ends'
 

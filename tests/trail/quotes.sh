@@ -14,7 +14,7 @@ cp plain.lua unreadable
 sed 's/\*\*fields)).encode()/&[::-1]/; s/udp.recv([^)]*)/&[::-1]/' raft.py >unreadable/raft.py
 chmod +x unreadable/raft.py
 gives 1 'log: .*append rejected by.* ([0-9]* times' run behind.lua --server unreadable/plain.lua --server-args short_memory
-is "rows with that line" 1 "$(grep -c '  log: append rejected' out)"
+is "rows with that line" 1 "$(grep -c ' m. log: append rejected' out)"
 is "last messages" 2 "$(grep -c 'last message from m' out)"
 lacks 'note: audit\|stacks at the end\|log: .*became leader'
 
@@ -65,6 +65,6 @@ lacks 'draw it'
 
 test_case "shrink shows its result's timeline, and the command for the original seed"
 gives 1 'After the fix, rerun the original seed' shrink first.lua --seed 1 --jobs 1 -o small.lua
-has 'world  *m. is cut off'
+has 'c:isolate(.*)  -- m.$'
 has 'faultline replay first.lua --seed 1'
 finish

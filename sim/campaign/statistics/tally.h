@@ -83,8 +83,9 @@ enum campaign_row_kind {
     CAMPAIGN_ROW_UNTYPED, /* Results files store only a row's text; see campaign_row_kind_of. */
     CAMPAIGN_ROW_EVENT,
     CAMPAIGN_ROW_FAULT,
-    CAMPAIGN_ROW_LEADER, /* A member begins to lead. */
-    CAMPAIGN_ROW_STATE   /* The last row, which is no event. It repeats the number of the row before. */
+    CAMPAIGN_ROW_LEADER,   /* A member begins to lead. */
+    CAMPAIGN_ROW_STATE,    /* The last row, which is no event. It repeats the number of the row before. */
+    CAMPAIGN_ROW_STATEMENT /* Of the script, and so no event either. It has the number of the next one. */
 };
 
 /* A row of the table a failure is shown with. */
@@ -96,6 +97,11 @@ struct campaign_event {
     char *text;
     enum campaign_row_kind kind;
     uint8_t rank; /* Deprecated: always 0. */
+    uint32_t
+        line; /* In the script's view: of the statement, or of the one that has caused the event; else 0. */
+    uint8_t depth;    /* Of a statement: how many others have called it. */
+    bool is_marked;   /* It is part of the witness, or the failing statement. */
+    bool is_restated; /* Its statement's row says all of it. */
 };
 
 enum campaign_failure_kind {

@@ -6,7 +6,6 @@
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/moments.h"
-#include "sim/campaign/timeline/replies.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
@@ -23,6 +22,16 @@ static bool knows_faults(const struct campaign_story *timeline)
     return timeline->account && timeline->account->has_all_faults;
 }
 
+bool campaign_account_has_few_faults(const struct campaign_story *timeline)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; knows_faults(timeline) && slot < timeline->account->period_count; slot++) {
+        const struct sim_fault_span *period = &timeline->account->periods[slot];
+        count += period->from_ns > 0 && period->from_ns <= timeline->until_ns;
+    }
+    return knows_faults(timeline) && count <= CAMPAIGN_FEW_FAULTS;
+}
+
 static bool is_open_at(const struct sim_fault_span *period, uint64_t time_ns)
 {
     return period->from_ns <= time_ns && time_ns < period->to_ns;
@@ -30,14 +39,14 @@ static bool is_open_at(const struct sim_fault_span *period, uint64_t time_ns)
 
 /* --- rows --- */
 
-static bool is_event_of_link(enum sim_event_kind kind)
+bool campaign_is_event_of_link(enum sim_event_kind kind)
 {
     return kind == SIM_EVENT_CUT || kind == SIM_EVENT_HEAL || kind == SIM_EVENT_HOLD ||
            kind == SIM_EVENT_RELEASE;
 }
 
 /* A blocked port has an event that names the port, which says more. */
-static bool has_own_row(const struct sim_fault_span *period)
+bool campaign_period_is_of_links(const struct sim_fault_span *period)
 {
     enum sim_fault_undo undo = sim_fault_row(period->kind)->undo;
     return undo == SIM_UNDO_RELEASE || (undo == SIM_UNDO_HEAL && period->kind != SIM_KIND_PORT_CUT);
@@ -92,8 +101,8 @@ static int compare_rows(const void *a, const void *b)
         return left->event.number < right->event.number ? -1 : 1;
     }
     /* A fault of links that were cut already has no event, and so has the number of the next. */
-    bool is_left_own = left->period && has_own_row(left->period);
-    bool is_right_own = right->period && has_own_row(right->period);
+    bool is_left_own = left->period && campaign_period_is_of_links(left->period);
+    bool is_right_own = right->period && campaign_period_is_of_links(right->period);
     if (is_left_own && is_right_own) {
         return (left->period > right->period) - (left->period < right->period);
     }
@@ -199,7 +208,7 @@ static size_t mark_bearings(const struct campaign_story *timeline, const struct 
         }
 
         bool needs_row = !has_row && bearing != CAMPAIGN_OUTSIDE_WITNESS;
-        if (sim_fault_row(period->kind)->damages) {
+        if (sim_fault_row(period->kind)->damages || campaign_account_has_few_faults(timeline)) {
             needs_row = !is_announced(rows, count, period);
         }
         if (needs_row && period->from_ns > 0) {
@@ -222,14 +231,14 @@ static void apply_periods(struct campaign_story *timeline)
     size_t count = 0;
     for (uint32_t slot = 0; slot < account->period_count; slot++) {
         const struct sim_fault_span *period = &account->periods[slot];
-        if (has_own_row(period) && period->from_ns <= timeline->until_ns) {
+        if (campaign_period_is_of_links(period) && period->from_ns <= timeline->until_ns) {
             rows[count++] = row_of(period);
         }
     }
 
     const size_t own_count = count;
     for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {
-        if (is_event_of_link(kept->event.kind)) {
+        if (campaign_is_event_of_link(kept->event.kind)) {
             pass_trigger(kept, rows, own_count);
             free(kept->trigger);
             free(kept->text);
@@ -279,27 +288,39 @@ bool campaign_account_has_gap(const struct campaign_story *timeline)
            gap->to_ns <= timeline->until_ns;
 }
 
-/* A measurement fails long after its gap, and its last events are only the notes of its figures. */
-static void mark_gap(struct campaign_story *timeline)
+const struct script_request *campaign_account_asserted(const struct campaign_story *timeline,
+                                                       const struct campaign_kept *row)
 {
-    const struct script_landmarks *landmarks = &timeline->account->landmarks;
-    const struct script_write_gap *gap = &landmarks->write_gap;
-    uint64_t from_ns = gap->fault_ns < gap->from_ns ? gap->fault_ns : gap->from_ns;
-    size_t count = 0;
-    for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {
-        const struct sim_event *event = &kept->event;
-        if (event->kind == SIM_EVENT_NOTE && event->machine == 0 &&
-            event->number >= landmarks->figures_first && event->number <= landmarks->figures_last) {
-            free(kept->text);
-            continue;
-        }
-
-        bool is_fault = kept->reason == CAMPAIGN_OF_FAULT && event->kind != SIM_EVENT_DISK_LOST;
-        bool is_inside = event->time_ns >= from_ns && event->time_ns <= gap->to_ns;
-        kept->is_landmark |= is_inside && (is_fault || kept->reason == CAMPAIGN_OF_LEADER);
-        timeline->kept[count++] = *kept;
+    if (!timeline->account || timeline->judge != CHECK_EXPECT || timeline->has_held ||
+        row->event.kind != SIM_EVENT_RETURN) {
+        return NULL;
     }
-    timeline->kept_count = count;
+
+    const struct script_landmarks *landmarks = &timeline->account->landmarks;
+    for (uint32_t slot = 0; slot < landmarks->request_count; slot++) {
+        const struct script_request *request = &landmarks->requests[slot];
+        if (request->is_asserted && request->client == row->event.machine &&
+            request->sent_ns == row->sent_ns) {
+            return request;
+        }
+    }
+    return NULL;
+}
+
+static void mark_asserted(struct campaign_story *timeline)
+{
+    for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {
+        kept->is_landmark |= campaign_account_asserted(timeline, kept) != NULL;
+    }
+}
+
+void campaign_trigger_print(const struct campaign_kept *row, FILE *out)
+{
+    if (row->trigger) {
+        char name[CAMPAIGN_NAME_MAX];
+        campaign_names_machine(row->trigger_member, name);
+        fprintf(out, ", triggered by \"%.120s\" on %s", row->trigger, name);
+    }
 }
 
 void campaign_account_apply(struct campaign_story *timeline)
@@ -307,14 +328,11 @@ void campaign_account_apply(struct campaign_story *timeline)
     if (timeline->account && timeline->judge == CHECK_EXPECT) {
         mark_matches(timeline);
         mark_revocations(timeline);
-        campaign_replies_mark_asserted(timeline);
+        mark_asserted(timeline);
     }
     if (knows_faults(timeline)) {
         apply_periods(timeline);
         campaign_holds_summarize(timeline);
-    }
-    if (campaign_account_has_gap(timeline)) {
-        mark_gap(timeline);
     }
 }
 
@@ -528,7 +546,9 @@ char *campaign_account_state(const struct campaign_story *timeline, const struct
     put_exits(timeline, &clauses);
     if (knows_faults(timeline)) {
         put_faults(timeline, &clauses);
-        put_omitted(timeline, rows, row_count, &clauses);
+        if (rows) {
+            put_omitted(timeline, rows, row_count, &clauses);
+        }
     } else {
         fputs("the faults in effect are unknown, since the run had too many to record",
               next_clause(&clauses));

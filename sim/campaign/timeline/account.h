@@ -10,12 +10,26 @@
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/script/run/account.h"
 
+/* A selected timeline shows all faults of a run that has no more than this. */
+enum { CAMPAIGN_FEW_FAULTS = 20 };
+bool campaign_account_has_few_faults(const struct campaign_story *timeline);
+
 /* Call it once, after the run. It replaces the kept events of cuts and holds with a row for each fault, gives the other
  * faults their periods, and marks the landmarks and the faults during the witness. */
 void campaign_account_apply(struct campaign_story *timeline);
+/* The record's periods replace these events, */
+bool campaign_is_event_of_link(enum sim_event_kind kind);
+/* which are those of these periods. */
+bool campaign_period_is_of_links(const struct sim_fault_span *period);
+/* Prints the injection point of a triggered fault, as a suffix of its row. */
+void campaign_trigger_print(const struct campaign_kept *row, FILE *out);
+/* Returns NULL unless the row is a reply that the failed assertion may be about. */
+const struct script_request *campaign_account_asserted(const struct campaign_story *timeline,
+                                                       const struct campaign_kept *row);
 /* Is the row's fault still in effect at the timeline's end? */
 bool campaign_account_is_in_effect(const struct campaign_story *timeline, const struct campaign_kept *row);
-/* The text that follows these rows, for free(): "now m3 leads term 4; m2 is cut off; 2 earlier faults are not shown". */
+/* The text that follows these rows, for free(): "now m3 leads term 4; m2 is cut off; 2 earlier faults are not shown".
+ * `rows` is NULL if they show all faults. */
 char *campaign_account_state(const struct campaign_story *timeline, const struct campaign_event *rows,
                              size_t row_count);
 

@@ -9,6 +9,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -23,7 +24,6 @@
 #include <stdlib.h>
 
 enum {
-    SUFFIX_MAX = 256, /* What a row adds to its event's text. */
     MACHINES_MAX = 8, /* Named per row; the rest are counted. */
     BACK = 400,       /* How many rows to search back when merging. */
     NEAR = 9,         /* More distant rows only pad a short timeline. */
@@ -494,7 +494,7 @@ static void step_to_the_rest(struct walk *walk)
     uint32_t printed = 0;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
-        if (row->kept->reason == CAMPAIGN_OF_JUDGE && row->kept->event.kind != SIM_EVENT_LEASE_GIVEN_UP) {
+        if (row->kept->reason == CAMPAIGN_OF_JUDGE) {
             lower_distance(row, observed);
             observed += 2;
         } else if (row->kept->reason == CAMPAIGN_OF_NOTE && sim_is_app_number(row->kept->event.machine)) {
@@ -620,18 +620,33 @@ static bool loses_ignored_syncs(const struct walk *walk, const struct row *row)
     return false;
 }
 
-/* Damage to data and a holder's giving up act long afterwards, so their distance says nothing. Returns how many rows
- * they need. */
+/* Damage to data acts long afterwards, so its distance says nothing. Returns how many rows it needs. */
 static size_t step_to_lasting_causes(struct walk *walk)
 {
     size_t count = 0;
     uint64_t shown = 0;
     for (size_t i = walk->count; i > 0 && count < CAMPAIGN_LASTING_ROWS; i--) {
         const struct campaign_kept *kept = walk->rows[i - 1].kept;
-        if (kept->event.kind == SIM_EVENT_LEASE_GIVEN_UP || is_last_loss(walk, &kept->event, &shown) ||
-            loses_ignored_syncs(walk, &walk->rows[i - 1]) ||
+        if (is_last_loss(walk, &kept->event, &shown) || loses_ignored_syncs(walk, &walk->rows[i - 1]) ||
             (kept->period && sim_fault_row(kept->period->kind)->damages)) {
             walk->rows[i - 1].distance = 0;
+            count++;
+        }
+    }
+    return count;
+}
+
+/* Returns how many rows the faults need, if the run has so few that none is left out. */
+static size_t step_to_all_faults(struct walk *walk)
+{
+    if (!campaign_account_has_few_faults(walk->timeline)) {
+        return 0;
+    }
+
+    size_t count = 0;
+    for (struct row *row = walk->rows; row < walk->rows + walk->count; row++) {
+        if (row->kept->period && row->distance > 0 && count < CAMPAIGN_ALL_FAULT_ROWS) {
+            row->distance = 0;
             count++;
         }
     }
@@ -731,31 +746,24 @@ static void name_machines(struct row *row, char out[CAMPAIGN_NAME_MAX])
 static struct campaign_event event_of_row(struct row *row)
 {
     const struct campaign_kept *kept = row->kept;
-    size_t size = strlen(kept->text) + SUFFIX_MAX;
-    char *text = campaign_alloc(size);
-    size_t used = (size_t)snprintf(text, size, "%s", kept->text);
+    struct campaign_text_stream text;
+    fputs(kept->text, campaign_text_open(&text));
     if (kept->more > 0) {
-        used += (size_t)snprintf(text + used, size - used, ", and %" PRIu32 " more", kept->more);
+        fprintf(text.out, ", and %" PRIu32 " more", kept->more);
     } else if (kept->event.kind == SIM_EVENT_INVOKE) {
-        used += (size_t)snprintf(text + used, size - used, ": in flight");
+        fputs(": in flight", text.out);
     } else if (row->times > 1) {
-        used += (size_t)snprintf(text + used, size - used, " (%" PRIu32 " times)", row->times);
+        fprintf(text.out, " (%" PRIu32 " times)", row->times);
     }
-    if (kept->trigger) {
-        char name[16];
-        campaign_names_machine(kept->trigger_member, name);
-        used += (size_t)snprintf(text + used, size - used, ", triggered by \"%.120s\" on %s", kept->trigger,
-                                 name);
-    }
-    assert(used < size);
+    campaign_trigger_print(kept, text.out);
     if (row->end_words) {
-        (void)snprintf(text + used, size - used, " (%s %" PRIu64 ".%03" PRIu64 "s)", row->end_words,
-                       row->end_ns / 1000000000, row->end_ns / 1000000 % 1000);
+        fprintf(text.out, " (%s %" PRIu64 ".%03" PRIu64 "s)", row->end_words, row->end_ns / 1000000000,
+                row->end_ns / 1000000 % 1000);
     }
     struct campaign_event event = {.time_ns = row->kept->event.time_ns,
                                    .number = row->kept->event.number,
                                    .machine = row->kept->event.machine,
-                                   .text = text,
+                                   .text = campaign_text_close(&text),
                                    .kind = campaign_row_kind_of_event(&kept->event)};
     name_machines(row, event.member);
     return event;
@@ -869,7 +877,8 @@ static bool is_replaced_by_trail(const struct campaign_story *timeline, const st
     }
 
     bool is_first_configuration = kept->event.kind == SIM_EVENT_CONFIGURATION && kept->event.time_ns == 0;
-    bool is_delay = kept->period && kept->period->kind == SIM_KIND_LOCK_HOLD;
+    bool is_delay = kept->period && kept->period->kind == SIM_KIND_LOCK_HOLD &&
+                    !campaign_account_has_few_faults(timeline);
     return is_first_configuration || (is_delay && kept->bearing != CAMPAIGN_AT_WITNESS);
 }
 
@@ -879,8 +888,10 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     size_t all = timeline->kept_count + timeline->open_count;
     struct walk walk = {.timeline = timeline, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
     for (size_t i = 0; i < timeline->kept_count; i++) {
-        if (!is_replaced_by_trail(timeline, &timeline->kept[i])) {
-            add(&walk, &timeline->kept[i]);
+        const struct campaign_kept *kept = &timeline->kept[i];
+        bool is_candidate = kept->reason != CAMPAIGN_OF_SCRIPT || kept->is_landmark;
+        if (is_candidate && !is_replaced_by_trail(timeline, kept)) {
+            add(&walk, kept);
         }
     }
     step_to_object(&walk);
@@ -914,6 +925,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
 
     size_t extra_count = step_to_suspects(&walk);
     extra_count += step_to_lasting_causes(&walk);
+    extra_count += step_to_all_faults(&walk);
     size_t chosen = rank_rows(&walk, CAMPAIGN_STORY_ROWS - 1 + extra_count);
     capacity = chosen + CAMPAIGN_SPLIT_ROWS < capacity ? chosen + CAMPAIGN_SPLIT_ROWS : capacity;
     show_starts(&walk, chosen);

@@ -8,4 +8,8 @@
 /* If there are many holds, the longest stands for all. The rows must have their periods. */
 void campaign_holds_summarize(struct campaign_story *timeline);
 
+enum { CAMPAIGN_SEPARATE_HOLDS_MAX = 3 };
+/* The text of that one row. Takes the text of the longest hold. */
+char *campaign_holds_text(size_t count, uint64_t first_ns, char *take_longest);
+
 #endif

@@ -4,9 +4,10 @@
 #include "sim/base/console.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
+#include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
-#include "sim/campaign/text.h"
+#include "sim/campaign/timeline/script/print.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -124,6 +125,11 @@ uint32_t campaign_events_digits(const struct campaign_event *events, size_t coun
 
 void campaign_events_print(const struct campaign_event *events, size_t count, size_t limit, FILE *out)
 {
+    if (campaign_rows_are_view(events, count)) {
+        campaign_view_print(events, count, out);
+        return;
+    }
+
     size_t first = count > limit ? count - limit : 0;
     uint32_t digits = campaign_events_digits(events + first, count - first);
     int width = 7;

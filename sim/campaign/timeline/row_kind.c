@@ -35,6 +35,12 @@ static enum campaign_row_kind kind_of_stored(const struct campaign_event *row)
     return sim_starts_with(row->text, "leads") ? CAMPAIGN_ROW_LEADER : CAMPAIGN_ROW_EVENT;
 }
 
+bool campaign_row_is_event(const struct campaign_event *row)
+{
+    enum campaign_row_kind kind = campaign_row_kind_of(row);
+    return kind != CAMPAIGN_ROW_STATE && kind != CAMPAIGN_ROW_STATEMENT;
+}
+
 enum campaign_row_kind campaign_row_kind_of(const struct campaign_event *row)
 {
     return row->kind != CAMPAIGN_ROW_UNTYPED ? row->kind : kind_of_stored(row);

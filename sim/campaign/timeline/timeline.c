@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/timeline.h"
 
+#include "sim/base/bulk_hash.h"
 #include "sim/base/error_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
-#include "sim/campaign/timeline/account.h"
+#include "sim/campaign/timeline/assembly.h"
 #include "sim/campaign/timeline/calls.h"
-#include "sim/campaign/timeline/causes.h"
-#include "sim/campaign/timeline/cited_restart.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/campaign/timeline/replies.h"
+#include "sim/campaign/timeline/removals.h"
+#include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
@@ -25,12 +25,14 @@
 #include <stdlib.h>
 
 /* At KEPT_MAX events the older half is dropped, except faults that are still in effect and the first
- * LOSSES_MAX crashes within the witness. */
+ * LOSSES_MAX crashes within the witness. The script's effects stay too, and else its faults, unless they are too many. */
 enum {
     TEXT_MAX = 512,
     LINKS_SIZE = 60,
     LOSS_SIZE = 200,
     KEPT_MAX = 1 << 15,
+    EFFECTS_MAX = KEPT_MAX / 2,
+    FAULTS_MAX = 1024,
     LOSSES_MAX = 256,
     OPEN_MAX = 64
 };
@@ -68,19 +70,34 @@ static void join(struct campaign_kept *row, const struct sim_event *event)
 
 static void forget_older_half(struct campaign_story *timeline)
 {
+    assert(timeline->kept && timeline->standing);
+    size_t effect_count = 0;
+    size_t fault_count = 0;
+    for (size_t i = 0; i < timeline->kept_count; i++) {
+        effect_count += campaign_is_effect(&timeline->kept[i]);
+        fault_count += timeline->kept[i].reason == CAMPAIGN_OF_FAULT;
+    }
+    timeline->has_lost_effects |= effect_count > EFFECTS_MAX;
+
     size_t left = 0;
     size_t loss_count = 0;
+    size_t droppable_count = timeline->kept_count / 2;
     uint64_t since = campaign_witness_span(timeline->witness).first;
-    assert(timeline->kept && timeline->standing);
+    if (!timeline->has_lost_effects) {
+        droppable_count = (timeline->kept_count - effect_count) / 2;
+    }
     for (size_t i = 0; i < timeline->kept_count; i++) {
         struct campaign_kept *row = &timeline->kept[i];
         bool is_loss = row->event.number >= since && loss_count < LOSSES_MAX &&
                        (row->event.kind == SIM_EVENT_CRASH || row->event.kind == SIM_EVENT_POWER_OFF);
         loss_count += is_loss;
-        if (i >= timeline->kept_count / 2 || is_loss ||
+        bool is_needed = is_loss || (!timeline->has_lost_effects && campaign_is_effect(row)) ||
+                         (row->reason == CAMPAIGN_OF_FAULT && fault_count <= FAULTS_MAX);
+        if (droppable_count == 0 || is_needed ||
             campaign_standing_is_in_force(timeline->standing, row->event.number)) {
             timeline->kept[left++] = *row;
         } else {
+            droppable_count--;
             free(row->trigger);
             free(row->text);
         }
@@ -119,7 +136,12 @@ static struct campaign_kept *add_row(struct campaign_story *timeline, enum campa
         free(take_text);
         return last;
     }
-    if (is_same && is_of_links(event->kind) && strcmp(change_in(last->text), change_in(take_text)) == 0) {
+    struct sim_cause cause = {0};
+    if (recorder && !sim_event_is_detail(event->kind)) {
+        cause = recorder->cause;
+    }
+    if (is_same && is_of_links(event->kind) && last->cause.step == cause.step &&
+        strcmp(change_in(last->text), change_in(take_text)) == 0) {
         join(last, event);
         free(take_text);
         return last;
@@ -129,7 +151,7 @@ static struct campaign_kept *add_row(struct campaign_story *timeline, enum campa
     }
     assert(timeline->kept);
     struct campaign_kept *row = &timeline->kept[timeline->kept_count++];
-    *row = (struct campaign_kept){.event = *event, .reason = reason, .text = take_text};
+    *row = (struct campaign_kept){.event = *event, .reason = reason, .text = take_text, .cause = cause};
     row->event.text = (struct base_bytes){0};
     return row;
 }
@@ -235,6 +257,37 @@ static bool end_open(struct campaign_story *timeline, const struct sim_event *ev
     return false;
 }
 
+/* Loops fold the calls that have the same kind and outcome. */
+static void describe_call(struct campaign_kept *row, const struct sim_recorder *recorder, const char *request)
+{
+    const struct wire_response *answer = recorder->answer;
+    bool is_kv = recorder->asked->kind == WIRE_KV;
+    const uint64_t shape[] = {recorder->asked->kind,    is_kv ? recorder->asked->op.kind : 0,
+                              answer->status,           row->event.fields[2],
+                              answer->result.count > 0, answer->result.succeeded};
+    row->shape = sim_bulk_hash(0, (struct base_bytes){(const uint8_t *)shape, sizeof shape});
+
+    char timeless[SIM_CALL_TEXT];
+    sim_answer_text(recorder->asked, answer, row->event.fields[2] != 0, 0, timeless);
+    row->content =
+        sim_bulk_hash(sim_bulk_hash(answer->member_id, base_bytes_of(request)), base_bytes_of(timeless));
+    row->sent_ns = row->event.time_ns - recorder->took_ns;
+}
+
+/* A fuzzer has no view, but an assertion may be about its request. */
+static bool is_of_script(const struct campaign_story *timeline, const struct sim_recorder *recorder)
+{
+    bool is_requested =
+        recorder->cause.kind == SIM_CAUSE_DIRECT || recorder->cause.kind == SIM_CAUSE_INDIRECT;
+    return is_requested &&
+           (recorder->cause.step != 0 || (timeline->judge == CHECK_EXPECT && !timeline->has_held));
+}
+
+static bool is_anomaly(enum check_judge checker)
+{
+    return checker == CHECK_ISOLATION || checker == CHECK_LOG;
+}
+
 /* A request and its response form one row, at the time of the response. */
 static void end_call(struct campaign_story *timeline, const struct sim_event *event,
                      const struct sim_recorder *recorder)
@@ -252,8 +305,11 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     } else if (!is_open && recorder->answer->status == BASE_OK) {
         is_wanted = false;
     }
-    bool may_be_asserted = timeline->judge == CHECK_EXPECT;
-    if (!is_wanted && !may_be_asserted && !campaign_witness_overlaps(timeline->witness, recorder, event)) {
+    is_wanted &=
+        !is_anomaly(timeline->judge); /* Other calls would only distract from those of the witness. */
+    bool is_witnessed =
+        !is_anomaly(timeline->judge) && campaign_witness_overlaps(timeline->witness, recorder, event);
+    if (!is_wanted && !is_of_script(timeline, recorder) && !is_witnessed) {
         return;
     }
     sim_call_text(recorder->asked, call);
@@ -272,12 +328,13 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     } else if (recorder->asked->kind == WIRE_KV && recorder->asked->op.kind == KV_RANGE) {
         (void)campaign_call_add_source(timeline, event, text, sizeof text);
     }
-    campaign_witness_learn_call(timeline->witness, recorder, event, text, source_at);
-    if (may_be_asserted) {
-        campaign_replies_add(timeline, event, text);
+    if (is_witnessed) {
+        campaign_witness_learn_call(timeline->witness, recorder, event, text, source_at);
     }
-    if (is_wanted) {
-        keep(timeline, reason, event, text)->suspicion = suspicion;
+    if (is_wanted || is_of_script(timeline, recorder)) {
+        struct campaign_kept *row = keep(timeline, is_wanted ? reason : CAMPAIGN_OF_SCRIPT, event, text);
+        row->suspicion = is_wanted ? suspicion : 0;
+        describe_call(row, recorder, call);
     }
 }
 
@@ -355,16 +412,6 @@ static void remember_message(const struct campaign_story *timeline, struct campa
     if (campaign_subject_has(&timeline->subject.machines, event->machine)) {
         last->event = *event; /* Usually overwritten, so it is formatted only at the end. */
         last->event.text = (struct base_bytes){0};
-    }
-}
-
-static void format_message(const struct campaign_story *timeline, struct campaign_kept *last)
-{
-    char text[TEXT_MAX];
-    if (last->event.number > 0 && !last->text) {
-        campaign_names_text(&timeline->names, NULL, &last->event, text, sizeof text);
-        last->reason = CAMPAIGN_OF_OBJECT;
-        last->text = campaign_text_copy(text);
     }
 }
 
@@ -451,25 +498,6 @@ static bool is_last_output(const struct campaign_story *timeline, const struct s
            campaign_subject_has(&timeline->subject.machines, event->machine);
 }
 
-/* Moves the log lines between the `count` rows, in order. Returns the new count. */
-static size_t merge_log(struct campaign_story *timeline, struct campaign_event *rows, size_t count)
-{
-    size_t total = count + timeline->log_count;
-    for (size_t slot = total; timeline->log_count > 0; slot--) {
-        bool is_row = count > 0 && rows[count - 1].number > timeline->log[timeline->log_count - 1].number;
-        rows[slot - 1] = is_row ? rows[--count] : timeline->log[--timeline->log_count];
-    }
-    return total;
-}
-
-static bool concerns_lease(const struct campaign_story *timeline, uint64_t lease)
-{
-    if (timeline->subject.leases.count > 0) {
-        return campaign_subject_has(&timeline->subject.leases, lease);
-    }
-    return (timeline->groups & CAMPAIGN_LEASES) != 0;
-}
-
 /* Says who proposed a revocation, in what role, and whether a newer leader existed. */
 static void keep_revocation(struct campaign_story *timeline, const struct sim_event *event)
 {
@@ -477,12 +505,15 @@ static void keep_revocation(struct campaign_story *timeline, const struct sim_ev
     bool is_named = campaign_subject_is_of(&timeline->subject, event);
     uint64_t term = standing->members[event->machine].term;
     char text[TEXT_MAX];
+    campaign_names_text(&timeline->names, timeline->sink.recorder, event, text, sizeof text / 2);
+    campaign_removals_learn_lease_end(timeline->removals, event, text);
     if (!is_named && (timeline->subject.leases.count > 0 || !(timeline->groups & CAMPAIGN_LEASES))) {
+        keep(timeline, CAMPAIGN_OF_SCRIPT, event, text);
         return;
     }
-    campaign_names_text(&timeline->names, timeline->sink.recorder, event, text, sizeof text / 2);
     size_t used = strlen(text);
-    if (event->kind == SIM_EVENT_EXPIRE) {
+    bool is_routine = timeline->judge == CHECK_EXPECT && standing->members[event->machine].is_leader;
+    if (event->kind == SIM_EVENT_EXPIRE && !is_routine) {
         used +=
             (size_t)snprintf(text + used, sizeof text - used,
                              ": proposes to revoke it as %s in term %" PRIu64,
@@ -498,9 +529,28 @@ static void keep_revocation(struct campaign_story *timeline, const struct sim_ev
     keep(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_JUDGE, event, text);
 }
 
-static bool is_anomaly(enum check_judge checker)
+/* A member that restarts applies its log again. */
+static bool is_applied_again(const struct campaign_story *timeline, const struct sim_event *event,
+                             const char *text)
 {
-    return checker == CHECK_ISOLATION || checker == CHECK_LOG;
+    for (size_t i = timeline->kept_count; i > 0; i--) {
+        const struct campaign_kept *row = &timeline->kept[i - 1];
+        bool is_own = row->event.kind == SIM_EVENT_APPLY && row->event.machine == event->machine;
+        if (is_own && row->event.fields[0] <= event->fields[0]) {
+            return row->event.fields[0] == event->fields[0] && strcmp(row->text, text) == 0;
+        }
+    }
+    return false;
+}
+
+static void keep_object(struct campaign_story *timeline, const struct sim_event *event)
+{
+    char *text = campaign_names_whole_text(&timeline->names, timeline->sink.recorder, event, TEXT_MAX);
+    if (event->kind == SIM_EVENT_APPLY && is_applied_again(timeline, event, text)) {
+        free(text);
+    } else {
+        (void)add_row(timeline, CAMPAIGN_OF_OBJECT, event, text);
+    }
 }
 
 static void take(void *context, const struct sim_event *event)
@@ -509,6 +559,7 @@ static void take(void *context, const struct sim_event *event)
     const struct sim_recorder *recorder = timeline->sink.recorder;
     sim_details_ask(&timeline->sink, timeline->trail);
     campaign_names_learn(&timeline->names, event);
+    timeline->event_count += !sim_event_is_detail(event->kind);
     bool is_void = recorder && recorder->words && strcmp(recorder->words, SIM_DISK_UNCHANGED) == 0;
     if (event->time_ns > timeline->until_ns || is_void) {
         return;
@@ -516,8 +567,9 @@ static void take(void *context, const struct sim_event *event)
     if (event->kind == SIM_EVENT_NAME_LOST) {
         keep_lost_name(timeline, event);
     }
-    if (event->kind == SIM_EVENT_LEASE_GIVEN_UP && concerns_lease(timeline, event->fields[0])) {
-        (void)add_row(timeline, CAMPAIGN_OF_JUDGE, event,
+    if (event->kind == SIM_EVENT_LEASE_GIVEN_UP) {
+        bool is_named = campaign_subject_has(&timeline->subject.leases, event->fields[0]);
+        (void)add_row(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_SCRIPT, event,
                       campaign_names_whole_text(&timeline->names, NULL, event, TEXT_MAX));
     }
     if (sim_event_is_detail(event->kind)) {
@@ -533,13 +585,14 @@ static void take(void *context, const struct sim_event *event)
         timeline->fatal_count = 0; /* The error was the previous process's. */
     }
     bool is_call = event->kind == SIM_EVENT_INVOKE || event->kind == SIM_EVENT_RETURN;
-    if (event->kind == SIM_EVENT_ANOMALY || (is_anomaly(timeline->judge) && is_call)) {
-        return; /* Other calls would only distract from those of the witness. */
+    if (event->kind == SIM_EVENT_ANOMALY) {
+        return;
     }
     if (is_call) {
         if (recorder && recorder->answer) {
+            campaign_removals_learn_call(timeline->removals, recorder, event);
             end_call(timeline, event, recorder);
-        } else if (recorder && recorder->asked) {
+        } else if (recorder && recorder->asked && !is_anomaly(timeline->judge)) {
             begin_call(timeline, event, recorder->asked);
         }
         return;
@@ -573,13 +626,15 @@ static void take(void *context, const struct sim_event *event)
     } else if (campaign_subject_is_of(&timeline->subject, event) || commits_entry(timeline, event) ||
                (recorder && recorder->words && event->kind == SIM_EVENT_APPLY &&
                 campaign_subject_is_said(&timeline->subject, recorder->words))) {
-        keep(timeline, CAMPAIGN_OF_OBJECT, event, NULL);
+        keep_object(timeline, event);
     } else if (event->kind == SIM_EVENT_NOTE) {
         keep(timeline, CAMPAIGN_OF_NOTE, event, NULL);
     } else if (campaign_group_of(event->kind) == CAMPAIGN_FAULTS && event->kind != SIM_EVENT_WORLD) {
         keep_fault(timeline, event);
     } else if (concerns_checker(timeline, event)) {
         keep(timeline, CAMPAIGN_OF_JUDGE, event, NULL);
+    } else if (event->kind == SIM_EVENT_START) {
+        keep(timeline, CAMPAIGN_OF_SCRIPT, event, NULL);
     }
     campaign_standing_learn(timeline->standing, event);
 }
@@ -595,6 +650,7 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->standing = campaign_alloc(sizeof *timeline->standing);
     timeline->commits = campaign_commits_new();
     timeline->calls = campaign_calls_new();
+    timeline->removals = campaign_removals_new();
     timeline->witness = campaign_witness_new(failure->finding);
     timeline->trail = campaign_trail_new(failure->finding);
     if (is_anomaly(failure->judge)) {
@@ -611,12 +667,28 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
         timeline->subject.leases.count + timeline->subject.key_count + timeline->subject.entries.count > 0;
 }
 
-void campaign_story_release(struct campaign_story *timeline)
+void campaign_story_init_held(struct campaign_story *timeline)
+{
+    char nothing[] = "";
+    campaign_story_init(timeline, &(struct campaign_failure){.judge = CHECK_EXPECT,
+                                                             .time_ns = UINT64_MAX,
+                                                             .sentence = nothing});
+    timeline->has_held = true;
+}
+
+void campaign_story_forget_rows(struct campaign_story *timeline)
 {
     for (size_t i = 0; i < timeline->kept_count; i++) {
         free(timeline->kept[i].trigger);
         free(timeline->kept[i].text);
     }
+    timeline->kept_count = 0;
+    timeline->has_lost_effects = false;
+}
+
+void campaign_story_release(struct campaign_story *timeline)
+{
+    campaign_story_forget_rows(timeline);
     for (size_t i = 0; i < timeline->open_count; i++) {
         free(timeline->open[i].text);
     }
@@ -631,66 +703,9 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->commits);
     free(timeline->calls);
     free(timeline->services);
-    campaign_replies_free(timeline->replies);
+    campaign_removals_free(timeline->removals);
     campaign_witness_free(timeline->witness);
     campaign_trail_free(timeline->trail);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
-}
-
-/* Inserts the commit of a lost write in order, in place of its plain row. Returns the new count. */
-static size_t merge_commit(const struct campaign_story *timeline, struct campaign_event *rows, size_t count)
-{
-    struct campaign_event row;
-    size_t slot = 0;
-    if (!campaign_commits_row(timeline, &row)) {
-        return count;
-    }
-    while (slot < count && rows[slot].number <= row.number) {
-        slot++;
-    }
-    if (slot > 0 && rows[slot - 1].number == row.number && rows[slot - 1].machine == row.machine &&
-        row.machine <= SIM_MEMBERS_MAX) {
-        free(rows[--slot].text);
-    } else {
-        memmove(rows + slot + 1, rows + slot, (count++ - slot) * sizeof row);
-    }
-    rows[slot] = row;
-    return count;
-}
-
-struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
-{
-    struct campaign_event *events = campaign_alloc(
-        (CAMPAIGN_CAUSE_ROWS + CAMPAIGN_LOG_ROWS + campaign_witness_rows_max(timeline->witness) +
-         CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + 2) *
-        sizeof events[0]);
-    campaign_account_apply(timeline);
-    campaign_mark_cited_restart(timeline);
-    format_message(timeline, &timeline->heard);
-    format_message(timeline, &timeline->received);
-    size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_CAUSE_ROWS);
-    taken = campaign_witness_merge(timeline->witness, events, merge_log(timeline, events, taken));
-    taken = merge_commit(timeline, events, taken);
-    if (campaign_account_has_gap(timeline)) {
-        taken = campaign_account_merge_gap(&timeline->account->landmarks.write_gap, events, taken);
-    }
-    taken = campaign_account_merge_lapses(timeline, events, taken);
-    taken = campaign_trail_merge(timeline->trail, events, taken);
-    if (taken > 0) {
-        events[taken] = (struct campaign_event){.time_ns = timeline->until_ns,
-                                                .number = events[taken - 1].number,
-                                                .text = campaign_account_state(timeline, events, taken),
-                                                .kind = CAMPAIGN_ROW_STATE};
-        campaign_names_machine(0, events[taken].member);
-        taken++;
-    }
-    for (struct campaign_event *row = events; row < events + taken; row++) {
-        row->kind = row->kind == CAMPAIGN_ROW_UNTYPED ? CAMPAIGN_ROW_EVENT : row->kind;
-        campaign_service_names_label(timeline->services, row->member);
-        row->text =
-            row->machine == 0 ? campaign_service_names_rewrite(timeline->services, row->text) : row->text;
-    }
-    *count = taken;
-    return events;
 }

@@ -1,6 +1,6 @@
-/* A short timeline that explains a violation. This sink keeps the candidate events during a rerun:
- * operations on the same keys, leases and entries, leader changes, votes and faults. causes.c then
- * selects the most relevant ones. */
+/* The timeline that explains a run. This sink keeps the candidate events during a rerun: the effects of the script,
+ * operations on the finding's keys, leases and entries, leader changes, votes and faults. assembly.c then shows them
+ * under the script's statements, or lets causes.c select the most relevant ones. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TIMELINE_TIMELINE_H
 #define SIM_CAMPAIGN_TIMELINE_TIMELINE_H
@@ -21,7 +21,8 @@ enum campaign_reason {
     CAMPAIGN_OF_NOTE,
     CAMPAIGN_OF_JUDGE, /* The checker observes this kind of event. */
     CAMPAIGN_OF_FAILED_CALL,
-    CAMPAIGN_OF_OPERATION /* On a server: maintenance, a membership change or a snapshot transfer. */
+    CAMPAIGN_OF_OPERATION, /* On a server: maintenance, a membership change or a snapshot transfer. */
+    CAMPAIGN_OF_SCRIPT     /* Only for the script's view, or for an assertion. */
 };
 
 /* When a fault was in effect; see moments.h. */
@@ -39,6 +40,9 @@ struct campaign_kept {
         *period;      /* Of the fault that it announces, in the run's account; may be NULL. */
     bool is_landmark; /* It is evidence, however much has happened since. */
     enum campaign_bearing bearing;
+    struct sim_cause cause;
+    uint64_t sent_ns;        /* Of a call; */
+    uint64_t shape, content; /* see script/items.h. */
 };
 
 struct campaign_story {
@@ -74,16 +78,19 @@ struct campaign_story {
     struct campaign_calls *calls;
     struct campaign_service_names *services; /* NULL without a Compose file. */
     struct campaign_witness *witness;
-    bool has_roles; /* A member has shown its role. */
-    struct campaign_replies *replies;
-    void *trail; /* A struct sim_trail, or NULL without a finding. */
+    bool has_roles;                   /* A member has shown its role. */
+    struct campaign_replies *replies; /* Deprecated: always NULL. */
+    void *trail;                      /* A struct sim_trail, or NULL without a finding. */
+    struct campaign_removals *removals;
+    uint64_t event_count;  /* As many as the run's trace has. */
+    bool has_lost_effects; /* The script had more than can be kept. */
+    bool has_held;
 };
 
 /* `failure` is borrowed for the call. */
 void campaign_story_init(struct campaign_story *timeline, const struct campaign_failure *failure);
 void campaign_story_release(struct campaign_story *timeline);
-/* At most CAMPAIGN_STORY_ROWS rows plus suspects, the faults during the witness, log lines, a commit, a gap in writes and the witness, oldest
- * first, for campaign_events_free. The timeline takes no more events afterwards. */
+/* The rows, oldest first, for campaign_events_free. The timeline takes no more events afterwards. */
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count);
 
 #endif

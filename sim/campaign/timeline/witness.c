@@ -326,6 +326,7 @@ static size_t insert_row(struct campaign_event *rows, size_t count, struct campa
         rows[slot] = rows[slot - 1];
     }
     row.text = campaign_text_copy(text);
+    row.is_marked = true;
     campaign_names_machine(row.machine, row.member);
     rows[slot] = row;
     return count + 1;

@@ -7,6 +7,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/cluster/sites.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/client/capacity.h"
@@ -216,6 +217,7 @@ int script_cluster_client(lua_State *lua)
     }
     struct script_client *client = script_object_new(lua, &script_client_class, sizeof *client);
     client->head.number = machine;
+    script_line_log_client(run->lines, machine);
     return 1;
 }
 

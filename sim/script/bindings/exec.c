@@ -3,8 +3,10 @@
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/catalogue/reliance.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
+#include "sim/trace/quoted_text.h"
 
 enum { ARGUMENTS_MAX = 256 };
 
@@ -27,12 +29,25 @@ static void on_exit_status(void *context, int status, struct base_bytes output, 
     script_wait_answer(wait, (const struct base_bytes[]){output, errors}, 2);
 }
 
+static void log_result(lua_State *lua, const struct script_wait *wait)
+{
+    const struct base_bytes *outputs = script_wait_response(wait)->keys;
+    bool has_failed = wait->number != 0;
+    bool shows_errors = outputs[1].size > 0 && (has_failed || outputs[0].size == 0);
+
+    char output[SIM_CALL_TEXT];
+    sim_quoted_text(outputs[shows_errors], output);
+    script_line_log_reply(script_state_of(lua)->run->lines, has_failed, "c:exec ← status %d, %s",
+                          (int)wait->number, output);
+}
+
 static int push_result(lua_State *lua, int status, lua_KContext context)
 {
     static const char *const names[] = {"stdout", "stderr"};
     const struct script_wait *wait = (const struct script_wait *)context;
     (void)status;
     script_reliance_use_tool(lua, wait->machine, wait->sent_ns);
+    log_result(lua, wait);
     lua_createtable(lua, 0, 3);
     script_reply_mark(lua, SCRIPT_REPLY_EXEC);
     lua_pushinteger(lua, (lua_Integer)wait->number);

@@ -3,6 +3,7 @@
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/metric_options.h"
+#include "sim/script/bindings/unique_value.h"
 #include "sim/script/comparison/recording.h"
 #include "sim/script/condition.h"
 #include "sim/script/deployment/compose.h"
@@ -13,16 +14,16 @@
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
+#include "sim/script/readable.h"
 #include "sim/script/regression/regression.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
-#include "sim/script/bindings/unique_value.h"
 #include "sim/script/search.h"
 #include "sim/script/strict/conditions.h"
 #include "sim/script/text.h"
-#include "sim/target/hooks.h"
 #include "sim/script/value.h"
+#include "sim/target/hooks.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -246,7 +247,7 @@ static int call_checker_runs(lua_State *lua)
 static int call_note(lua_State *lua)
 {
     const struct script_run *run = script_run_check(lua, "note(text)");
-    script_push_tostring(lua, 1);
+    script_push_readable(lua, 1, false);
     sim_world_note(run->world, lua_tostring(lua, -1));
     return 0;
 }
@@ -261,7 +262,7 @@ static int call_print(lua_State *lua)
         if (i > 1) {
             luaL_addchar(&text, '\t');
         }
-        script_push_tostring(lua, i);
+        script_push_readable(lua, i, false);
         luaL_addvalue(&text);
     }
     luaL_pushresult(&text);

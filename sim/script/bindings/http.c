@@ -4,8 +4,10 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/reliance.h"
 #include "sim/script/json.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
+#include "sim/trace/quoted_text.h"
 #include "sim/world/activity/activity.h"
 
 #include <stdlib.h>
@@ -54,11 +56,27 @@ static void push_headers(lua_State *lua, struct base_bytes text)
     }
 }
 
+/* The method and the URL are still on the stack. An error gets its row as that of any other call does. */
+static void log_response(lua_State *lua, const struct script_wait *wait)
+{
+    struct script_line_log *log = script_state_of(lua)->run->lines;
+    const struct base_bytes *parts = script_wait_response(wait)->keys;
+    if (!log || parts[PART_ERROR].size > 0) {
+        return;
+    }
+
+    char body[SIM_CALL_TEXT];
+    sim_quoted_text(parts[PART_BODY], body);
+    script_line_log_reply(log, wait->number >= 400, "%.10s %.100s ← %u, %s", lua_tostring(lua, 2),
+                          lua_tostring(lua, 3), (unsigned)wait->number, body);
+}
+
 static int push_response(lua_State *lua, int status, lua_KContext context)
 {
     const struct script_wait *wait = (const struct script_wait *)context;
     const struct base_bytes *parts = script_wait_response(wait)->keys;
     (void)status;
+    log_response(lua, wait);
     if (parts[PART_ERROR].size > 0) {
         const char *code = lua_pushlstring(lua, (const char *)parts[PART_ERROR].data, parts[PART_ERROR].size);
         return script_push_failure(lua, code, wait->is_unknown);

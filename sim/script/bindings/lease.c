@@ -2,6 +2,7 @@
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/lines/log.h"
 
 #include <stdio.h>
 
@@ -192,6 +193,7 @@ static int call_auto(lua_State *lua)
         sim_client_lease_forget(world, lease->client, id);
     }
     lease->is_auto = is_on;
+    script_line_log_act(script_state_of(lua)->run->lines);
     return 0;
 }
 

@@ -9,6 +9,7 @@
 #include "sim/script/cluster/description.h"
 #include "sim/script/cluster/sites.h"
 #include "sim/script/file.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/tape/marks.h"
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/used.h"
@@ -171,6 +172,7 @@ int script_cluster_load(lua_State *lua)
     struct load_object *object = script_object_new(lua, &script_load_class, sizeof *object);
     sim_used_generating(run->world);
     object->load = sim_load_start(run->world, &reading.options);
+    script_line_log_load(run->lines, object->load);
     return 1;
 }
 

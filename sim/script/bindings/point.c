@@ -11,12 +11,12 @@
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/faults/intercept.h"
 #include "sim/script/faults/messages.h"
-#include "sim/script/run/inputs.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/run/triggers.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
-#include "sim/world/ending/evidence/intent.h"
 #include "sim/world/ending/convergence.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/faults/spans.h"
@@ -340,6 +340,7 @@ int script_call_at(lua_State *lua)
     if (!sim_point_parse(point, &match, error, sizeof error)) {
         script_error(lua, "at: %s", error);
     }
+    script_line_log_act(run->lines);
     match.may_hold = options.hold_ns > 0;
     if (match.may_hold && match.verb != SIM_VERB_FUNCTION && match.verb != SIM_VERB_SITE) {
         script_error(lua, "at: found hold with '%.100s', expected it only with before:func NAME or a site", point);
@@ -424,6 +425,7 @@ int script_call_when(lua_State *lua)
     struct script_run *run = script_run_check(lua, call);
     script_check_function(lua, 1, call);
     script_check_function(lua, 2, call);
+    script_line_log_act(run->lines);
     struct script_condition *condition = base_arena_alloc(run->arena, sizeof *condition);
     *condition = (struct script_condition){.function = refer_to(lua, 1), .action = refer_to(lua, 2)};
     struct script_trigger_key key = {

@@ -3,9 +3,11 @@
 
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
-#include "sim/script/needs.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/lines/log.h"
+#include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
+#include "sim/trace/call_text.h"
 
 #include <stdio.h>
 
@@ -182,6 +184,22 @@ static void push_event(lua_State *lua, const struct kv_event *event)
     }
 }
 
+static void log_event(const struct watch *watch, const struct kv_event *event)
+{
+    if (!watch->run->lines) {
+        return;
+    }
+
+    const struct wire_request change = {.kind = WIRE_KV,
+                                        .op = {.kind = event->is_delete ? KV_DELETE_RANGE : KV_PUT,
+                                               .key = event->record.key,
+                                               .value = event->record.value}};
+    char text[SIM_CALL_TEXT];
+    sim_call_text(&change, text);
+    script_line_log_reply(watch->run->lines, false, "watch:next ← %s, revision %lld", text,
+                          (long long)event->record.mod_revision);
+}
+
 static int wait_next(lua_State *lua, struct watch *watch, uint64_t deadline_ns);
 
 static int end_next(lua_State *lua, int status, lua_KContext context)
@@ -192,6 +210,7 @@ static int end_next(lua_State *lua, int status, lua_KContext context)
     (void)status;
     script_request_used(lua, &watch->request);
     if (watch->first) {
+        log_event(watch, peek(watch));
         push_event(lua, peek(watch));
         take(watch);
         return 1;

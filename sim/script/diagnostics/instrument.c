@@ -112,8 +112,8 @@ static void copy(struct base_buffer *out, const void *data, size_t size)
     memcpy(base_buffer_extend(out, size), data, size);
 }
 
-bool script_instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
-                       struct base_buffer *out)
+static bool instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
+                       const struct script_insertions *more, struct base_buffer *out)
 {
     struct insertions insertions = {.watcher = watcher};
     for (const struct script_node *node = tree->root; node; node = script_node_after(node, tree->root)) {
@@ -128,6 +128,9 @@ bool script_instrument(const struct script_tree *tree, size_t from, const char *
     if (with_spies) {
         script_spies_place(tree, insert, &insertions);
     }
+    if (more) {
+        more->place(more->own, insert, &insertions);
+    }
     if (insertions.count == 0) {
         return false;
     }
@@ -135,6 +138,9 @@ bool script_instrument(const struct script_tree *tree, size_t from, const char *
     qsort(insertions.items, insertions.count, sizeof insertions.items[0], compare);
     for (uint32_t slot = 0; slot < insertions.count; slot++) {
         const struct insertion *insertion = &insertions.items[slot];
+        if (insertion->at < from) {
+            continue;
+        }
         copy(out, tree->text.data + from, insertion->at - from);
         copy(out, insertion->text, strlen(insertion->text));
         from = insertion->at;
@@ -142,4 +148,16 @@ bool script_instrument(const struct script_tree *tree, size_t from, const char *
     copy(out, tree->text.data + from, tree->text.size - from);
     free(insertions.items);
     return true;
+}
+
+bool script_instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
+                       struct base_buffer *out)
+{
+    return instrument(tree, from, watcher, with_spies, NULL, out);
+}
+
+bool script_instrument_with(const struct script_tree *tree, size_t from, const struct script_insertions *more,
+                            struct base_buffer *out)
+{
+    return instrument(tree, from, SCRIPT_WATCHER, true, more, out);
 }

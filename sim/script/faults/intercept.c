@@ -29,6 +29,8 @@ static const struct method operations[] = {
     {&script_cluster_class, "update_member", "peer URL update of 2"},
     {&script_cluster_class, "change_members", "joint membership change"},
     {&script_cluster_class, "move_leader", "leadership transfer to 2"},
+    {&script_cluster_class, "restore", "restore of a backup"},
+    {&script_cluster_class, "force_new_cluster", "new cluster forced from 2"},
     {&script_cluster_class, "turn", "turn of 2"},
     {&script_app_class, "command", "command 2 on 1"},
     {&script_client_class, "compact", "compactions"},

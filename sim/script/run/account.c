@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/account.h"
 
-#include "sim/base/memory.h"
 #include "sim/script/diagnostics/assignment.h"
-#include "sim/world/programs/application.h"
-
-#include <string.h>
 
 void script_landmarks_match(struct script_landmarks *landmarks, struct script_match match)
 {
@@ -31,7 +27,6 @@ void script_landmarks_request(struct script_landmarks *landmarks, struct script_
             landmarks->requests[count++] = *older;
         }
     }
-    request.is_in_own_file = request.source && !request.source->module;
     landmarks->requests[count] = request;
     landmarks->request_count = count + 1;
 }
@@ -56,51 +51,21 @@ void script_landmarks_assert(struct script_landmarks *landmarks, uint64_t task,
     }
 }
 
-static bool has_lapse(const struct script_account *account, uint32_t app)
+struct script_lines script_account_lines(const struct script_account *account)
 {
-    for (uint32_t slot = 0; slot < account->lapse_count; slot++) {
-        if (account->lapses[slot].app == app) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void add_lapses(const struct sim_world *world, struct script_account *account)
-{
-    const struct script_landmarks *landmarks = &account->landmarks;
-    for (uint32_t slot = 0; slot < landmarks->match_count && account->lapse_count < SCRIPT_LAPSES_MAX;
-         slot++) {
-        const struct script_match *match = &landmarks->matches[slot];
-        if (!sim_is_app_number(match->machine) || has_lapse(account, match->machine)) {
-            continue;
-        }
-
-        struct sim_app_view view;
-        struct check_last_lease lease;
-        sim_app_view(world, match->machine, &view);
-        if (check_last_lease_of(sim_world_check((struct sim_world *)(uintptr_t)world), view.name, &lease) &&
-            lease.acknowledged_ns + lease.ttl_ns < match->time_ns) {
-            account->lapses[account->lapse_count++] = (struct script_lapse){match->machine, lease};
-        }
-    }
-}
-
-struct script_account *script_account_new(const struct sim_world *world,
-                                          const struct script_landmarks *landmarks)
-{
-    uint32_t count = 0;
-    const struct sim_fault_span *periods = sim_fault_periods(world, &count);
-    struct script_account *account = sim_allocate(sizeof *account + count * sizeof *periods);
-    account->landmarks = *landmarks;
-    add_lapses(world, account);
-    account->has_all_faults = sim_fault_periods_are_all(world);
-    account->period_count = count;
-    memcpy(account->periods, periods, count * sizeof *periods);
-    return account;
+    const struct script_step *steps = (const void *)(account->periods + account->period_count);
+    const struct script_statement *statements = (const void *)(steps + account->step_count);
+    return (struct script_lines){.steps = steps,
+                                 .statements = statements,
+                                 .texts = (const void *)(statements + account->statement_count),
+                                 .step_count = account->step_count,
+                                 .statement_count = account->statement_count,
+                                 .text_bytes = account->text_bytes};
 }
 
 size_t script_account_size(const struct script_account *account)
 {
-    return sizeof *account + account->period_count * sizeof account->periods[0];
+    return sizeof *account + account->period_count * sizeof account->periods[0] +
+           account->step_count * sizeof(struct script_step) +
+           account->statement_count * sizeof(struct script_statement) + account->text_bytes;
 }

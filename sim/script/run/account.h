@@ -1,12 +1,17 @@
-/* What a run tells its timeline and its page, besides its events: which faults were in effect when, and which moments
- * mattered to the scenario. Only a run with a sink has an account, and none of it affects the digest. */
+/* What a run tells its timeline and its page, besides its events: which faults were in effect when, what its
+ * script did, and which moments mattered to the scenario.
+ *
+ * Only a run with a sink has an account, and none of it affects the digest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_RUN_ACCOUNT_H
 #define SIM_SCRIPT_RUN_ACCOUNT_H
 
 #include "core/base/bytes.h"
 #include "sim/check/client/last_lease.h"
+#include "sim/script/lines/lines.h"
 #include "sim/world/faults/spans.h"
+
+struct script_run;
 
 enum { SCRIPT_MATCHES_MAX = 64, SCRIPT_LAPSES_MAX = 4, SCRIPT_REQUESTS_MAX = 128 };
 
@@ -34,7 +39,6 @@ struct script_request {
     uint64_t sent_ns;
     bool is_asserted;     /* The failed assertion may be about its reply. */
     bool is_in_assertion; /* The latest whose reply is in a variable of the assertion. */
-    bool is_in_own_file;  /* Not in a module. */
 };
 
 struct script_landmarks {
@@ -43,7 +47,6 @@ struct script_landmarks {
     struct script_match matches[SCRIPT_MATCHES_MAX];
     uint32_t match_count;
     struct script_write_gap write_gap;
-    uint64_t figures_first, figures_last; /* The events in which that measurement noted its figures. */
 };
 
 /* An application that printed a matched line after the TTL of its last lease had run out. */
@@ -57,7 +60,8 @@ struct script_account {
     struct script_landmarks landmarks;
     struct script_lapse lapses[SCRIPT_LAPSES_MAX];
     uint32_t lapse_count;
-    bool has_all_faults; /* False if the run had more than its record holds. */
+    bool has_all_faults;                              /* False if the run had more than its record holds. */
+    uint32_t step_count, statement_count, text_bytes; /* Of the arrays that follow the periods. */
     uint32_t period_count;
     struct sim_fault_span periods[]; /* See sim_fault_periods. */
 };
@@ -70,8 +74,10 @@ void script_landmarks_request(struct script_landmarks *landmarks, struct script_
 void script_landmarks_assert(struct script_landmarks *landmarks, uint64_t task,
                              const struct script_source *source, struct base_bytes expression);
 
-struct script_account *script_account_new(const struct sim_world *world,
-                                          const struct script_landmarks *landmarks);
+/* The run must have a sink. It may go on afterwards. */
+struct script_account *script_account_of_run(const struct script_run *run);
+/* It has no steps if the scenario is a fuzzer, or had too many. */
+struct script_lines script_account_lines(const struct script_account *account);
 size_t script_account_size(const struct script_account *account);
 
 #endif

@@ -2,6 +2,8 @@
 #include "sim/script/run/life.h"
 
 #include "sim/check/verdict.h"
+#include "sim/script/lines/log.h"
+#include "sim/script/prompt/session.h"
 #include "sim/script/run/progress.h"
 #include "sim/script/run/shared_boot.h"
 #include "sim/script/run/tasks.h"
@@ -71,6 +73,7 @@ static bool heal(struct script_run *run, struct script_stop *stop)
     }
 
     script_settings_check_faults(run);
+    script_line_log_end(run->lines);
     sim_loads_stop_all(run->world);
     sim_world_heal_all(run->world);
     if (run->options->tape) {
@@ -163,6 +166,9 @@ void script_life_run(struct script_run *run, struct script_stop *stop)
 
     while (advance(run, stop)) {
         bool must_heal = !run->tasks && !sim_ending_has_healed(world) && sim_ending_may_heal(world);
+        if (must_heal && script_session_delays_healing(run)) {
+            continue;
+        }
         if (must_heal && !heal(run, stop)) {
             return;
         }

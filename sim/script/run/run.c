@@ -20,10 +20,12 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/faults/intercept.h"
 #include "sim/script/file.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/log_tail.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
+#include "sim/script/prompt/session.h"
 #include "sim/script/regression/other_steps.h"
 #include "sim/script/run/account.h"
 #include "sim/script/run/inputs.h"
@@ -162,6 +164,7 @@ static int set_up(lua_State *lua)
         setup->options->tape->members = sim_member_count(run->world);
     }
     if (setup->options->sink) {
+        run->lines = script_line_log_new(run);
         sim_recorder_add(sim_world_recorder(run->world), setup->options->sink);
     }
     note_drawn(run);
@@ -173,6 +176,7 @@ static int set_up(lua_State *lua)
     give_election(lua, &worlds->options);
     script_branch_point_open(lua, run);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->run_reference);
+    script_session_begin(lua, run);
     if (must_declare && !run->is_trial && !sim_intends(run->world, SIM_INTENT_SKIPPED_ASSERTION)) {
         script_evaluated_begin(lua);
     }
@@ -250,7 +254,9 @@ static void run_protected(const struct setup *setup, struct script_outcome *out)
         return;
     }
 
-    script_life_run(run, &stop);
+    do {
+        script_life_run(run, &stop);
+    } while (script_session_resumes(run, &stop));
     script_outcome_fill(run, &stop, out);
     if (run->options->disks) {
         export_disks(run, out);
@@ -391,7 +397,7 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     sim_random_branch(0, NULL);
     sim_random_diverge(0);
     if (run.landmarks && out->digest[0] != '\0') {
-        out->account = script_account_new(run.world, run.landmarks);
+        out->account = script_account_of_run(&run);
     }
     if (options->tape && !options->tape->is_ended) {
         script_tape_end(options->tape, out->time_ns, false);
@@ -410,6 +416,8 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     script_tasks_release(&run);
     script_state_free(run.state);
     script_log_tail_free(run.log_tail);
+    script_line_log_free(run.lines);
+    script_session_end(&run);
     script_intercept_free(run.intercept);
     script_locale_leave(before);
     return needs_trace;

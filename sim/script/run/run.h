@@ -121,6 +121,8 @@ struct script_run {
     struct sim_impairments *impairments;     /* Always NULL. Programs written for 0.7.0 may name it. */
     uint32_t step;                           /* The last number given to begin_step(). */
     struct script_message_fault *message_faults; /* The newest first. */
+    struct script_line_log *lines;               /* NULL unless the run has a sink. */
+    struct script_session *session;              /* NULL without a prompt. */
     bool has_read_unknown;                       /* Of any load. */
     bool has_read_failed_beside_unknown;         /* The load had unknown outcomes then. */
 };

@@ -10,7 +10,9 @@
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/diagnostics/anchor.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
+#include "sim/script/prompt/session.h"
 #include "sim/script/run/account.h"
 #include "sim/script/run/trial_run.h"
 #include "sim/script/strict/mistakes.h"
@@ -83,6 +85,7 @@ struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int
     *run->tasks_end = task;
     run->tasks_end = &task->next;
     make_ready(run, task);
+    script_line_log_spawn(run->lines, task);
     return task;
 }
 
@@ -230,6 +233,7 @@ int script_wait_lock(lua_State *lua, const char *what, sim_machine_number client
     struct script_wait *wait = script_wait_begin(lua, what);
     wait->is_waiting = true;
     script_lock_used(lua, name, lease);
+    script_line_log_lend(script_state_of(lua)->run->lines, client);
     (void)sim_client_lock(script_state_of(lua)->run->world, client, name, lease, within_ns, on_locked, wait);
     script_state_of(lua)->has_waited = true;
     return lua_yieldk(lua, 0, (lua_KContext)wait, then);
@@ -247,6 +251,7 @@ static void note_refusal(struct script_run *run, const char *code, bool is_unkno
         struct script_refusal *refusal = &run->refusals[run->refusal_count++ % SCRIPT_REFUSALS];
         *refusal = (struct script_refusal){.call = run->current->wait.what, .is_unknown = is_unknown};
         (void)snprintf(refusal->code, sizeof refusal->code, "%s", code);
+        script_line_log_error(run->lines, refusal->call, code);
     }
 }
 
@@ -402,6 +407,7 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
     }
     if (status == LUA_YIELD) {
         task->has_only_output = false;
+        script_line_log_act(run->lines);
         run->current = NULL;
         return true;
     }
@@ -410,6 +416,9 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         run->current = NULL;
         end_task(run, task);
         return may_continue;
+    }
+    if (!script_session_has_task(run, task)) { /* Its statement has left the stack. */
+        script_line_log_fail(run->lines);
     }
     script_error_text(task->thread, &task->place, run->failure);
     bool is_excused = script_continuation_explains_error(run->continuation, task->thread);

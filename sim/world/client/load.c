@@ -6,9 +6,10 @@
 #include "core/wal/text.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/client/load_clients.h"
+#include "sim/world/client/session.h"
 #include "sim/world/client/values.h"
 #include "sim/world/inside.h"
-#include "sim/world/client/session.h"
 #include "sim/world/programs/pods.h"
 
 #include <assert.h>
@@ -444,6 +445,12 @@ struct sim_load *sim_load_start(struct sim_world *world, const struct sim_load_o
         issue(load, slot);
     }
     return load;
+}
+
+const uint32_t *sim_load_clients(const struct sim_load *load, uint32_t *count)
+{
+    *count = load->options.clients;
+    return load->clients;
 }
 
 void sim_load_stop(struct sim_load *load)

@@ -1,0 +1,302 @@
+/* Puts a timeline together after the run: the script's view if the run has one, and otherwise the selected rows. Both
+ * get the finding's evidence. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/timeline/assembly.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/service_names.h"
+#include "sim/campaign/timeline/account.h"
+#include "sim/campaign/timeline/causes.h"
+#include "sim/campaign/timeline/cited_restart.h"
+#include "sim/campaign/timeline/commits.h"
+#include "sim/campaign/timeline/removals.h"
+#include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/script/view.h"
+#include "sim/campaign/timeline/trail_rows.h"
+#include "sim/campaign/timeline/witness.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { TEXT_BYTES = 512 };
+
+/* In order of time. */
+struct rows {
+    struct campaign_event *all;
+    size_t count;
+};
+
+/* --- evidence --- */
+
+/* With room for the selected rows, all evidence and the state. */
+static struct rows rows_new(const struct campaign_story *timeline)
+{
+    size_t capacity = CAMPAIGN_CAUSE_ROWS + CAMPAIGN_LOG_ROWS + campaign_witness_rows_max(timeline->witness) +
+                      CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + CAMPAIGN_REMOVAL_ROWS +
+                      2;
+    return (struct rows){.all = campaign_alloc(capacity * sizeof(struct campaign_event))};
+}
+
+/* Takes the row's text. The row follows those of earlier events and of the same one. */
+static void insert(struct rows *rows, struct campaign_event row)
+{
+    size_t slot = rows->count++;
+    for (; slot > 0 && rows->all[slot - 1].time_ns >= row.time_ns && rows->all[slot - 1].number > row.number;
+         slot--) {
+        rows->all[slot] = rows->all[slot - 1];
+    }
+    rows->all[slot] = row;
+}
+
+static void add_log(const struct campaign_story *timeline, struct rows *rows)
+{
+    for (size_t slot = 0; slot < timeline->log_count; slot++) {
+        struct campaign_event row = timeline->log[slot];
+        row.text = campaign_text_copy(row.text);
+        insert(rows, row);
+    }
+}
+
+/* The commit of a lost write replaces its plain row. */
+static void add_commit(const struct campaign_story *timeline, struct rows *rows)
+{
+    struct campaign_event row;
+    if (!campaign_commits_row(timeline, &row)) {
+        return;
+    }
+
+    for (struct campaign_event *plain = rows->all; plain < rows->all + rows->count; plain++) {
+        if (plain->number == row.number && plain->machine == row.machine && row.machine <= SIM_MEMBERS_MAX) {
+            free(plain->text);
+            *plain = row;
+            return;
+        }
+    }
+    insert(rows, row);
+}
+
+static void add_evidence(const struct campaign_story *timeline, struct rows *rows)
+{
+    add_log(timeline, rows);
+    rows->count = campaign_witness_merge(timeline->witness, rows->all, rows->count);
+    add_commit(timeline, rows);
+    if (campaign_account_has_gap(timeline)) {
+        rows->count =
+            campaign_account_merge_gap(&timeline->account->landmarks.write_gap, rows->all, rows->count);
+    }
+    rows->count = campaign_account_merge_lapses(timeline, rows->all, rows->count);
+    rows->count = campaign_trail_merge(timeline->trail, rows->all, rows->count);
+}
+
+static void add_removals(const struct campaign_story *timeline, struct rows *rows)
+{
+    struct campaign_event found[CAMPAIGN_REMOVAL_ROWS];
+    size_t count = campaign_removals_find(timeline->removals, rows->all, rows->count, found);
+    for (size_t slot = 0; slot < count; slot++) {
+        insert(rows, found[slot]);
+    }
+}
+
+/* --- the script's view --- */
+
+static bool has_view(const struct campaign_story *timeline)
+{
+    const struct script_account *account = timeline->account;
+    return account && account->has_all_faults && account->statement_count > 0 && !timeline->has_lost_effects;
+}
+
+static const struct campaign_kept *kept_of(const struct campaign_story *timeline,
+                                           const struct campaign_event *row)
+{
+    for (const struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count;
+         kept++) {
+        if (kept->event.number == row->number && kept->event.machine == row->machine) {
+            return kept;
+        }
+    }
+    return NULL;
+}
+
+static bool names_client(const struct campaign_story *timeline)
+{
+    const struct campaign_numbers *machines = &timeline->subject.machines;
+    for (uint32_t slot = 0; slot < machines->count; slot++) {
+        if (machines->items[slot] > SIM_MEMBERS_MAX) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The view has the script's effects anyway. Beyond them, a checker's finding needs what that checker has seen inside the
+ * cluster, unless it is about what clients have seen. */
+static bool is_evidence(const struct campaign_story *timeline, const struct campaign_event *row)
+{
+    const struct campaign_kept *kept = kept_of(timeline, row);
+    bool is_of_clients = campaign_witness_rows_max(timeline->witness) > 0 || names_client(timeline);
+    bool is_message =
+        row->number == timeline->heard.event.number || row->number == timeline->received.event.number;
+    if (row->kind == CAMPAIGN_ROW_FAULT) {
+        return false;
+    }
+    if (!kept) { /* Otherwise it is a call in flight. */
+        return !is_message || (!is_of_clients && timeline->judge != CHECK_EXPECT);
+    }
+
+    if (kept->event.kind == SIM_EVENT_RETURN && kept->suspicion != 0) { /* It must not be folded. */
+        return true;
+    }
+    if (campaign_is_effect(kept)) {
+        return false;
+    }
+    if (kept->reason == CAMPAIGN_OF_OPERATION) {
+        return true;
+    }
+
+    bool is_on_object = kept->reason == CAMPAIGN_OF_OBJECT && kept->event.kind != SIM_EVENT_APPLY;
+    return timeline->judge != CHECK_EXPECT && (!is_of_clients || is_on_object || kept->is_landmark);
+}
+
+static void add_removals_to_items(const struct campaign_story *timeline, struct campaign_items *items)
+{
+    struct rows fixed = {.all = campaign_alloc((items->count + 1) * sizeof *fixed.all)};
+    for (uint32_t slot = 0; slot < items->count; slot++) {
+        if (items->all[slot].class == CAMPAIGN_ITEM_FIXED) {
+            fixed.all[fixed.count++] = items->all[slot].row;
+        }
+    }
+
+    struct campaign_event found[CAMPAIGN_REMOVAL_ROWS];
+    size_t count = campaign_removals_find(timeline->removals, fixed.all, fixed.count, found);
+    campaign_items_add_evidence(items, found, count);
+    while (count > 0) {
+        free(found[--count].text);
+    }
+    free(fixed.all);
+}
+
+/* Returns no rows if the view is too long. */
+static struct rows make_view(const struct campaign_story *timeline, struct campaign_items *items,
+                             const struct rows *selected)
+{
+    struct rows evidence = rows_new(timeline);
+    for (const struct campaign_event *row = selected->all; row < selected->all + selected->count; row++) {
+        if (is_evidence(timeline, row)) {
+            evidence.all[evidence.count] = *row;
+            evidence.all[evidence.count++].text = campaign_text_copy(row->text);
+        }
+    }
+    add_evidence(timeline, &evidence);
+    campaign_items_add_evidence(items, evidence.all, evidence.count);
+    campaign_events_free(evidence.all, evidence.count);
+    if (timeline->judge != CHECK_EXPECT) {
+        campaign_items_mark_last_reply(items, timeline->until_ns);
+    }
+    add_removals_to_items(timeline, items);
+
+    const struct script_lines lines = script_account_lines(timeline->account);
+    const struct campaign_view_range range = {.services = timeline->services,
+                                              .until_ns = timeline->until_ns,
+                                              .shows_final_checks = !timeline->has_held,
+                                              .rows_max = CAMPAIGN_VIEW_ROWS_MAX};
+    struct rows view = {0};
+    view.all = campaign_view_rows(items, &lines, range, &view.count);
+    return view;
+}
+
+/* --- the whole --- */
+
+static void format_message(const struct campaign_story *timeline, struct campaign_kept *last)
+{
+    char text[TEXT_BYTES];
+    if (last->event.number > 0 && !last->text) {
+        campaign_names_text(&timeline->names, NULL, &last->event, text, sizeof text);
+        last->reason = CAMPAIGN_OF_OBJECT;
+        last->text = campaign_text_copy(text);
+    }
+}
+
+static void add_state(const struct campaign_story *timeline, struct rows *rows, bool has_all_faults)
+{
+    char *text = campaign_account_state(timeline, has_all_faults ? NULL : rows->all, rows->count);
+    struct campaign_event *state = &rows->all[rows->count];
+    *state = (struct campaign_event){.time_ns = timeline->until_ns,
+                                     .number = state[-1].number,
+                                     .text = text,
+                                     .kind = CAMPAIGN_ROW_STATE};
+    campaign_names_machine(0, state->member);
+    rows->count++;
+}
+
+static void name_services(const struct campaign_story *timeline, struct rows rows)
+{
+    for (struct campaign_event *row = rows.all; row < rows.all + rows.count; row++) {
+        if (row->kind == CAMPAIGN_ROW_UNTYPED) {
+            row->kind = CAMPAIGN_ROW_EVENT;
+        }
+        campaign_service_names_label(timeline->services, row->member);
+        if (row->kind != CAMPAIGN_ROW_STATEMENT && row->machine == 0) {
+            row->text = campaign_service_names_rewrite(timeline->services, row->text);
+        }
+    }
+}
+
+struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
+{
+    struct campaign_items items = {0};
+    bool may_have_view = has_view(timeline);
+    if (may_have_view) {
+        campaign_items_collect(&items, timeline, (struct campaign_story_place){0});
+    }
+
+    campaign_account_apply(timeline);
+    campaign_mark_cited_restart(timeline);
+    format_message(timeline, &timeline->heard);
+    format_message(timeline, &timeline->received);
+    struct rows rows = rows_new(timeline);
+    rows.count = campaign_causes_find(timeline, rows.all, CAMPAIGN_CAUSE_ROWS);
+
+    struct rows view = {0};
+    if (may_have_view) {
+        view = make_view(timeline, &items, &rows);
+        campaign_items_release(&items);
+    }
+    if (view.all) {
+        campaign_events_free(rows.all, rows.count);
+        rows = view;
+    } else {
+        add_evidence(timeline, &rows);
+        add_removals(timeline, &rows);
+    }
+
+    if (rows.count > 0 && !(view.all && timeline->has_held)) {
+        add_state(timeline, &rows, view.all != NULL);
+    }
+    name_services(timeline, rows);
+    *count = rows.count;
+    return rows.all;
+}
+
+struct campaign_event *campaign_story_take_effects(struct campaign_story *timeline,
+                                                   struct campaign_story_place start, size_t rows_max,
+                                                   size_t *count)
+{
+    assert(timeline->account);
+    struct rows rows = {0};
+    if (has_view(timeline)) {
+        struct campaign_items items;
+        campaign_items_collect(&items, timeline, start);
+        const struct script_lines lines = script_account_lines(timeline->account);
+        const struct campaign_view_range range = {.services = timeline->services,
+                                                  .first_step = start.step_count,
+                                                  .until_ns = UINT64_MAX,
+                                                  .rows_max = rows_max};
+        rows.all = campaign_view_rows(&items, &lines, range, &rows.count);
+        campaign_items_release(&items);
+    }
+
+    name_services(timeline, rows);
+    *count = rows.count;
+    return rows.all;
+}

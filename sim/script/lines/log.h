@@ -1,0 +1,43 @@
+/* Records the steps of a run's script, and tells sinks which step has caused each event: see sim_recorder.cause.
+ *
+ * The log reads Lua's stack when something happens, so it needs no hook and changes nothing in the run. Only a run with a
+ * sink has a log, and each function accepts NULL for it. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_LINES_LOG_H
+#define SIM_SCRIPT_LINES_LOG_H
+
+#include "sim/script/lines/lines.h"
+#include "sim/script/run/run.h"
+
+struct sim_load;
+
+/* A log that would grow beyond this gives up its steps. */
+enum { SCRIPT_STEPS_MAX = 1 << 17 };
+
+/* Call it before the run's other sinks are added. A fuzzer's log has no steps. */
+struct script_line_log *script_line_log_new(struct script_run *run);
+void script_line_log_free(struct script_line_log *log);
+
+/* These concern the statement that is being executed. */
+
+/* The statement waits, or has an effect that no event shows. */
+void script_line_log_act(struct script_line_log *log);
+void script_line_log_fail(struct script_line_log *log);
+void script_line_log_client(struct script_line_log *log, sim_machine_number client);
+/* The client will make requests for the statement by itself, as for a lock. */
+void script_line_log_lend(struct script_line_log *log, sim_machine_number client);
+void script_line_log_load(struct script_line_log *log, const struct sim_load *load);
+/* The task's function is at the bottom of its stack. */
+void script_line_log_spawn(struct script_line_log *log, const struct script_task *task);
+void script_line_log_reply(struct script_line_log *log, bool is_error, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* A call returns an error. That gets a step unless an event has just shown it. */
+void script_line_log_error(struct script_line_log *log, const char *call, const char *code);
+
+void script_line_log_end(struct script_line_log *log);
+
+uint32_t script_line_log_step_count(const struct script_line_log *log);
+/* The lines so far, which are valid until the run goes on. */
+struct script_lines script_line_log_read(struct script_line_log *log);
+
+#endif
