@@ -98,8 +98,28 @@ static struct server_value *read_text(struct server_decoding *decoding, struct b
     return root;
 }
 
+static struct server_value *unwrap(struct server_decoding *decoding, struct server_value *body)
+{
+    struct base_bytes longest = {0};
+    for (const struct server_value *field = body->first; field; field = field->next) {
+        if (field->text.size > longest.size) {
+            longest = field->text;
+        }
+    }
+
+    struct server_value *line = server_value_add(&decoding->values, NULL);
+    if (longest.size == 0 ||
+        !server_words_read(&decoding->values, longest, decoding->style.separators, line)) {
+        return body;
+    }
+    return line;
+}
+
 static void report(struct server_decoding *decoding, struct server_decoded message, struct server_value *body)
 {
+    if (body && body->kind == SERVER_VALUE_OBJECT && decoding->style.is_wrapped) {
+        body = unwrap(decoding, body);
+    }
     if (body && !decoding->values.is_full) {
         server_json_expand(&decoding->values, body);
     }
@@ -446,21 +466,21 @@ static bool may_start_with(struct base_bytes bytes, const char *start)
     return bytes.size < strlen(start) && memcmp(bytes.data, start, bytes.size) == 0;
 }
 
-/* The first length is less than 64 KiB, so its zero bytes show its size and order. */
+/* The first length is below 16 MiB, so its zero bytes show its size. Of its two orders, the smaller number counts. */
 static enum server_scan sniff_lengths(struct server_peer_connection *connection, struct base_bytes bytes)
 {
     for (size_t size = sizeof(uint32_t); size <= sizeof(uint64_t); size *= 2) {
         if (bytes.size <= size) {
             return SERVER_SCAN_MORE;
         }
-        for (int is_big_endian = 0; is_big_endian < 2; is_big_endian++) {
-            uint64_t length = length_at(bytes, size, is_big_endian);
-            if (length > 0 && length <= UINT16_MAX && isgraph(bytes.data[size])) {
-                connection->framing = SERVER_FRAMING_LENGTHS;
-                connection->length_size = size;
-                connection->is_big_endian = is_big_endian;
-                return SERVER_SCAN_COMPLETE;
-            }
+
+        bool is_big_endian = length_at(bytes, size, true) < length_at(bytes, size, false);
+        uint64_t length = length_at(bytes, size, is_big_endian);
+        if (length > 0 && length < SERVER_MESSAGE_BYTES_MAX && isgraph(bytes.data[size])) {
+            connection->framing = SERVER_FRAMING_LENGTHS;
+            connection->length_size = size;
+            connection->is_big_endian = is_big_endian;
+            return SERVER_SCAN_COMPLETE;
         }
     }
     return SERVER_SCAN_MALFORMED;

@@ -28,6 +28,7 @@ enum server_framing {
 struct server_text_style {
     const char *separators; /* Between words; static. */
     bool ends_with_write;   /* A message needs no newline. */
+    bool is_wrapped;        /* The line is the longest string of an object of JSON. */
 };
 
 /* Everything in it is borrowed for the callback. */

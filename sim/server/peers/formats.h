@@ -27,7 +27,8 @@ void server_json_expand(struct server_values *values, struct server_value *root)
 
 /* --- words.c --- */
 
-/* Returns false unless the bytes start as text does. Blanks among the separators count once, however many follow. */
+/* Returns false unless the bytes start as text does. If the tab is among the separators, several in a row count as one.
+ * Otherwise a word may be empty. */
 bool server_words_read(struct server_values *values, struct base_bytes line, const char *separators,
                        struct server_value *out);
 

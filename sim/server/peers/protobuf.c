@@ -5,6 +5,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/peers/formats.h"
 
+#include "sim/base/varint.h"
+
 #include <ctype.h>
 
 enum { VARINT = 0, FIXED64 = 1, BYTES = 2, FIXED32 = 5 };
@@ -17,26 +19,12 @@ struct field {
     struct base_bytes bytes;
 };
 
-static uint64_t take_varint(struct base_reader *reader)
-{
-    uint64_t value = 0;
-    for (uint32_t shift = 0; shift < 64; shift += 7) {
-        uint8_t byte = base_get_u8(reader);
-        value |= (uint64_t)(byte & 0x7f) << shift;
-        if (byte < 0x80) {
-            return value;
-        }
-    }
-    reader->failed = true;
-    return 0;
-}
-
 static struct field take_field(struct base_reader *reader)
 {
-    uint64_t tag = take_varint(reader);
+    uint64_t tag = sim_get_varint(reader);
     struct field field = {.number = tag >> 3, .form = (uint32_t)(tag & 7)};
     if (field.form == VARINT || field.form == BYTES) {
-        field.value = take_varint(reader);
+        field.value = sim_get_varint(reader);
     } else if (field.form == FIXED64) {
         field.value = base_get_u64(reader);
     } else if (field.form == FIXED32) {

@@ -64,7 +64,9 @@ static size_t read_json(struct server_values *values, struct base_bytes rest, st
 bool server_words_read(struct server_values *values, struct base_bytes line, const char *separators,
                        struct server_value *out)
 {
-    while (line.size > 0 && isspace(line.data[line.size - 1])) {
+    bool joins_gaps = strchr(separators, '\t') != NULL;
+    while (line.size > 0 && isspace(line.data[line.size - 1]) &&
+           (joins_gaps || line.data[line.size - 1] != ' ')) {
         line.size--;
     }
     for (size_t at = 0; at < line.size && at < EXAMINED_BYTES; at++) {
@@ -80,9 +82,10 @@ bool server_words_read(struct server_values *values, struct base_bytes line, con
 
     out->kind = SERVER_VALUE_WORDS;
     bool may_have_json = true; /* One failure ends the search, which would otherwise be quadratic. */
-    for (size_t start = 0, end = 0; start < line.size && !values->is_full; start = end + 1) {
+    for (size_t start = 0, end = 0; start < line.size + !joins_gaps && line.size > 0 && !values->is_full;
+         start = end + 1) {
         end = start;
-        if (is_separator[' '] && is_separator[line.data[start]]) {
+        if (joins_gaps && is_separator[line.data[start]]) {
             continue;
         }
 

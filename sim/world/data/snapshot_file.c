@@ -4,6 +4,7 @@
 
 #include "core/base/sha256.h"
 #include "sim/base/memory.h"
+#include "sim/base/varint.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -64,20 +65,6 @@ int64_t sim_snapshot_bump(const struct bolt_file *database, int64_t requested)
 
 /* --- contents --- */
 
-static uint64_t read_varint(struct base_reader *reader)
-{
-    uint64_t value = 0;
-    for (uint32_t shift = 0; shift < 64; shift += 7) {
-        uint8_t byte = base_get_u8(reader);
-        value |= (uint64_t)(byte & 0x7f) << shift;
-        if (byte < 0x80) {
-            return value;
-        }
-    }
-    reader->failed = true;
-    return 0;
-}
-
 /* mvccpb.KeyValue. protobuf-c would copy every value, and these must stay in the mapped file. */
 static bool decode_record(struct base_bytes bytes, struct kv_record *out)
 {
@@ -85,8 +72,8 @@ static bool decode_record(struct base_bytes bytes, struct kv_record *out)
     struct base_reader reader;
     base_reader_init(&reader, bytes);
     while (!reader.failed && base_reader_left(&reader) > 0) {
-        uint64_t tag = read_varint(&reader);
-        uint64_t number = read_varint(&reader);
+        uint64_t tag = sim_get_varint(&reader);
+        uint64_t number = sim_get_varint(&reader);
         if ((tag == KEY || tag == VALUE) && number <= base_reader_left(&reader)) {
             *(tag == KEY ? &out->key : &out->value) = (struct base_bytes){bytes.data + reader.at, number};
             reader.at += number;
