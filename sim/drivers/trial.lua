@@ -457,7 +457,11 @@ function trial.try_elections()
   local first = write and write.member
   for turn = 0, math.min(#members, ELECTION_TURNS) - 1 do
     if not write or has_lost_member then break end
-    for _ = 1, WRITES_PER_TURN do put(write.member) end
+    local writer = write.member
+    for _ = 1, WRITES_PER_TURN do -- Overlapping writes keep the commit index behind the log.
+      tasks.spawn(tasks.current("put").scope, function() put(writer) end)
+    end
+    for _ = 1, WRITES_PER_TURN do put(writer) end
 
     local victim = (first - 1 + turn) % #members + 1
     native.isolate(0)

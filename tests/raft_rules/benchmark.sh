@@ -55,4 +55,24 @@ for words in rpc stream; do
     has 'receives InstallSnapshot(term 1, ends with entry'
 done
 gives 0 'snapshots	0	0' replay catch-up.lua --seed 1 -v --server driver.lua --param writes=5
+
+test_case "a member may forget only what the scenario has destroyed"
+echo 'scenario "forget" { seeds = 1, run = function(c)
+  local leader = c:await_leader()
+  local follower = c[leader.id % 3 + 1]
+  for n = 1, 3 do expect(c:client { endpoints = leader }:put("key" .. n, unique_value())) end
+  sleep(200*ms)
+  follower:crash()
+  local loss = param("loss", "none")
+  if loss == "wipe" then follower:wipe() end
+  if loss == "truncate" then follower:disk { truncate = 40, file = "/log" } end
+  c:isolate(follower)
+  follower:restart()
+  sleep(2*s)
+  c:heal()
+end }' >forget.lua
+for loss in wipe truncate; do
+    gives 0 'exempted: a member that had lost its data' run forget.lua --server strict.lua --server-args stream --param loss=$loss
+done
+gives 1 'persisted: entries forgotten' run forget.lua --server strict.lua --server-args 'stream memory'
 finish

@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+enum { FURTHER_BOOTS_MAX = 2 };
+
 int driver_declare_raft(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
@@ -38,11 +40,12 @@ static void learn_from(struct driver_raft *raft, const struct driver_recording *
     if (!raft->dialect) {
         raft->dialect = dialect;
         raft->refusal = why.reason;
-        raft->needs_evidence = dialect || why.needs_evidence;
+        raft->needs_evidence = !is_complete(raft) && (dialect || why.needs_evidence);
     } else if (dialect && dialect->knows_rejection) {
         dialect_adopt_routine(dialect, raft->dialect);
         free(raft->dialect);
         raft->dialect = dialect;
+        raft->needs_evidence = false;
     } else {
         free(dialect);
     }
@@ -88,10 +91,16 @@ bool driver_raft_learn(struct server *server, char *error)
     }
 
     bool is_good = driver_learn(server, error);
-    bool may_help = raft->needs_evidence || (raft->can_boot && !file->trial.is_wanted);
-    if (is_good && raft->is_learning && !is_complete(raft) && may_help) {
+    raft->needs_evidence |= raft->can_boot && !file->trial.is_wanted;
+
+    /* Another seed may give another first leader, whose id is then not its term. */
+    for (uint64_t seed = 2;
+         seed < 2 + FURTHER_BOOTS_MAX && is_good && raft->is_learning && raft->needs_evidence; seed++) {
+        raft->needs_evidence = false;
+        file->trial.seed = seed;
         (void)driver_ask_further_boot(server, "trial_of_raft", server->target.default_members);
     }
+    file->trial.seed = 1;
     raft->is_learning = false;
 
     if (raft->dialect || raft->is_declared) {

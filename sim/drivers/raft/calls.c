@@ -97,8 +97,10 @@ int driver_begin_call(lua_State *lua)
     driver_writes_see_operand(calls->writes, key);
     driver_writes_see_operand(calls->writes, optional_bytes(lua, 5));
     if (lua_type(lua, 4) == LUA_TSTRING) {
-        attempt->write =
-            driver_writes_begin(calls->writes, key, value, run->cluster_count, attempt->shown.began.moment);
+        attempt->write = driver_writes_begin(calls->writes, key, value, run->cluster_count);
+    }
+    if (attempt->write && attempt->write->shown.first_moment == 0) {
+        check_shown_requested(driver_rules_of(run->observer), &attempt->write->shown);
     }
     lua_pushinteger(lua, (lua_Integer)attempt->shown.id);
     return 1;

@@ -143,7 +143,8 @@ static void add_proof(const struct driver_observer *observer, const struct check
     trail->has_proof = is_sure && !cause->concerns_disk && cause->rule != CHECK_RULE_ENTRIES_FORGOTTEN;
 }
 
-static void explain(const struct driver_observer *observer, struct sim_trail *trail)
+/* Returns whether it has named a cause. */
+static bool explain(const struct driver_observer *observer, struct sim_trail *trail)
 {
     const struct check *check = observer->run->world->check;
     const struct check_finding *finding = check_finding_of(check, check_first(check));
@@ -160,6 +161,7 @@ static void explain(const struct driver_observer *observer, struct sim_trail *tr
     if (cause && trail) {
         add_proof(observer, cause, is_sure, trail);
     }
+    return cause != NULL;
 }
 
 void driver_raft_conclude(const struct driver_run *run)
@@ -171,8 +173,9 @@ void driver_raft_conclude(const struct driver_run *run)
         trail->statement_count = 0; /* The run may have started again. */
     }
 
-    if (run->observer && check_first(world->check)) {
-        explain(run->observer, trail);
+    bool has_cause = run->observer && check_first(world->check) && explain(run->observer, trail);
+    if (run->observer && !has_cause) {
+        check_shown_warn(driver_rules_of(run->observer));
     }
 
     bool would_pass = !check_first(world->check) && !sim_world_halted(world, NULL);

@@ -101,7 +101,8 @@ bool dialect_first_entry(const struct dialect_entries *form, const struct server
     *count = 0;
     if (form->stride > 0) {
         uint32_t fixed_count = form->head + form->tail;
-        if (body->count < fixed_count || (body->count - fixed_count) % form->stride != 0) {
+        if (body->kind != SERVER_VALUE_WORDS || body->count < fixed_count ||
+            (body->count - fixed_count) % form->stride != 0) {
             return false;
         }
         *out = (struct dialect_entry){server_value_child(body, form->head), form->stride};

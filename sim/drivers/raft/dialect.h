@@ -107,8 +107,10 @@ struct driver_dialect {
     struct dialect_reply append_reply, vote_reply;
     uint64_t pre_vote_reply_kind;     /* 0 if unknown. */
     struct dialect_kind_set refusals; /* Kinds that only ever reject an append. */
-    struct dialect_kind_set routine;  /* Other kinds that are known to bring no state. */
-    bool shares_channel;              /* A reply belongs to the call or the connection of its request. */
+    struct dialect_kind_set
+        refusals_with_term;          /* Those of them that have their term where a success has it. */
+    struct dialect_kind_set routine; /* Other kinds that are known to bring no state. */
+    bool shares_channel;             /* A reply belongs to the call or the connection of its request. */
     bool knows_rejection;    /* The boot has shown how a follower says that it lacks the previous entry. */
     bool has_plain_values;   /* An entry has a client's value as it is. */
     bool has_unasked_member; /* One was never asked for its vote, so it may be a learner. */

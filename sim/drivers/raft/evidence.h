@@ -23,6 +23,7 @@ struct learn_sample {
     uint32_t sent_step;    /* Its place in `steps`, */
     uint32_t arrived_step; /* and that of its first arrival; 0 if it has none. */
     bool has_value;        /* Of a client. */
+    bool has_several_values;
     /* The rest belongs to one hypothesis. */
     uint64_t kind;
     enum learn_role role;

@@ -35,6 +35,7 @@ struct driver_recording {
     size_t size;
     struct timed_piece *pieces;
     uint32_t piece_count, piece_capacity;
+    uint32_t unbroken_count; /* Of the pieces before a member first ended; 0 if none has. */
     struct server_pattern *values;
     uint32_t value_count, value_capacity;
     uint32_t member_count;
@@ -92,6 +93,13 @@ void driver_recording_add_value(struct driver_recording *recording, struct base_
     }
 }
 
+void driver_recording_mark_end(struct driver_recording *recording)
+{
+    if (recording->unbroken_count == 0) {
+        recording->unbroken_count = recording->piece_count;
+    }
+}
+
 /* --- decoding it --- */
 
 struct decoding {
@@ -121,6 +129,15 @@ static bool has_value(const struct learn_evidence *evidence, const struct server
     return learn_find_value(evidence, base_buffer_view(bytes), &is_plain) != 0;
 }
 
+static uint32_t count_values(const struct learn_evidence *evidence, struct base_bytes bytes)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < evidence->value_count; slot++) {
+        count += server_pattern_find(&evidence->values[slot], bytes, 0).form != NULL;
+    }
+    return count;
+}
+
 static void see_sent(void *context, const struct server_peer_message *message, void *note)
 {
     struct decoding *decoding = context;
@@ -135,6 +152,8 @@ static void see_sent(void *context, const struct server_peer_message *message, v
     sample->message.decoded.route = (const char *)base_arena_copy(&evidence->arena, route).data;
     sample->message.decoded.body = server_value_copy(&evidence->arena, message->decoded.body);
     sample->has_value = has_value(evidence, message->decoded.body, &decoding->bytes);
+    sample->has_several_values =
+        sample->has_value && count_values(evidence, base_buffer_view(&decoding->bytes)) > 1;
     sample->sent_step = add_step(evidence, sample, false);
     decoding->has_words |= message->decoded.body->kind == SERVER_VALUE_WORDS && sample->has_value;
 
@@ -238,41 +257,36 @@ static void find_carriers(const struct learn_evidence *evidence, const struct le
 
 /* --- hypotheses --- */
 
-/* A kind is routine if it also goes to members that lack nothing, or comes from ones that do not lead. */
+/* A kind is routine if it also goes to members that lack nothing, or comes from ones that do not lead. A snapshot may do the
+ * first by chance, but then it has several clients' values. */
 static void find_routine_kinds(const struct learn_evidence *evidence, struct driver_dialect *dialect)
 {
-    struct dialect_kind_set with_state = {0};
-    int64_t led_terms[RAFT_MEMBERS_MAX + 1] = {0};
-    int64_t newest_term = 0;
+    struct dialect_kind_set excluded = {.items = {dialect->vote.kind, dialect->pre_vote.kind}, .count = 2};
+    struct dialect_kind_set found = {0};
+    bool leads[RAFT_MEMBERS_MAX + 1] = {false};
     for (uint32_t slot = 0; slot < evidence->sample_count; slot++) {
         const struct learn_sample *sample = evidence->samples[slot];
+        if (sample->role != LEARN_UNKNOWN || sample->kind == dialect->append_reply.kind) {
+            leads[sample->message.from] = sample->role == LEARN_APPEND;
+        }
         if (sample->role == LEARN_APPEND) {
-            led_terms[sample->message.from] = sample->term;
-            newest_term = sample->term > newest_term ? sample->term : newest_term;
             continue;
         }
 
-        bool is_from_leader = led_terms[sample->message.from] == newest_term && newest_term > 0;
         bool is_to_laggard =
             sample->arrived_step == 0 || learn_is_ahead(sample->sender_log, sample->receiver_log);
-        if (is_from_leader && sample->has_value && is_to_laggard && !sample->message.decoded.is_reply &&
-            sample->arrived_step != 0) {
-            learn_add_kind(&with_state, sample->kind);
-        }
-        if (!is_from_leader || !is_to_laggard) {
-            learn_add_kind(&dialect->routine, sample->kind);
+        if (leads[sample->message.from] && sample->has_several_values) {
+            learn_add_kind(&excluded, sample->kind);
+        } else if (!leads[sample->message.from] || !is_to_laggard) {
+            learn_add_kind(&found, sample->kind);
         }
     }
 
-    uint32_t kept_count = 0;
-    for (uint32_t slot = 0; slot < dialect->routine.count; slot++) {
-        uint64_t kind = dialect->routine.items[slot];
-        if (!dialect_has_kind(&with_state, kind) && kind != dialect->vote.kind &&
-            kind != dialect->pre_vote.kind) {
-            dialect->routine.items[kept_count++] = kind;
+    for (uint32_t slot = 0; slot < found.count; slot++) {
+        if (!dialect_has_kind(&excluded, found.items[slot])) {
+            learn_add_kind(&dialect->routine, found.items[slot]);
         }
     }
-    dialect->routine.count = kept_count;
 }
 
 static bool try_form(struct learn_evidence *evidence, const struct carrier *carrier,
@@ -399,12 +413,17 @@ static bool try_carrier(struct learn_evidence *evidence, const struct carrier *c
     /* A word is the likelier tag, so numbers come second. */
     struct learn_paths *tags = sim_allocate(sizeof *tags);
     const struct server_value *body = carrier->example->message.decoded.body;
-    learn_add_paths(tags, body, &(struct server_path){0}, carrier->path.depth > 0 ? &carrier->path : NULL);
-    for (uint32_t turn = 0; !is_learned && turn < 2 * tags->count; turn++) {
-        const struct server_path *tag = &tags->items[turn % tags->count];
-        bool is_word = server_path_find(tag, body)->kind == SERVER_VALUE_TEXT;
-        if (is_word == (turn < tags->count) && may_be_tag(evidence, carrier, tag)) {
-            is_learned = try_kinds(evidence, carrier, dialect, (struct dialect_kinds){DIALECT_BY_TAG, *tag});
+    const struct server_path *entries = NULL;
+    if (carrier->path.depth > 0) {
+        entries = &carrier->path;
+    }
+    learn_add_paths(tags, body, &(struct server_path){0}, entries);
+    for (uint32_t turn = 0; turn < 2; turn++) {
+        for (uint32_t slot = 0; !is_learned && slot < tags->count; slot++) {
+            const struct server_path *tag = &tags->items[slot];
+            bool is_word = server_path_find(tag, body)->kind == SERVER_VALUE_TEXT;
+            is_learned = is_word == (turn == 0) && may_be_tag(evidence, carrier, tag) &&
+                         try_kinds(evidence, carrier, dialect, (struct dialect_kinds){DIALECT_BY_TAG, *tag});
         }
     }
     free(tags);
@@ -445,10 +464,27 @@ static bool try_style(struct learn_evidence *evidence, struct driver_dialect *di
     return is_learned;
 }
 
-struct driver_dialect *driver_learn_dialect(const struct driver_recording *recording,
-                                            struct driver_refusal_to_learn *why)
+/* Other separators only matter if a value has travelled in plain text. */
+static bool try_separators(const struct driver_recording *recording, struct learn_evidence *evidence,
+                           struct driver_dialect *dialect, struct server_text_style style)
 {
-    static const char *const separators[] = {" \t", "|", ",", ";", ":", " \t|,;:"};
+    static const char *const separators[] = {" \t", " ", "|", ",", ";", ":", " \t|,;:"};
+    bool has_words = true;
+    for (size_t slot = 0; has_words && slot < sizeof separators / sizeof separators[0]; slot++) {
+        style.separators = separators[slot];
+        dialect->style = style;
+        has_words = decode(recording, style, evidence);
+        if (try_style(evidence, dialect)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct driver_dialect *try_styles(const struct driver_recording *recording,
+                                         struct driver_refusal_to_learn *why)
+{
+    static const struct server_text_style styles[] = {{0}, {.ends_with_write = true}, {.is_wrapped = true}};
     struct driver_dialect *dialect = sim_allocate(sizeof *dialect);
     struct learn_evidence evidence = {.values = recording->values,
                                       .value_count = recording->value_count,
@@ -457,15 +493,9 @@ struct driver_dialect *driver_learn_dialect(const struct driver_recording *recor
     (void)learn_decline(&evidence, LEARN_DECODING, false, "the members' messages are in no known format");
 
     bool is_learned = false;
-    for (int ends_with_write = 0; ends_with_write < 2 && !is_learned && evidence.stage < LEARN_PREVIOUS;
-         ends_with_write++) {
-        bool has_words = true;
-        for (size_t slot = 0; !is_learned && has_words && slot < sizeof separators / sizeof separators[0];
-             slot++) {
-            dialect->style = (struct server_text_style){separators[slot], ends_with_write};
-            has_words = decode(recording, dialect->style, &evidence);
-            is_learned = try_style(&evidence, dialect);
-        }
+    for (size_t slot = 0;
+         slot < sizeof styles / sizeof styles[0] && !is_learned && evidence.stage < LEARN_PREVIOUS; slot++) {
+        is_learned = try_separators(recording, &evidence, dialect, styles[slot]);
     }
 
     *why = evidence.why;
@@ -476,6 +506,25 @@ struct driver_dialect *driver_learn_dialect(const struct driver_recording *recor
     if (!is_learned) {
         free(dialect);
         return NULL;
+    }
+    return dialect;
+}
+
+struct driver_dialect *driver_learn_dialect(const struct driver_recording *recording,
+                                            struct driver_refusal_to_learn *why)
+{
+    struct driver_dialect *dialect = try_styles(recording, why);
+    if (dialect || recording->unbroken_count == 0) {
+        return dialect;
+    }
+
+    /* Members that forget their state use terms and indexes a second time. */
+    struct driver_recording start = *recording;
+    start.piece_count = recording->unbroken_count;
+    struct driver_refusal_to_learn why_at_start;
+    dialect = try_styles(&start, &why_at_start);
+    if (dialect || why_at_start.needs_evidence) {
+        *why = why_at_start;
     }
     return dialect;
 }

@@ -19,6 +19,8 @@ void driver_recording_free(struct driver_recording *recording);
 void driver_recording_add_piece(struct driver_recording *recording, uint64_t time_ns,
                                 const struct server_piece *piece);
 void driver_recording_add_value(struct driver_recording *recording, struct base_bytes value);
+/* A member has ended. What follows the first such mark counts only if it fits the rest. */
+void driver_recording_mark_end(struct driver_recording *recording);
 
 struct driver_refusal_to_learn {
     const char *reason;  /* Static. */

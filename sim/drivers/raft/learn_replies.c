@@ -59,10 +59,13 @@ static int64_t number_of(const struct learn_sample *sample, const struct server_
 
 static bool has_number(const struct server_value *value)
 {
-    if (value && (value->kind == SERVER_VALUE_NUMBER || value->kind == SERVER_VALUE_FLAG)) {
+    if (!value) {
+        return false;
+    }
+    if (value->kind == SERVER_VALUE_NUMBER || value->kind == SERVER_VALUE_FLAG) {
         return true;
     }
-    for (const struct server_value *child = value ? value->first : NULL; child; child = child->next) {
+    for (const struct server_value *child = value->first; child; child = child->next) {
         if (has_number(child)) {
             return true;
         }
@@ -178,7 +181,17 @@ static bool behaves_like_term(const struct inquiry *inquiry, const struct server
         }
         equal_count += number == pair->request->term;
     }
-    return is_most(equal_count, pairs->count, 80);
+
+    /* In the first term, a flag of success is 1 too. But a refusal has the request's term at least. */
+    uint32_t count = 0;
+    uint32_t lower_count = 0;
+    for (const struct pair *pair = inquiry->all.items; pair < inquiry->all.items + inquiry->all.count;
+         pair++) {
+        count += pair->reply->kind == inquiry->form->kind;
+        lower_count +=
+            pair->reply->kind == inquiry->form->kind && number_of(pair->reply, path) < pair->request->term;
+    }
+    return is_most(equal_count, pairs->count, 80) && !is_most(lower_count, count, 75);
 }
 
 /* A member's id passes for the term if each member has led the term of its own number. */
@@ -438,6 +451,42 @@ static void find_refusals(const struct inquiry *inquiry, struct dialect_kind_set
     }
 }
 
+/* Returns 0 if the field is ever below the request's term. */
+static uint32_t count_terms_in_refusals(const struct inquiry *inquiry, uint64_t kind,
+                                        const struct server_path *path)
+{
+    uint32_t count = 0;
+    for (const struct pair *pair = inquiry->all.items; pair < inquiry->all.items + inquiry->all.count;
+         pair++) {
+        int64_t number = number_of(pair->reply, path);
+        if (pair->reply->kind == kind && number < pair->request->term) {
+            return 0;
+        }
+        count += pair->reply->kind == kind &&
+                 (number == pair->request->term || number == pair->request->receiver_term);
+    }
+    return count;
+}
+
+/* Without names, another kind of message may have another field in the same place. */
+static bool has_term_like_success(const struct inquiry *inquiry, uint64_t kind)
+{
+    const struct server_path *term = &inquiry->form->terms[0];
+    uint32_t count = count_terms_in_refusals(inquiry, kind, term);
+    if (inquiry->form->term_count != 1 || count == 0 || term->name[0] != '\0') {
+        return inquiry->form->term_count > 0 && count > 0 && term->name[0] != '\0';
+    }
+
+    struct learn_paths *paths = sim_allocate(sizeof *paths);
+    bool has_rival = false;
+    learn_paths_of_kind(inquiry->evidence, kind, NULL, paths);
+    for (const struct server_path *path = paths->items; path < paths->items + paths->count; path++) {
+        has_rival |= !server_path_equals(path, term) && count_terms_in_refusals(inquiry, kind, path) >= count;
+    }
+    free(paths);
+    return !has_rival && !learn_is_member_id(inquiry->evidence, kind, term);
+}
+
 /* Replies that go to every member, or that come unasked, cannot be paired. */
 static bool are_asked_for(const struct learn_evidence *evidence, const struct driver_dialect *dialect)
 {
@@ -486,13 +535,17 @@ static bool try_append_reply(struct learn_evidence *evidence, struct driver_dial
     struct inquiry *inquiry = sim_allocate(sizeof *inquiry);
     *inquiry = (struct inquiry){.evidence = evidence, .dialect = dialect, .form = form};
     *form = (struct dialect_reply){0};
-    dialect->refusals.count = 0;
+    dialect->refusals.count = dialect->refusals_with_term.count = 0;
     find_pairs(evidence, dialect->shares_channel, LEARN_APPEND, &inquiry->all);
     for (struct pair *pair = inquiry->all.items; pair < inquiry->all.items + inquiry->all.count; pair++) {
         pair->expectation = expect_of_append(evidence, pair->request);
     }
 
-    begin_inquiry(inquiry, append->kind, append->entries.stride == 0 ? &append->entries.list : NULL);
+    const struct server_path *entries = NULL;
+    if (append->entries.stride == 0) {
+        entries = &append->entries.list;
+    }
+    begin_inquiry(inquiry, append->kind, entries);
     bool is_learned = inquiry->successes.count >= APPEND_PAIRS_MIN;
     if (is_learned) {
         struct learn_paths *excluded = sim_allocate(sizeof *excluded);
@@ -503,6 +556,11 @@ static bool try_append_reply(struct learn_evidence *evidence, struct driver_dial
         find_echoes(inquiry, &append->entries, excluded);
         find_refusals(inquiry, &dialect->refusals);
         free(excluded);
+        for (uint32_t slot = 0; slot < dialect->refusals.count; slot++) {
+            if (has_term_like_success(inquiry, dialect->refusals.items[slot])) {
+                learn_add_kind(&dialect->refusals_with_term, dialect->refusals.items[slot]);
+            }
+        }
 
         /* Some field must show that it is Raft's reply, and some must tell a success from a rejection. */
         is_learned = find_conditions(inquiry, 85) && (form->term_count > 0 || form->has_match) &&
@@ -560,12 +618,15 @@ static enum expectation expect_of_vote(const struct learn_evidence *evidence, co
     }
 
     bool has_rival = false;
+    bool asks_rival = false;
     for (uint32_t slot = 0; slot < evidence->sample_count; slot++) {
         const struct learn_sample *other = evidence->samples[slot];
+        asks_rival |= other->role == LEARN_VOTE && other->term >= request->term &&
+                      other->message.from == request->message.to && other->sent_step < request->arrived_step;
         has_rival |= other->role == LEARN_VOTE && other->term == request->term &&
                      other->message.from != request->message.from;
     }
-    if (learn_is_ahead(request->receiver_log, request->sender_log) ||
+    if (asks_rival || learn_is_ahead(request->receiver_log, request->sender_log) ||
         request->receiver_term > request->term) {
         return REFUSAL;
     }

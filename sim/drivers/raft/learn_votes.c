@@ -42,20 +42,22 @@ static bool leads(const struct learn_evidence *evidence, uint32_t member, uint32
     return newest && newest->message.from == member;
 }
 
-/* A reply goes to the leader, and a heartbeat comes from it. */
+/* A reply goes to the leader, and a heartbeat comes from it. So may a late request for votes, but those are rare. */
 static bool goes_between_followers(const struct learn_evidence *evidence, uint64_t kind)
 {
     uint32_t count = 0;
     uint32_t between_count = 0;
+    uint32_t append_count = 0;
     for (uint32_t slot = 0; slot < evidence->sample_count; slot++) {
         const struct learn_sample *sample = evidence->samples[slot];
+        append_count += sample->role == LEARN_APPEND;
         if (sample->kind == kind) {
             count++;
             between_count += !leads(evidence, sample->message.from, sample->sent_step) &&
                              !leads(evidence, sample->message.to, sample->sent_step);
         }
     }
-    return 5 * between_count >= count;
+    return 5 * between_count >= count || (between_count > 0 && 4 * count < append_count);
 }
 
 /* --- the end of the log --- */
@@ -189,6 +191,26 @@ static struct learn_choice find_term(const struct learn_evidence *evidence,
 
 /* --- classes --- */
 
+/* Whether a member has sent this value to two others in one term, as it would not with the id of a message. */
+static bool is_broadcast(const struct learn_evidence *evidence, const struct dialect_vote *form,
+                         const struct server_path *path, uint64_t identity)
+{
+    const struct learn_sample *last[RAFT_MEMBERS_MAX + 1] = {NULL};
+    for (uint32_t slot = 0; slot < evidence->sample_count; slot++) {
+        const struct learn_sample *sample = evidence->samples[slot];
+        const struct learn_sample *before = last[sample->message.from];
+        if (sample->kind != form->kind || learn_identity(sample, path) != identity) {
+            continue;
+        }
+        if (before && before->message.to != sample->message.to &&
+            number_of(before, &form->term) == number_of(sample, &form->term)) {
+            return true;
+        }
+        last[sample->message.from] = sample;
+    }
+    return false;
+}
+
 /* A flag has two values at most, and says nothing about the members. */
 static bool is_flag(const struct learn_evidence *evidence, const struct dialect_vote *form,
                     const struct server_path *path)
@@ -224,6 +246,9 @@ static bool is_flag(const struct learn_evidence *evidence, const struct dialect_
 
     bool may_be_id =
         learn_is_member_id(evidence, form->kind, path) || (count == 1 && (senders & (senders - 1)) == 0);
+    for (uint32_t slot = 0; slot < count && evidence->member_count > 2; slot++) {
+        may_be_id |= !is_broadcast(evidence, form, path, identities[slot]);
+    }
     return is_boolean || !may_be_id;
 }
 
@@ -326,7 +351,7 @@ static bool choose_classes(struct learn_evidence *evidence, struct classes *clas
 
     /* The first member of a cluster that others join leads without an election. */
     if (!real || real->win_count + 1 < evidence->reign_count) {
-        return learn_decline(evidence, LEARN_VOTE_REQUEST, evidence->reign_count < 3,
+        return learn_decline(evidence, LEARN_VOTE_REQUEST, true,
                              "no message before an election has its term and the end of its sender's log");
     }
     if (classes->has_tie || winner_count > 1 || classes->count > 2) {

@@ -8,7 +8,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { NUMBERS_MAX = 24 };
+enum { HEADER_DEPTH_MAX = 5 }; /* Deeper values of a message are its payload. */
 
 struct check_rules *driver_rules_of(const struct driver_observer *observer)
 {
@@ -29,30 +29,29 @@ static bool has_started(const struct driver_observer *observer, uint32_t member)
 
 /* --- messages --- */
 
-static void collect_numbers(const struct server_value *value, int64_t numbers[NUMBERS_MAX], uint32_t *count)
+static void collect_numbers(const struct server_value *value, uint32_t depth, struct check_shown_numbers *out)
 {
-    if (value->kind == SERVER_VALUE_NUMBER && *count < NUMBERS_MAX) {
-        numbers[(*count)++] = value->number;
+    if (depth == 0 && value->kind == SERVER_VALUE_NUMBER) {
+        out->items[out->count++] = value->number;
     }
     for (const struct server_value *child = value->first;
-         child && *count < NUMBERS_MAX && value->kind != SERVER_VALUE_TEXT; child = child->next) {
-        collect_numbers(child, numbers, count);
+         child && depth > 0 && out->count < CHECK_SHOWN_NUMBERS_MAX; child = child->next) {
+        collect_numbers(child, depth - 1, out);
     }
 }
 
 static void classify_unknown(const struct driver_observer *observer, const struct server_decoded *decoded,
-                             struct check_sighting *own)
+                             struct check_shown_message *message)
 {
-    int64_t numbers[NUMBERS_MAX];
-    uint32_t count = 0;
-    if (decoded->body && !decoded->is_reply) {
-        collect_numbers(decoded->body, numbers, &count);
+    struct check_shown_numbers numbers = {0};
+    for (uint32_t depth = 1; depth <= HEADER_DEPTH_MAX && decoded->body && !decoded->is_reply; depth++) {
+        collect_numbers(decoded->body, depth, &numbers);
     }
 
     if (driver_calls_name_route(observer->calls, decoded->route)) {
-        own->kind = CHECK_SHOWN_OTHER;
-    } else if (check_shown_is_snapshot(driver_rules_of(observer), own, numbers, count)) {
-        own->kind = CHECK_SHOWN_SNAPSHOT;
+        message->own.kind = CHECK_SHOWN_OTHER;
+    } else if (check_shown_is_snapshot(driver_rules_of(observer), message, &numbers)) {
+        message->own.kind = CHECK_SHOWN_SNAPSHOT;
     }
 }
 
@@ -103,7 +102,7 @@ static void see_sent(void *context, const struct server_peer_message *message, v
             driver_rules_of(observer),
             "a message between the members could not be read, so Raft's rules were not checked after it");
     } else if (reading == DRIVER_READ_AS_UNKNOWN) {
-        classify_unknown(observer, &message->decoded, own);
+        classify_unknown(observer, &message->decoded, &note->message);
     }
     driver_add_label(observer, own, &message->decoded);
     if (note->is_ignored) {
@@ -286,9 +285,13 @@ void driver_raft_see_start(struct driver_run *run, const struct server_node *nod
 
 void driver_raft_see_end(struct driver_run *run, const struct server_node *node)
 {
+    if (run->recording) {
+        driver_recording_mark_end(run->recording);
+    }
     if (!run->observer) {
         return;
     }
+
     struct driver_observed_member *member = &run->observer->members[node->machine->number];
     member->has_lost_power = node->machine->killed_by == SIM_DOOM_POWER_OFF;
     member->has_lost_unsynced = member->has_lost_power && server_syncs_has_dirty(node);

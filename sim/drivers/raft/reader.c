@@ -6,7 +6,12 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { OPEN_MAX = 128, BUCKET_COUNT = 16, BULKY_BYTES = 256 };
+enum {
+    OPEN_MAX = 128,
+    BUCKET_COUNT = 16,
+    BULKY_BYTES = 256,
+    SNAPSHOT_BYTES = 1024 /* A routine message that is so large is in doubt. */
+};
 
 /* Requests with the same content that have arrived, and may still be answered. */
 struct open_request {
@@ -219,7 +224,7 @@ static void settle(const struct pairing *pairing, struct open_request *only)
         if (!is_in_family(open, pairing->channel, pairing->is_of_election)) {
             continue;
         }
-        if (open == only) {
+        if (only && open == only) {
             open->count--;
         } else if (!only && count == 0) {
             open->debt++;
@@ -451,10 +456,14 @@ static void read_election_reply(const struct driver_dialect *dialect, struct pai
             }
         }
         remove_answered(inbox);
-        struct dialect_answer answer = dialect_read_reply(dialect, &dialect->vote_reply, body);
         out->own.kind = CHECK_SHOWN_PRE_VOTE_REPLY;
-        out->own.outcome = answer.outcome;
-        out->own.term = answer.term;
+
+        /* Its fields are not learned. Names or a call's type make it likely that they are those of a vote. */
+        if (dialect->vote_reply.terms[0].name[0] != '\0' || dialect->framing == SERVER_FRAMING_GRPC) {
+            struct dialect_answer answer = dialect_read_reply(dialect, &dialect->vote_reply, body);
+            out->own.outcome = answer.outcome;
+            out->own.term = answer.term;
+        }
         return;
     }
 
@@ -469,12 +478,13 @@ static void read_election_reply(const struct driver_dialect *dialect, struct pai
 }
 
 /* Such a kind may also refuse a vote, so it is only paired if no request for one is open. */
-static void read_refusal(const struct driver_dialect *dialect, struct pairing *pairing,
+static void read_refusal(const struct driver_dialect *dialect, struct pairing *pairing, uint64_t kind,
                          const struct server_value *body, struct check_shown_message *out)
 {
-    pairing->answer =
-        (struct dialect_answer){.outcome = CHECK_SHOWN_REFUSED,
-                                .term = dialect_read_reply(dialect, &dialect->append_reply, body).term};
+    pairing->answer = (struct dialect_answer){.outcome = CHECK_SHOWN_REFUSED};
+    if (dialect_has_kind(&dialect->refusals_with_term, kind)) {
+        pairing->answer.term = dialect_read_reply(dialect, &dialect->append_reply, body).term;
+    }
     if (!has_open(pairing->inbox, pairing->channel, false)) {
         out->own.kind = CHECK_SHOWN_OTHER;
         return;
@@ -493,6 +503,16 @@ static void read_refusal(const struct driver_dialect *dialect, struct pairing *p
     if (!may_refuse_vote) {
         pair(pairing, out);
     }
+}
+
+static size_t size_of(const struct server_value *value)
+{
+    size_t size = 1 + value->text.size;
+    for (const struct server_value *child = value->first; child && size < SNAPSHOT_BYTES;
+         child = child->next) {
+        size += size_of(child);
+    }
+    return size;
 }
 
 static enum driver_reading read_reply(struct driver_reader *reader, uint64_t kind,
@@ -517,22 +537,14 @@ static enum driver_reading read_reply(struct driver_reader *reader, uint64_t kin
     } else if (is_of_vote && !is_of_append) {
         read_election_reply(dialect, &pairing, kind, body, message);
     } else if (dialect_has_kind(&dialect->refusals, kind)) {
-        read_refusal(dialect, &pairing, body, message);
-    } else if (dialect_has_kind(&dialect->routine, kind) && kind != dialect->append_reply.kind) {
+        read_refusal(dialect, &pairing, kind, body, message);
+    } else if (dialect_has_kind(&dialect->routine, kind) && kind != dialect->append_reply.kind &&
+               size_of(body) < SNAPSHOT_BYTES) {
         message->own.kind = CHECK_SHOWN_OTHER;
     } else {
         return DRIVER_READ_AS_UNKNOWN;
     }
     return DRIVER_READ;
-}
-
-static size_t size_of(const struct server_value *value)
-{
-    size_t size = 1 + value->text.size;
-    for (const struct server_value *child = value->first; child && size < BULKY_BYTES; child = child->next) {
-        size += size_of(child);
-    }
-    return size;
 }
 
 /* A message on a wildcard's own connection answers it. */

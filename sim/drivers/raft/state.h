@@ -66,6 +66,7 @@ struct driver_write {
     uint64_t value_hash;
     uint8_t value[SERVER_PATTERN_VALUE_BYTES]; /* Its start, as it is sent. */
     uint32_t value_size;
+    uint64_t value_pairs; /* See `pairs_of` in writes.c. */
 };
 
 /* With `has_plain_values`, no encoding of a value is searched for. */
@@ -73,7 +74,7 @@ struct driver_writes *driver_writes_new(bool has_plain_values);
 void driver_writes_free(struct driver_writes *writes);
 /* Notes an attempt. The result lives as long as `writes`, and is NULL once there are too many. */
 struct driver_write *driver_writes_begin(struct driver_writes *writes, struct base_bytes key,
-                                         struct base_bytes value, uint64_t cluster_id, uint32_t moment);
+                                         struct base_bytes value, uint64_t cluster_id);
 /* Returns NULL if no client has tried that. */
 struct driver_write *driver_writes_find(const struct driver_writes *writes, struct base_bytes key,
                                         struct base_bytes value);

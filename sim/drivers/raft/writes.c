@@ -24,7 +24,8 @@ enum {
 
 struct searched_write {
     struct driver_write *write; /* NULL once it has left. */
-    struct server_pattern pattern;
+    uint32_t form_count;
+    uint64_t form_pairs[SERVER_PATTERN_FORMS_MAX]; /* Of each form of its value. */
 };
 
 struct seen_entry {
@@ -40,6 +41,7 @@ struct driver_writes {
     struct base_map by_operands;
     struct base_map entries;
     struct searched_write searched[SEARCHED_MAX]; /* A ring. */
+    struct server_pattern patterns[SEARCHED_MAX]; /* Of those, and apart from them, since they are large. */
     uint32_t searched_count;
 };
 
@@ -84,6 +86,21 @@ static struct base_bytes value_of(const struct driver_write *write)
     return (struct base_bytes){write->value, write->value_size};
 }
 
+/* One bit for each pair of adjacent bytes. A part has no bit that its whole lacks, which spares most searches. */
+static uint64_t pairs_of(struct base_bytes bytes)
+{
+    uint64_t pairs = 0;
+    for (size_t end = 1; end < bytes.size; end++) {
+        pairs |= UINT64_C(1) << ((11U * bytes.data[end - 1] + bytes.data[end]) % 64);
+    }
+    return pairs;
+}
+
+static bool is_subset(uint64_t part, uint64_t whole)
+{
+    return (part & ~whole) == 0;
+}
+
 static bool contains(struct base_bytes whole, struct base_bytes part)
 {
     return whole.size >= part.size && memmem(whole.data, whole.size, part.data, part.size) != NULL;
@@ -114,9 +131,12 @@ static void leave_search(struct searched_write *searched)
 
 void driver_writes_see_operand(struct driver_writes *writes, struct base_bytes operand)
 {
-    for (uint32_t slot = 0; slot < searched_slots(writes); slot++) {
+    uint64_t pairs = pairs_of(operand);
+    uint32_t slot_count = searched_slots(writes);
+    for (uint32_t slot = 0; slot < slot_count && operand.size > 0; slot++) {
         struct searched_write *searched = &writes->searched[slot];
-        if (searched->write && contains(operand, value_of(searched->write))) {
+        if (searched->write && is_subset(searched->form_pairs[0], pairs) &&
+            contains(operand, value_of(searched->write))) {
             leave_search(searched);
         }
     }
@@ -127,7 +147,8 @@ static bool is_part_of_another(const struct driver_writes *writes, const struct 
 {
     for (uint32_t age = 0; age < writes->count && age < SEARCHED_MAX; age++) {
         const struct driver_write *other = writes->items[writes->count - 1 - age];
-        if (other != write && contains(value_of(other), value_of(write))) {
+        if (other != write && is_subset(write->value_pairs, other->value_pairs) &&
+            contains(value_of(other), value_of(write))) {
             return true;
         }
     }
@@ -149,6 +170,7 @@ static void enter_search(struct driver_writes *writes, struct driver_write *writ
 {
     write->value_size = (uint32_t)rules_min(sent_value.size, sizeof write->value);
     memcpy(write->value, sent_value.data, write->value_size);
+    write->value_pairs = pairs_of(value_of(write));
     driver_writes_see_operand(writes, sent_value);
 
     struct server_pattern pattern;
@@ -156,9 +178,16 @@ static void enter_search(struct driver_writes *writes, struct driver_write *writ
     write->shown.is_distinctive &= server_pattern_is_distinctive(&pattern) &&
                                    !is_part_of_another(writes, write) && writes->entries.count < ENTRIES_MAX;
     if (write->shown.is_distinctive) {
-        struct searched_write *searched = &writes->searched[writes->searched_count++ % SEARCHED_MAX];
+        uint32_t place = writes->searched_count++ % SEARCHED_MAX;
+        struct searched_write *searched = &writes->searched[place];
+        writes->patterns[place] = pattern;
         leave_search(searched);
-        *searched = (struct searched_write){write, pattern};
+        *searched = (struct searched_write){.write = write, .form_count = pattern.form_count};
+        for (uint32_t slot = 0; slot < pattern.form_count; slot++) {
+            const struct server_form *form = &pattern.forms[slot];
+            size_t fixed_size = form->size - (form->open_bits > 0);
+            searched->form_pairs[slot] = pairs_of((struct base_bytes){form->bytes, fixed_size});
+        }
     }
 }
 
@@ -181,7 +210,7 @@ struct driver_write *driver_writes_find(const struct driver_writes *writes, stru
 }
 
 struct driver_write *driver_writes_begin(struct driver_writes *writes, struct base_bytes key,
-                                         struct base_bytes value, uint64_t cluster_id, uint32_t moment)
+                                         struct base_bytes value, uint64_t cluster_id)
 {
     struct driver_write *write = driver_writes_find(writes, key, value);
     if (write) {
@@ -197,7 +226,6 @@ struct driver_write *driver_writes_begin(struct driver_writes *writes, struct ba
     write = base_arena_alloc(&writes->arena, sizeof *write);
     *write = (struct driver_write){.shown = {.id = writes->count + 1,
                                              .cluster_id = cluster_id,
-                                             .first_moment = moment,
                                              .attempt_count = 1,
                                              .is_distinctive = value.size > 0 && !contains(key, value)},
                                    .key_hash = base_hash_bytes(0, key),
@@ -240,6 +268,16 @@ static bool has_value(const struct driver_writes *writes, const struct driver_wr
     return server_pattern_find(&pattern, content, 0).form != NULL;
 }
 
+static bool may_match(const struct searched_write *searched, uint64_t content_pairs)
+{
+    for (uint32_t slot = 0; slot < searched->form_count; slot++) {
+        if (is_subset(searched->form_pairs[slot], content_pairs)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A server may strip or rewrite an entry, so only another client's value shows that it has changed. */
 static bool has_changed(const struct driver_writes *writes, const struct seen_entry *seen,
                         struct base_bytes content)
@@ -260,9 +298,12 @@ static bool has_changed(const struct driver_writes *writes, const struct seen_en
 static void search_entry(struct driver_writes *writes, const struct check_sighting *append,
                          struct rules_place entry, struct base_bytes content, struct seen_entry *out)
 {
-    for (uint32_t slot = 0; slot < searched_slots(writes); slot++) {
+    uint64_t pairs = pairs_of(content);
+    uint32_t slot_count = searched_slots(writes);
+    for (uint32_t slot = 0; slot < slot_count; slot++) {
         struct driver_write *write = writes->searched[slot].write;
-        if (!write || !server_pattern_find(&writes->searched[slot].pattern, content, 0).form) {
+        if (!write || !may_match(&writes->searched[slot], pairs) ||
+            !server_pattern_find(&writes->patterns[slot], content, 0).form) {
             continue;
         }
 

@@ -131,7 +131,7 @@ end)
 case("entry without its predecessor…m2 accepts m1's AppendEntries after entry 2 of term 1", function()
   append(1, 3, 1, { 1, 1 }, 1)
   if unless("a snapshot has brought it") then
-    arrive(shown.other("snapshot", 1, 2, 1, even_if("that ended before", { 1, 1 }, { 1 })))
+    arrive(shown.other("snapshot", 1, even_if("that went to another member", 2, 3), 1, { 1, 1 }))
   end
   accept(append(1, 2, 1, unless("the message has no entries", { 1, 1, 1 }, { 1, 1 }), 2))
 end)
@@ -196,11 +196,13 @@ end)
 
 case("reply before the commit…before any message had carried it", function()
   local request = check.shown_request(unless("a follower has passed the answer on", 1, 2))
-  if unless("a majority has answered since") then replicate(1, 1, { 1, 1 }, 1, { 2 }) end
+  if unless("a majority has acknowledged an entry since") then
+    replicate(1, 1, even_if("it was only a heartbeat", { 1, 1 }, { 1 }), 1, { 2 })
+  end
   check.shown_acknowledge(request)
 end)
 
-case("reply for another entry…although it had replaced that entry with one of term 2", function()
+case("reply for another entry…although it had accepted one of term 2", function()
   local request, carrier = write(1, function() return append(1, 2, 1, { 1, 1 }, 1) end)
   local is_kept = unless("the entry has survived")
   if is_kept then accept(carrier) end
@@ -210,7 +212,7 @@ case("reply for another entry…although it had replaced that entry with one of 
   check.shown_acknowledge(request)
 end)
 
-case("uncommitted entry applied…m1 no longer leads, but acknowledged the write", function()
+case("uncommitted entry applied…m1 has met a higher term, but acknowledged the write", function()
   local request = write(1, function() return append(1, 2, 1, { 1, 1 }, 1) end)
   elect(2, 2, { 1 }, { 3 })
   replicate(2, 2, { 1, 2 }, 1, { 3 })

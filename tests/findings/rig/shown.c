@@ -99,14 +99,15 @@ struct request {
 static int request(lua_State *lua)
 {
     const struct check_stamp began = check_shown_stamp(rules(), member_at(lua, 1), *clock_ns);
-    *(struct request *)lua_newuserdatauv(lua, sizeof(struct request), 0) =
+    struct request *own = lua_newuserdatauv(lua, sizeof *own, 0);
+    *own =
         (struct request){{.id = began.moment, .member = member_at(lua, 1), .key = "\"key\"", .began = began},
                          {.id = began.moment,
                           .value = "\"value\"",
                           .cluster_id = 1,
-                          .first_moment = began.moment,
                           .attempt_count = 1,
                           .is_distinctive = true}};
+    check_shown_requested(rules(), &own->write);
     return 1;
 }
 

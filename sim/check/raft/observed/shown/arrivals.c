@@ -8,36 +8,66 @@ static void receive_append(struct check_rules *rules, const struct rules_member 
     struct shown_member *own = shown_member(rules, member->number);
     struct rules_term *term = rules_term(rules, member->cluster, append->term);
     struct shown_peer *peer = shown_peer(rules, term, member->number);
+    own->unanswered[own->arrival_count++ % SHOWN_UNANSWERED_MAX].request = *append;
     peer->reach = rules_max(peer->reach, append->last.index);
     own->heard_term = rules_max(own->heard_term, append->term);
     shown_offer(rules, member, append->last, append->previous.index);
     shown_image_cut(rules, member, append->term, term->known);
 }
 
-/* A snapshot may replace the whole log. What a leader sends in an unknown form may be one, or any of its entries. */
+/* A snapshot may replace the whole log. Its end is only a guess, so it counts as all that its sender has sent so far. What a
+ * leader sends in an unknown form may be one, or any of its entries. */
 static void receive_state(struct check_rules *rules, const struct rules_member *member,
-                          const struct check_shown_message *message)
+                          const struct check_sighting *message)
 {
-    const struct check_sighting *own = &message->own;
     struct shown_member *receiver = shown_member(rules, member->number);
-    struct rules_place kept = own->last;
-    struct rules_place offered = own->last;
-    if (own->kind == CHECK_SHOWN_UNKNOWN && own->term != 0) {
-        struct rules_term *term = rules_term(rules, member->cluster, own->term);
-        shown_offer(rules, member, rules_log_of(own->term), 0);
-        shown_peer(rules, term, member->number)->reach = UINT64_MAX;
+    struct rules_place offered = member->cluster->committed;
+    if (message->term == 0) { /* A new leader may begin with a snapshot. */
+        shown_offer(rules, member, shown_member(rules, message->from)->tip, 0);
+    } else {
+        struct rules_term *term = rules_term(rules, member->cluster, message->term);
+        struct shown_peer *peer = shown_peer(rules, term, member->number);
         offered = term->known;
-    } else if (offered.index == 0) {
-        offered = member->cluster->committed;
+        peer->reach = rules_max(peer->reach, offered.index);
+        if (message->kind == CHECK_SHOWN_UNKNOWN) {
+            shown_offer(rules, member, rules_log_of(message->term), 0);
+            peer->reach = UINT64_MAX;
+        }
     }
 
     receiver->has_snapshot = true;
     receiver->known_commit = rules_max(receiver->known_commit, offered.index);
     shown_offer(rules, member, offered, 0);
-    shown_image_cut(rules, member, UINT64_MAX, kept);
-    if (own->kind == CHECK_SHOWN_SNAPSHOT && kept.index > 0 &&
-        !rules_has(member->cluster, receiver->tip, kept)) {
-        receiver->tip = kept;
+    shown_image_cut(rules, member, UINT64_MAX, (struct rules_place){0});
+    if (message->last.index > 0 && !rules_has(member->cluster, receiver->tip, message->last)) {
+        receiver->tip = message->last;
+    }
+}
+
+/* A second winner may log entries of the term, and send none before it loses its leadership. */
+static void look_for_second_winner(struct check_rules *rules, struct rules_cluster *cluster,
+                                   const struct rules_term *term)
+{
+    uint32_t vote_counts[RAFT_MEMBERS_MAX + 1] = {0};
+    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        if (!peer->shown) {
+            continue;
+        }
+        for (uint64_t rest = peer->shown->granted_to; rest != 0; rest &= rest - 1) {
+            vote_counts[__builtin_ctzll(rest) + 1]++;
+        }
+    }
+
+    uint32_t voter_count = 0;
+    for (uint32_t member = 1; member <= cluster->configurations->seat_count; member++) {
+        voter_count += rules_roles(cluster->configurations, member) == RULES_VOTER;
+    }
+    uint32_t winner_count = 0;
+    for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
+        winner_count += vote_counts[member] > 0 && 2 * (vote_counts[member] + 1) > voter_count;
+    }
+    if (winner_count > 1) {
+        shown_doubt_logs(rules, cluster, SHOWN_TWO_LEADERS);
     }
 }
 
@@ -61,6 +91,8 @@ static void receive_vote(struct check_rules *rules, const struct rules_member *m
     if (is_certain) {
         voter->grant = *own;
         voter->grant_count++;
+        voter->granted_to |= shown_bit(member->number);
+        look_for_second_winner(rules, member->cluster, term);
     }
     if (is_certain && number < candidate->campaign_term) {
         candidate->old_grant = (struct shown_exchange){message->request, *own};
@@ -122,6 +154,7 @@ void check_shown_arrived(struct check_rules *rules, const struct check_shown_mes
     }
 
     bool is_unknown = own->kind == CHECK_SHOWN_UNKNOWN;
+    bool may_have_won = shown_member(rules, own->from)->status.role == RAFT_CANDIDATE;
     if (is_unknown) {
         shown_member(rules, own->from)->queried |= shown_bit(own->to);
     }
@@ -130,8 +163,9 @@ void check_shown_arrived(struct check_rules *rules, const struct check_shown_mes
     } else if (own->kind == CHECK_SHOWN_VOTE) {
         shown_peer(rules, rules_term(rules, member->cluster, own->term), own->to)->asked_by |=
             shown_bit(own->from);
-    } else if (own->kind == CHECK_SHOWN_SNAPSHOT || (is_unknown && (own->term != 0 || message->is_bulky))) {
-        receive_state(rules, member, message);
+    } else if (own->kind == CHECK_SHOWN_SNAPSHOT ||
+               (is_unknown && (own->term != 0 || message->is_bulky || may_have_won))) {
+        receive_state(rules, member, own);
     }
 
     if (is_unknown || (own->kind == CHECK_SHOWN_VOTE_REPLY && own->outcome != CHECK_SHOWN_REFUSED)) {

@@ -146,28 +146,44 @@ static void defer(struct check_rules *rules, const struct check_breach *breach)
     check_defer(rules->check, finding);
 }
 
-void check_shown_report(struct check_rules *rules)
+/* Visits the first certain breach of each rule. */
+static void report_each_rule(struct check_rules *rules,
+                             void (*report)(struct check_rules *, const struct check_breach *))
 {
     const struct shown_run *run = rules->shown;
     bool is_reported[CHECK_RULE_COUNT] = {false};
     for (uint32_t slot = 0; slot < run->breach_count; slot++) {
         const struct check_breach *breach = run->breaches[slot];
-        if (!breach->is_certain || is_reported[breach->rule]) {
-            continue;
-        }
-
-        is_reported[breach->rule] = true;
-        if (run->options.reports_findings) {
-            defer(rules, breach);
-        } else if (!check_first(rules->check)) {
-            check_limit(rules->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                        "a member broke a rule of Raft, although no client noticed: %s. The rule is: %s. To "
-                        "fail on it, "
-                        "with its messages, add protocol = \"raft\" to the driver",
-                        table[breach->rule].name, table[breach->rule].text);
+        if (breach->is_certain && !is_reported[breach->rule]) {
+            is_reported[breach->rule] = true;
+            report(rules, breach);
         }
     }
+}
 
+/* The text names no member or time, so that a campaign counts equal warnings together. */
+static void warn(struct check_rules *rules, const struct check_breach *breach)
+{
+    check_limit(
+        rules->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+        "a member broke a rule of Raft: %s. The rule is: %s. To fail on it, and see its messages, add "
+        "protocol = \"raft\" to the driver",
+        table[breach->rule].name, table[breach->rule].text);
+}
+
+void check_shown_warn(struct check_rules *rules)
+{
+    if (!rules->shown->options.reports_findings) {
+        report_each_rule(rules, warn);
+    }
+}
+
+void check_shown_report(struct check_rules *rules)
+{
+    const struct shown_run *run = rules->shown;
+    if (run->options.reports_findings) {
+        report_each_rule(rules, defer);
+    }
     if (run->options.reports_findings && run->excuse) {
         check_limit(rules->check, CHECK_LIMIT_EVIDENCE, CHECK_SHOWN_CHECKERS, "%s", run->excuse);
     }

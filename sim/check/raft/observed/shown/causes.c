@@ -171,7 +171,10 @@ void shown_explain_election(struct check_rules *rules, const struct rules_member
     const struct rules_peer *repeater = NULL;
     uint32_t campaign_moment = 0;
     for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
-        if (peer->id == member->number && peer->shown) {
+        if (!peer->shown) {
+            continue;
+        }
+        if (peer->id == member->number) {
             shown_cite(breach, &peer->shown->campaign);
             campaign_moment = peer->shown->campaign.sent.moment;
         } else if (peer->voted_for & shown_bit(member->number)) {

@@ -8,6 +8,8 @@
 
 #include "sim/check/deferred.h"
 
+enum { CONFIRMED_READS_MIN = 2 }; /* A heartbeat may coincide with one read by chance. */
+
 static uint32_t listed_count(const struct check_shown_write *write)
 {
     return (uint32_t)rules_min(write->entry_count, CHECK_WRITE_ENTRIES_MAX);
@@ -51,6 +53,28 @@ static bool can_follow(const struct rules_member *member, const struct check_sho
 
 /* --- writes --- */
 
+/* A leader that answers early does so for most writes, while a wrong count follows a reply, and is seldom noticed. */
+static enum check_shown_rule rule_of_reply(struct check_rules *rules, const struct rules_term *term,
+                                           uint32_t from_moment)
+{
+    const struct shown_run *run = rules->shown;
+    if (term->shown->reply_moment > from_moment && run->committed_reply_count > run->early_reply_count) {
+        return CHECK_RULE_TOO_FEW_COPIES;
+    }
+    return CHECK_RULE_EARLY_REPLY;
+}
+
+void check_shown_requested(struct check_rules *rules, struct check_shown_write *write)
+{
+    write->first_moment = ++rules->moment;
+    for (const struct rules_cluster *cluster = rules->clusters; cluster; cluster = cluster->next) {
+        if (cluster->id == write->cluster_id && cluster->shown->newest) {
+            write->log_before =
+                (struct rules_place){cluster->shown->newest->known.index, cluster->shown->newest->number};
+        }
+    }
+}
+
 /* The value may travel in a form that is not recognised. But then some entry must have been committed since the request. */
 static void check_uncarried_write(struct check_rules *rules, const struct rules_member *member,
                                   const struct check_shown_write *write)
@@ -63,15 +87,25 @@ static void check_uncarried_write(struct check_rules *rules, const struct rules_
 
     struct rules_question question = {term, RULES_CONFIRMED, write->first_moment, rules_leader_log(term),
                                       term->floor};
-    struct rules_tally tally = rules_count(member->cluster, question);
-    if (!tally.is_quorum) {
-        struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_EARLY_REPLY, term->number);
-        shown_say(breach,
-                  "m%" PRIu32 ", leader of term %" PRIu64
-                  ", acknowledged the write of %s before any message had "
-                  "carried it, and before a majority had answered it since the request.",
-                  member->number, term->number, write->value);
+    bool has_quorum = rules_count(member->cluster, question).is_quorum;
+    if (write->log_before.term == term->number) {
+        has_quorum &= rules_count_stored(member->cluster, term, write->log_before.index + 1).is_quorum;
     }
+    if (has_quorum) {
+        return;
+    }
+
+    rules->shown->early_reply_count++;
+    struct check_breach *breach =
+        shown_breach(rules, member, rule_of_reply(rules, term, write->first_moment), term->number);
+    shown_say(breach,
+              "m%" PRIu32 ", leader of term %" PRIu64 ", acknowledged the write of %s before any message had "
+              "carried it, and before a majority had acknowledged any entry since the request.",
+              member->number, term->number, write->value);
+    if (term->shown->reply_moment > write->first_moment) {
+        shown_say(breach, " Either it answers before it commits, or it counts copies wrongly.");
+    }
+    shown_cite(breach, &term->shown->latest);
 }
 
 static void explain_leader_reply(struct check_rules *rules, const struct rules_member *member,
@@ -84,9 +118,9 @@ static void explain_leader_reply(struct check_rules *rules, const struct rules_m
         return;
     }
 
-    /* A leader that answers early does not wait for replies, while a wrong count usually follows one. */
-    enum check_shown_rule rule = CHECK_RULE_EARLY_REPLY;
-    if (term->shown->reply_moment > write->carriers[slot].sent.moment || entry.term < term->number) {
+    rules->shown->early_reply_count++;
+    enum check_shown_rule rule = rule_of_reply(rules, term, write->carriers[slot].sent.moment);
+    if (rules_count_stored(member->cluster, term, entry.index).count > 1 || entry.term < term->number) {
         rule = CHECK_RULE_TOO_FEW_COPIES;
     }
     struct check_breach *breach = shown_breach(rules, member, rule, term->number);
@@ -98,6 +132,19 @@ static void explain_leader_reply(struct check_rules *rules, const struct rules_m
     shown_say(breach, " Either it answers before it commits, or it counts copies wrongly.");
 }
 
+/* Between sending the entry and the reply. */
+static bool has_met_higher_term(const struct shown_term *term, const struct check_sighting *carrier,
+                                const struct check_shown_call *call)
+{
+    const struct check_stamp stamps[] = {term->objected, term->challenged};
+    for (size_t slot = 0; slot < 2; slot++) {
+        if (stamps[slot].moment > carrier->sent.moment && stamps[slot].time_ns <= call->answered.time_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void explain_write(struct check_rules *rules, const struct rules_member *member,
                           const struct check_shown_write *write, uint32_t slot)
 {
@@ -106,7 +153,9 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
     struct rules_term *led = shown_led_term(rules, member);
     const struct shown_replacement *replacement = shown_find_replacement(own, entry.index);
     bool is_replaced = replacement && rules_has(member->cluster, replacement->log, entry);
-    if (led && own->heard_term <= led->number && rules_has(member->cluster, rules_leader_log(led), entry)) {
+    if (led && own->heard_term <= led->number &&
+        !has_met_higher_term(led->shown, &write->carriers[slot], rules->shown->call) &&
+        rules_has(member->cluster, rules_leader_log(led), entry)) {
         explain_leader_reply(rules, member, led, write, slot);
         return;
     }
@@ -114,12 +163,19 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
     bool has_other = is_replaced && rules_has(member->cluster, member->cluster->committed,
                                               rules_entry_at(member->cluster, own->tip, entry.index));
     if (!has_other) {
-        struct check_breach *breach =
-            shown_breach(rules, member, CHECK_RULE_UNCOMMITTED_APPLIED, own->heard_term);
-        shown_say(breach,
-                  "m%" PRIu32
-                  " no longer leads, but acknowledged the write of %s, %s, which no majority has committed.",
-                  member->number, write->value, shown_entry(rules, entry).text);
+        struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_UNCOMMITTED_APPLIED,
+                                                   rules_max(own->heard_term, entry.term));
+        shown_say(
+            breach,
+            "m%" PRIu32
+            " has met a higher term, but acknowledged the write of %s, %s, which no majority has committed.",
+            member->number, write->value, shown_entry(rules, entry).text);
+        if (led && own->heard_term <= led->number) {
+            shown_cite(breach, &led->shown->objection);
+            shown_cite(breach, &led->shown->challenge);
+            shown_say(breach,
+                      " Either it applies that entry, or it answers with success when it steps down.");
+        }
         shown_cite(breach, &write->carriers[slot]);
         shown_say_application(rules, breach, member, entry);
         return;
@@ -127,9 +183,8 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
 
     struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_OTHER_ENTRY, own->status.term);
     shown_say(breach,
-              "m%" PRIu32
-              " acknowledged the write of %s, %s, although it had replaced that entry with one of term "
-              "%" PRIu64 ".",
+              "m%" PRIu32 " acknowledged the write of %s, %s, although it had accepted one of term %" PRIu64
+              " at that index. Either it answers by the index alone, or it has kept the old entry.",
               member->number, write->value, shown_entry(rules, entry).text,
               rules_entry_at(member->cluster, own->tip, entry.index).term);
     shown_cite(breach, &write->carriers[slot]);
@@ -170,6 +225,8 @@ void check_shown_wrote(struct check_rules *rules, const struct check_shown_call 
     } else if (write->entry_count == 1 && slot == 0 && led && write->entries[0].term == led->number) {
         shown_count_own_copy(rules, member, led, write->entries[0].index);
     }
+    rules->shown->committed_reply_count +=
+        write->entry_count > 0 && shown_is_committed(member->cluster, write);
     rules->shown->call = NULL;
     rules->shown->write = NULL;
 }
@@ -230,21 +287,34 @@ static const struct shown_exchange *find_last_confirmation(const struct rules_cl
     return &best->shown->confirmed;
 }
 
+/* Whether a refusal with a higher term has answered a heartbeat that followed the request, in time for the reply. */
+static bool was_told(const struct rules_term *term, const struct check_shown_call *call)
+{
+    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        if (peer->shown && peer->shown->objected_moment > call->began.moment) {
+            return shown_is_set(&term->shown->objection) &&
+                   term->shown->objected.time_ns <= call->answered.time_ns;
+        }
+    }
+    return false;
+}
+
+/* A server that has confirmed all its other reads must have taken something else for the confirmation of this one. */
 static void explain_deposed_read(struct check_rules *rules, const struct rules_member *member,
                                  struct rules_term *term, const struct check_shown_call *call)
 {
     const struct rules_term *newest = member->cluster->shown->newest;
     const struct check_sighting *objection = &term->shown->objection;
-    bool was_told = false;
-    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
-        was_told |= peer->shown && peer->shown->objected_moment > call->began.moment;
-    }
-
+    bool usually_confirms = rules->shown->confirmed_read_count >= CONFIRMED_READS_MIN &&
+                            rules->shown->unconfirmed_read_count == 0;
+    bool has_ignored_term = usually_confirms && was_told(term, call);
     enum check_shown_rule rule = CHECK_RULE_UNCONFIRMED_READ;
-    if (was_told) {
+    if (has_ignored_term) {
         rule = CHECK_RULE_HIGHER_TERM_IGNORED;
     }
+
     struct check_breach *breach = shown_breach(rules, member, rule, term->number);
+    breach->index = term->shown->commit;
     shown_say(breach,
               "m%" PRIu32 " answered the read of %s as leader of term %" PRIu64
               ", although no majority had accepted a "
@@ -252,29 +322,57 @@ static void explain_deposed_read(struct check_rules *rules, const struct rules_m
               member->number, call->key, term->number, newest->leader, newest->number,
               shown_time(newest->shown->first.sent.time_ns).text);
     shown_cite(breach, &newest->shown->first);
-
-    const struct shown_exchange *last = find_last_confirmation(member->cluster, term);
-    if (was_told) {
+    if (was_told(term, call)) {
         shown_say(breach, " The reply that it had got from m%" PRIu32 " was of term %" PRIu64 ".",
                   objection->from, objection->term);
         shown_cite(breach, objection);
-    } else if (last) {
-        shown_say(breach, " The last heartbeat that a majority accepted was %s old.",
-                  shown_time(call->answered.time_ns - last->request.sent.time_ns).text);
-        shown_cite_exchange(breach, last);
     }
-    if (last && !was_told && term->shown->reply_moment > call->began.moment) {
-        shown_say(breach, " Either it counts a reply to an earlier heartbeat, or its lease is too long.");
-    } else if (last && !was_told) {
+
+    const struct shown_exchange *last = find_last_confirmation(member->cluster, term);
+    if (has_ignored_term || !last || last->request.sent.time_ns > call->answered.time_ns) {
+        return;
+    }
+    shown_say(breach, " The last heartbeat that a majority accepted was %s old.",
+              shown_time(call->answered.time_ns - last->request.sent.time_ns).text);
+    shown_cite_exchange(breach, last);
+    if (usually_confirms && term->shown->reply_moment > call->began.moment) {
+        shown_say(breach, " Either it counts a reply to an earlier heartbeat, or it needs too few.");
+    } else if (usually_confirms) {
+        shown_say(breach, " A majority had confirmed its other reads, so either it needs too few replies, or "
+                          "it stops waiting.");
+    } else {
         shown_say(breach, " Either it does not confirm its leadership, or its lease is too long.");
     }
+}
+
+/* The messages must show that the leader was behind: its own log has a committed entry beyond its commit index. */
+static void check_early_read(struct check_rules *rules, const struct rules_member *member,
+                             struct rules_term *term, const struct check_shown_call *call)
+{
+    const struct rules_cluster *cluster = member->cluster;
+    struct rules_place next = rules_entry_at(cluster, rules_leader_log(term), term->shown->commit + 1);
+    bool has_own_commit =
+        term->first_index != 0 && rules_count_stored(cluster, term, term->first_index).is_quorum;
+    if (has_own_commit || next.term == RULES_UNKNOWN_TERM || next.term >= term->number ||
+        !rules_may_be_committed(cluster, next, UINT64_MAX)) {
+        return;
+    }
+
+    struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_EARLY_READ, term->number);
+    breach->index = term->shown->commit;
+    shown_say(breach,
+              "m%" PRIu32 " answered the read of %s before it had committed an entry of its term %" PRIu64
+              ". Its commit index was %" PRId64 ", but an earlier leader had committed %s.",
+              member->number, call->key, term->number, shown_index(rules, term->shown->commit),
+              shown_entry(rules, next).text);
+    shown_cite(breach, &term->shown->first);
+    shown_cite(breach, &term->shown->latest);
 }
 
 static void check_leader_read(struct check_rules *rules, const struct rules_member *member,
                               const struct check_shown_call *call)
 {
     const struct shown_member *own = shown_member(rules, member->number);
-    const struct rules_cluster *cluster = member->cluster;
     struct rules_term *term = shown_led_term(rules, member);
     bool has_followed = own->follower_moment != 0 && own->follower_moment < call->began.moment;
     if (!term || own->heard_term > term->number || own->campaign_term > term->number || has_followed ||
@@ -284,26 +382,13 @@ static void check_leader_read(struct check_rules *rules, const struct rules_memb
 
     struct rules_question question = {term, RULES_CONFIRMED, call->began.moment, rules_leader_log(term),
                                       term->floor};
-    bool is_deposed = cluster->shown->newest->number > term->number;
-    if (is_deposed && !rules_count(cluster, question).is_quorum) {
+    check_early_read(rules, member, term, call);
+    if (rules_count(member->cluster, question).is_quorum) {
+        rules->shown->confirmed_read_count++;
+    } else if (member->cluster->shown->newest->number > term->number) {
         explain_deposed_read(rules, member, term, call);
-        return;
-    }
-
-    /* The messages must show that it was behind: its own log has a committed entry beyond its commit index. */
-    struct rules_place next = rules_entry_at(cluster, rules_leader_log(term), term->shown->commit + 1);
-    bool has_own_commit =
-        term->first_index != 0 && rules_count_stored(cluster, term, term->first_index).is_quorum;
-    if (!has_own_commit && next.term != RULES_UNKNOWN_TERM && next.term < term->number &&
-        rules_may_be_committed(cluster, next, UINT64_MAX)) {
-        struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_EARLY_READ, term->number);
-        shown_say(breach,
-                  "m%" PRIu32 " answered the read of %s before it had committed an entry of its term %" PRIu64
-                  ". Its commit index was %" PRId64 ", but an earlier leader had committed %s.",
-                  member->number, call->key, term->number, shown_index(rules, term->shown->commit),
-                  shown_entry(rules, next).text);
-        shown_cite(breach, &term->shown->first);
-        shown_cite(breach, &term->shown->latest);
+    } else if (!was_told(term, call)) {
+        rules->shown->unconfirmed_read_count++;
     }
 }
 

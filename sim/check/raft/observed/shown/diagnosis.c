@@ -21,6 +21,7 @@ struct search {
     uint32_t from_moment;
     bool has_lost_write;
     bool shows_harm;
+    bool needs_logs; /* Only a breach that leaves logs in disagreement can stop a cluster for good. */
 };
 
 static bool is_of_safety(const struct check_breach *breach)
@@ -51,7 +52,11 @@ static bool is_in_time(const struct search *search, const struct check_breach *b
 /* A breach that concerns a read only counts for that read. */
 static bool is_eligible(const struct search *search, const struct check_breach *breach)
 {
-    return is_of_safety(breach) && is_in_time(search, breach) && (breach->is_certain || breach->call == 0);
+    bool concerns_logs = shown_rule_checker(breach->rule) == CHECK_LOG_MATCHING ||
+                         breach->rule == CHECK_RULE_ENTRIES_FORGOTTEN ||
+                         breach->rule == CHECK_RULE_LEADER_LOG_CHANGED || breach->concerns_disk;
+    return (concerns_logs || !search->needs_logs) && is_of_safety(breach) && is_in_time(search, breach) &&
+           (breach->is_certain || breach->call == 0);
 }
 
 static void focus_on(struct search *search, const struct check_shown_write *write)
@@ -127,13 +132,30 @@ static const struct check_breach *find_of_witness(const struct search *search)
     return NULL;
 }
 
+/* A leader can only lack the writes beyond its commit index, and a new one only those of earlier terms. */
+static bool may_have_missed(const struct check_breach *breach, const struct check_shown_write *write)
+{
+    if (!write || !write->is_distinctive || write->entry_count != 1) {
+        return true;
+    }
+
+    struct rules_place entry = write->entries[0];
+    if (breach->rule == CHECK_RULE_EARLY_READ) {
+        return entry.term < breach->term && entry.index > breach->index;
+    }
+    bool is_of_deposed =
+        breach->rule == CHECK_RULE_UNCONFIRMED_READ || breach->rule == CHECK_RULE_HIGHER_TERM_IGNORED;
+    return !is_of_deposed || entry.term > breach->term || entry.index > breach->index;
+}
+
 /* Any read of the witness may have returned too much, but only the first can have returned too little. */
 static const struct check_breach *find_of_reads(const struct search *search)
 {
     for (uint32_t read = 0; read < search->failure->read_count; read++) {
         for (uint32_t slot = 0; slot < search->run->breach_count; slot++) {
             const struct check_breach *breach = search->run->breaches[slot];
-            if (breach->call == search->failure->reads[read]->id && (read == 0 || is_of_safety(breach))) {
+            if (breach->call == search->failure->reads[read]->id && (read == 0 || is_of_safety(breach)) &&
+                may_have_missed(breach, search->failure->missed)) {
                 return breach;
             }
         }
@@ -224,6 +246,7 @@ const struct check_breach *check_shown_explain(struct check_rules *rules,
         cause = choose_for_reads(&search, is_sure);
     } else if (!cause && finding->checker == CHECK_PROGRESS) {
         uint32_t count = run->breach_count;
+        search.needs_logs = true;
         shown_explain_standstill(rules, failure);
         if (run->breach_count > count) {
             cause = run->breaches[count];

@@ -14,6 +14,7 @@ struct circumstances {
     const struct shown_image *image;
     bool has_restarted; /* And has not shown the entries since. */
     bool has_lost_writes;
+    bool ends_with_shorter;               /* Its log ends exactly where `shorter` does. */
     const struct shown_exchange *shorter; /* Each of these is NULL unless it fits. */
     const struct shown_exchange *repeated;
     const struct shown_replacement *replacement;
@@ -31,10 +32,22 @@ const struct shown_replacement *shown_find_replacement(const struct shown_member
     return NULL;
 }
 
+/* Returns the last replacement, unless the member has shown that it took effect, and that no restart has undone it. */
+static const struct shown_replacement *find_doubtful_replacement(struct shown_member *own)
+{
+    const struct shown_replacement *last = shown_last_replacement(own);
+    bool may_be_undone = last && last->confirmed_incarnation == last->exchange.reply.sent.incarnation &&
+                         last->confirmed_incarnation != own->incarnation;
+    if (last && (last->confirmed_incarnation == 0 || may_be_undone)) {
+        return last;
+    }
+    return NULL;
+}
+
 static struct circumstances circumstances_of(const struct check_rules *rules,
                                              const struct rules_member *member)
 {
-    const struct shown_member *own = shown_member(rules, member->number);
+    struct shown_member *own = shown_member(rules, member->number);
     const struct shown_image *image = rules->shown->image;
     struct circumstances found = {.image = image,
                                   .has_restarted = image->log_incarnation != own->incarnation,
@@ -46,14 +59,9 @@ static struct circumstances circumstances_of(const struct check_rules *rules,
         found.repeated = &own->repeated;
     }
 
-    if (own->replacement_count > 0) {
-        const struct shown_replacement *last =
-            &own->replacements[(own->replacement_count - 1) % SHOWN_REPLACEMENTS_MAX];
-        bool is_behind_it =
-            image->is_log_confirmed && !found.has_restarted && image->log.index >= last->log.index;
-        if (last->first_index <= image->log.index && !is_behind_it) {
-            found.replacement = last;
-        }
+    const struct shown_replacement *last = find_doubtful_replacement(own);
+    if (last && last->first_index <= image->log.index) {
+        found.replacement = last;
     }
     return found;
 }
@@ -87,8 +95,16 @@ static void say_restart(struct check_breach *breach, const struct circumstances 
 static void say_shorter(struct check_rules *rules, struct check_breach *breach,
                         const struct shown_exchange *shorter)
 {
-    shown_say(breach, " In between it accepted a message that ends at index %" PRId64 ", without a conflict.",
-              shown_index(rules, shorter->request.last.index));
+    if (shown_is_set(&shorter->reply)) {
+        shown_say(breach,
+                  " In between it accepted a message that ends at index %" PRId64 ", without a conflict.",
+                  shown_index(rules, shorter->request.last.index));
+    } else {
+        shown_say(breach,
+                  " It had not yet answered a message with the entries after index %" PRId64
+                  ", which has no conflict.",
+                  shown_index(rules, shorter->request.previous.index));
+    }
     shown_cite_exchange(breach, shorter);
 }
 
@@ -106,7 +122,7 @@ static enum check_shown_rule rule_of_loss(const struct circumstances *circumstan
 {
     bool has_had_it = circumstances->image->is_log_confirmed || circumstances->has_lost_writes;
     bool may_have_kept = circumstances->replacement && !is_shorter && !has_had_it;
-    if (circumstances->shorter && !circumstances->has_lost_writes) {
+    if (circumstances->shorter && (circumstances->ends_with_shorter || !circumstances->has_lost_writes)) {
         return CHECK_RULE_ENTRIES_DELETED;
     }
     if (circumstances->has_restarted && !may_have_kept) {
@@ -145,11 +161,15 @@ static void forget_log(struct check_rules *rules, const struct rules_member *mem
 static void explain_invention(struct check_rules *rules, const struct rules_member *member, raft_term term,
                               const char *deed, struct rules_place entry)
 {
-    const struct shown_member *own = shown_member(rules, member->number);
-    bool has_grown = shown_is_set(&own->repeated.reply) &&
-                     rules_has(member->cluster, own->tip, own->repeated.request.last);
+    struct shown_member *own = shown_member(rules, member->number);
+    const struct shown_replacement *replacement = find_doubtful_replacement(own);
+    bool may_be_undone = replacement && replacement->exchange.reply.sent.incarnation != own->incarnation;
+    bool has_repeated = shown_is_set(&own->repeated.reply) &&
+                        rules_has(member->cluster, own->tip, own->repeated.request.last);
     enum check_shown_rule rule = CHECK_RULE_OVERSTATED_LOG;
-    if (has_grown || rules->shown->message->own.kind != CHECK_SHOWN_VOTE) {
+    if (may_be_undone) {
+        rule = CHECK_RULE_ENTRIES_FORGOTTEN;
+    } else if (has_repeated || replacement || rules->shown->message->own.kind != CHECK_SHOWN_VOTE) {
         rule = CHECK_RULE_LOG_DIFFERS;
     }
 
@@ -158,15 +178,37 @@ static void explain_invention(struct check_rules *rules, const struct rules_memb
               shown_entry(rules, entry).text);
     shown_cite(breach, &rules->shown->message->request);
     shown_cite(breach, &shown_image_now(own)->log_proof);
-    if (has_grown) {
+    if (may_be_undone && shown_cite_restart(breach, &replacement->exchange.reply)) {
+        say_replacement(rules, breach, replacement);
+        shown_say(breach, " It has restarted since. Either the deletion was not durable, or it appends "
+                          "entries in the wrong place.");
+    } else if (has_repeated) {
         shown_say(breach, " At %s it accepted entries that it already had, and may have appended them again.",
                   shown_time(own->repeated.reply.sent.time_ns).text);
         shown_cite_exchange(breach, &own->repeated);
+    } else if (replacement) {
+        say_replacement(rules, breach, replacement);
+        shown_say(breach, " Either it has kept the old entries, or it misreports its log.");
     } else {
         shown_say(breach, " Either its log has grown by itself, or it misreports it.");
     }
     shown_doubt_logs(rules, member->cluster,
                      "logs were not compared once a member had an entry that nobody had sent");
+}
+
+/* A member that has cut its log back for such an append may have ended before its reply, or before its write. */
+static const struct shown_exchange *find_unanswered(const struct shown_member *own, raft_term term,
+                                                    raft_index end)
+{
+    for (const struct shown_exchange *exchange = own->unanswered;
+         exchange < own->unanswered + SHOWN_UNANSWERED_MAX; exchange++) {
+        const struct check_sighting *append = &exchange->request;
+        if (shown_is_set(append) && append->term == term && append->previous.index <= end &&
+            end <= append->last.index) {
+            return exchange;
+        }
+    }
+    return NULL;
 }
 
 void shown_explain_claim(struct check_rules *rules, const struct rules_member *member, bool is_invented)
@@ -184,6 +226,13 @@ void shown_explain_claim(struct check_rules *rules, const struct rules_member *m
     if (!is_shorter) {
         circumstances.shorter = NULL;
     }
+    if (is_shorter && !circumstances.shorter) {
+        circumstances.shorter =
+            find_unanswered(shown_member(rules, member->number), image->log_term, request->last.index);
+    }
+    circumstances.ends_with_shorter =
+        circumstances.shorter && circumstances.shorter->request.last.index == request->last.index;
+
     struct check_breach *breach =
         shown_breach(rules, member, rule_of_loss(&circumstances, is_shorter), request->term);
     say_acknowledgement(rules, breach, image);
@@ -402,6 +451,9 @@ void shown_say_application(struct check_rules *rules, struct check_breach *breac
                       shown_index(rules, misleading->last.index));
         }
         shown_cite(breach, misleading);
+    }
+    if (replacement && replacement->follows_restart) {
+        shown_say(breach, " It had restarted with that entry in its log.");
     }
     if (replacement) {
         shown_say(breach, " Either it applied that entry before it was committed, or it kept it after "

@@ -50,6 +50,16 @@ static void check_claim(struct check_rules *rules, const struct rules_member *me
     }
 }
 
+/* The member's log ends with `log`, or goes on from it beyond the end of what it has replaced. */
+static void confirm_replacement(const struct rules_member *member, struct shown_member *own,
+                                struct rules_place log)
+{
+    struct shown_replacement *last = shown_last_replacement(own);
+    if (last && rules_has(member->cluster, log, last->exchange.reply.last)) {
+        last->confirmed_incarnation = own->incarnation;
+    }
+}
+
 static void see_campaign(struct check_rules *rules, struct rules_member *member,
                          const struct check_sighting *request)
 {
@@ -57,6 +67,9 @@ static void see_campaign(struct check_rules *rules, struct rules_member *member,
     struct rules_term *term = rules_term(rules, member->cluster, request->term);
     struct shown_peer *peer = shown_peer(rules, term, member->number);
     shown_see_voters(rules, member->cluster, request);
+    rules->shown->has_repeated_election |= own->status.role == RAFT_CANDIDATE &&
+                                           own->status.term + 1 == request->term &&
+                                           own->timer.moment == own->claim_moment;
     set_role(own, request, RAFT_CANDIDATE, request->term, 0);
     if (peer->campaign.sent.incarnation == own->incarnation) {
         return;
@@ -77,6 +90,7 @@ static void see_campaign(struct check_rules *rules, struct rules_member *member,
 
     if (request->last.term < request->term && own->heard_term < request->term) {
         own->tip = request->last;
+        confirm_replacement(member, own, request->last);
     }
     /* A request for votes may leave before its term is durable. */
     shown_image_add_term(rules, request, request->term, false);
@@ -135,7 +149,7 @@ static void see_grant(struct check_rules *rules, struct rules_member *member,
 static void contest(struct check_rules *rules, struct rules_cluster *cluster, struct rules_term *term)
 {
     shown_term(rules, term)->is_contested = true;
-    shown_doubt_logs(rules, cluster, "logs were not compared once a term could have had two leaders");
+    shown_doubt_logs(rules, cluster, SHOWN_TWO_LEADERS);
 }
 
 static void begin_leading(struct check_rules *rules, struct rules_member *member, struct rules_term *term,
@@ -268,6 +282,7 @@ static void see_append(struct check_rules *rules, struct rules_member *member,
 
     if (append->term >= own->status.term) {
         own->tip = term->known;
+        own->tip_incarnation = own->incarnation;
         own->status.commit = (int64_t)shown->commit;
     }
     own->known_commit = rules_max(own->known_commit, append->commit);
@@ -291,6 +306,10 @@ static void note_change_of_log(struct check_rules *rules, const struct rules_mem
     if (shown_has_entries(&reply->request) && reply->request.previous.index < image->log.index) {
         own->repeated = exchange;
     }
+    const struct shown_replacement *last = shown_last_replacement(own);
+    if (last && reply->request.previous.index >= last->log.index) {
+        confirm_replacement(member, own, reply->request.previous);
+    }
     if (rules_has(member->cluster, own->tip, end) || end.index == 0) {
         return;
     }
@@ -302,10 +321,12 @@ static void note_change_of_log(struct check_rules *rules, const struct rules_mem
                                            rules_common_prefix(member->cluster, own->tip, end).index + 1,
                                        .exchange = exchange,
                                        .misleading = own->misleading,
-                                       .was_rejected = own->was_misleading_rejected};
+                                       .was_rejected = own->was_misleading_rejected,
+                                       .follows_restart = own->tip_incarnation != own->incarnation};
         own->misleading = (struct check_sighting){0};
     }
     own->tip = end;
+    own->tip_incarnation = own->incarnation;
 }
 
 /* A leader's commit index is only true of the leader's log. */
@@ -416,6 +437,12 @@ static void see_reply(struct check_rules *rules, struct rules_member *member,
     bool is_of_append = reply->own.kind == CHECK_SHOWN_APPEND_REPLY;
     if (reply->own.outcome == CHECK_SHOWN_UNCERTAIN || !shown_is_set(&reply->request)) {
         return;
+    }
+
+    for (size_t slot = 0; slot < SHOWN_UNANSWERED_MAX; slot++) {
+        if (own->unanswered[slot].request.sent.moment == reply->request.sent.moment) {
+            own->unanswered[slot].request.sent.moment = 0;
+        }
     }
 
     if (reply->own.outcome == CHECK_SHOWN_ACCEPTED && is_of_append) {

@@ -5,6 +5,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/raft/observed/shown/state.h"
 
+#define PROMPT_NS                                                                                            \
+    UINT64_C(100000000) /* A later reply may rightly be dropped, since its call has timed out. */
+
 enum { PATIENCE_ELECTIONS = 5, REJECTIONS_MIN = 10, WITHHELD_TERMS_MIN = 3, SILENT_TERMS_MIN = 3 };
 
 /* --- observing --- */
@@ -99,6 +102,29 @@ void shown_progress_see_sent(struct check_rules *rules, const struct rules_membe
     }
 }
 
+/* Every seat counts, so that a doubt about the voters cannot make a majority. */
+static void see_acknowledgement(struct check_rules *rules, const struct rules_cluster *cluster,
+                                struct rules_term *term, const struct check_sighting *reply,
+                                struct check_stamp arrival)
+{
+    struct check_sighting *highest = &shown_peer(rules, term, reply->from)->prompt_acknowledgement;
+    if (reply->last.term != term->number || reply->last.index <= highest->last.index) {
+        return;
+    }
+    *highest = *reply;
+
+    uint32_t count = 1;
+    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        count += peer->shown && peer->shown->prompt_acknowledgement.last.index >= reply->last.index &&
+                 rules_roles(cluster->configurations, peer->id) == RULES_VOTER;
+    }
+    if (2 * count > cluster->configurations->seat_count &&
+        term->shown->completing.last.index <= term->shown->commit) {
+        term->shown->completing = *reply;
+        term->shown->completed = arrival;
+    }
+}
+
 void shown_progress_see_arrival(struct check_rules *rules, const struct rules_member *member,
                                 const struct check_shown_message *message, struct check_stamp arrival)
 {
@@ -121,7 +147,14 @@ void shown_progress_see_arrival(struct check_rules *rules, const struct rules_me
     }
     struct shown_term *term = led->shown;
     bool is_rejection = sent->kind == CHECK_SHOWN_APPEND_REPLY && sent->outcome == CHECK_SHOWN_REFUSED;
-    sender->rejections.count += is_rejection && message->request.term == led->number &&
+    bool is_prompt =
+        shown_is_set(&message->request) && arrival.time_ns <= message->request.sent.time_ns + PROMPT_NS;
+    if (is_prompt && sent->kind == CHECK_SHOWN_APPEND_REPLY && sent->outcome == CHECK_SHOWN_ACCEPTED &&
+        message->request.term == led->number) {
+        see_acknowledgement(rules, member->cluster, led, sent, arrival);
+    }
+    term->objection_count += is_rejection && is_prompt && sent->term > led->number;
+    sender->rejections.count += is_rejection && is_prompt && message->request.term == led->number &&
                                 sent->term <= led->number &&
                                 sender->rejections.first.request.term == led->number;
     if (is_rejection && sent->term > led->number && !shown_is_set(&term->objection)) {
@@ -169,8 +202,8 @@ static bool is_recent(const struct inquiry *inquiry, struct check_stamp stamp)
 static void check_higher_term(const struct inquiry *inquiry)
 {
     const struct rules_term *led = shown_led_term(inquiry->rules, inquiry->member);
-    if (!led || !shown_is_set(&led->shown->objection)) {
-        return;
+    if (!led || led->shown->objection_count < REJECTIONS_MIN || inquiry->own->status.term != led->number) {
+        return; /* A few messages of its old term may only have been stuck in the member. */
     }
 
     const struct shown_term *term = led->shown;
@@ -180,7 +213,7 @@ static void check_higher_term(const struct inquiry *inquiry)
             shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_HIGHER_TERM_IGNORED, led->number);
         shown_say(breach,
                   "m%" PRIu32 " got a reply of term %" PRIu64 " from m%" PRIu32
-                  " at %s, but still leads term %" PRIu64 ".",
+                  " at %s, but still sends AppendEntries of term %" PRIu64 ".",
                   breach->member, term->objection.term, term->objection.from,
                   shown_time(term->objected.time_ns).text, led->number);
         shown_cite(breach, &term->objection);
@@ -215,6 +248,33 @@ static void check_rejections(const struct inquiry *inquiry)
     shown_cite_exchange(breach, &rejections->latest);
 }
 
+/* Without any commit so far, the messages may just lack that index. */
+static void check_withheld_commit(const struct inquiry *inquiry)
+{
+    const struct rules_term *led = shown_led_term(inquiry->rules, inquiry->member);
+    if (!led || inquiry->own->status.term != led->number || inquiry->member->cluster->committed.index == 0 ||
+        inquiry->member->cluster->shown->logs_doubt) {
+        return;
+    }
+
+    const struct shown_term *term = led->shown;
+    if (term->completing.last.index <= term->commit || !is_recent(inquiry, term->latest.sent) ||
+        !has_lasted(inquiry, term->completed, term->latest.sent.time_ns, term->latest.sent.clock_ns)) {
+        return;
+    }
+    struct check_breach *breach =
+        shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_COMMIT_WITHHELD, led->number);
+    shown_say(breach,
+              "m%" PRIu32 ", leader of term %" PRIu64
+              ", has had replies since %s by which a majority has %s, but still sends commit "
+              "index %" PRId64 ". Either it needs too many copies, or it does not count those replies.",
+              breach->member, led->number, shown_time(term->completed.time_ns).text,
+              shown_entry(inquiry->rules, term->completing.last).text,
+              shown_index(inquiry->rules, term->commit));
+    shown_cite(breach, &term->completing);
+    shown_cite(breach, &term->latest);
+}
+
 static void check_candidate(const struct inquiry *inquiry)
 {
     const struct shown_member *own = inquiry->own;
@@ -227,16 +287,28 @@ static void check_candidate(const struct inquiry *inquiry)
     bool has_heard_leader = own->leader_heard.moment > first->sent.moment;
     bool is_alive =
         own->status.latest.sent.moment > first->sent.moment && is_recent(inquiry, own->status.latest.sent);
-    if (!has_heard_leader && is_alive && has_lasted_until_now(inquiry, first->sent)) {
-        struct check_breach *breach =
-            shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_CANDIDATE_STAYS, term->number);
+    if (has_heard_leader || !is_alive || !has_lasted_until_now(inquiry, first->sent)) {
+        return;
+    }
+
+    /* If the server has repeated another election, then something restarts this member's timer. */
+    bool keeps_refusing = is_recent(inquiry, own->refusal.reply.sent) && shown_is_set(&own->refusal.reply);
+    enum check_shown_rule rule = CHECK_RULE_CANDIDATE_STAYS;
+    if (keeps_refusing && inquiry->rules->shown->has_repeated_election) {
+        rule = CHECK_RULE_NO_CAMPAIGN;
+    }
+
+    struct check_breach *breach = shown_breach(inquiry->rules, inquiry->member, rule, term->number);
+    shown_say(breach,
+              "m%" PRIu32 " has been a candidate of term %" PRIu64
+              " since %s. It has heard no leader, and has not asked for votes in a later term.",
+              breach->member, term->number, shown_time(first->sent.time_ns).text);
+    shown_cite(breach, first);
+    shown_cite(breach, &own->status.latest);
+    if (keeps_refusing) {
         shown_say(breach,
-                  "m%" PRIu32 " has been a candidate of term %" PRIu64
-                  " since %s. It has heard no leader, and has not "
-                  "started another election.",
-                  breach->member, term->number, shown_time(first->sent.time_ns).text);
-        shown_cite(breach, first);
-        shown_cite(breach, &own->status.latest);
+                  " Either a candidate never times out, or each vote that it refuses restarts its timer.");
+        shown_cite_exchange(breach, &own->refusal);
     }
 }
 
@@ -338,9 +410,9 @@ static void check_heartbeats(struct check_rules *rules, const struct rules_clust
 /* The more specific cases come first, since the first breach becomes the cause. */
 void shown_explain_standstill(struct check_rules *rules, const struct check_shown_failure *failure)
 {
-    static void (*const checks[])(const struct inquiry *) = {check_higher_term, check_rejections,
-                                                             check_candidate, check_withheld_votes,
-                                                             check_timer};
+    static void (*const checks[])(const struct inquiry *) = {check_higher_term,     check_rejections,
+                                                             check_withheld_commit, check_candidate,
+                                                             check_withheld_votes,  check_timer};
     for (size_t slot = 0; slot < sizeof checks / sizeof checks[0]; slot++) {
         for (uint32_t number = 1; number <= RAFT_MEMBERS_MAX; number++) {
             const struct rules_member *member = rules_member(rules, number);

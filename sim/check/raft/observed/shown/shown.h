@@ -14,7 +14,8 @@ enum {
     CHECK_SIGHTING_TEXT_BYTES = 168,
     CHECK_PROOF_MAX = 10,
     CHECK_WRITE_ENTRIES_MAX = 4,
-    CHECK_QUOTE_BYTES = 40
+    CHECK_QUOTE_BYTES = 40,
+    CHECK_SHOWN_NUMBERS_MAX = 16
 };
 
 /* Those whose rules this mode checks. */
@@ -122,10 +123,16 @@ void check_shown_sent(struct check_rules *rules, struct check_shown_message *mes
 void check_shown_arrived(struct check_rules *rules, const struct check_shown_message *message,
                          struct check_stamp arrival);
 
-/* Whether the sender leads, and the numbers of its message have its term and a committed entry that the receiver has not
- * acknowledged. If so, fills in `term` and `last`. */
-bool check_shown_is_snapshot(struct check_rules *rules, struct check_sighting *message,
-                             const int64_t *numbers, uint32_t number_count);
+/* Those of an unknown message, outermost first. */
+struct check_shown_numbers {
+    int64_t items[CHECK_SHOWN_NUMBERS_MAX];
+    uint32_t count;
+};
+
+/* Whether the sender leads, and the numbers have its term and a committed entry that the receiver needs. If so, fills in the
+ * message's `term` and `last`. */
+bool check_shown_is_snapshot(struct check_rules *rules, struct check_shown_message *message,
+                             const struct check_shown_numbers *numbers);
 
 /* "AppendEntries(term 4, after entry 4 of term 1, entry 5 of term 1, commit 4)". Empty if it is none of Raft's. */
 void check_sighting_text(const struct check_rules *rules, const struct check_sighting *message,
@@ -150,7 +157,9 @@ struct check_shown_write {
     uint64_t id;
     char value[CHECK_QUOTE_BYTES]; /* As people see it. */
     uint64_t cluster_id;
-    uint32_t first_moment; /* Before its first attempt. */
+    uint32_t first_moment; /* Before its first attempt, */
+    struct rules_place
+        log_before; /* and the newest leader's term then, with the last index that it had sent. */
     uint32_t attempt_count;
     bool has_succeeded;  /* A client has got its acknowledgement, or has read its value. */
     bool is_distinctive; /* No entry has this value by chance, or for another request. */
@@ -170,6 +179,8 @@ struct check_shown_call {
     bool may_be_stale;           /* It is a read that any member may answer from its own copy. */
 };
 
+/* Fills in `first_moment` and `log_before`. */
+void check_shown_requested(struct check_rules *rules, struct check_shown_write *write);
 void check_shown_wrote(struct check_rules *rules, const struct check_shown_call *call,
                        const struct check_shown_write *write);
 /* `write` has the value that the read returned; NULL if there is none, or it is not known. */
@@ -192,7 +203,7 @@ struct check_breach {
     raft_term term;     /* The latest that it concerns. */
     uint64_t call;      /* The id of the client's attempt that it concerns, */
     uint64_t write;     /* and of the write; else 0. */
-    raft_index index;   /* Of that write's entry; else 0. */
+    raft_index index;   /* Of that write's entry, or the commit index of the leader that has read; else 0. */
     bool is_certain;    /* Otherwise a correct server might look the same, so it only explains a failure. */
     bool concerns_disk; /* A restart has lost entries. */
     char cause[CHECK_CAUSE_BYTES];
@@ -222,8 +233,10 @@ struct check_shown_failure {
     uint64_t clocks_ns[RAFT_MEMBERS_MAX + 1];
 };
 
-/* Turns the breaches into deferred findings or into warnings. Call it at the end, before check_deferred_conclude. */
+/* Defers the breaches as findings, if the options say so. Call it at the end, before check_deferred_conclude. */
 void check_shown_report(struct check_rules *rules);
+/* Otherwise they become warnings, in a run that names no cause. */
+void check_shown_warn(struct check_rules *rules);
 /* Afterwards, gives the run's violation its cause. Returns that breach, which is borrowed, or NULL. Unless `is_sure`, the
  * messages do not show that the breach has done the harm. */
 const struct check_breach *check_shown_explain(struct check_rules *rules,

@@ -2,46 +2,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/raft/observed/shown/state.h"
 
-static bool has_term_elsewhere(const int64_t *numbers, uint32_t count, uint32_t slot, raft_term term)
+static bool has_term_elsewhere(const struct check_shown_numbers *numbers, uint32_t first, uint32_t second,
+                               raft_term term)
 {
-    for (uint32_t other = 0; other < count; other++) {
-        if (other != slot && other != slot + 1 && (raft_term)numbers[other] == term) {
+    for (uint32_t slot = 0; slot < numbers->count; slot++) {
+        if (slot != first && slot != second && (raft_term)numbers->items[slot] == term) {
             return true;
         }
     }
     return false;
 }
 
-bool check_shown_is_snapshot(struct check_rules *rules, struct check_sighting *message,
-                             const int64_t *numbers, uint32_t number_count)
+/* A member that has lost its log, or compacted beyond the leader's, gets a snapshot of what it had acknowledged. */
+static bool may_end_snapshot(struct check_rules *rules, struct rules_term *term,
+                             const struct check_sighting *message, struct rules_place entry)
 {
-    const struct rules_member *member = shown_started_member(rules, message->from);
-    struct rules_term *term = shown_led_term(rules, member);
-    if (!term) {
+    const struct rules_cluster *cluster = shown_started_member(rules, message->from)->cluster;
+    const struct shown_member *receiver = rules->shown->members[message->to];
+    bool is_needed = entry.index > rules_peer(rules, term, message->to)->match ||
+                     (receiver && receiver->status.latest.outcome == CHECK_SHOWN_REFUSED);
+    return is_needed && entry.index <= cluster->shown->highest_index &&
+           rules_has(cluster, rules_leader_log(term), entry) &&
+           rules_may_be_committed(cluster, entry, UINT64_MAX);
+}
+
+bool check_shown_is_snapshot(struct check_rules *rules, struct check_shown_message *message,
+                             const struct check_shown_numbers *numbers)
+{
+    struct rules_term *term = shown_led_term(rules, shown_started_member(rules, message->own.from));
+    if (!term || numbers->count == 0) {
         return false;
     }
 
-    /* The index and the term of the last entry are neighbours, in either order. */
+    /* The last entry's index and term are usually neighbours. Other pairs count only in a large message. */
     struct rules_place found = {0};
-    for (uint32_t slot = 0; slot + 1 < number_count; slot++) {
-        for (uint32_t order = 0; order < 2 && has_term_elsewhere(numbers, number_count, slot, term->number);
-             order++) {
-            struct rules_place entry = {(raft_index)numbers[slot + order] +
-                                            (raft_index)rules->shown->options.index_shift,
-                                        (raft_term)numbers[slot + 1 - order]};
-            bool is_needed = entry.index > rules_peer(rules, term, message->to)->match;
-            if (is_needed && entry.index > found.index &&
-                entry.index <= member->cluster->shown->highest_index &&
-                rules_has(member->cluster, rules_leader_log(term), entry) &&
-                rules_may_be_committed(member->cluster, entry, UINT64_MAX)) {
-                found = entry;
-            }
+    for (uint32_t pair = 0; pair < numbers->count * numbers->count; pair++) {
+        uint32_t first = pair / numbers->count;
+        uint32_t second = pair % numbers->count;
+        bool are_neighbours = first == second + 1 || second == first + 1;
+        struct rules_place entry = {(raft_index)numbers->items[first] +
+                                        (raft_index)rules->shown->options.index_shift,
+                                    (raft_term)numbers->items[second]};
+        if (entry.index > found.index && (are_neighbours || (first != second && message->is_bulky)) &&
+            has_term_elsewhere(numbers, first, second, term->number) &&
+            may_end_snapshot(rules, term, &message->own, entry)) {
+            found = entry;
         }
     }
 
     if (found.index > 0) {
-        message->term = term->number;
-        message->last = found;
+        message->own.term = term->number;
+        message->own.last = found;
     }
     return found.index > 0;
 }

@@ -19,7 +19,9 @@
 #include "sim/check/raft/observed/shown/shown.h"
 #include "sim/check/raft/observed/state.h"
 
-enum { SHOWN_IMAGES_MAX = 8, SHOWN_RANGES_MAX = 4, SHOWN_REPLACEMENTS_MAX = 16 };
+enum { SHOWN_IMAGES_MAX = 8, SHOWN_RANGES_MAX = 4, SHOWN_REPLACEMENTS_MAX = 16, SHOWN_UNANSWERED_MAX = 32 };
+
+#define SHOWN_TWO_LEADERS "logs were not compared once a term could have had two leaders"
 
 struct shown_image {
     uint32_t moment; /* From which it holds. */
@@ -54,11 +56,13 @@ struct shown_peer {
     uint64_t asked_by;                           /* The candidates whose requests have reached it. */
     struct check_sighting grant;                 /* The last that has arrived. */
     uint32_t grant_count;                        /* Of its grants that have arrived. */
+    uint64_t granted_to;                         /* The candidates that they have reached. */
     struct shown_range offers[SHOWN_RANGES_MAX]; /* Of this term's entries, from any leader. */
     uint32_t offer_count;
     raft_index reach;              /* The highest end of this leader's appends that have arrived. */
     struct shown_exchange matched; /* What has last raised `match`. */
     struct shown_exchange confirmed;
+    struct check_sighting prompt_acknowledgement; /* The highest that was certain, and came in time. */
     uint32_t objected_moment; /* Like `confirmed_moment`, for a refusal with a higher term. */
 };
 
@@ -74,6 +78,10 @@ struct shown_term {
         old_reply; /* The last acknowledgement of an older term that has arrived in this one. */
     struct check_sighting objection; /* The first refusal with a higher term that has arrived, */
     struct check_stamp objected;     /* and when it did. */
+    struct check_sighting
+        completing; /* The acknowledgement that first gave a majority to an entry beyond `commit`, */
+    struct check_stamp completed;    /* and when it arrived. */
+    uint32_t objection_count;        /* Of such refusals that have come promptly. */
     struct check_sighting challenge; /* Likewise, the first request for votes in a higher term. */
     struct check_stamp challenged;
     bool was_silent; /* That candidate had answered the leader's last messages. */
@@ -98,6 +106,8 @@ struct shown_replacement {
     struct shown_exchange exchange;
     struct check_sighting misleading; /* Its `misleading` at that time. */
     bool was_rejected;
+    bool follows_restart;           /* The member had restarted with the old log. */
+    uint32_t confirmed_incarnation; /* The last in which it has shown that the old entries are gone; or 0. */
 };
 
 /* Rejections in a row, of one leader's appends. */
@@ -121,7 +131,11 @@ struct shown_member {
     struct rules_place tip;                                        /* The end of its log, as last shown. */
     struct shown_replacement replacements[SHOWN_REPLACEMENTS_MAX]; /* A ring. */
     uint32_t replacement_count;
-    struct shown_exchange shorter;  /* The last accepted append that ended within its acknowledged log. */
+    struct shown_exchange shorter; /* The last accepted append that ended within its acknowledged log. */
+    struct shown_exchange
+        unanswered[SHOWN_UNANSWERED_MAX]; /* A ring of the last appends; unset once answered. */
+    uint32_t arrival_count;
+    uint32_t tip_incarnation;       /* In which an append has last changed `tip`. */
     struct shown_exchange repeated; /* The last with entries that it had acknowledged before. */
     /* The last append whose commit index covered entries of `tip` that the sender's log lacks. */
     struct check_sighting misleading;
@@ -163,10 +177,15 @@ struct shown_run {
 
     struct check_breach **breaches; /* In order of time. */
     uint32_t breach_count, breach_capacity;
-    struct check_breach discarded; /* Takes the words of a breach that is excused. */
+    struct check_breach discarded;   /* Takes the words of a breach that is excused. */
+    uint64_t confirmed_read_count;   /* Of leaders that a majority had confirmed since the request, */
+    uint64_t unconfirmed_read_count; /* and of the newest leader without that. */
     uint32_t rule_counts[CHECK_RULE_COUNT];
     const char *excuse; /* The first that has relaxed a rule, or NULL. */
     bool has_stopped;
+    uint64_t committed_reply_count; /* Of writes that were committed when their clients had the replies, */
+    uint64_t early_reply_count;     /* and of the others. */
+    bool has_repeated_election;     /* A candidate has gone on to the next term. */
 };
 
 static inline uint64_t shown_bit(uint32_t member)
@@ -189,6 +208,15 @@ static inline struct shown_member *shown_member(const struct check_rules *rules,
 {
     assert(rules->shown->members[number]);
     return rules->shown->members[number];
+}
+
+/* Returns NULL without one. */
+static inline struct shown_replacement *shown_last_replacement(struct shown_member *member)
+{
+    if (member->replacement_count == 0) {
+        return NULL;
+    }
+    return &member->replacements[(member->replacement_count - 1) % SHOWN_REPLACEMENTS_MAX];
 }
 
 /* --- members.c --- */
