@@ -243,6 +243,10 @@ static void add_record(json_t *object, const struct check_finding *finding)
         char *encoded = campaign_finding_encode(finding);
         json_t *record = json_loads(encoded, 0, NULL);
         (void)json_object_del(record, "released");
+        const json_t *also = json_object_get(record, "also");
+        for (size_t i = 0; i < json_array_size(also); i++) {
+            (void)json_object_del(json_array_get(also, i), "released");
+        }
         json_object_set_new(object, "finding", record);
         free(encoded);
     }

@@ -5,6 +5,8 @@
 
 The first form runs `PROGRAM fuzz ARGUMENT...` with one worker until it has used that CPU time, and prints a CSV row
 for each run. A row has the campaign's CPU time when the run appeared in the results file, which may be a second late.
+`bug` is the known bug of its finding, and `other_bugs` lists the others that it met. At the end, the standard error
+gets each bug with the time of its first run, and its number of runs.
 
 The second form prints, for each flaw whose name matches, the CPU time until such a campaign finds it. It exits with 1
 if a flaw is missed. tests/flaws/README.md describes the lists.
@@ -23,7 +25,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Generator
-from typing import TextIO
+from typing import Any, TextIO
 
 RUNS = """SELECT name, seed, verdict, events, json FROM run JOIN scenario ON id = run.scenario
           LEFT JOIN finding USING(scenario, seed) ORDER BY id, seed"""
@@ -38,7 +40,11 @@ class Run:
     seed: int
     verdict: int
     events: int
-    finding: dict[str, str]
+    finding: dict[str, Any]
+
+    def bugs(self) -> list[str]:
+        findings = [self.finding, *self.finding.get("also", [])]
+        return [finding["bug_id"] for finding in findings if "bug_id" in finding]
 
 
 def cpu_seconds(pid: int) -> float:
@@ -92,14 +98,23 @@ def print_runs(budget: float, results: pathlib.Path, program: str, arguments: li
     if results.exists():
         sys.exit(f"{results}: exists already")
 
-    print_row("cpu_seconds", "scenario", "seed", "verdict", "events", "bug")
+    times: dict[str, list[float]] = {}
+    print_row("cpu_seconds", "scenario", "seed", "verdict", "events", "bug", "other_bugs")
     for run in fuzz(budget, results, program, arguments, sys.stderr):
-        print_row(f"{run.cpu_seconds:.2f}", run.scenario, run.seed, run.verdict, run.events, run.finding.get("bug_id"))
+        own = run.finding.get("bug_id")
+        others = " ".join(bug for bug in run.bugs() if bug != own)
+        print_row(f"{run.cpu_seconds:.2f}", run.scenario, run.seed, run.verdict, run.events, own, others)
+        for bug in run.bugs():
+            times.setdefault(bug, []).append(run.cpu_seconds)
+
+    print(f"known bugs: {len(times)}", file=sys.stderr)
+    for bug, own_times in times.items():
+        print(f"  {bug}: first after {own_times[0]:.0f} CPU-seconds; runs: {len(own_times)}", file=sys.stderr)
 
 
 def shows(run: Run, flaw: dict[str, str]) -> bool:
     if flaw.get("bug"):
-        return run.finding.get("bug_id") == flaw["bug"]
+        return flaw["bug"] in run.bugs()
     return run.verdict == VIOLATED
 
 

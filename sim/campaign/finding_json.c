@@ -5,6 +5,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
+#include "sim/check/finding/others.h"
 #include "sim/world/options.h"
 
 #include <assert.h>
@@ -118,11 +119,8 @@ static json_t *put_array(json_t *object, const char *name)
     return json_object_get(object, name);
 }
 
-char *campaign_finding_encode(const struct check_finding *finding)
+static json_t *encode_finding(const struct check_finding *finding)
 {
-    if (!finding) {
-        return NULL;
-    }
     json_t *object = json_object();
     put_text(object, "checker", check_info(finding->checker)->name);
     put_number(object, "time_ns", finding->time_ns);
@@ -153,6 +151,22 @@ char *campaign_finding_encode(const struct check_finding *finding)
     for (uint32_t slot = 0; slot < finding->note_count; slot++) {
         json_array_append_new(notes, encode_bytes(base_bytes_of(finding->notes[slot])));
     }
+    return object;
+}
+
+char *campaign_finding_encode(const struct check_finding *finding)
+{
+    if (!finding) {
+        return NULL;
+    }
+    json_t *object = encode_finding(finding);
+    if (finding->also_count > 0) {
+        json_t *also = put_array(object, "also");
+        for (uint32_t slot = 0; slot < finding->also_count; slot++) {
+            json_array_append_new(also, encode_finding(finding->also[slot]));
+        }
+    }
+
     char *text = json_dumps(object, JSON_COMPACT);
     assert(text);
     json_decref(object);
@@ -295,12 +309,8 @@ static bool decode_fields(struct check_finding *finding, const json_t *object)
     return finding->rule || finding->detail;
 }
 
-struct check_finding *campaign_finding_decode(const char *text)
+static struct check_finding *decode_finding(const json_t *object)
 {
-    if (!text || text[0] == '\0') {
-        return NULL;
-    }
-    json_t *object = json_loads(text, 0, NULL);
     struct check_finding *finding = NULL;
     for (enum check_judge checker = 0; checker < CHECK_COUNT && !finding; checker++) {
         if (strcmp(check_info(checker)->name, get_word(object, "checker")) == 0) {
@@ -311,6 +321,25 @@ struct check_finding *campaign_finding_decode(const char *text)
     if (finding && !decode_fields(finding, object)) {
         check_finding_free(finding);
         finding = NULL;
+    }
+    return finding;
+}
+
+struct check_finding *campaign_finding_decode(const char *text)
+{
+    if (!text || text[0] == '\0') {
+        return NULL;
+    }
+    json_t *object = json_loads(text, 0, NULL);
+    struct check_finding *finding = decode_finding(object);
+
+    const json_t *also = json_object_get(object, "also");
+    for (size_t slot = 0; finding && slot < json_array_size(also); slot++) {
+        struct check_finding *other = decode_finding(json_array_get(also, slot));
+        if (other) {
+            check_finding_add_also(finding, other);
+        }
+        check_finding_free(other);
     }
     json_decref(object);
     return finding;

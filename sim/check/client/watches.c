@@ -140,6 +140,7 @@ static void report(struct check_clients *clients, const struct seen_watch *watch
                            check_text_client(clients, watch->client), key,
                            check_text_place(clients, watch->client, watch->member), watch->first, detail);
     check_add_client(clients, finding, watch->client, watch->member);
+    check_finding_number(finding, "watch", CHECK_OPERAND_NUMBER, (int64_t)watch->id);
     check_finding_bytes(finding, "watch_key", CHECK_OPERAND_KEY, watch->key);
     check_finding_bytes(finding, "range_end", CHECK_OPERAND_TEXT, watch->range_end);
     check_finding_number(finding, "start_revision", CHECK_OPERAND_REVISION, watch->first);
@@ -160,6 +161,7 @@ static void report(struct check_clients *clients, const struct seen_watch *watch
     if (change.kind == CHANGE_PUT || change.kind == CHANGE_DELETE) {
         add_change(clients, finding, watch, change);
     }
+    check_clients_arm(clients, CHECK_WATCH); /* The watch may never have delivered anything. */
     check_clients_submit(clients, finding, 0);
 }
 

@@ -108,6 +108,10 @@ struct check_finding *check_finding_copy(const struct check_finding *finding)
     for (uint32_t slot = 0; slot < finding->note_count; slot++) {
         check_finding_note(copy, "%s", finding->notes[slot]);
     }
+    for (uint32_t slot = 0; slot < finding->also_count; slot++) {
+        copy->also = check_resize((void *)copy->also, slot + 1, sizeof(struct check_finding *));
+        copy->also[copy->also_count++] = check_finding_copy(finding->also[slot]);
+    }
     return copy;
 }
 
@@ -119,6 +123,10 @@ void check_finding_free(struct check_finding *finding)
     for (uint32_t slot = 0; slot < finding->text_count; slot++) {
         free(finding->texts[slot]);
     }
+    for (uint32_t slot = 0; slot < finding->also_count; slot++) {
+        check_finding_free(finding->also[slot]);
+    }
+    free((void *)finding->also);
     free(finding->texts);
     free(finding->operands);
     free(finding->witness);

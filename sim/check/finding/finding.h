@@ -90,6 +90,9 @@ struct check_finding {
     uint32_t note_count;
     char **texts; /* The storage of all texts. */
     uint32_t text_count;
+    struct check_finding *
+        *also; /* The run's other known findings, one for each bug. They have no such list. */
+    uint32_t also_count;
 };
 
 /* All functions copy the texts that they are given. */

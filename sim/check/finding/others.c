@@ -1,4 +1,4 @@
-/* The operand has a line for each test: its name, a tab, and its message. */
+/* The operand of the tests has a line for each test: its name, a tab, and its message. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/finding/others.h"
 
@@ -95,4 +95,56 @@ struct check_finding *check_finding_next_other(const struct check_finding *findi
         check_finding_number(other, runner->name, runner->kind, runner->number);
     }
     return other;
+}
+
+/* --- other known findings --- */
+
+bool check_findings_share_signature(const struct check_finding *a, const struct check_finding *b)
+{
+    char first[CHECK_SIGNATURE_MAX];
+    char second[CHECK_SIGNATURE_MAX];
+    check_finding_signature(a, first);
+    check_finding_signature(b, second);
+    return strcmp(first, second) == 0;
+}
+
+static bool is_same(const struct check_finding *a, const struct check_finding *b)
+{
+    if (a->bug.id && b->bug.id) {
+        return strcmp(a->bug.id, b->bug.id) == 0;
+    }
+    return !a->bug.id && !b->bug.id && check_findings_share_signature(a, b);
+}
+
+static bool includes(const struct check_finding *finding, const struct check_finding *other)
+{
+    for (uint32_t slot = 0; slot < finding->also_count; slot++) {
+        if (is_same(finding->also[slot], other)) {
+            return true;
+        }
+    }
+    return is_same(finding, other);
+}
+
+static void add_one(struct check_finding *finding, const struct check_finding *other)
+{
+    if (includes(finding, other)) {
+        return;
+    }
+
+    struct check_finding alone = *other;
+    alone.also_count = 0;
+    finding->also =
+        check_resize((void *)finding->also, finding->also_count + 1, sizeof(struct check_finding *));
+    finding->also[finding->also_count++] = check_finding_copy(&alone);
+}
+
+void check_finding_add_also(struct check_finding *finding, const struct check_finding *other)
+{
+    assert(finding != other);
+    add_one(finding, other);
+    for (uint32_t slot = 0; slot < other->also_count; slot++) {
+        assert(other->also[slot]->also_count == 0);
+        add_one(finding, other->also[slot]);
+    }
 }

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/finding/anchor.h"
+#include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/catalogue/observations.h"
@@ -37,7 +38,7 @@ static void set_other_bugs(struct check_finding *finding, const char *ids)
     check_finding_note(finding, "the run also shows the cause of %s", ids);
 }
 
-/* The next three have the run's finding as their upvalue. native.matches(pattern) */
+/* The next functions have the run's finding as their upvalue. native.matches(pattern) */
 static int matches(lua_State *lua)
 {
     const struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
@@ -45,18 +46,34 @@ static int matches(lua_State *lua)
     return 1;
 }
 
+static void name_bug(lua_State *lua, struct check_finding *finding)
+{
+    finding->bug.id = check_finding_text(finding, "%s", luaL_checkstring(lua, 1));
+    finding->bug.title = check_finding_text(finding, "%s", luaL_checkstring(lua, 2));
+    finding->bug.fix = check_finding_text(finding, "%s", luaL_checkstring(lua, 3));
+}
+
 /* native.set_bug(id, title, fix, other ids) */
 static int set_bug(lua_State *lua)
 {
     struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
-    finding->bug.id = check_finding_text(finding, "%s", luaL_checkstring(lua, 1));
-    finding->bug.title = check_finding_text(finding, "%s", luaL_checkstring(lua, 2));
-    finding->bug.fix = check_finding_text(finding, "%s", luaL_checkstring(lua, 3));
+    name_bug(lua, finding);
 
     const char *others = luaL_checkstring(lua, 4);
     if (others[0] != '\0') {
         set_other_bugs(finding, others);
     }
+    return 0;
+}
+
+/* native.add_match(id, title, fix), for each of the other bugs, before set_bug. */
+static int add_match(lua_State *lua)
+{
+    struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
+    struct check_finding *copy = check_finding_copy(finding);
+    name_bug(lua, copy);
+    check_finding_add_also(finding, copy);
+    check_finding_free(copy);
     return 0;
 }
 
@@ -85,6 +102,7 @@ static void push_natives(lua_State *lua, struct check_finding *finding)
 {
     static const luaL_Reg on_finding[] = {{"matches", matches},
                                           {"set_bug", set_bug},
+                                          {"add_match", add_match},
                                           {"set_resembles", set_resembles},
                                           {NULL, NULL}};
     const struct script_source *source = &sources.items[0];

@@ -8,7 +8,9 @@
 #include "sim/script/catalogue/continuation.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/check/finding/harmless.h"
+#include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
 #include "sim/world/client/hold.h"
 
@@ -60,7 +62,7 @@ static bool follows_from(const struct sim_world *world, const struct check_findi
         return share(finding, earlier, "lease");
     }
     if (finding->checker == CHECK_WATCH) {
-        return share(finding, earlier, "client") && share(finding, earlier, "watch_key");
+        return share(finding, earlier, "client") && share(finding, earlier, "watch");
     }
     return check_finding_is_harmless(earlier) && finding->rule && strcmp(finding->rule, earlier->rule) == 0;
 }
@@ -213,6 +215,50 @@ struct script_continuation *script_continuation_new(struct sim_world *world,
                                                       .observe = observe};
     check_set_continuation(check, &continuation->calls);
     return continuation;
+}
+
+/* A finding that its signature has accepted is identified only now, which is once for each signature. */
+static void add_accepted(const struct script_continuation *continuation, struct check_finding *finding)
+{
+    for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
+        struct check_finding *accepted = continuation->accepted[slot];
+        bool is_repeat = false;
+        for (size_t earlier = 0; !accepted->bug.id && earlier < slot; earlier++) {
+            is_repeat |= check_findings_share_signature(continuation->accepted[earlier], accepted);
+        }
+        if (is_repeat) {
+            continue;
+        }
+
+        if (continuation->evidence && !accepted->bug.resembles) {
+            script_catalogue_identify(continuation->evidence, accepted);
+        }
+        check_finding_add_also(finding, accepted);
+    }
+}
+
+void script_continuation_conclude(const struct script_continuation *continuation,
+                                  struct script_outcome *outcome)
+{
+    if (!continuation || outcome->verdict != SCRIPT_VIOLATED || !outcome->finding) {
+        return;
+    }
+
+    struct check_finding *finding = outcome->finding;
+    add_accepted(continuation, finding);
+
+    char ids[CHECK_SIGNATURE_MAX];
+    struct sim_text text = sim_text_in(ids, sizeof ids);
+    for (uint32_t slot = 0; slot < finding->also_count; slot++) {
+        const char *id = finding->also[slot]->bug.id;
+        if (id && !script_catalogue_has_match(finding, id)) {
+            sim_text_add(&text, "%s%s", ids[0] != '\0' ? ", " : "", id);
+        }
+    }
+    if (ids[0] != '\0') {
+        check_finding_note(finding, "the run also met %s", ids);
+        check_finding_render(finding, &outcome->violation);
+    }
 }
 
 void script_continuation_free(struct script_continuation *continuation)

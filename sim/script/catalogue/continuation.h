@@ -16,6 +16,9 @@ struct script_continuation *script_continuation_new(struct sim_world *world,
 /* Whether the current task's Lua error, such as indexing a record that is missing, concerns a known finding. The
  * continuation may be NULL. */
 bool script_continuation_explains_error(const struct script_continuation *continuation, lua_State *thread);
+/* Adds the run's other known findings to that of a violated outcome. The continuation may be NULL. */
+void script_continuation_conclude(const struct script_continuation *continuation,
+                                  struct script_outcome *outcome);
 /* NULL is ignored. */
 void script_continuation_free(struct script_continuation *continuation);
 

@@ -251,7 +251,10 @@ function catalogue.identify(run)
 
   if #matches > 0 then
     local other_ids = {}
-    for i = 2, #matches do other_ids[i - 1] = matches[i].id end
+    for i = 2, #matches do
+      other_ids[i - 1] = matches[i].id
+      native.add_match(matches[i].id, matches[i].title, fix_text(matches[i]))
+    end
     return native.set_bug(matches[1].id, matches[1].title, fix_text(matches[1]), table.concat(other_ids, ", "))
   end
 

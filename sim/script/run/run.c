@@ -386,6 +386,7 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
         check_finding_render(out->finding, &out->violation);
     }
     script_unmask(&run, setup.evidence, out);
+    script_continuation_conclude(run.continuation, out);
     complete_measurement(&run, out);
     bool needs_trace = script_reliance_needs_trace(run.reliance);
     script_continuation_free(run.continuation);

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from c_source import ANY, CONVERSION, STRING, Source, literal, split
 
 # These functions pass on the words of another finding, or a script's own error.
-RELAYS = {"check_finding_copy", "check_finding_next_other", "report_prose", "finding_of_text", "campaign_finding_decode", "check_prose_finding"}
+RELAYS = {"check_finding_copy", "check_finding_next_other", "report_prose", "finding_of_text", "decode_finding", "check_prose_finding"}
 
 # The C code under each path takes its rules from other files. Each row has a pattern for their paths, and the places
 # of a rule in them: the text before a list of expressions, and the slot of the rule in that list.
