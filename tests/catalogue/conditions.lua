@@ -322,6 +322,9 @@ case("a rejected transaction explains its keys, and one revision between two sid
   local function put(time, member) return call(time, member, "ok", op("put", "", { key = "z" })) end
   expect(explains({ revision = 7, expected_revision = 8 }, { "m1", "m2" }))
   expect(not explains({ revision = 6, expected_revision = 8 }, { "m1", "m2" }))
+  local function delete(key) return call(6, "m1", "ok", op("delete", "", { key = key })) end
+  expect(explains({ revision = 6, expected_revision = 8 }, { "m1", "m2" }, delete "a"))
+  expect(not explains({ revision = 6, expected_revision = 8 }, { "m1", "m2" }, delete "z"))
   expect(not explains({ revision = 7, expected_revision = 8 }, { "m1", "m1" }))
   expect(not explains({ revision = 7, expected_revision = 8 }, { "m3", "m2" }))
   expect(not explains({ key = "a", revision = 7, expected_revision = 8 }, { "m3", "m2" }))
@@ -355,8 +358,9 @@ case("the acknowledged author of a revision counts, not a call that timed out", 
 end)
 
 case("a compaction takes only the events of its revisions", function()
-  local function compacted(revision, range_end, opened)
-    return run_of({ member = "m1", key = "k", revision = 2, start_revision = 2, sent_at = opened or 1 }, {
+  local function compacted(revision, range_end)
+    local finding = { member = "m1", client = "c2", key = "k", revision = 2, start_revision = 2, sent_at = 1 }
+    return run_of(finding, {
       call(1, "m1", "ok", op("put", "1s", { key = "k" }), op("delete", "1s", { key = "j", range_end = range_end })),
       log(2, "m1", "finished scheduled compaction at " .. revision),
     })
@@ -369,9 +373,6 @@ case("a compaction takes only the events of its revisions", function()
   expect(causes.superseded_event_compacted(resumed))
   resumed.finding.requested_revision = 1
   expect(not causes.superseded_event_compacted(resumed))
-  expect(causes.compaction_overtakes_watch(compacted(3, "")))
-  expect(not causes.compaction_overtakes_watch(compacted(2, "")))
-  expect(not causes.compaction_overtakes_watch(compacted(3, "", 3)))
 end)
 
 case("a lost rename brings back the snapshot's file and an older database", function()
@@ -542,4 +543,132 @@ case("a forced cluster keeps a learner, whichever id comes first", function()
   expect(matches("b", "c"))
   expect(not matches("9", "b"))
   expect(not matches("b", "d"))
+end)
+
+---@param count integer
+---@param events table[]
+---@return table[] events with so many messages of the watch stream of c2
+local function with_watch_messages(count, events)
+  for _ = 1, count do table.insert(events, event(9.9, "c2", "receive stream", { text = "receives Watch" })) end
+  return events
+end
+
+---@param changes? table
+---@return table finding a watch from revision 3 has missed a deletion at revision 7
+local function missed_deletion(changes)
+  local finding = {
+    member = "m1", client = "c2", sent_at = 8, event = "delete", key = "a", watch_key = "a", revision = 7,
+    requested_revision = 3, start_revision = 3,
+  }
+  for name, value in pairs(changes or {}) do finding[name] = value end
+  return finding
+end
+
+case("a compaction hides a deletion only from a watch that goes on from its revision", function()
+  local function matches(finding, compacted, message_count)
+    local events = { log(9, "m1", "finished scheduled compaction at " .. compacted) }
+    return causes.compacted_delete(run_of(finding, with_watch_messages(message_count, events)))
+  end
+  expect(matches(missed_deletion { requested_revision = 7 }, 7, 0))
+  expect(matches(missed_deletion(), 7, 128))
+  expect(not matches(missed_deletion(), 7, 4))
+  expect(not matches(missed_deletion(), 8, 128))
+  expect(not matches(missed_deletion { event = "put" }, 7, 128))
+
+  local at_start = missed_deletion { requested_revision = 7 }
+  local elsewhere = log(8, "m2", "finished scheduled compaction at 7")
+  expect(causes.compacted_delete(run_of(at_start, { elsewhere, log(9, "m1", "restore compact to 7") })))
+  expect(not causes.compacted_delete(run_of(at_start, { elsewhere })))
+end)
+
+case("a compaction overtakes a watch unnoticed only if its queue was full", function()
+  local function matches(compacted, message_count)
+    local events = { log(9, "m1", "finished scheduled compaction at " .. compacted) }
+    return causes.compaction_overtakes_watch(run_of(missed_deletion(), with_watch_messages(message_count, events)))
+  end
+  expect(matches(8, 128))
+  expect(not matches(8, 4))
+  expect(not matches(7, 128))
+end)
+
+case("only the events that arrive with a watch's confirmation may lack their previous values", function()
+  local function matches(confirmed_at)
+    local finding = missed_deletion { witness = { {}, { returned_at = confirmed_at } } }
+    return causes.event_before_watch_options(run_of(finding, {}))
+  end
+  expect(matches(10))
+  expect(not matches(9.9))
+end)
+
+case("hashes differ at a start only while an empty store is compacted", function()
+  local function matches(...)
+    local mismatch = log(9.99, "m1", "a's hash 1 != b's hash 2 (revision 4, peer revision 4, compact revision 3)")
+    local events = { log(9.9, "m1", "store.index: compact 3"), mismatch, ... }
+    return causes.hash_of_empty_store(run_of({ checker = "assertion", member = "m1" }, events))
+  end
+  local put, delete = call(1, "m1", "ok", op("put", "")), call(2, "m1", "ok", op("delete", ""))
+  expect(matches(put, delete))
+  expect(matches(call(1, "m1", "ok", op("put", "", { has_lease = true }))))
+  expect(not matches(put))
+  expect(not matches(put, delete, call(3, "m1", "ok", op("put", ""))))
+  expect(not matches(put, delete, log(9.91, "m1", "finished scheduled compaction at 3")))
+end)
+
+case("a stored hash differs only from that of a member which has not compacted an empty store", function()
+  local function matches(...)
+    local stored = 'finished scheduled compaction","compact-revision":4,"hash":7'
+    local alarms = event(9.9, "c2", "invoke", { request_name = "Alarm", reply = { time = 10 } })
+    return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
+      log(0, "m1", "$ etcd "), log(0, "m2", "$ etcd "), log(5, "m1", stored),
+      log(6, "m1", 'Detected compaction hash mismatch","leader-revision":4'), alarms, ...
+    }))
+  end
+  expect(matches())
+  expect(not matches(call(1, "m1", "ok", op("put", ""))))
+  expect(not matches(log(5.1, "m2", 'finished scheduled compaction","compact-revision":4,"hash":8')))
+end)
+
+case("a shutdown waits for a peer only while that peer is silent", function()
+  local function matches(message, ...)
+    local events = {
+      leads(1, "m1", 2), event(5, "m2", "power off"), log(10, "m1", "received terminated signal, shutting down..."),
+      log(10.1, "m1", "finished leadership transfer"), ...
+    }
+    return causes.stop_beside_silent_peer(run_of({ message = message }, events, 40))
+  end
+  local answer = event(39, "c2", "return", { status_name = "ok" })
+  expect(matches("waited 30 s for m1 to stop", answer))
+  expect(matches "anything")
+  expect(not matches("anything", answer))
+  expect(not matches "waited 30 s for m3 to stop")
+  expect(not matches("anything", event(20, "m2", "restart")))
+  expect(not matches("anything", log(11, "m1", "stopping peer b")))
+  expect(not matches("anything", event(12, "m1", "stopped")))
+end)
+
+case("a request meets a closed database only in a shutdown", function()
+  local function matches(first_line, frame)
+    local events = { log(9, "m1", first_line), log(10, "m1", "panic: tx closed"), log(10, "m1", frame) }
+    return causes.request_after_close(run_of({ member = "m1", message = "tx closed" }, events))
+  end
+  local handler = "go.etcd.io/etcd/etcdserver/api/v3rpc.(*kvServer).Range"
+  expect(matches("the member has been permanently removed from the cluster", handler))
+  expect(matches("received terminated signal, shutting down...", handler))
+  expect(not matches("stopped peer b", handler))
+  expect(not matches("received terminated signal, shutting down...", "go.etcd.io/etcd/etcdserver.(*EtcdServer).apply"))
+end)
+
+case("a lease expires during its renewal only if it falls due while that is delayed", function()
+  local function matches(sent_at, returned_at, ...)
+    local finding = { lease = "ab", ttl = 5, renewal_sent_at = sent_at, renewal_returned_at = returned_at }
+    return causes.renewal_during_expiry(run_of(finding, { leads(1, "m1", 2), confirms(2, "m1", "Grant"), ... }))
+  end
+  expect(matches(6.9, 8))
+  expect(matches(6.9, 8, revokes(7.2, "m1", "leader")))
+  expect(not matches(4, 5))
+  expect(not matches(7.1, 7.11))
+  expect(not matches(7.3, 8, revokes(7.2, "m1", "leader")))
+  expect(not matches(6.9, 8, revokes(9, "m1", "leader")))
+  expect(not matches(6.9, 8, revokes(7.2, "m2", "leader")))
+  expect(not matches(6.9, 8, leads(7.5, "m2", 3)))
 end)

@@ -42,7 +42,8 @@ local IN_THE_FINDING = "#15220 #22209 GHSA-xg4h-6gfc-h4m8"
 -- Where the displaced finding would be the same bug, by reason.
 local UNTIED = {
   member = {
-    ["any member passes on what the leader did"] = REVOCATIONS .. " #12291 checkpoint-after-renewal dropped-change",
+    ["any member passes on what the leader did"] = REVOCATIONS
+      .. " #12291 checkpoint-after-renewal dropped-change renewal-behind-checkpoint renewal-during-expiry",
     ["the request causes it on any member"] = PERMISSIONS .. " watch-from-now",
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },
@@ -57,6 +58,7 @@ local UNTIED = {
     ["the revocation has the time window, and a client may notice later"] = REVOCATIONS,
     ["the alarm is still active"] = "#22386",
     ["the request is still in flight"] = PERMISSIONS,
+    ["the member is still stuck"] = "stop-beside-silent-peer",
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },
 }

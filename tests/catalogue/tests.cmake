@@ -3,5 +3,6 @@ faultline_test_script(catalogue_drivers "server" catalogue/drivers.sh $<TARGET_F
 faultline_test_script(catalogue_etcd "server;unsanitized" catalogue/etcd.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_excuses "server;unsanitized" catalogue/excuses.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_unrelated "server;unsanitized" catalogue/unrelated.sh $<TARGET_FILE:faultline>)
+faultline_test_script(catalogue_track "server;unsanitized" catalogue/track.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_table "server;unsanitized" catalogue/table.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_fuzzer "server;unsanitized" catalogue/fuzzer.sh $<TARGET_FILE:faultline>)

@@ -4,7 +4,7 @@ local causes = {}
 
 for _, group in ipairs {
   (require "causes.divergence"), (require "causes.leases"), (require "causes.members"), (require "causes.permissions"),
-  (require "causes.consensus"), (require "causes.snapshots"), (require "causes.store"),
+  (require "causes.consensus"), (require "causes.snapshots"), (require "causes.store"), (require "causes.hashes"),
 } do
   for name, condition in pairs(group) do
     assert(not causes[name], name)

@@ -12,6 +12,12 @@ local TOO_SHORT, TOO_LONG = "lease: remaining time too short", "lease: remaining
 local REVIVED = "lease: lease renewed after its revocation in an old term"
 local UNPERMITTED = "permission: access without permission"
 local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
+-- What a watch delivers after a missing event decides the symptom: a later revision, the rest of the same one, a
+-- progress notification, or nothing.
+local MISSING_EVENT = {
+  "watch: missed event", "watch: incomplete revision", "watch: progress notification overtook an event",
+  "watch: watch stalled",
+}
 local SPLIT_BRAIN = {
   "completeness: leader lacks a committed entry", "commit: conflicting commits", "durability: acknowledged write lost",
 }
@@ -66,7 +72,7 @@ local bugs = {
   },
   {
     id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
-    symptoms = { "watch: missed event" }, cause = causes.compaction_overtakes_watch,
+    symptoms = MISSING_EVENT, cause = causes.compaction_overtakes_watch,
     reproductions = { "17529-starved-watch.lua" },
   },
   {
@@ -76,7 +82,10 @@ local bugs = {
   },
   {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
-    symptoms = { "monotone: revision decreased" }, cause = causes.compaction_loses_revision,
+    symptoms = { "monotone: revision decreased" },
+    -- The checker does not see an automatic compaction, or a read may be the first to show the revision.
+    consequences = { "durability: acknowledged write lost", "history: stale read" },
+    cause = causes.compaction_loses_revision,
     reproductions = { "17780-revision-decreases.lua", "17780-by-snapshot.lua" },
     breaks = { "partition.heal" },
   },
@@ -89,7 +98,7 @@ local bugs = {
   },
   {
     id = "#18089", title = "A watch misses a deletion at the compaction revision", fixed = { "3.4.34", "3.5.16" },
-    symptoms = { "watch: missed event" }, cause = causes.compacted_delete,
+    symptoms = MISSING_EVENT, cause = causes.compacted_delete,
     reproductions = { "18089-missed-delete.lua" },
     detection = "0.9 on 3.4.23",
   },
@@ -112,7 +121,7 @@ local bugs = {
   {
     id = "#19179", title = "A watch misses a deletion after a crash during its compaction",
     fixed = { "3.4.36", "3.5.18" },
-    symptoms = { "watch: missed event" }, cause = causes.compacted_delete_after_crash,
+    symptoms = MISSING_EVENT, cause = causes.compacted_delete_after_crash,
     reproductions = { "19179-missed-delete-after-crash.lua" },
   },
   {
@@ -141,7 +150,7 @@ local bugs = {
   },
   {
     id = "#20709", title = "A watch from revision -1 makes other watches miss events",
-    fixed = { "3.4.38", "3.5.24", "3.6.6" }, symptoms = { "watch: missed event" },
+    fixed = { "3.4.38", "3.5.24", "3.6.6" }, symptoms = MISSING_EVENT,
     cause = causes.negative_watch, reproductions = { "20709-negative-watch.lua" },
   },
   {
@@ -322,9 +331,12 @@ local bugs = {
   },
   {
     id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
-    link = report "false-corruption-alarm", symptoms = { "expect: *healthy members raise no alarm*" },
-    consequences = { "expect: *" }, cause = causes.hash_during_compaction,
-    reproductions = { "false-corruption-alarm.lua" },
+    link = report "false-corruption-alarm",
+    symptoms = { "expect: *healthy members raise no alarm*", "assertion: *found data inconsistency with peers*" },
+    consequences = { "expect: *" }, cause = causes.hash_of_empty_store,
+    reproductions = {
+      "false-corruption-alarm.lua", "false-corruption-after-compaction.lua", "false-corruption-at-start.lua",
+    },
     detection = "12 on 3.7.1",
   },
   {
@@ -371,6 +383,11 @@ local bugs = {
     breaks = { "several.at-once" },
   },
   {
+    id = "previous-value-race", title = "A watch's first events lack their previous values",
+    link = report "previous-value-race", symptoms = { "watch: previous value missing" },
+    cause = causes.event_before_watch_options, reproductions = { "previous-value-race.lua" },
+  },
+  {
     id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
     since = SHORTCUT, link = report "promotion-after-demotion", symptoms = { EARLY },
     cause = causes.promotion_after_demotion, reproductions = { "promotion-after-demotion.lua" },
@@ -401,12 +418,32 @@ local bugs = {
     cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" },
   },
   {
+    id = "renewal-behind-checkpoint", title = "A lease expires while its renewal waits for a checkpoint",
+    link = report "renewal-behind-checkpoint", symptoms = { EARLY }, cause = causes.renewal_behind_checkpoint,
+    reproductions = { "renewal-behind-checkpoint.lua" },
+  },
+  {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT, REVIVED }, consequences = { DENIED },
     cause = causes.renewal_by_deposed_leader,
     reproductions = { "renewal-by-deposed-leader.lua" },
     detection = "9.4 on 3.5.16",
     breaks = { "leader.lease-kept" },
+  },
+  {
+    -- Pull request #20590 has narrowed the window: it no longer includes the time after the revocation.
+    id = "renewal-during-expiry", title = "A renewal is acknowledged although its lease expired meanwhile",
+    link = report "renewal-behind-checkpoint", symptoms = { EARLY }, cause = causes.renewal_during_expiry,
+    reproductions = { "renewal-during-expiry.lua" },
+  },
+  {
+    id = "request-after-close", title = "A request makes a member panic while it shuts down",
+    link = report "request-after-close",
+    symptoms = {
+      "assertion: *nil pointer dereference [at bbolt.*", "assertion: *tx closed [at bbolt.*",
+      "assertion: *database not open*",
+    },
+    cause = causes.request_after_close, reproductions = { "request-after-close.lua" },
   },
   {
     -- PromoteMember retries a forwarded promotion, and returns the error of its last attempt.
@@ -439,8 +476,16 @@ local bugs = {
     detection = "27 on 3.7.1",
   },
   {
+    -- The release is inferred, as for joint-start.
+    id = "stop-beside-silent-peer", title = "A leader ignores SIGTERM while a follower is silent", fixed = { "3.6.0" },
+    link = report "stop-beside-silent-peer",
+    symptoms = { "expect: *waited N s for mN to stop*", "expect: *a member exits after SIGTERM*" },
+    consequences = { "expect: *" },
+    cause = causes.stop_beside_silent_peer, reproductions = { "stop-beside-silent-peer.lua" },
+  },
+  {
     id = "superseded-event", title = "A watch at the compaction revision misses the first of two events of a key",
-    link = report "superseded-event", symptoms = { "watch: missed event", "watch: incomplete revision" },
+    link = report "superseded-event", symptoms = MISSING_EVENT,
     cause = causes.superseded_event_compacted, reproductions = { "superseded-event.lua" },
     detection = "2.5 on 3.7.1",
   },

@@ -352,25 +352,72 @@ def auth_during_snapshot(cluster: Cluster) -> str:
     return f"{log.read_text().count('closing old backend')} snapshot installed; {panic_in(log)}"
 
 
+def stop_beside_silent_peer(cluster: Cluster) -> str:
+    """A suspended follower stands in for one that has lost power."""
+    leader, follower, _ = (cluster.processes[member] for member in cluster.leader_first())
+    time.sleep(5)
+    follower.send_signal(signal.SIGSTOP)
+    time.sleep(5)
+    began = time.monotonic()
+    leader.terminate()
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        leader.wait(45)
+        return f"the leader exited {time.monotonic() - began:.1f} s after SIGTERM"
+
+    began = time.monotonic()
+    follower.send_signal(signal.SIGCONT)
+    leader.wait(45)
+    delay = time.monotonic() - began
+    return f"the leader ignored SIGTERM for 45 s, and exited {delay:.1f} s after the follower resumed"
+
+
+def renewal_behind_checkpoint(cluster: Cluster) -> str:
+    """Suspended followers stand in for slow disks. It takes over five minutes."""
+    leader, *followers = cluster.leader_first()
+    began = time.monotonic()
+    leases = [cluster.call(leader, "lease/grant", TTL=312)["ID"] for _ in range(12)]
+    time.sleep(began + 307 - time.monotonic())
+
+    renewed: set[str] = set()
+
+    def renew(lease: str) -> None:
+        if "TTL" in cluster.ask(leader, "lease/keepalive", timeout=20, ID=lease):
+            renewed.add(lease)
+
+    for member in followers:
+        cluster.processes[member].send_signal(signal.SIGSTOP)
+    for lease in leases:
+        threading.Thread(target=renew, args=(lease,), daemon=True).start()
+    time.sleep(7)
+    for member in followers:
+        cluster.processes[member].send_signal(signal.SIGCONT)
+    time.sleep(4)
+    alive = {lease["ID"] for lease in cluster.call(leader, "lease/leases").get("leases", [])}
+    return f"{len(renewed - alive)} of {len(renewed)} leases are gone 4 s after a renewal for 312 s"
+
+
 def main() -> None:
     with_relays = (denied_lease, renewal_by_deposed_leader, auth_during_snapshot)
     flags = {"false-corruption-alarm": ["--corrupt-check-time=1s", "--compaction-batch-limit=1"],
+             "renewal-behind-checkpoint": ["--election-timeout=9000", "--heartbeat-interval=900"],
              "compaction-at-zero": ["--experimental-corrupt-check-time=1s"],
              "auth-during-snapshot": ["--snapshot-count=5", "--snapshot-catchup-entries=2", "--bcrypt-cost=4"]}
     experiments = {run.__name__.replace("_", "-"): run
                    for run in (leader_failure, queued_revocations, forced_cluster, rejected_update,
-                               compaction_at_zero, invalid_peer_url,
+                               compaction_at_zero, invalid_peer_url, stop_beside_silent_peer,
+                               renewal_behind_checkpoint,
                                truncated_entries, compaction_before_start, false_corruption_alarm, *with_relays)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="path of the server binary")
     parser.add_argument("experiment", choices=experiments)
+    parser.add_argument("flags", nargs=argparse.REMAINDER, help="further flags for every member")
     arguments = parser.parse_args()
     began = time.monotonic()
     with tempfile.TemporaryDirectory() as folder:
         cluster = Cluster(arguments.etcd, folder, experiments[arguments.experiment] in with_relays)
         try:
             for member in range(3):
-                cluster.start(member, *flags.get(arguments.experiment, []))
+                cluster.start(member, *flags.get(arguments.experiment, []), *arguments.flags)
             for member in range(3):
                 cluster.call(member, "kv/range", key=KEY)
             print(experiments[arguments.experiment](cluster))

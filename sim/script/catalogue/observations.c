@@ -240,6 +240,7 @@ static void set_operations(lua_State *lua, const struct operation *operation)
         script_field_integer(lua, "revision", operation->op.revision);
         script_field_bytes(lua, "branch", operation->branch);
         script_field_flag(lua, "prev_kv", (operation->op.flags & KV_PREV_KV) != 0);
+        script_field_flag(lua, "has_lease", operation->op.lease != 0);
         lua_rawseti(lua, -2, i);
     }
     lua_setfield(lua, -2, "operations");

@@ -11,6 +11,7 @@ local causes = {}
 
 -- Faultline reads every member's store soon after a write, unless a fault delays that.
 local WINDOW = 15
+local COMMIT_DELAY_MAX = 0.15 -- etcd commits its database every 100 ms.
 
 ---@param a string
 ---@param b string
@@ -111,25 +112,63 @@ local function has_peers(run, since)
   return false
 end
 
+---A member replays the entries after the last write that its database has committed. It has no client waiting then
+---either, and so may contradict itself.
 ---@param run table
 ---@param call table a rejected transaction
----@param count integer of all such transactions, each of which accounts for one revision
+---@return boolean
+local function was_replayed(run, call)
+  local member = call.reply.member
+  local restart = member and evidence.first(run:select("restart", nil, member), call.time)
+  if not restart or restart.time - call.time >= WINDOW then return false end
+
+  local death = last(run:select("power off", nil, member), restart.time)
+  if not death or death.time < call.time then death = last(run:select("crash", nil, member), restart.time) end
+  local put = evidence.accepted_puts(run, call.reply.time)[1]
+  if not put then return true end
+  return death ~= nil and death.time >= put.time
+    and evidence.running_time(run, member, put.time, death.time) <= COMMIT_DELAY_MAX
+end
+
+---@param run table
+---@param call table a rejected transaction
+---@param count integer of the requests that may have taken a revision on only some members
 ---@return boolean
 local function explains(run, call, count)
   local finding, member = run.finding, call.reply.member
-  -- A member that replays the entry has no client waiting either, and so may contradict itself.
-  local has_replayed = member and started(run, member) > call.time and started(run, member) - call.time < WINDOW
-    and not evidence.accepted_puts(run, call.reply.time)[1]
+  local has_replayed = was_replayed(run, call)
   if not (has_peers(run, call.time) or has_replayed) or evidence.is_tampered(run, nil, call.time) then return false end
-  if not finding.proxied and not evidence.first(run:select("commit", nil, finding.member), call.time) then
-    return false
-  end
+  -- A single member sends no message that would show its commits.
+  local has_applied = evidence.first(run:select("commit", nil, finding.member), call.time)
+    or (has_replayed and finding.member == member)
+  if not (finding.proxied or has_applied) then return false end
   local gap = evidence.revisions_behind(finding)
   if gap and math.abs(gap) > count then return false end
   if shows_in_numbering(run, not has_replayed and member or nil, call.reply.time) then return true end
   local contradicts_itself = finding.member == finding.other_member and not finding.proxied
     and (finding.other_sent_at or finding.seen_at or 0) > call.reply.time and finding.checker == "durability"
   return not gap and not contradicts_itself and shows_in_contents(run, call)
+end
+
+-- A key that exists on only some members makes its deletion take a revision on only those.
+---@param run table
+---@param rejected table[] transactions
+---@return integer
+local function count_later_deletions(run, rejected)
+  local differing, is_rejected, count = {}, {}, 0
+  for _, call in ipairs(rejected) do
+    is_rejected[call] = true
+    for _, write in ipairs(writes_beside_reads(call.operations)) do table.insert(differing, write) end
+  end
+
+  for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
+    local is_later = not call.reply or call.reply.unknown ~= 0 or call.reply.time > rejected[1].time
+    for _, op in ipairs(call.operations or {}) do
+      local may_differ = op.kind == "delete" and share_a_key({ op }, differing)
+      if may_differ and is_later and not is_rejected[call] then count = count + 1 end
+    end
+  end
+  return count
 end
 
 -- The member that served the transaction rejected it, and the others applied its writes.
@@ -142,8 +181,11 @@ function causes.diverging_transaction(run)
       rejected[#rejected + 1] = call
     end
   end
+  if #rejected == 0 then return false end
+
+  local count = #rejected + count_later_deletions(run, rejected)
   for _, call in ipairs(rejected) do
-    if explains(run, call, #rejected) then return true end
+    if explains(run, call, count) then return true end
   end
   return false
 end

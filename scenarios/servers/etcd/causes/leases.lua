@@ -37,8 +37,9 @@ end
 
 ---@param run table
 ---@param election table
+---@param before? number leaves out the renewals that were answered from then on
 ---@return number time before which the lease cannot expire on that leader, given the renewals that reached it
-local function deadline_under(run, election)
+local function deadline_under(run, election, before)
   local ttl, grant = run.finding.ttl, grant_of(run)
   local from = grant and grant.time or 0
   if ttl <= CHECKPOINT_AGE then from = math.max(from, election.time) end
@@ -46,7 +47,8 @@ local function deadline_under(run, election)
     -- Another leader may have answered, unless the member was in this term throughout.
     local roles = call.reply.member and run:select("role", nil, call.reply.member) or {}
     local role = last(roles, call.time)
-    if role and role.term == election.term and role == last(roles, call.reply.time) and call.time >= election.time then
+    local has_reached = role and role.term == election.term and role == last(roles, call.reply.time)
+    if has_reached and call.time >= election.time and call.reply.time < (before or math.huge) then
       from = math.max(from, call.time)
     end
   end
@@ -259,10 +261,14 @@ function causes.proxy_repeats_renewal(run)
 end
 
 ---@param run table
+---@return boolean
+local function has_checkpoints(run) return run:select("log", "^%$ etcd .*[cC]heckpoint")[1] ~= nil end
+
+---@param run table
 ---@return number? time of the lease's first checkpoint, if a leader after the renewal has started from that
 local function obsolete_checkpoint(run)
   local finding, grant = run.finding, grant_of(run)
-  if not grant or finding.ttl <= CHECKPOINT_AGE or not run:select("log", "^%$ etcd .*[cC]heckpoint")[1] then return end
+  if not grant or finding.ttl <= CHECKPOINT_AGE or not has_checkpoints(run) then return end
   local election = first(leaders.elections(run), finding.renewal_sent_at)
   local ends = finding.gone_at or run.time + finding.remaining + 1
   -- The lessor looks for due checkpoints twice a second, and rounds the remaining time.
@@ -282,6 +288,43 @@ function causes.checkpoint_after_renewal(run)
   local was_deposed = role.role_name ~= "leader" and role.time > math.max(sent, returned - 0.1)
   return sent < checkpoint + 1.5 or was_deposed or transfer and (not transfer.reply or transfer.reply.time > sent)
 end
+
+---Renew tests for expiry before it may have to wait, and afterwards only whether the lease still exists. A single
+---member sends no message that would show its revocation.
+---@param run table
+---@return boolean has_expired the lease fell due under one leader, while that was serving the renewal
+local function expired_during_renewal(run)
+  local DELAY_MIN = 0.05 -- A prompt renewal has no such window.
+  local EXTENSION_MAX = 5 -- A new leader adds its election timeout to each lease.
+  local finding = run.finding
+  local sent, returned = finding.renewal_sent_at, finding.renewal_returned_at
+  if not returned or returned - sent < DELAY_MIN then return false end
+  if run:select("invoke", { request_name = "Revoke", lease_id = finding.lease })[1] then return false end
+
+  local election = last(leaders.elections(run), returned)
+  local due = election and election.time <= sent and grant_of(run) and deadline_under(run, election, returned)
+  if not due or returned < due then return false end
+
+  local leader, proposal = election.machine, expiries(run)[1]
+  if proposal then
+    return proposal.machine == leader and proposal.role_name == "leader" and proposal.time >= sent
+      and evidence.running_time(run, leader, returned, proposal.time) <= 0.01
+  end
+  local was_alive = evidence.running_time(run, leader, due, sent) <= EXTENSION_MAX + (1 - CLOCK_RATE_MIN) * finding.ttl
+  return was_alive and not run:select("send")[1]
+end
+
+---@param run table
+---@return boolean had_checkpoint so that the renewal had to commit another
+local function had_checkpoint(run)
+  local finding, grant = run.finding, grant_of(run)
+  if not grant or finding.ttl <= CHECKPOINT_AGE or not has_checkpoints(run) then return false end
+  return finding.renewal_returned_at >= grant.time + CHECKPOINT_AGE
+end
+
+function causes.renewal_during_expiry(run) return expired_during_renewal(run) and not had_checkpoint(run) end
+
+function causes.renewal_behind_checkpoint(run) return expired_during_renewal(run) and had_checkpoint(run) end
 
 -- The leader that renewed the lease had restarted since the checkpoint, which it had kept only in memory.
 function causes.checkpoint_forgotten(run)

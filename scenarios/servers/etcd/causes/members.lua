@@ -135,6 +135,80 @@ function causes.joint_start(run)
   return false
 end
 
+---@param run table
+---@param member string
+---@return table[] faults still in force that keep a peer from answering or closing the member's connection
+local function silencing_faults(run, member)
+  local faults = {}
+  for kind, ending in pairs { ["power off"] = "restart", pause = "resume" } do
+    for _, fault in ipairs(run:select(kind)) do
+      local is_over = evidence.first(run:select(ending, nil, fault.machine), fault.time)
+        or evidence.first(run:select("crash", nil, fault.machine), fault.time)
+      if fault.machine:find "^m" and fault.machine ~= member and not is_over then table.insert(faults, fault) end
+    end
+  end
+  for kind, ending in pairs { cut = "heal", hold = "release" } do
+    for _, fault in ipairs(run:select(kind)) do
+      local is_between_members = (fault.from or ""):find "^m" and (fault.to or ""):find "^m"
+      local is_over = evidence.first(run:select(ending, { from = fault.from, to = fault.to }), fault.time)
+      if is_between_members and (fault.from == member or fault.to == member) and not is_over then
+        table.insert(faults, fault)
+      end
+    end
+  end
+  return faults
+end
+
+---@param run table
+---@param member string
+---@param from number
+---@param to number
+---@return boolean
+local function has_led_between(run, member, from, to)
+  local roles = run:select("role", nil, member)
+  local has_led = (last(roles, from) or {}).role_name == "leader" and evidence.started(run, member) <= from
+  for _, role in ipairs(roles) do
+    has_led = has_led or (role.role_name == "leader" and role.time >= from and role.time <= to)
+  end
+  return has_led
+end
+
+-- Only a leader asks its peers for their versions. Its shutdown has got past the transfer of its role, and has not
+-- reached the transport: between those steps it waits for that request.
+function causes.stop_beside_silent_peer(run)
+  local STOP_TIME_MAX = 10 -- Without the bug; a failed transfer takes 7 s.
+  local named = (run.finding.message or ""):match "for (m%d+) to stop"
+  for _, reply in ipairs(run:select("return", { status_name = "ok" })) do
+    -- Another expectation is about this member only if no request has been sent, or none can succeed without it.
+    if not named and reply.time > run.time - STOP_TIME_MAX then return false end
+  end
+
+  for _, signal in ipairs(run:select("log", "received[%a ]* signal.* shutting down")) do
+    local member = signal.machine
+    local has_ended = evidence.first(run:select("log", "stopping[%a ]* peer", member), signal.time)
+    for _, kind in ipairs { "stopped", "crash", "power off" } do
+      has_ended = has_ended or evidence.first(run:select(kind, nil, member), signal.time)
+    end
+    local has_transferred = evidence.first(run:select("log", "leadership transfer", member), signal.time)
+    local is_overdue = evidence.running_time(run, member, signal.time, run.time) >= STOP_TIME_MAX
+    if (named or member) == member and has_transferred and is_overdue and not has_ended then
+      for _, fault in ipairs(silencing_faults(run, member)) do
+        if fault.time <= signal.time and has_led_between(run, member, fault.time, signal.time) then return true end
+      end
+    end
+  end
+  return false
+end
+
+-- A shutdown waits 7 s for the requests in flight. A fatal error prints no stack.
+function causes.request_after_close(run)
+  local member = run.finding.member
+  local began = evidence.logged(run, member, "received[%a ]* signal.* shutting down")
+    or evidence.logged(run, member, "member has been permanently removed")
+  local is_fatal_error = (run.finding.message or ""):find "database not open"
+  return is_recent(run, began, 20) and (is_fatal_error or is_in_stack(run, "/v3rpc%."))
+end
+
 function causes.empty_alarm(run)
   return is_recent(run, last(run:select("note", "raises an alarm of type 0 for member 0$")), 2)
 end

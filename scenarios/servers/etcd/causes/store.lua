@@ -34,6 +34,7 @@ local function compaction(run, revision, step)
 end
 
 local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
+local RESTORED = "restore[d last]* compact"
 
 -- A call of unknown outcome counts if the revision first appeared during it, or within a second of its end.
 ---@param run table
@@ -83,28 +84,6 @@ function causes.recreated_key_compacted(run)
   return compaction(run, revision, COMPACTION) and last_of_rewrite(run, revision, finding.key) == "put"
 end
 
--- The hashes differed while a member was still compacting, and the members that finished agree on what they compacted.
--- The expectation failed on a reply that shows the alarm.
-function causes.hash_during_compaction(run)
-  local mismatch, shows_alarm = run:select("log", "hashes must match")[1], false
-  local revision = mismatch and mismatch.text:match '"leader%-compact%-revision":(%d+)'
-  for _, call in ipairs(run:select("invoke")) do
-    if call.reply and call.reply.time == run.time then
-      shows_alarm = shows_alarm or call.request_name == "Alarm" or call.reply.status_name == "corrupt cluster"
-    end
-  end
-  if not revision or not shows_alarm then return false end
-  local results = run:select("log", COMPACTION .. "%D*" .. revision .. "%f[%D]")
-  for _, line in ipairs(results) do
-    if line.text:match '"hash":%d+' ~= results[1].text:match '"hash":%d+' then return false end
-  end
-  for _, start in ipairs(run:select("log", "compact tree index%D*" .. revision .. "%f[%D]")) do
-    local finish = run:select("log", COMPACTION .. "%D*" .. revision .. "%f[%D]", start.machine)[1]
-    -- A hash takes up to 50 ms to reach the leader.
-    if start.time < mismatch.time and (not finish or finish.time > mismatch.time - 0.05) then return results[2] end
-  end
-end
-
 -- A process has cached a hash for revision 0. Either the audit got it, or that process accused others with it and the
 -- alarm has just shown.
 function causes.cached_hash_of_revision_zero(run)
@@ -132,61 +111,6 @@ end
 -- The checker has this rule for keys-only reads alone, and uses it only if everything else in the reply is right.
 function causes.keys_only_read(run) return run.finding.rule == "keys-only read omits the lease" end
 
----@param run table
----@param step string
----@return table? line if the watch began or resumed at the missed event's revision, and a compaction ended there
-local function compacted_start(run, step)
-  local finding = run.finding
-  local is_first = finding.start_revision == finding.revision or finding.requested_revision == finding.revision
-  return is_first and compaction(run, finding.revision, step) or nil
-end
-
-function causes.compacted_delete(run) return run.finding.event == "delete" and compacted_start(run, COMPACTION) end
-
-function causes.compacted_delete_after_crash(run)
-  return run.finding.event == "delete" and compacted_start(run, RESUMED)
-end
-
-function causes.superseded_event_compacted(run)
-  return compacted_start(run, COMPACTION) and last_of_rewrite(run, run.finding.revision, run.finding.key)
-end
-
--- Seconds. etcd serves the watches that are behind every 100 ms, and the rest is for the network.
-local CATCH_UP_MAX = 2
-
--- The periodic notifications wait for a watch to catch up. The checker knows whether this watch has asked for one.
-function causes.requested_progress(run)
-  local finding = run.finding
-  if not finding.progress_requested then return false end
-  if finding.rule ~= "current watch canceled" then return true end
-
-  -- Only a notification made the watch seem current. It had begun in the past, and had little time to catch up.
-  local began_in_past = finding.requested_revision > 0 and finding.requested_revision <= finding.covered_revision
-  return began_in_past and finding.covered_revision > finding.last_revision
-    and evidence.running_time(run, finding.member, finding.sent_at, run.time) <= CATCH_UP_MAX
-end
-
--- Both watches were behind in the same round of 100 ms, on a member that had never compacted. The rest of the margin
--- is for the network.
-function causes.negative_watch(run)
-  local finding = run.finding
-  if not finding.negative_watch_at or finding.requested_revision <= 0 then return false end
-  local compacted = evidence.last(run:select("log", COMPACTION, finding.member), finding.negative_watch_at)
-  local from = math.min(finding.sent_at, finding.negative_watch_at)
-  local to = math.max(finding.sent_at, finding.negative_watch_at)
-  return not compacted and evidence.running_time(run, finding.member, from, to) <= 0.3
-end
-
--- The member compacted the missed revision while the watch was open.
-function causes.compaction_overtakes_watch(run)
-  local finding = run.finding
-  for _, line in ipairs(run:select("log", COMPACTION, finding.member)) do
-    if line.time >= finding.sent_at and tonumber(line.text:match(COMPACTION .. "%D*(%d+)")) > finding.revision then
-      return evidence.is_recent(run, line, evidence.DORMANT_MAX)
-    end
-  end
-end
-
 ---@param finding table
 ---@return boolean is_watched the event's key is in the watch's range
 local function is_watched(finding)
@@ -207,6 +131,86 @@ local function has_restored(run)
     and line.time >= run.finding.sent_at
 end
 
+---@param run table
+---@return boolean may_be a stream's queue has 128 places, and its messages have reached the client since
+local function may_have_been_full(run)
+  local MESSAGES_MIN = 100 -- Those of a canceled watch are dropped.
+  local finding, count = run.finding, 0
+  if finding.proxied or not finding.client:find "^c%d" then return true end -- The run does not show their streams.
+  for _, message in ipairs(run:select("receive stream", "receives Watch", finding.client)) do
+    if message.time >= finding.sent_at then count = count + 1 end
+  end
+  return count >= MESSAGES_MIN
+end
+
+-- A compaction affects only a watch that reads from the database. A watch does so from its start, after its queue was
+-- full, and after a snapshot.
+---@param run table
+---@param step string
+---@return table? line if the watch went on from the missed event's revision, and a compaction ended there
+local function compacted_start(run, step)
+  local finding = run.finding
+  local line = compaction(run, finding.revision, step)
+  if not line and compaction(run, finding.revision, RESTORED) then -- A snapshot has brought it from another member.
+    line = last(run:select("log", step .. "%D*" .. finding.revision .. "%f[%D]"))
+  end
+  local is_first = finding.start_revision == finding.revision or finding.requested_revision == finding.revision
+  if line and (is_first or may_have_been_full(run) or has_restored(run)) then return line end
+end
+
+function causes.compacted_delete(run) return run.finding.event == "delete" and compacted_start(run, COMPACTION) end
+
+function causes.compacted_delete_after_crash(run)
+  return run.finding.event == "delete" and compacted_start(run, RESUMED)
+end
+
+function causes.superseded_event_compacted(run)
+  return compacted_start(run, COMPACTION) and last_of_rewrite(run, run.finding.revision, run.finding.key)
+end
+
+-- Seconds. etcd serves the watches that are behind every 100 ms, and the rest is for the network.
+local CATCH_UP_MAX = 2
+local SAME_BURST = 0.02 -- Seconds between messages that a member sends one right after the other.
+
+-- The periodic notifications wait for a watch to catch up. The checker knows whether this watch has asked for one.
+function causes.requested_progress(run)
+  local finding = run.finding
+  if not finding.progress_requested then return false end
+  if finding.rule ~= "current watch canceled" then return true end
+
+  -- Only a notification made the watch seem current. It had begun in the past, and had little time to catch up.
+  local began_in_past = finding.requested_revision > 0 and finding.requested_revision <= finding.covered_revision
+  return began_in_past and finding.covered_revision > finding.last_revision
+    and evidence.running_time(run, finding.member, finding.sent_at, run.time) <= CATCH_UP_MAX
+end
+
+-- Both watches were behind in the same round of 100 ms, on a member that had never compacted. The rest of the margin
+-- is for the network.
+function causes.negative_watch(run)
+  local finding = run.finding
+  if not (finding.event and finding.negative_watch_at) or finding.requested_revision <= 0 then return false end
+  local compacted = evidence.last(run:select("log", COMPACTION, finding.member), finding.negative_watch_at)
+  local from = math.min(finding.sent_at, finding.negative_watch_at)
+  local to = math.max(finding.sent_at, finding.negative_watch_at)
+  return not compacted and evidence.running_time(run, finding.member, from, to) <= 0.3
+end
+
+-- The member had compacted the missed revision, and could not queue the watch's cancellation.
+function causes.compaction_overtakes_watch(run)
+  local finding = run.finding
+  if not finding.event then return false end -- A stalled watch may owe only its confirmation.
+  if causes.compacted_delete(run) or not may_have_been_full(run) then return false end
+
+  for _, line in ipairs(run:select("log", COMPACTION, finding.member)) do
+    local has_overtaken = tonumber(line.text:match(COMPACTION .. "%D*(%d+)")) > finding.revision
+    local since = math.max(line.time, finding.sent_at)
+    if has_overtaken and evidence.running_time(run, finding.member, since, run.time) <= evidence.DORMANT_MAX then
+      return true
+    end
+  end
+  return false
+end
+
 function causes.watch_after_snapshot(run) return not is_before_start(run.finding) and has_restored(run) end
 
 function causes.future_watch_after_snapshot(run) return is_before_start(run.finding) and has_restored(run) end
@@ -221,6 +225,14 @@ function causes.write_during_watch_creation(run)
     if reply.time < finding.sent_at and reply.revision >= finding.revision then return false end
   end
   return true
+end
+
+-- The watch runs before its options are recorded, and its confirmation follows that. The events from between those
+-- steps wait for the confirmation, and arrive with it.
+function causes.event_before_watch_options(run)
+  local finding, creation = run.finding, run.finding.witness[2]
+  if finding.proxied or not (creation and creation.returned_at and is_watched(finding)) then return false end
+  return evidence.running_time(run, finding.member, creation.returned_at, run.time) <= SAME_BURST
 end
 
 -- etcd takes a transaction for serializable if none of its operations says otherwise. The rule itself has seen the
