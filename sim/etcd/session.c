@@ -36,6 +36,7 @@ struct etcd_call {
     enum { DISARM_NONE, DISARM_LISTING, DISARM_CLEARING } disarm;
     bool has_reply;
     struct base_buffer reply; /* The message, or a backup's bytes so far. */
+    uint32_t empty_piece_count;
 };
 
 void etcd_session_deliver(const struct etcd_session *session, const struct wire_message *message)
@@ -93,6 +94,7 @@ static void transmit(struct etcd_call *call)
                                    .call = call};
     call->stream = NULL;
     call->has_reply = false;
+    call->empty_piece_count = 0;
     base_buffer_reset(&call->reply);
     if (!call->path) {
         fail(call, BASE_INVALID);
@@ -158,6 +160,10 @@ static bool needs_new_token(struct etcd_call *call, enum base_status status)
            ++call->token_count < ETCD_TOKENS_MAX;
 }
 
+/* If its database file ends early, etcd sends empty pieces for ever. That costs CPU time, but hardly any simulated time,
+ * so the call's timeout would take hours to arrive. */
+enum { EMPTY_PIECES_MAX = 100 };
+
 static void on_call_message(struct etcd_receiver *receiver, struct base_bytes bytes)
 {
     struct etcd_call *call = (struct etcd_call *)receiver;
@@ -168,8 +174,12 @@ static void on_call_message(struct etcd_receiver *receiver, struct base_bytes by
         server_buffer_add(&call->reply, bytes);
     } else if (etcd_decode(WIRE_BACKUP, KV_RANGE, bytes, arena, &piece)) {
         server_buffer_add(&call->reply, piece.data); /* The backup's checksum exposes a skipped piece. */
+        call->empty_piece_count += piece.data.size == 0;
     }
-    if (stays_open(call)) {
+    if (call->empty_piece_count == EMPTY_PIECES_MAX) {
+        grpc_stream_cancel(call->stream);
+        receiver->finished(receiver, GRPC_UNAVAILABLE, "");
+    } else if (stays_open(call)) {
         grpc_stream_cancel(call->stream);
         receiver->finished(receiver, GRPC_OK, "");
     }
