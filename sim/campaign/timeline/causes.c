@@ -528,17 +528,24 @@ static bool repeats_later_error(const struct walk *walk, size_t slot)
     return false;
 }
 
+enum { TRIGGERED_ROWS = 2 };
+
 /* A scenario's note just before a triggered fault says what the fault interrupts, so it is shown with that fault.
- * Returns how many notes became suspects, which is at most `limit`. */
-static size_t step_to_trigger_notes(struct walk *walk, size_t limit)
+ * Returns how many notes became suspects. */
+static size_t step_to_trigger_notes(struct walk *walk)
 {
     size_t count = 0;
-    for (size_t i = walk->count; i > 1 && count < limit; i--) {
+    size_t faults_left = TRIGGERED_ROWS;
+    for (size_t i = walk->count; i > 1 && faults_left > 0; i--) {
         const struct row *fault = &walk->rows[i - 1];
+        if (!(fault->kept->suspicion & CAMPAIGN_TRIGGERED)) {
+            continue;
+        }
+        faults_left--;
+
         struct row *note = &walk->rows[i - 2];
         bool is_scenario_note = note->kept->reason == CAMPAIGN_OF_NOTE && note->kept->event.machine == 0;
-        bool is_simultaneous = note->kept->event.time_ns == fault->kept->event.time_ns;
-        if (fault->is_suspect && fault->kept->trigger && is_scenario_note && is_simultaneous) {
+        if (is_scenario_note && note->kept->event.time_ns == fault->kept->event.time_ns) {
             note->is_suspect = true;
             note->distance = 0;
             count++;
@@ -559,7 +566,7 @@ static size_t step_to_suspects(struct walk *walk)
                  {CAMPAIGN_MEMBERSHIP, timeline->judge == CHECK_CONFIGURATION ? 3 : 0},
                  {CAMPAIGN_REJECTED | CAMPAIGN_ON_KEY, 2},
                  {CAMPAIGN_REJECTED | CAMPAIGN_TRANSACTION, 1},
-                 {CAMPAIGN_TRIGGERED, 2},
+                 {CAMPAIGN_TRIGGERED, TRIGGERED_ROWS},
                  {CAMPAIGN_NAMED_WRITE, 2},
                  {CAMPAIGN_LOST_DATA, 2},
                  {CAMPAIGN_UNRESOLVED | CAMPAIGN_ON_KEY, 1},
@@ -579,7 +586,7 @@ static size_t step_to_suspects(struct walk *walk)
             }
         }
     }
-    return total + step_to_trigger_notes(walk, CAMPAIGN_SUSPECT_ROWS - total);
+    return total + step_to_trigger_notes(walk);
 }
 
 /* A driver's server may be unable to use what a power loss has left of its files, and fail only when a quorum needs that
