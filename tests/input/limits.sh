@@ -35,8 +35,8 @@ runs 0 held 'expect(not c:client():put("k", ("x"):rep(2 * MiB)))'
 runs 0 held 'local t = {} for i = 1, 129 do t[i] = { "get", "k" } end expect(not c:client():txn { success = t })'
 gives 2 jobs run case.lua --jobs 1000000
 
-for i in $(seq 64); do echo 'return 1' >"module$i.lua"; done
-runs 2 'more than 63' 'for i = 1, 64 do require("module" .. i) end'
+for i in $(seq 128); do echo 'return 1' >"module$i.lua"; done
+runs 2 'more than 127' 'for i = 1, 128 do require("module" .. i) end'
 echo 'local g = {} for i = 1, 9 do g["a" .. i] = { 1 } end experiment "e" { grid = g, run = function() end }' >axes.lua
 gives 2 8 sweep axes.lua
 echo 'local v = {} for i = 1, 400 do v[i] = i end experiment "e" { grid = { a = v, b = v }, run = function() end }' >grid.lua
