@@ -1,14 +1,15 @@
--- The default fuzz campaign for etcd binaries. It uses the faults of everything.lua in shorter runs with
--- lighter workloads. Each seed enables a random subset of both, so that a frequent bug does not end every run.
+-- Half of the default fuzz campaign for etcd binaries; episodes.lua is the other. It uses the faults of everything.lua
+-- in shorter runs with lighter workloads. Each seed enables a random subset of both, so that a frequent bug does not
+-- end every run.
 
 if not (offers("processes") and offers("revisions")) then return end
 
 local administration = require "etcd.administration"
+local aliases = require "etcd.episodes.aliases"
 local api = require "etcd.api"
 local audit = require "etcd.audit"
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
-local chains = require "etcd.chains"
 local check_effective = require "effective"
 local endings = require "etcd.endings"
 local evenly = require "programs.evenly"
@@ -16,10 +17,10 @@ local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
 local handovers = require "programs.handovers"
-local holds = require "etcd.holds"
 local lengths = require "lengths"
 local names = require "names"
-local overlaps = require "etcd.overlaps"
+local parameters = require "etcd.episodes.parameters"
+local rare_points = require "programs.rare_points"
 local schedule = require "etcd.schedule"
 local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
@@ -40,6 +41,14 @@ local POINTS = {
   { "receive MsgSnap", 1 }, { "receive MsgReadIndex", 5 }, { "send MsgVoteResp", 1 },
 }
 
+-- Steps that most runs never take, and what an operator may do there, whichever faults the seed has enabled.
+local RARE_POINTS = {
+  "receive MsgSnap", "send MsgSnap", "after:syscall fsync /snap/tmp", "after:syscall renameat",
+  "after:syscall unlinkat", "after:syscall fdatasync /snap/db.tmp", "after:syscall fsync .snap",
+  "after:syscall ftruncate /wal/", "receive MsgTimeoutNow",
+}
+local MAINTENANCE = { "defrag", "compact", "move_leader" }
+
 -- The question about a deployment is whether it is set up well. By default it therefore gets no workload or operation
 -- that mostly finds etcd's own known bugs.
 if deployment() then
@@ -56,6 +65,8 @@ if deployment() then
     end,
   })
 end
+
+if parameters.select_episodes() then return end
 
 -- Long seeds get about half of the cost. Their boots are mostly adjacent, so that they go to different shards, and none
 -- comes last, so that workers end together.
@@ -149,23 +160,17 @@ local function draw_activities(c)
   }, requested)
   if not requested then table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds) end
   world.ambushes = evenly("triggered", { false, #world.kinds > 0 })
-  world.has_chains = param("chains", drawn and world.cluster.members > 1 and random(5) <= 2)
-  world.has_holds = param("holds", drawn and random(6) == 1)
-  local chosen, are_drawn = subset("workloads", WORKLOADS, world.has_chains and 2 or 4, workloads)
-  if world.has_chains and are_drawn and not table.concat(chosen):find "readers" then
-    chosen[#chosen + 1] = "readers" -- Only a member's own clients show what a chain has done to it.
-  end
+  local chosen = subset("workloads", WORKLOADS, 4, workloads)
   table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
   return chosen
 end
 
--- Versions store the membership differently, so an upgrade often follows a change. A held goroutine may delay a
--- valid request beyond its deadline.
+-- Versions store the membership differently, so an upgrade often follows a change.
 ---@return string when
 local function draw_administration()
   if world.has_pinned_faults then return "none" end
   if upgrade ~= "" then return choose { "before", "none" } end
-  return random(8) > 1 and "none" or world.has_holds and "before" or choose { "before", "after" }
+  return random(8) > 1 and "none" or choose { "before", "after" }
 end
 
 ---@param c faultline.cluster
@@ -197,6 +202,9 @@ local function run_random_faults(swarm)
   swarm.adds_only_learners = world.cluster.members <= 2
   local administers = param("administration", draw_administration())
   if administers == "before" then administration.run(swarm) end
+  local has_chains = param("chains", false)
+  if has_chains then aliases.run_chains(swarm) end
+  if param("holds", false) then aliases.run_holds(swarm) end
   if upgrade ~= "" then
     swarm.is_changing = true -- A member that joins on the old binary could not follow.
     spawn(roll, c, upgrade)
@@ -205,12 +213,10 @@ local function run_random_faults(swarm)
     swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
     spawn(workloads[name], swarm, swarm.clients[i])
   end
-  if world.ambushes then overlaps.arm_rare_points(swarm) end
-  if world.has_chains then spawn(chains.run, swarm) end
-  if world.has_holds then holds.start(swarm) end
-  -- With further faults, the other members are often too impaired to replace the one that a chain has hit.
-  swarm.is_drill = world.has_chains and not param("timed_faults", world.has_pinned_faults or random(4) == 1)
+  if world.ambushes then rare_points.arm(swarm, RARE_POINTS, MAINTENANCE) end
+  swarm.is_drill = has_chains and not param("timed_faults", true)
   fault_loop(swarm, 1*s, is_short and SHORT_DURATION or nil)
+  aliases.await_operations(swarm)
   faults.await_answer(swarm, faults.prober(swarm))
   if downgrade then go_back(swarm) end
   if administers == "after" then administration.run(swarm) end

@@ -15,8 +15,6 @@
 ---@field may_slow_clocks? boolean a slow clock breaks none of the server's guarantees
 ---@field has_stable_leader? boolean false if the run turns PreVote or CheckQuorum off
 ---@field vote_rounds? integer of the sequence `interrupted_vote`
----@field has_chains? boolean
----@field has_holds? boolean
 ---@field pace number mean seconds between faults
 ---@field story string profile name
 
@@ -43,7 +41,7 @@
 ---@field project? faultline.project if the members are services
 ---@field has_recovered? boolean the etcd fuzzer needs no further write
 ---@field adds_only_learners? boolean
----@field compacted? integer the revision of the latest request of the workload `compaction`
+---@field operations? episodes.state of the etcd fuzzer's workloads that repeat operations
 ---@field is_drill? boolean random faults are suspended
 ---@field is_ruined? boolean a permanent disk fault was injected
 ---@field is_disk_failing? boolean a disk fault of the etcd fuzzer is in force

@@ -65,10 +65,24 @@ static struct check_subject subject_of(const struct campaign_tally *tally)
     return (struct check_subject){tally->scenario->name, tally->scenario->file, tally->system};
 }
 
-/* The drivers' fuzzer was one scenario of one file in 0.11.0, and those scopes still cover all of it. */
-static bool is_split_from_fuzzer(const struct campaign_tally *tally)
+/* Each of these fuzzers was one scenario of one file in a release, and those scopes still cover all of it. */
+static const struct split_fuzzer {
+    const char *part;
+    const char *scenario, *file;
+} split_fuzzers[] = {
+    {"swarm: snapshots of a server", "swarm: server with a driver", "scenarios/swarm/drivers.lua"},
+    {"swarm: episodes", "swarm: server processes", "scenarios/swarm/servers.lua"},
+};
+
+/* Returns NULL if the scenario is no such part. */
+static const struct split_fuzzer *find_split_fuzzer(const struct campaign_tally *tally)
 {
-    return strcmp(tally->scenario->name, "swarm: snapshots of a server") == 0;
+    for (size_t i = 0; i < sizeof split_fuzzers / sizeof split_fuzzers[0]; i++) {
+        if (strcmp(tally->scenario->name, split_fuzzers[i].part) == 0) {
+            return &split_fuzzers[i];
+        }
+    }
+    return NULL;
 }
 
 /* A sample of trials is in the scope of its own name, and in that of the scenario which it samples. Likewise, a
@@ -76,13 +90,14 @@ static bool is_split_from_fuzzer(const struct campaign_tally *tally)
 static struct check_subject origin_of(const struct campaign_tally *tally)
 {
     struct check_subject subject = subject_of(tally);
+    const struct split_fuzzer *fuzzer = find_split_fuzzer(tally);
     if (tally->scenario->exhaust && tally->scenario->exhaust->sampled_scenario) {
         subject.scenario = tally->scenario->exhaust->sampled_scenario;
     } else if (tally->experiment) {
         subject.scenario = tally->experiment;
-    } else if (is_split_from_fuzzer(tally)) {
-        subject.file = "scenarios/swarm/drivers.lua";
-        subject.scenario = "swarm: server with a driver";
+    } else if (fuzzer) {
+        subject.file = fuzzer->file;
+        subject.scenario = fuzzer->scenario;
     }
     return subject;
 }
@@ -127,6 +142,12 @@ const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally
         struct check_violation violation = {0};
         check_finding_render(other, &violation);
         (void)add_record(tally, seed, &violation, other);
+    }
+
+    for (uint32_t i = 0; outcome->finding && i < outcome->finding->also_count; i++) {
+        struct check_violation violation = {0};
+        check_finding_render(outcome->finding->also[i], &violation);
+        (void)add_record(tally, seed, &violation, check_finding_copy(outcome->finding->also[i]));
     }
     return &tally->findings[slot];
 }
@@ -190,7 +211,7 @@ static bool is_used(const struct campaign_tally *tally, size_t slot)
         has_match |= check_finding_matches(tally->findings[i].record, tally->accepted->patterns[slot]) !=
                      CHECK_MATCH_NONE;
     }
-    /* A run counts for its first finding, but may have continued past others. */
+    /* A run keeps one finding of each bug, and results of earlier releases only the first of all. */
     for (size_t i = 0; i < tally->limit_count; i++) {
         const struct check_limit *limit = &tally->limits[i].limit;
         has_match |= limit->kind == CHECK_LIMIT_KNOWN &&
@@ -256,7 +277,7 @@ static void print_entries(FILE *out, const struct campaign *campaign, const stru
             if (strcmp(origin_of(other).scenario, own.scenario) != 0) {
                 continue;
             }
-            bool is_one_fuzzer = is_split_from_fuzzer(tally) || is_split_from_fuzzer(other);
+            bool is_one_fuzzer = find_split_fuzzer(tally) || find_split_fuzzer(other);
             if (!is_one_fuzzer && strcmp(other->scenario->file, own.file) != 0) {
                 has_namesake = true;
             } else if (other < tally && has_finding(other, finding)) {

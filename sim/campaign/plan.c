@@ -163,7 +163,8 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
 {
     char **errors = campaign_alloc((files->count + 1) * sizeof errors[0]);
     for (size_t i = 0; i < files->count; i++) {
-        bool is_added = add_file(plan, files->paths[i], files->is_named[i], options, error);
+        bool needs_scenario = files->is_named[i] && !options->second_fuzzer;
+        bool is_added = add_file(plan, files->paths[i], needs_scenario, options, error);
         errors[i] = is_added ? NULL : campaign_text_copy(error);
     }
     bool is_good = true;
@@ -316,6 +317,9 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
     }
     bool is_good = add_files(plan, &files, options, error);
     campaign_files_release(&files);
+    if (is_good && options->second_fuzzer) {
+        is_good = add_file(plan, options->second_fuzzer, false, options, error);
+    }
     if (sim_guard_conflict()) { /* The scripts and the system under test have been read. */
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", sim_guard_conflict());
         is_good = false;

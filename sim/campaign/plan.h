@@ -81,6 +81,8 @@ struct campaign_plan_options {
     /* NULL, or a file whose scenario is a further unit with seed 1, on a target that repeats a driver's first boot. */
     const char *first_boot;
     const struct sim_target *first_boot_target; /* Borrowed. */
+    /* NULL, or a file that shares the campaign with the paths. Parameters may leave either without a scenario. */
+    const char *second_fuzzer;
 };
 
 /* One scenario and its seeds, both ends included. */

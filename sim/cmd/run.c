@@ -243,6 +243,15 @@ static bool runs_default_server_fuzzer(const struct run *run)
            plan->path_count == 1 && strcmp(plan->paths[0], default_scenarios(run)) == 0;
 }
 
+/* Episodes build their own clusters, and their trials or plants would be those of another subject. */
+static bool runs_episodes(const struct run *run)
+{
+    const struct campaign_plan_options *plan = &run->plan.options;
+    bool is_default = run->command->folder && plan->server && plan->path_count == 1 &&
+                      strcmp(plan->paths[0], cmd_find_scenarios("swarm/servers.lua")) == 0;
+    return is_default && !plan->cluster && !plan->compose && !plan->plant && !plan->exhaust;
+}
+
 /* The status of a scenario or a fault that the user has chosen says nothing about a driver's first boot. */
 static bool tests_whole_server(const struct run *run)
 {
@@ -259,6 +268,9 @@ static void prepare(struct run *run)
     if (runs_default_server_fuzzer(run)) {
         run->plan.options.first_start = cmd_find_scenarios("procedures/first-start.lua");
         run->plan.options.snapshots = cmd_find_scenarios("swarm/snapshots.lua");
+    }
+    if (runs_episodes(run)) {
+        run->plan.options.second_fuzzer = cmd_find_scenarios("swarm/episodes.lua");
     }
     run->plan.options.is_endless = run->campaign.time_ns > 0;
     run->campaign.plan = run->plan.options;

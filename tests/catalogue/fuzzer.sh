@@ -33,10 +33,10 @@ shows() {
     done
     return 1
 }
-shows ' paused$' --param workloads=registers --param chains=true || fail "no chain paused a member"
-shows 'a goroutine is held for' --param workloads=registers --param holds=true || fail "no goroutine was held"
+shows 'is held .*; meanwhile: absence' --param workloads=registers --param chains=true || fail "no chain took place"
+shows 'a goroutine is held at' --param workloads=registers --param holds=true || fail "no goroutine was held"
 shows 'receives Watch' --param workloads=proxy || fail "no watch event came through the proxy"
-! seeds=1 shows ' paused$\|is held for\|receives Watch' --param workloads=registers || fail "these occur without being asked for"
+! seeds=1 shows ' paused$\|is held at\|receives Watch' --param workloads=registers || fail "these occur without being asked for"
 
 cp -r "$root/scenarios/swarm/etcd" "$root/scenarios/swarm/programs" .
 administer='require("etcd.administration").run { c = c, newcomers = 0, operators = 0 }'

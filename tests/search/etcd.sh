@@ -25,9 +25,9 @@ test_case 'follow-up requests and a reused address, with lasting holds'
 sequence 0 '1 run: a member with an old view reached' follow_ups,reused_address --param lasting_holds=true --known shipped
 has "1 run: a reply's lease or revision went to another member"
 
-test_case 'a second kill does not hide every recovery'
-sequence 0 'runs\?: a recovery from a half-installed snapshot was left to finish' interrupted_snapshot --known shipped \
-    --param ending=none --param lasting_holds=false --param ordered_names=true --seeds 8
+test_case 'a sequence that stands for episodes'
+sequence 0 'runs\?: a member died while it installed a snapshot' interrupted_snapshot --known shipped \
+    --param ending=none --param lasting_holds=false --param ordered_names=true --seeds 2
 
 test_case 'a learner does not keep the store full'
 sequence 0 '1 held' full_store --param features=quota --param members=2 --param learners=1
@@ -49,6 +49,7 @@ fuzzer=
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     sed -n 's/^all\.\([a-z_]*\) = {$/\1/p' "$root"/scenarios/swarm/etcd/sequences/*.lua \
         "$root/scenarios/swarm/programs/sequences.lua" >names
+    sed -n 's/^  \([a-z_]*\) = sequence(.*/\1/p' "$root/scenarios/swarm/etcd/episodes/aliases.lua" >>names
     while read -r name; do
         test_case "$name"
         batch=

@@ -27,7 +27,7 @@ on_etcd 0 skipped_gateway fuzz --seeds 1 --jobs 1 --server-config etcd.yml --fau
 test_case "the sequences reach their states"
 on_etcd 0 '1 run: generated requests contended' fuzz --seeds 1 --jobs 1 --faults none -v --param duration=0 \
     --param workloads= --param members=1 --param features=none --param compaction_batch=2 --param objects=key,role \
-    --param sequence=generated_requests,overlapping_maintenance
+    --param sequence=generated_requests,overlapping_maintenance --known shipped
 has '1 run: other maintenance overlapped'
 
 status=0

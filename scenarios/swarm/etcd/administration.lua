@@ -70,6 +70,12 @@ function administration.add(c, options)
 end
 
 ---@param c faultline.cluster
+---@param m faultline.member
+function administration.remove(c, m)
+  require_success(c, "removal", function() return c:remove_member(m) end, math.huge)
+end
+
+---@param c faultline.cluster
 ---@return faultline.member[]
 function administration.learners(c)
   local list = {}
@@ -83,7 +89,7 @@ end
 ---@param c faultline.cluster
 function administration.remove_learners(c)
   for _, m in ipairs(administration.learners(c)) do
-    require_success(c, "removal", function() return c:remove_member(m) end, math.huge)
+    administration.remove(c, m)
     eventually(function() return not m.alive end, { within = 60*s, every = 100*ms })
   end
 end

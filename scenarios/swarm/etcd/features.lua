@@ -74,7 +74,11 @@ local all = {
   },
 }
 
-local features = {}
+local features = { VERSION = VERSION }
+
+---@param name string
+---@return faultline.cluster_options
+function features.options(name) return all[name].options() end
 
 -- Draw the features, and add their options to `world`.
 ---@param world swarm.config

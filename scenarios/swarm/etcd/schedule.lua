@@ -2,6 +2,7 @@
 -- cluster for their exact expectations, and both together would double the cost of a run.
 
 local administration = require "etcd.administration"
+local aliases = require "etcd.episodes.aliases"
 local faults = require "faults"
 local interleavings = require "programs.interleavings"
 local names = require "names"
@@ -18,7 +19,7 @@ local backlogs = require "etcd.sequences.backlogs"
 local refusals = require "etcd.sequences.refusals"
 local access = require "etcd.sequences.access"
 local contention = require "etcd.sequences.contention"
-for _, module in ipairs { recovery, backlogs, refusals, access, contention } do
+for _, module in ipairs { recovery, backlogs, refusals, access, contention, aliases.sequences } do
   for name, sequence in pairs(module) do sequences.all[name] = sequence end
 end
 

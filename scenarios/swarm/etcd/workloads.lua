@@ -1,16 +1,17 @@
 -- The workloads of the etcd fuzzer. Each runs until `swarm.is_over`.
 
+local aliases = require "etcd.episodes.aliases"
 local api = require "etcd.api"
 local general = require "workloads.general"
 local kubernetes = require "workloads.kubernetes"
 local new_value = require "programs.new_value"
-local overlaps = require "etcd.overlaps"
 local permissions = require "etcd.permissions"
 local requests = require "workloads.kv_requests"
 local setup = require "sequences.setup"
 
 ---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
 local workloads = { kubernetes = kubernetes.run, transactions = general.transactions, users = permissions.run }
+for name, workload in pairs(aliases.workloads) do workloads[name] = workload end
 
 ---@param swarm swarm.state
 ---@param options faultline.load_options
@@ -60,63 +61,11 @@ function workloads.keepalive(swarm)
   end
 end
 
--- Each member has a long-lived watch, from now or from a future revision.
-function workloads.watches(swarm)
-  for _, m in ipairs(setup.voters(swarm.c)) do
-    swarm.c:client { endpoints = m, reconnect = 1*s }:watch("\0", { ["end"] = "\0", rev = choose { 0, random(200) } })
-  end
-end
-
 -- A lease that outlasts the run, and a watch of all that follows it.
 function workloads.observer(_, cli)
   local lease = cli:grant(3*hour)
   local revision = lease and cli:put("observer", new_value(), { lease = lease })
   if revision then cli:watch("\0", { ["end"] = "\0", rev = revision }) end
-end
-
--- A short watch from a revision at the edge of what the store still has.
----@param swarm swarm.state
----@param cli faultline.client
----@param asks_progress boolean
-local function watch_from_edge(swarm, cli, asks_progress)
-  local revision = math.max(1, (swarm.compacted or 1) + choose { -1, 0, 0, 0, 1 })
-  local watch = cli:watch("\0", { ["end"] = "\0", rev = revision })
-  if not watch then return end
-  if asks_progress then watch:progress() end
-  sleep(300*ms)
-  watch:cancel()
-end
-
--- A lasting watch keeps the stream open, so that the server has to cancel the short ones individually.
-function workloads.rewatches(swarm)
-  local asks_progress, shares_stream = random(5) == 1, random(2) == 1
-  for _, m in ipairs(setup.voters(swarm.c)) do
-    local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
-    spawn(function()
-      if shares_stream then cli:watch("\0", { ["end"] = "\0" }) end
-      while not swarm.is_over do
-        watch_from_edge(swarm, cli, asks_progress)
-        sleep(random() * s)
-      end
-    end)
-  end
-end
-
--- Each compaction has a few revisions to remove, and ends at the latest write.
-function workloads.compaction(swarm, cli)
-  while not swarm.is_over do
-    local revision
-    for _ = 1, random(5) do
-      local key = "compacted/" .. random(2)
-      revision = random(3) == 1 and cli:delete(key) or cli:put(key, new_value())
-    end
-    if revision then
-      swarm.compacted = revision
-      overlaps.interrupt(swarm)
-      cli:compact(revision)
-    end
-    sleep(random() * 3*s)
-  end
 end
 
 -- Each member is asked about a lease whose keys change, and which is renewed, revoked or left to expire.
@@ -174,20 +123,6 @@ function workloads.large_requests(swarm, cli)
     local filler = ("x"):rep(random(400*KiB))
     cli:txn { compare = { { "absent", "version", ">", 0 } }, success = { { "put", "absent", filler } } }
     sleep(random() * 600*ms)
-  end
-end
-
--- What monitoring and backup jobs ask of each member.
-function workloads.monitoring(swarm)
-  local members = swarm.c:members()
-  local cli = swarm.c:client { endpoints = members, timeout = 3*s, reconnect = 1*s }
-  local calls = {
-    function(m) cli:status(m) end, function() cli:members() end, function() cli:leases() end,
-    function() cli:alarms() end, function(m) swarm.c:backup(m) end,
-  }
-  while not swarm.is_over do
-    choose(calls)(choose(members))
-    sleep(random() * s)
   end
 end
 

@@ -1,11 +1,9 @@
--- Requests and maintenance that overlap on a healthy cluster. The checkers see the replies, and the audit that follows
--- each sequence sees what they have left behind.
+-- Requests that overlap on a healthy cluster. The checkers see the replies, and the audit that follows each sequence
+-- sees what they have left behind.
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
-local faults = require "faults"
 local interleavings = require "programs.interleavings"
-local names = require "names"
 local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local schema = require "etcd.requests.schema"
@@ -261,77 +259,6 @@ all.follow_ups = {
       choose(FOLLOW_UPS)(clients[1], clients[2])
     end
     return true
-  end,
-}
-
----@type table<string, fun(on: swarm.stage, m: faultline.member)>
-local MAINTENANCE = {
-  defragmentation = function(_, m) m:defrag() end,
-  backup = function(on, m) on.c:backup(m) end,
-  compaction = function(on, m)
-    local revision = on.clients[m.name]:put("maintained/0", new_value())
-    if revision then on.clients[m.name]:compact(revision) end
-  end,
-  hash = function(on, m)
-    if api.has_gateway(on.swarm) then api.post(on.swarm, m, choose { "maintenance/hash", "maintenance/hashkv" }, {}) end
-  end,
-  restart = function(on, m) on.reboot { m } end,
-  snapshot = function(on, m)
-    if m == on.leader or #on.followers < 2 then return end
-    local reconnect = faults.inject(on.swarm, "isolate", { on = m })
-    on.c:reset(m) -- Otherwise TCP would deliver the entries that it misses.
-    for _ = 1, 12 do on.clients[on.leader.name]:put("maintained/0", new_value()) end
-    reconnect()
-  end,
-}
-
--- etcd pauses for 10 ms after each batch of a compaction, so one of a hundred batches lasts for over a second.
--- Meanwhile new watches keep catching up on the member, which reads its database in the background.
----@param on swarm.stage
----@param kinds string[]
----@return boolean has_overlap
-local function overlap_compaction(on, kinds)
-  local cli, m = on:patient_client(on.leader), on.followers[1] or on.leader
-  local puts, written = {}, nil
-  for i = 1, 100 do puts[i] = { "put", "maintained/" .. i, new_value() } end
-  for _ = 1, math.min(on.swarm.world.cluster.compaction_batch, 10) do written = cli:txn { success = puts } end
-  local watched = written and cli:put("maintained/0", new_value())
-  if not watched then return false end
-  local compaction = cli:async("compact", written.revision) -- The reply comes when it is complete.
-
-  local pending, has_overlap = #kinds, false
-  for _, kind in ipairs(kinds) do
-    spawn(function()
-      sleep(random() * 500*ms)
-      note(("%s on %s"):format(kind, m.name))
-      has_overlap = has_overlap or not compaction.done
-      MAINTENANCE[kind](on, m)
-      pending = pending - 1
-    end)
-  end
-  for _ = 1, 5 do
-    if m.alive then interleavings.hold_some(m, HOLDS_PER_ROUND) end
-    local watch = on.clients[m.name]:watch("maintained/0", { rev = watched })
-    sleep(100*ms)
-    if watch then watch:cancel() end
-  end
-  while pending > 0 do sleep(50*ms) end
-  compaction:await()
-
-  -- The leader's next comparison of hashes must find nothing, and a later restart could free a member that is stuck.
-  sleep(on.swarm.world.cluster.corrupt_check or 0)
-  on.c:await_healthy { within = 60*s }
-  return has_overlap
-end
-
--- Every kind takes part, two at a time.
-all.overlapping_maintenance = {
-  state = "other maintenance overlapped a long compaction", voters = 1,
-  applies = function(swarm) return swarm.world.cluster.compaction_batch and not swarm.world.cluster.quota end,
-  run = function(on)
-    local kinds, has_overlap = shuffle(names.keys(MAINTENANCE)), false
-    for i = 1, #kinds, 2 do has_overlap = overlap_compaction(on, { kinds[i], kinds[i + 1] }) or has_overlap end
-    return has_overlap
   end,
 }
 

@@ -8,7 +8,7 @@ local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
 local SUBJECTS = { "history", "leases", "permissions", "members", "alarms" }
-local PURGE_INTERVAL, SNAPSHOTS_KEPT, INSTALLATION_SYNCS = 30*s, 5, 4
+local PURGE_INTERVAL, SNAPSHOTS_KEPT = 30*s, 5
 
 ---@type table<string, swarm.server_sequence>
 local all = {}
@@ -87,46 +87,6 @@ all.restart = {
   end,
 }
 
-all.interrupted_compaction = {
-  state = "a member died in a compaction that was not its first", voters = 1,
-  run = function(on)
-    local m = on.followers[1] or on.leader
-    local subject, has_died = create(on, m, { "history" }), false
-    -- A commit has two syncs. The first commit announces the compaction, and the later ones delete.
-    for _, nth in ipairs { 2, choose { 3, 4, 6 } } do
-      subject.change()
-      sleep(500*ms)
-      local await = arm(on, m, "after:syscall fdatasync /snap/db", nth, true)
-      on.compact()
-      has_died = await(500*ms) or has_died
-      conclude(on, m, subject)
-    end
-    return has_died
-  end,
-}
-
-all.interrupted_defrag = {
-  state = "a member died during or just after a defragmentation", voters = 1,
-  run = function(on)
-    local m = on.followers[1] or on.leader
-    local subject = create(on, m, SUBJECTS)
-    local point = choose {
-      { "before:syscall renameat", 1 }, { "after:syscall renameat", 1 }, { "after:sync", random(6) },
-    }
-    local await = arm(on, m, point[1], point[2], true)
-    m:defrag()
-    local has_died = await(0)
-    compound.revive { m }
-    on.c:await_healthy { within = 60*s }
-    subject.change() -- The next defragmentation must not revive what the first one left behind.
-    on:send_writes(on.leader, 3)
-    m:defrag()
-    if random(2) == 1 then stage.kill { m } end
-    conclude(on, m, subject)
-    return has_died
-  end,
-}
-
 all.snapshot = {
   state = "a member learned of changed keys, leases and members from a snapshot", voters = 3, applies = takes_snapshots,
   run = function(on)
@@ -143,37 +103,6 @@ all.snapshot = {
     if random(2) == 1 then stage.kill { m } end
     conclude(on, m, subject)
     return has_received
-  end,
-}
-
-all.interrupted_snapshot = {
-  state = "a member died while it installed a snapshot", voters = 3, applies = takes_snapshots,
-  run = function(on)
-    local m, await = on.followers[1], nil
-    local subject = create(on, m, { "history", "leases" })
-    on.c:isolate(m)
-    subject.change()
-    drop_log(on, m)
-    on.c:heal()
-    -- The leader sends the snapshot again until the member's log has it, so it can die at one step after another.
-    local step, has_died = choose { 0, 1, 1, 2 }, false
-    -- A recovery renames a snapshot too. Most must run to their end, or a second kill would hide a failure there.
-    local spares_recovery = false
-    at("receive MsgSnap", { member = m }, function() spares_recovery = false end)
-    at("after:syscall renameat", { member = m }, function()
-      reached("a recovery from a half-installed snapshot was left to finish", spares_recovery)
-      if await or spares_recovery or on.is_over or step == INSTALLATION_SYNCS then return end
-      step = step + 1
-      await = arm(on, m, "after:syscall fdatasync " .. (step <= 2 and "/wal/" or "/"), step, true)
-    end)
-    while stage.await(2*s, function() return await end) do
-      has_died = await(1*s) or has_died
-      await, spares_recovery = nil, not m.alive and random(4) > 1
-      compound.revive { m }
-    end
-    step = INSTALLATION_SYNCS
-    conclude(on, m, subject)
-    return has_died
   end,
 }
 

@@ -1,0 +1,59 @@
+-- Which of etcd's two fuzzers a campaign's parameters ask for. Without one of the parameters below, both run.
+
+local operations = require "etcd.episodes.operations"
+
+local parameters = {}
+
+local OF_EPISODES = { "operation", "meanwhile", "interruption", "episodes" }
+-- Those of servers.lua that episodes lack.
+local OF_SERVERS = {
+  "administration", "audit", "bootstrap_faults", "chains", "discovery", "downgrade", "duration", "ending", "faults",
+  "features", "handovers", "holds", "lasting_holds", "learners", "length", "lock_holds", "objects", "revoke_leases",
+  "rounds", "sequence", "socket_buffer", "timed_faults", "triggered", "turns", "upgrade", "workloads",
+}
+
+---@param list string[]
+---@return string? name
+local function first_given(list)
+  for _, name in ipairs(list) do
+    if declare_param(name, {}) then return name end
+  end
+end
+
+---@return string? # the option or parameter that asks for servers.lua
+local function choice_of_servers()
+  if (requested_faults() or "all") ~= "all" then return "--faults" end
+  local name = first_given(OF_SERVERS)
+  return name and "--param " .. name
+end
+
+---@return boolean
+function parameters.select_episodes()
+  local own = first_given(OF_EPISODES)
+  if own and choice_of_servers() then
+    error(("--param %s: found %s too, which episodes do not take"):format(own, choice_of_servers()), 0)
+  end
+  return own ~= nil
+end
+
+---@return boolean
+function parameters.exclude_episodes() return not parameters.select_episodes() and choice_of_servers() ~= nil end
+
+---@return string[]? meanwhile
+---@return string? interruption
+function parameters.read()
+  declare_param("operation", { values = operations.NAMES })
+  declare_param("meanwhile", { values = { "any", table.unpack(operations.NAMES) }, list = true })
+  declare_param("interruption", { values = { "hold", "kill", "any" } })
+
+  local given, interruption = param("meanwhile", "any"), param("interruption", "any")
+  local meanwhile
+  if not ("," .. given .. ","):find ",any," then
+    meanwhile = {}
+    for name in given:gmatch "[^,]+" do table.insert(meanwhile, name) end
+  end
+  if interruption == "any" then return meanwhile, nil end
+  return meanwhile, interruption
+end
+
+return parameters
