@@ -128,7 +128,7 @@ faultline_label(always_in_ci cluster_damage cluster_evidence cluster_remedies se
 faultline_label(always_sanitized "(check|compose|csv|etcd_config|history|kubernetes_reader|script|script_syntax|txn)_fuzz"
     bundle check_import check_unpack clients_decoders cluster_logs cluster_broken commands_parser "drivers_templates_(grpc|parser)"
     etcd_wal_file exhaust_parsers gdb_protocol lenient_json reports_db "server_(functions|http|image_archives|tls)" sim_snapshot_file
-    sim_trace verdicts_known wal_damage wire_decode)
+    raft_rules_decoders raft_rules_delays sim_trace verdicts_known wal_damage wire_decode)
 faultline_label(always_sanitized check_pairs sim_world cores_tools etcd_driver audit_bindings server_application_points compose_environment
     kubernetes_services suites_ctest)
 
