@@ -36,6 +36,22 @@ def await_mode(is_editing):
         time.sleep(0.005)
 
 
+def status():
+    """Returns the state of the process, and its CPU time in ticks."""
+    with open(f"/proc/{pid}/stat") as file:
+        fields = file.read().rpartition(")")[2].split()
+    return fields[0], int(fields[11]) + int(fields[12])
+
+
+def interrupt_when(is_ready):
+    """Ctrl-C does nothing between a read and a statement, which a person cannot hit but a test can."""
+    deadline = time.monotonic() + PATIENCE_S
+    while not is_ready(*status()):
+        assert time.monotonic() < deadline, f"the process is not ready: {unread!r}"
+        time.sleep(0.005)
+    os.write(terminal, CTRL_C.encode())
+
+
 def enter(keys, pattern):
     expect(r"\d+\.\d{3}s> ")
     await_mode(is_editing=True)
@@ -49,14 +65,13 @@ enter(f"old.al{TAB}\r", r"false\r\n")
 enter("undo\r", r"taken back: old:power_off\(\)")
 enter(f"{UP}{UP}\r", r"true\r\n")
 enter(f"c:await_{TAB}", "await_applied  await_converged  await_healthy  await_leader")
-os.write(terminal, CTRL_C.encode())
-expect(r"\r\n")
+expect("s> c:await_")
+interrupt_when(lambda state, _: state == "S")
 enter('c:client():put("größe", 1)\r', 'put "größe" = "1" ← ok')
 
 enter("old:crash() while true do sleep(1*ms) c:client():get('k') for _ = 1, 1e6 do end end\r", r"end end\r\n")
-await_mode(is_editing=False)
-time.sleep(0.2)
-os.write(terminal, CTRL_C.encode())
+ticks_before = status()[1]
+interrupt_when(lambda _, ticks: ticks > ticks_before + 10)
 expect("error: interrupted")
 enter("old.alive\r", r"true\r\n")
 

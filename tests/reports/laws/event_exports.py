@@ -101,13 +101,13 @@ def test_a_page_quotes_only_the_lines_around_a_failure():
     same(re.findall(r"-- (\w+ (?:above|below))", read("run.html")), ["just above", "just below"])
 
 
-def test_a_page_marks_a_stale_read_only_in_its_own_file():
+def test_a_page_marks_the_statement_of_a_stale_read_and_no_line_of_a_module():
     write("reader.lua", "return function(cli) local value = cli:get('k') return value end")
-    for call, line in ("cli:get('k')", 3), ("require('reader')(cli)", 0):
+    for call in "cli:get('k')", "require('reader')(cli)":
         replay(f"""local old = c:leader() local cli = c:client {{ endpoints = old }} old:stall {{ timer = 20*s }} c:isolate(old)
             c:client {{ endpoints = c:await_leader {{ other_than = old }} }}:put('k', 'v')
             {call}""", "--checks", "client", "--html", "run.html", status=1, options="cluster = { read = 'lease' },", seed=1)
-        same(re.findall(r'"failing": ?(\d+)', read("run.html")), [str(line)], call)
+        same(re.findall(r'"failing": ?(\d+)', read("run.html")), ["3"], call)
 
 
 def test_an_issue_quotes_only_a_short_scenario():
