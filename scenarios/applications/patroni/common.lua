@@ -57,7 +57,6 @@ function common.start(c, mode, command)
     local settings = { NAME = "a" .. i, ETCD = c:endpoints():gsub("http://", ""), TTL = ("%d"):format(common.TTL),
       SYNCHRONOUS = tostring(mode == "synchronous") }
     nodes[i] = c:app { files = { ["/etc/patroni.yml"] = CONFIGURATION:gsub("%$(%u+)", settings) },
-      optional_calls = "/proc/PID/smaps_rollup", -- psutil probes for it.
       table.unpack(command or { "patroni", "/etc/patroni.yml" }) }
   end
   local primary

@@ -1,4 +1,4 @@
-/* /proc/PID/maps and smaps, after Linux's fs/proc/task_mmu.c. No page counts as resident. */
+/* /proc/PID/maps, smaps and smaps_rollup, after Linux's fs/proc/task_mmu.c. No page counts as resident. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -6,6 +6,10 @@
 
 #include <inttypes.h>
 #include <sys/mman.h>
+
+static const char usage_of_pages[] =
+    "Rss: 0 kB\nPss: 0 kB\nShared_Clean: 0 kB\nShared_Dirty: 0 kB\n"
+    "Private_Clean: 0 kB\nPrivate_Dirty: 0 kB\nAnonHugePages: 0 kB\nSwap: 0 kB\n";
 
 /* Prints the part of a region from `start` that has one origin or none, and returns its end. */
 static uint64_t print_part(const struct linux_proc_request *request, const struct linux_region *region,
@@ -36,11 +40,7 @@ static void list(const struct linux_proc_request *request, bool has_details)
         for (uint64_t start = region->start, end; start < region->end; start = end) {
             end = print_part(request, region, start);
             if (has_details) {
-                linux_proc_print(
-                    request,
-                    "Size: %" PRIu64 " kB\nRss: 0 kB\nPss: 0 kB\nShared_Clean: 0 kB\nShared_Dirty: 0 kB\n"
-                    "Private_Clean: 0 kB\nPrivate_Dirty: 0 kB\nAnonHugePages: 0 kB\nSwap: 0 kB\n",
-                    (end - start) / 1024);
+                linux_proc_print(request, "Size: %" PRIu64 " kB\n%s", (end - start) / 1024, usage_of_pages);
             }
         }
     }
@@ -54,4 +54,17 @@ void linux_proc_maps(const struct linux_proc_request *request)
 void linux_proc_smaps(const struct linux_proc_request *request)
 {
     list(request, true);
+}
+
+/* Python's psutil looks for this file when it is imported. */
+void linux_proc_smaps_rollup(const struct linux_proc_request *request)
+{
+    const struct linux_memory *memory = request->process->memory;
+    if (!memory || memory->layout.count == 0) {
+        return;
+    }
+
+    const struct linux_region *regions = memory->layout.regions;
+    linux_proc_print(request, "%08" PRIx64 "-%08" PRIx64 " ---p 00000000 00:00 0 [rollup]\n%s",
+                     regions[0].start, regions[memory->layout.count - 1].end, usage_of_pages);
 }

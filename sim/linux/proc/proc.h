@@ -58,6 +58,7 @@ void linux_proc_mounts(const struct linux_proc_request *request);
 void linux_proc_mount_details(const struct linux_proc_request *request);
 void linux_proc_maps(const struct linux_proc_request *request);
 void linux_proc_smaps(const struct linux_proc_request *request);
+void linux_proc_smaps_rollup(const struct linux_proc_request *request);
 void linux_proc_tcp(const struct linux_proc_request *request);
 void linux_proc_tcp6(const struct linux_proc_request *request);
 void linux_proc_udp(const struct linux_proc_request *request);

@@ -232,6 +232,7 @@ const struct linux_proc_file linux_proc_process_files[] = {
     {.path = "/oom_score_adj", .text = "0\n", .mode = S_IFREG | 0644},
     {.path = "/root", .text = "/", .mode = S_IFLNK | 0777},
     {.path = "/smaps", .generate = linux_proc_smaps},
+    {.path = "/smaps_rollup", .generate = linux_proc_smaps_rollup},
     {.path = "/stat", .generate = statistics},
     {.path = "/statm", .generate = statm},
     {.path = "/status", .generate = status},

@@ -64,6 +64,7 @@ CASE(proc)
     puts(text_of("/proc/self/cmdline"));
     SHOW(strstr(text_of("/proc/cpuinfo"), " sse2 ") != NULL);
     SHOW(strstr(text_of("/proc/self/limits"), "\nMax open files            ") != NULL);
+    SHOW(strstr(text_of("/proc/self/smaps_rollup"), " [rollup]\nRss:") != NULL);
     SHOW(strstr(text_of("/proc/self/maps"), "/libc.so.6\n") && strstr(guest_text, "[stack]\n"));
     SHOW(strlen(text_of("/proc/sys/kernel/random/boot_id")));
     long boot = atol(strstr(text_of("/proc/stat"), "btime") + 6);
