@@ -286,8 +286,8 @@
 ---@field modules? table `modules = {}`: functions that replace required files
 
 ---@class faultline.lock_check_options
----@field acquired? string `acquired = "^became leader"`: Lua pattern of the line that a copy prints when it gets the lock
----@field working? string `working = "^working%s*(%d*)"`: Lua pattern of the line for each action; its first capture, if any, is the fencing token
+---@field acquired? string|string[] `acquired = "^became leader"`: Lua pattern of the line that a copy prints when it gets the lock, or a list of patterns
+---@field working? string|string[] `working = "^working%s*(%d*)"`: Lua pattern of the line for each action, or a list; its first capture, if any, is the fencing token
 ---@field accept? "needs fencing" `accept = nil`: "needs fencing": two stale lines after a pause are no finding, nor is an overlap that is no longer than a delay of a reply
 ---@field within? faultline.duration `within = 5*min`: how long to wait for a failover; it must exceed the lease
 ---@field steps? integer `steps = 8`: at how many steps of a tenure each fault is tried, up to 100
@@ -307,10 +307,12 @@
 ---@class faultline.client_check_options
 ---@field registers? string|fun(c: faultline.cluster): boolean? `registers = nil`: the key that the program keeps alive, or on etcd its prefix; or a function that returns whether it exists, and nil if the store does not answer
 ---@field watches? string|fun(c: faultline.cluster, value: string): boolean `watches = nil`: the key that the program watches; or a function that writes it, and returns true on success
----@field shows? string `shows = nil`: with watches: Lua pattern of the line with which the program shows a value, which it captures
+---@field shows? string|string[] `shows = nil`: with watches: Lua pattern of the line with which the program shows a value, which it captures; or a list
+---@field deletes? fun(c: faultline.cluster): boolean `deletes = nil`: with watches: a function that deletes the key, and returns true on success; nil: the driver's delete, unless watches is a function
 ---@field value? string `value = "{value}"`: with watches: the template of the values, in which {value} is a number from 101 on
----@field working? string `working = nil`: Lua pattern of the line for each piece of work that needed the store
----@field acquired? string `acquired = nil`: makes this a lock_check, with its options
+---@field working? string|string[]|fun(c: faultline.cluster, app: faultline.application): boolean? `working = nil`: Lua pattern of the line for each piece of work that needed the store, or a list; or a function that asks the program each second, and returns true if it served
+---@field accept? "partial failover"|"needs fencing" `accept = nil`: "partial failover": the program may lose part of its work while a member is down
+---@field acquired? string|string[] `acquired = nil`: makes this a lock_check, with its options
 ---@field within? faultline.duration `within = 5*min`: how long the program may be unhealthy while the store serves
 ---@field outage? faultline.duration `outage = nil`: how long the store is down or out of reach; nil: two leases, and at least 60 s
 ---@field in_memory? boolean `in_memory = false`: the store may forget its data, so it never restarts as a whole
@@ -1403,7 +1405,7 @@ function experiment(name) end
 ---@param options? faultline.lock_check_options
 function lock_check(options) end
 
----`client_check{program, …, registers=, watches=, shows=, working=, within=}`: declare the scenarios that test how a client survives failures of its store
+---`client_check{program, …, registers=, watches=, shows=, working=, accept=, within=}`: declare the scenarios that test how a client survives failures of its store
 ---@param options? faultline.client_check_options
 function client_check(options) end
 

@@ -31,6 +31,7 @@ faultline_sources(sim
         known.c
         limits.c
         lock_table.c
+        check_rows.c
         look.c
         memory.c
         modes/advice.c

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/campaign.h"
 
+#include "sim/campaign/check_rows.h"
 #include "sim/campaign/confirm.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/exhaust/task.h"
@@ -9,9 +10,10 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
-#include "sim/campaign/stuck.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/rerun.h"
+#include "sim/campaign/short_layout.h"
+#include "sim/campaign/stuck.h"
 #include "sim/campaign/turns.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/memory_fit.h"
@@ -169,6 +171,11 @@ static uint64_t seed_ns(const struct campaign_options *options)
 static void run_task(void *context, uint64_t number, struct base_buffer *result)
 {
     const struct campaign *campaign = context;
+    if (campaign_check_rows_skip(campaign->check_rows, task_of(campaign, number))) {
+        base_put_bytes(result, (struct base_bytes){0});
+        return;
+    }
+
     const struct campaign_plan_options *plan = &campaign->options->plan;
     struct boot boot = {.campaign = context, .number = number};
     const struct campaign_unit *at = unit_of(campaign, number, &boot.seed);
@@ -197,6 +204,7 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
         campaign_run_once(at->file, at->scenario->number, &options, 0, &worker_worlds, &outcome);
         options.seed = boot.seed;
     }
+    campaign_check_rows_learn(campaign->check_rows, task_of(campaign, number), &outcome);
     options.at_boot_end = NULL; /* A second run starts from the beginning, as a replay does. */
     (void)script_interim_listen(NULL);
     bool may_confirm = outcome.verdict == SCRIPT_VIOLATED && !campaign_is_native(at->file) &&
@@ -211,7 +219,8 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
         sim_target_repeat(plan->target, true);
         script_run(at->file, at->scenario->number, &options, &worker_worlds, &again);
         sim_target_repeat(plan->target, false);
-    } else if (may_confirm) {
+    } else if (may_confirm &&
+               !(campaign->options->shows_each_finding_once && campaign_confirm_is_repeated(at, &outcome))) {
         const struct campaign_failed_run failed = {at, &options, seed_ns(campaign->options), &worker_worlds, &outcome};
         campaign_confirm_failure(&failed, campaign->options->with_events ? &details : NULL);
     }
@@ -231,7 +240,9 @@ static void close_tally(struct campaign *campaign)
     const struct campaign_options *options = campaign->options;
     struct campaign_tally *tally = &campaign->tallies[campaign->closed++];
     campaign_tally_close(tally);
-    if (options->with_events && campaign_stop_signal() == 0) { /* Who is told to stop has little time. */
+    bool is_shown = !options->shows_each_finding_once || !campaign_short_is_left_to_table(campaign, tally);
+    if (options->with_events && is_shown &&
+        campaign_stop_signal() == 0) { /* Who is told to stop has little time. */
         struct campaign_look look = {.params = options->plan.params,
                                      .param_count = options->plan.param_count,
                                      .seed = options->plan.has_seeds ? options->plan.seed_first : 1,
@@ -275,12 +286,24 @@ static void tell(const struct campaign *campaign, const struct campaign_tally *t
     }
 }
 
+/* Returns whether any other task may still run. */
+static bool skip_row(struct campaign *campaign, uint64_t task)
+{
+    campaign->has_skipped_rows = true;
+    return campaign_check_rows_ended(campaign->check_rows, task) < campaign->plan.unit_count;
+}
+
 static bool tally_result(struct campaign *campaign, uint64_t task, struct base_bytes bytes, struct base_bytes details)
 {
+    if (campaign_check_rows_skip(campaign->check_rows, task)) {
+        return skip_row(campaign, task);
+    }
+
     uint64_t seed = 0;
     struct campaign_tally *tally = tally_of(campaign, task, &seed);
     struct campaign_result result;
     campaign_result_get(&result, bytes);
+    campaign_check_rows_learn(campaign->check_rows, task, &result.outcome);
     size_t failure_count = tally->failure_count;
     bool is_good = campaign_tally_add(tally, seed, &result);
     if (details.size > 0 && tally->failure_count > failure_count) {
@@ -339,6 +362,9 @@ static bool take_loss(void *context, uint64_t number, const char *why)
     uint64_t task = task_of(campaign, number);
     if (!recall(campaign, task)) {
         return false;
+    }
+    if (campaign_check_rows_skip(campaign->check_rows, task)) {
+        return skip_row(campaign, task);
     }
     uint64_t seed = 0;
     struct campaign_tally *tally = tally_of(campaign, task, &seed);
@@ -457,6 +483,9 @@ static const char *early_end(const struct campaign *campaign)
     if (campaign->tallied == campaign->plan.task_count) {
         return NULL;
     }
+    if (campaign->has_skipped_rows) {
+        return "a program that was unhealthy without a fault";
+    }
     if (campaign->is_enough) {
         return "--fail-fast";
     }
@@ -512,6 +541,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
         }
     }
     campaign->began_ns = now(options);
+    campaign->check_rows = campaign_check_rows_new(&campaign->plan);
     uint64_t tasks = campaign->plan.task_count - options->known_count;
     bool is_small = tasks < options->jobs;
     uint32_t workers = is_small ? (uint32_t)tasks : options->jobs;
@@ -543,6 +573,8 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     if (!campaign->is_enough) {
         (void)recall(campaign, UINT64_MAX);
     }
+    campaign_check_rows_free(campaign->check_rows);
+    campaign->check_rows = NULL;
     note_early_end(campaign);
     campaign_inputs_conclude(campaign);
     while (campaign->closed < campaign->tally_count) {

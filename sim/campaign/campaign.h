@@ -46,6 +46,8 @@ struct campaign_options {
     /* Polled while runs are in flight; true ends the campaign as incomplete. May be NULL. */
     bool (*must_stop)(void *context);
     const struct report_functions *functions; /* Coverage, for the reports; may be NULL. */
+    bool
+        shows_each_finding_once; /* No report needs the timeline of a check's row that repeats a signature. */
     bool avoids_checkpoints;                  /* Seeds that share a boot each simulate it. */
     const struct script_bugs *bugs;           /* Of the system's version, for the reports; may be NULL. */
 };
@@ -79,6 +81,8 @@ struct campaign {
     const struct campaign_changes *changes; /* The result of --max-regression, borrowed; or NULL. */
     char **console_gaps; /* NULL, or the first gaps again, with the word that starts this program in their commands. */
     size_t console_gap_count;
+    struct campaign_check_rows *check_rows; /* While it runs; may be NULL. */
+    bool has_skipped_rows;
 };
 
 /* false: `error` says why the plan is none. Else release it afterwards. */

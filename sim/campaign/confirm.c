@@ -6,6 +6,7 @@
 #include "sim/campaign/rerun.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
@@ -62,6 +63,32 @@ static bool needs_confirmation(const struct campaign_unit *unit, const struct sc
     bool is_shortest = violation->time_ns < seen->shortest_ns;
     seen->shortest_ns = is_shortest ? violation->time_ns : seen->shortest_ns;
     return ++seen->count <= CONFIRMED_PER_SIGNATURE || is_shortest || failures->has_diverged;
+}
+
+bool campaign_confirm_is_repeated(const struct campaign_unit *unit, const struct script_outcome *outcome)
+{
+    static struct {
+        char signature[CHECK_SIGNATURE_MAX];
+        const struct campaign_unit *unit;
+    } firsts[SIGNATURES_MAX];
+    static size_t count;
+    if (!script_scenario_is_lock_row(unit->scenario) || failures->has_diverged) {
+        return false;
+    }
+
+    char signature[CHECK_SIGNATURE_MAX];
+    script_outcome_signature(outcome, signature);
+    for (size_t slot = 0; slot < count; slot++) {
+        if (strcmp(firsts[slot].signature, signature) == 0) {
+            return firsts[slot].unit < unit;
+        }
+    }
+
+    if (count < SIGNATURES_MAX) {
+        memcpy(firsts[count].signature, signature, sizeof signature);
+        firsts[count++].unit = unit;
+    }
+    return false;
 }
 
 /* Tallies the run alone, as the parent will, so that both accept the same findings and describe the same failure. */

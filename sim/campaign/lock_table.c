@@ -3,6 +3,7 @@
 
 #include "sim/base/console.h"
 #include "sim/base/text.h"
+#include "sim/campaign/evidence.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/turns.h"
@@ -21,13 +22,14 @@ enum column {
     NOBODY_WORKED,
     TWO_WORKED,
     RESTARTS,
+    WORK,
     UNHEALTHY = NOBODY_WORKED,
     STORE_DOWN = TWO_WORKED
 };
 
 const struct campaign_lock_row campaign_lock_headings[CAMPAIGN_CHECK_COUNT] = {
     [CAMPAIGN_LOCK_CHECK] = {"fault", {"seeds", "no holder", "two holders", "restarts"}, "verdict"},
-    [CAMPAIGN_CLIENT_CHECK] = {"fault", {"seeds", "unhealthy", "store down", "restarts"}, "verdict"}};
+    [CAMPAIGN_CLIENT_CHECK] = {"fault", {"seeds", "unhealthy", "store down", "restarts", "work"}, "verdict"}};
 
 bool campaign_is_lock_row(const struct campaign_tally *tally)
 {
@@ -58,14 +60,15 @@ bool campaign_lock_table_is_open(const struct campaign *campaign)
 /* A figure sums up one metric that sim/script/lock_check has recorded. */
 struct figure {
     bool is_known;
-    double max, sum;
+    double min, max, sum;
 };
 
 static struct figure figure_of(const struct campaign_tally *tally, const char *name)
 {
     const struct campaign_metric *metric = campaign_tally_metric(tally, name);
-    struct figure figure = {.is_known = metric != NULL};
+    struct figure figure = {.is_known = metric != NULL, .min = INFINITY};
     for (size_t slot = 0; metric && slot < metric->count; slot++) {
+        figure.min = fmin(figure.min, metric->values[slot]);
         figure.max = fmax(figure.max, metric->values[slot]);
         figure.sum += metric->values[slot];
     }
@@ -117,6 +120,12 @@ static void put_verdict(const struct campaign_tally *tally, char out[CAMPAIGN_LO
     if (verdict == CAMPAIGN_VERDICT_HELD) {
         add_excused(figure_of(tally, "fenced_steps"), "fenced", out);
         add_excused(figure_of(tally, "accepted_steps"), "accepted", out);
+        if (figure_of(tally, "accepted_loss").is_known) {
+            sim_text_append(out, CAMPAIGN_LOCK_VERDICT_BYTES, "; partial failover accepted");
+        }
+        if (figure_of(tally, "worked_without_store").is_known) {
+            sim_text_append(out, CAMPAIGN_LOCK_VERDICT_BYTES, "; worked without the store");
+        }
         double store_down = figure_of(tally, "store_down").max;
         if (campaign_is_row_of(tally, CAMPAIGN_LOCK_CHECK) && store_down >= SHORTEST_SHOWN) {
             sim_text_append(out, CAMPAIGN_LOCK_VERDICT_BYTES, "; store down for %.1f s", store_down);
@@ -129,7 +138,7 @@ static void put_verdict(const struct campaign_tally *tally, char out[CAMPAIGN_LO
 
 struct campaign_lock_row campaign_lock_row_of(const struct campaign_tally *tally)
 {
-    struct campaign_lock_row row = {.fault = tally->scenario->name, .figures = {"-", "-", "-", "-"}};
+    struct campaign_lock_row row = {.fault = tally->scenario->name, .figures = {"-", "-", "-", "-", "-"}};
     (void)snprintf(row.figures[SEEDS], CAMPAIGN_LOCK_FIGURE_BYTES, "%" PRIu64, tally->runs);
     put_duration(figure_of(tally, "nobody_worked"), row.figures[NOBODY_WORKED]);
 
@@ -151,6 +160,11 @@ struct campaign_lock_row campaign_lock_row_of(const struct campaign_tally *tally
     if (restarts.is_known) {
         (void)snprintf(row.figures[RESTARTS], CAMPAIGN_LOCK_FIGURE_BYTES, "%.0f", restarts.sum);
     }
+
+    struct figure work = figure_of(tally, "work");
+    if (work.is_known) {
+        (void)snprintf(row.figures[WORK], CAMPAIGN_LOCK_FIGURE_BYTES, "%.0f %%", 100 * work.min);
+    }
     put_verdict(tally, row.verdict);
     return row;
 }
@@ -168,6 +182,29 @@ static struct figure figure_of_table(const struct campaign *campaign, enum campa
         }
     }
     return all;
+}
+
+size_t campaign_lock_figure_count(const struct campaign *campaign, enum campaign_check check)
+{
+    if (check == CAMPAIGN_CLIENT_CHECK && figure_of_table(campaign, check, "work").is_known) {
+        return CAMPAIGN_LOCK_FIGURES;
+    }
+    return WORK;
+}
+
+/* See check_rows.h. */
+static bool has_skipped_rows(const struct campaign *campaign, enum campaign_check check)
+{
+    bool has_given_up = false;
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        const struct campaign_tally *tally = &campaign->tallies[slot];
+        if (campaign_is_row_of(tally, check) && has_given_up && tally->runs == 0) {
+            return true;
+        }
+        has_given_up |= campaign_is_row_of(tally, check) &&
+                        campaign_count_of(tally, 1, CHECK_EVIDENCE_GAVE_UP_PROGRAM, "", NULL) > 0;
+    }
+    return false;
 }
 
 struct campaign_lock_notes campaign_lock_notes_of(const struct campaign *campaign, enum campaign_check check)
@@ -197,15 +234,24 @@ struct campaign_lock_notes campaign_lock_notes_of(const struct campaign *campaig
                         figure_of_table(campaign, check, "distinct_steps").max);
     }
     notes.count += limits[0] != '\0';
+
+    if (has_skipped_rows(campaign, check)) {
+        sim_text_append(notes.lines[notes.count++], CAMPAIGN_LOCK_VERDICT_BYTES,
+                        "the other rows were not run, because the program was unhealthy without a fault");
+    }
     return notes;
 }
 
-static void print_row(FILE *out, size_t width, enum campaign_check check, const struct campaign_lock_row *row)
+static void print_row(FILE *out, size_t width, size_t figure_count, enum campaign_check check,
+                      const struct campaign_lock_row *row)
 {
     char figures[CAMPAIGN_LOCK_FIGURES * (CAMPAIGN_LOCK_FIGURE_BYTES + 2)] = "";
-    for (size_t column = 0; column < CAMPAIGN_LOCK_FIGURES; column++) {
-        sim_text_append(figures, sizeof figures, "  %*s",
-                        (int)strlen(campaign_lock_headings[check].figures[column]), row->figures[column]);
+    for (size_t column = 0; column < figure_count; column++) {
+        size_t size = strlen(campaign_lock_headings[check].figures[column]);
+        if (size < strlen("100 %")) {
+            size = strlen("100 %");
+        }
+        sim_text_append(figures, sizeof figures, "  %*s", (int)size, row->figures[column]);
     }
     (void)sim_console_print(out, (int)(width + strlen(figures) + 2), "%-*s%s  %s", (int)width, row->fault,
                             figures, row->verdict);
@@ -224,12 +270,13 @@ static void print_table(FILE *out, const struct campaign *campaign, enum campaig
         return;
     }
 
-    print_row(out, width, check, &campaign_lock_headings[check]);
+    size_t figure_count = campaign_lock_figure_count(campaign, check);
+    print_row(out, width, figure_count, check, &campaign_lock_headings[check]);
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
         const struct campaign_tally *tally = &campaign->tallies[slot];
         if (campaign_is_row_of(tally, check)) {
             struct campaign_lock_row row = campaign_lock_row_of(tally);
-            print_row(out, width, check, &row);
+            print_row(out, width, figure_count, check, &row);
         }
     }
 

@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-enum { CAMPAIGN_LOCK_FIGURES = 4, CAMPAIGN_LOCK_FIGURE_BYTES = 32, CAMPAIGN_LOCK_VERDICT_BYTES = 320 };
+enum { CAMPAIGN_LOCK_FIGURES = 5, CAMPAIGN_LOCK_FIGURE_BYTES = 32, CAMPAIGN_LOCK_VERDICT_BYTES = 320 };
 
 struct campaign_lock_row {
     const char *fault; /* Borrowed from the scenario. */
@@ -17,7 +17,7 @@ struct campaign_lock_row {
 
 /* The lines below a table. */
 struct campaign_lock_notes {
-    char lines[2][CAMPAIGN_LOCK_VERDICT_BYTES];
+    char lines[3][CAMPAIGN_LOCK_VERDICT_BYTES];
     size_t count;
 };
 
@@ -30,7 +30,9 @@ extern const struct campaign_lock_row campaign_lock_headings[CAMPAIGN_CHECK_COUN
 bool campaign_is_lock_row(const struct campaign_tally *tally);
 bool campaign_is_row_of(const struct campaign_tally *tally, enum campaign_check check);
 struct campaign_lock_notes campaign_lock_notes_of(const struct campaign *campaign, enum campaign_check check);
-/* Durations are the longest of all seeds, and counts are sums. */
+/* The number of figures that the table has. The last, the share of work, needs a row that has measured it. */
+size_t campaign_lock_figure_count(const struct campaign *campaign, enum campaign_check check);
+/* Durations are the longest of all seeds, shares the lowest, and counts are sums. */
 struct campaign_lock_row campaign_lock_row_of(const struct campaign_tally *tally);
 /* Whether a row has found a flaw while another has yet to run. --fail-fast waits for the whole table. */
 bool campaign_lock_table_is_open(const struct campaign *campaign);

@@ -181,8 +181,7 @@ static bool wants_one_lock_failure(const struct campaign *campaign)
            campaign_is_lock_row(campaign->tallies);
 }
 
-/* The table of a lock check has each row's verdict, so only a new failure is shown before it. */
-static bool is_left_to_lock_table(const struct campaign *campaign, const struct campaign_tally *tally)
+bool campaign_short_is_left_to_table(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     if (!campaign_is_lock_row(tally)) {
         return false;
@@ -211,7 +210,8 @@ bool campaign_short_omits(const struct campaign_printer *printer, const struct c
         campaign->plan.takes_turns && campaign->is_enough && tally->is_incomplete &&
         campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD; /* By another one's failure. */
     return is_answered || was_interrupted || is_unlisted(campaign, tally) ||
-           is_left_to_lock_table(campaign, tally) || campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_RUN;
+           campaign_short_is_left_to_table(campaign, tally) ||
+           campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_RUN;
 }
 
 bool campaign_short_is_repeated(const struct campaign *campaign, const struct campaign_tally *tally,

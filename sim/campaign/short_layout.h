@@ -31,4 +31,7 @@ void campaign_short_print_remarks(const struct campaign_printer *printer, const 
 /* Prints a line if the scenarios held although no run had a fault. */
 void campaign_print_lack_of_faults(FILE *out, const struct campaign *campaign);
 
+/* The table of a lock check has each row's verdict, so only a new failure is shown before it. */
+bool campaign_short_is_left_to_table(const struct campaign *campaign, const struct campaign_tally *tally);
+
 #endif

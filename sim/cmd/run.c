@@ -288,6 +288,9 @@ static void prepare(struct run *run)
     }
     run->progress.says_quarters = run->printer.is_brief && run->printer.volume != CAMPAIGN_QUIET;
     run->campaign.with_events = true;
+    bool has_files = run->db_path || run->figures_path || run->files.json || run->files.html ||
+                     run->files.junit || run->files.tap || getenv("GITHUB_ACTIONS");
+    run->campaign.shows_each_finding_once = run->printer.is_short && !has_files;
     run->campaign.context = run;
     run->campaign.scenario_done = on_scenario;
     run->campaign.progress = on_progress;

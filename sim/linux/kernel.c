@@ -123,6 +123,22 @@ static void request_run(struct linux_kernel *kernel)
     }
 }
 
+uint64_t linux_emulated_kernel_dormant_until(const struct linux_kernel *kernel)
+{
+    const struct linux_socket *socket;
+    LIST_FOREACH(socket, &kernel->network.sockets, in_all)
+    {
+        bool takes_any_packet = socket->is_listening || socket->type != SOCK_STREAM;
+        if (takes_any_packet && linux_is_ip_family(socket->local.family)) {
+            return 0;
+        }
+    }
+    if (kernel->is_paused) {
+        return 0;
+    }
+    return kernel->armed_ns;
+}
+
 /* Through a shared volume, a machine may have woken the threads of others. */
 void linux_settle(struct linux_kernel *kernel)
 {

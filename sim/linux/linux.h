@@ -55,7 +55,10 @@ struct linux_call {
 enum linux_tap_kind {
     LINUX_TAP_SENT,      /* This machine's end wrote the bytes. */
     LINUX_TAP_DELIVERED, /* They arrived here in order; the process may not have read them yet. */
-    LINUX_TAP_CLOSED     /* This end is gone, by power-off too. Its last event. */
+    LINUX_TAP_CLOSED,    /* This end is gone, by power-off too. Its last event. */
+    LINUX_TAP_DIALED,    /* Only tap_state gets these three. This end has sent its first SYN. */
+    LINUX_TAP_ESTABLISHED,
+    LINUX_TAP_RELEASED /* The process has closed this end, which may still send what it holds. */
 };
 
 struct linux_tap {
@@ -171,6 +174,7 @@ struct linux_host {
     uint64_t (*find_go_function)(void *context, const char *host_path, const char *name);
     /* What a process has written to stream 1 or 2, before it is split into lines. May be NULL. */
     void (*wrote)(void *context, int stream, struct base_bytes bytes);
+    void (*tap_state)(void *context, const struct linux_tap *tap); /* Of emulated TCP streams. May be NULL. */
 };
 
 struct linux_options {
@@ -380,6 +384,11 @@ uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
 /* Describes a thread that has been looping without a system call for long; NULL if there is none. */
 const char *linux_kernel_busy_thread(const struct linux_kernel *kernel);
+/* The most time that one such thread has lost to its pauses; UINT64_MAX if it still loops without a system call. A thread
+ * loses nothing while it only polls the clock, in a process that has sent nothing to another machine over TCP. */
+uint64_t linux_kernel_lost_ns(const struct linux_kernel *kernel);
+/* Until this true time, only a packet on an open TCP connection can wake a program. 0 if one listens or uses UDP. */
+uint64_t linux_kernel_dormant_until(const struct linux_kernel *kernel);
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);
 
 /* A request that some real kernels or file systems refuse too, and for which most programs have a fallback. */

@@ -10,6 +10,7 @@
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
 #include "sim/script/diagnostics/instrument.h"
+#include "sim/script/internal_error.h"
 #include "sim/script/params.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/strict/spies.h"
@@ -628,12 +629,13 @@ static void add_hint(const char *text, char *out, size_t size)
 
 void script_error_text(lua_State *lua, const struct script_place *fallback, char out[SCRIPT_TEXT_MAX])
 {
-    const struct script_state *state = script_state_of(lua);
+    struct script_state *state = script_state_of(lua);
     char buffer[128];
     const char *text = describe_error(lua, buffer);
     const char *rest = text;
     struct script_place place = fallback ? *fallback : (struct script_place){.source = NULL};
     const struct script_source *source = placed_in(state->sources, text, &rest);
+    script_internal_error_notice(state, text);
     if (state->is_doomed) {
         (void)snprintf(out, SCRIPT_TEXT_MAX, "%s", state->doom_text);
         return;

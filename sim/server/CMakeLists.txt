@@ -64,6 +64,7 @@ add_library(faultline_server STATIC
     machine/processor.c
     machine/resources.c
     machine/spawn.c
+    machine/connection_log.c
     machine/requests.c
     machine/steps.c
     machine/tools.c

@@ -114,6 +114,7 @@ struct server_node {
         uint32_t peer; /* 0 unless an application's current system call has sent a request. */
         uint64_t size_bytes;
     } request;
+    struct sim_connection_log *connection_log; /* NULL until a checked application connects. */
     struct server_connection *connections;
     struct server_tool *tools;
     struct server_exchange *exchanges; /* The scenario's HTTP requests. */

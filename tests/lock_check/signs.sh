@@ -8,13 +8,13 @@ write_client() { write_check "$@" && sed -i s/lock_check/client_check/ case.lua;
 
 test_case "each row says how long the program and the store were down"
 write_client 2 'working = "^working"'
-checks 0 '^fault  *seeds  unhealthy  store down  restarts  verdict$' --db results.db --verify
-has '^the store restarts  *1  *6[2-5]\.[0-9] s  *6[01]\.[0-9] s  *0  held$'
-has '^the program is cut off  *1  *6[01]\.[0-9] s  *0 s  *0  held$'
+checks 0 '^fault  *seeds  unhealthy  store down  restarts  *work  verdict$' --db results.db --verify
+has '^the store restarts  *1  *6[2-5]\.[0-9] s  *6[01]\.[0-9] s  *0  *\(9[0-9]\|100\) %  held$'
+has '^the program is cut off  *1  *6[01]\.[0-9] s  *0 s  *0  *\(9[0-9]\|100\) %  held$'
 has '^the store loses a follower .* does not apply'
 has '^limits: within = 300 s, outage = 60 s$'
 "$faultline" report results.db -o all.html
-has '<th>unhealthy</th><th>store down</th>' all.html
+has '<th>unhealthy</th><th>store down</th><th>restarts</th><th>work</th>' all.html
 has '<p>limits: within = 300 s' all.html
 
 test_case "a program that gives up is found, and can be accepted"
@@ -32,7 +32,7 @@ checks 0 'within = 5 s was raised to four periods' --filter majority
 
 test_case "one that exits is restarted"
 write_client '2 exits' 'working = "^working", outage = 5'
-checks 0 '^the program is cut off .* 2  held$' --filter 'cut off'
+checks 0 '^the program is cut off .* 2  *[0-9]* %  held$' --filter 'cut off'
 
 test_case "a power loss does not undo the creation of a store that never syncs"
 cat >unsynced.lua <<'END'
@@ -56,10 +56,12 @@ echo 'client_check { "./worker", "2", working = "^working", outage = 5 }' >>case
 checks 0 'no holder' --filter majority
 has 'unhealthy'
 
-test_case "a program that is unhealthy without a fault is not judged, in any row"
+test_case "a program that is unhealthy without a fault is not judged, and no further row runs"
 write_client 2 'working = "^done", within = 9, outage = 5'
 checks 3 'fewer than two lines matched working = "^done", without a fault; the program printed "working"'
 lacks '  held$\|no recovery\|hyphen'
+has 'the other rows were not run'
+has '1 did not, 6 not run'
 has 'verdicts#the-program-showed-no-sign-of-health'
 write_client 2 'working = "^job-done", within = 9'
 checks 3 'write a hyphen as %-' --filter 'cut off'
@@ -99,6 +101,8 @@ refuses 'watches = "a", shows = "^config"' 'needs a pattern that captures the va
 refuses 'watches = "a", shows = "(.*)", value = "1{value}"' 'expected a template with {value}'
 refuses 'working = "a", shows = "(.*)"' 'only with watches'
 refuses 'working = "a", steps = 3' 'steps'
+refuses 'working = { "a", 5 }' 'working: found a number'
+refuses 'working = "a", accept = "needs fencing"' 'expected "partial failover"'
 write_client 2 'registers = "a"'
 gives 2 'a key needs a --server with get and put' fuzz case.lua --program ./worker --fail-fast
 finish

@@ -9,9 +9,9 @@ cp "$root/tests/lua_laws/law.lua" "$root/tests/${3%/*}"/*.lua .
 
 # Each module becomes a string for law.modules. `require` would pass it no arguments, and would rewrite its assertions.
 mkdir product
-awk 'FNR == 1 { out = FILENAME; sub(/.*\//, "product/", out); outs[out]; printf "return [=====[" >out }
+find "$root/$2" -name '*.lua' -exec awk 'FNR == 1 { out = FILENAME; sub(/.*\//, "product/", out); outs[out]; printf "return [=====[" >out }
     { print >out }
-    END { for (out in outs) print "]=====]" >out }' "$root/$2"/*.lua
+    END { for (out in outs) print "]=====]" >out }' {} +
 
 first=${FAULTLINE_LAW_SEED:-1} last=${FAULTLINE_LAW_SEED:-1}
 [ "${FAULTLINE_DEEP:-}" != 1 ] || last=$((first + 29))

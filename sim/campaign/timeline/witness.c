@@ -384,8 +384,8 @@ size_t campaign_witness_merge(const struct campaign_witness *witness, struct cam
             continue; /* One reply has shown two facts. */
         }
         put_entry(text, entry);
-        if (entry->call_count > 1 && has_row(rows, total, &row, text)) {
-            continue; /* Several calls ended together, and the operation's own is shown. */
+        if (entry->call_count != 1 && has_row(rows, total, &row, text)) {
+            continue; /* It is a note, or one of several calls that ended together, and is shown already. */
         }
         total = insert_row(rows, total, row, text);
     }

@@ -36,6 +36,9 @@ void linux_tcp_open(struct linux_stream *stream, enum linux_tcp_state state)
     base_map_insert(&kernel->network.streams,
                     make_key(stream->key, stream->initiator_id, stream->is_initiator), stream);
     linux_deadline_add(stream);
+    if (stream->is_initiator) {
+        linux_tcp_tap(stream, LINUX_TAP_DIALED, (struct base_bytes){0});
+    }
     linux_tcp_signal(stream, LINUX_SYN);
     linux_tcp_flush(stream);
 }
@@ -53,12 +56,17 @@ void linux_tcp_tap(struct linux_stream *stream, enum linux_tap_kind kind, struct
 {
     const struct linux_socket *socket = &stream->socket;
     const struct linux_host *host = &socket->file.kernel->host;
-    if (host->tap) {
-        host->tap(host->context,
-                  &(struct linux_tap){kind, stream->initiator_id, stream->is_initiator, socket->local.port,
-                                      socket->peer.port, (uint32_t)socket->peer.ip.low, bytes,
-                                      stream->is_simulators ? 0 : socket->file.kernel->caller_pid,
-                                      socket->file.reference_count == 0});
+    void (*tap)(void *, const struct linux_tap *) = host->tap;
+    if (tap && kind >= LINUX_TAP_DIALED) {
+        tap = host->tap_state;
+    }
+
+    if (tap) {
+        tap(host->context,
+            &(struct linux_tap){kind, stream->initiator_id, stream->is_initiator, socket->local.port,
+                                socket->peer.port, (uint32_t)socket->peer.ip.low, bytes,
+                                stream->is_simulators ? 0 : socket->file.kernel->caller_pid,
+                                socket->file.reference_count == 0});
     }
 }
 
@@ -227,6 +235,11 @@ size_t linux_tcp_send_buffer(const struct linux_stream *stream)
 
 void linux_tcp_queue(struct linux_stream *stream, struct base_bytes bytes)
 {
+    struct linux_kernel *kernel = stream->socket.file.kernel;
+    if (!stream->is_local && !stream->is_simulators && linux_kernel_is_in_call(kernel)) {
+        kernel->scheduler.current->process->has_sent = true;
+    }
+
     if (bytes.size > 0) {
         maybe_hold(stream, bytes.size);
         linux_queue_push(&stream->outgoing, bytes.data, bytes.size);
@@ -271,6 +284,7 @@ static void tcp_close(struct linux_file *file)
     linux_socket_release(socket);
     stream->is_simulators = false;
     if (stream->state == LINUX_TCP_ESTABLISHED && !resets) {
+        linux_tcp_tap(stream, LINUX_TAP_RELEASED, (struct base_bytes){0});
         socket->is_write_shut = true;
         linux_tcp_flush(stream);
         return;

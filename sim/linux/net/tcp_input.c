@@ -55,6 +55,7 @@ static bool establish(struct linux_stream *stream, const struct linux_packet *pa
     sim_round_trip_sample(&stream->sender.trip, linux_tcp_echo_age(packet, linux_now(kernel)), false);
     stream->backoff = 0;
     stream->retransmit_ns = 0;
+    linux_tcp_tap(stream, LINUX_TAP_ESTABLISHED, (struct base_bytes){0});
     linux_tcp_notify(stream, LINUX_ALL_EVENTS);
     return true;
 }

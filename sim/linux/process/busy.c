@@ -183,6 +183,16 @@ bool linux_busy_exceeds_budget(struct linux_thread *thread)
     return true;
 }
 
+uint64_t linux_emulated_kernel_lost_ns(const struct linux_kernel *kernel)
+{
+    for (const struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->busy.report) {
+            return UINT64_MAX;
+        }
+    }
+    return kernel->scheduler.pacing.lost_ns;
+}
+
 const char *linux_emulated_kernel_busy_thread(const struct linux_kernel *kernel)
 {
     const struct linux_thread *thread = kernel->scheduler.threads;

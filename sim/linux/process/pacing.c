@@ -123,6 +123,20 @@ static bool is_repetition(struct linux_thread *thread)
     return false;
 }
 
+/* A pause takes nothing from a thread that waits for the clock. Its process may have other work, though. */
+static void count_loss(struct linux_thread *thread)
+{
+    struct linux_streak *streak = &thread->streak;
+    struct linux_pacing *pacing = &thread->kernel->scheduler.pacing;
+    bool polls_clock = 2 * streak->clock_count > streak->length;
+    if (polls_clock && !thread->process->has_sent) {
+        return;
+    }
+
+    streak->lost_ns += streak->due_ns;
+    pacing->lost_ns = linux_max(pacing->lost_ns, streak->lost_ns);
+}
+
 static void pace(struct linux_thread *thread, struct sim_mark *mark)
 {
     struct linux_kernel *kernel = thread->kernel;
@@ -132,14 +146,17 @@ static void pace(struct linux_thread *thread, struct sim_mark *mark)
     if (!(is_repetition(thread) || is_long) || has_waited) {
         streak->length = 0;
         streak->paused_ns = 0;
+        streak->clock_count = 0;
     }
     streak->last_ns = linux_now(kernel);
+    streak->clock_count += thread->context.registers.orig_rax == SYS_clock_gettime;
     if (++streak->length < STREAK_MIN || (!is_long && streak->paused_ns >= SHORT_SPIN_NS)) {
         return;
     }
     streak->due_ns = linux_min(linux_max(streak->paused_ns / GROWTH, FIRST_PAUSE_NS), PAUSE_MAX_NS);
     streak->paused_ns += streak->due_ns;
     mark->longest_delay_ns = linux_max(mark->longest_delay_ns, streak->paused_ns);
+    count_loss(thread);
     if (streak->paused_ns >= SUSPECT_NS && kernel->scheduler.pacing.report[0] == '\0' &&
         !linux_tracee_is_ahead(linux_tracee_of(thread))) {
         write_report(thread);

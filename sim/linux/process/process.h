@@ -95,7 +95,9 @@ struct linux_streak {
     uint32_t slot;
     uint64_t last_ns; /* When it made the last one, or ended the pause after it. */
     uint64_t paused_ns;
-    uint64_t due_ns; /* The pause that follows its current call. */
+    uint64_t due_ns;      /* The pause that follows its current call. */
+    uint64_t clock_count; /* Of `length`, the calls that read the clock. */
+    uint64_t lost_ns;     /* In all its streaks; see linux_kernel_lost_ns. */
 };
 
 /* A machine's current busy period; see pacing.c. */
@@ -104,6 +106,7 @@ struct linux_pacing {
     uint64_t first_tick;
     uint32_t late_call_count;  /* Since it used half of the CPU time that makes it a spin. */
     uint32_t late_clock_count; /* Those of them that read the clock. */
+    uint64_t lost_ns;          /* The most of any thread, in any period. */
     char report[768];          /* Set once a thread has been paused for long. */
 };
 
@@ -282,6 +285,7 @@ struct linux_process {
     int parent_tid;
     int death_signal; /* Sent when that thread ends. */
     bool is_subreaper;
+    bool has_sent; /* To another machine, over TCP. */
     struct linux_settings settings;
     struct linux_credentials credentials;
     struct linux_startup startup;

@@ -17,8 +17,9 @@
 
 #include <stdio.h>
 
-/* One a:on. Its user values are the pattern and the callback. */
+/* One pattern of an a:on. Its user values are the pattern and the callback. */
 struct rule {
+    bool is_alternative; /* It follows another pattern of its list. */
     struct script_place place;
     struct script_pattern *pattern;
 };
@@ -83,6 +84,7 @@ static bool start_callbacks(lua_State *lua, struct delivery *delivery)
     (sim_is_app_number(report->app) ? script_push_app : script_push_member)(lua, report->app);
     (void)lua_getiuservalue(lua, -1, 1);
     int rules = lua_gettop(lua);
+    bool is_handled = false; /* By the current a:on. */
     for (lua_Integer i = 1; lua_rawgeti(lua, rules, i) != LUA_TNIL; i++) {
         const struct rule *rule = lua_touserdata(lua, -1);
         delivery->place = rule->place;
@@ -91,7 +93,9 @@ static bool start_callbacks(lua_State *lua, struct delivery *delivery)
         lua_pushvalue(lua, rules - 1);
         int count = push_captures(lua, report->text, script_check_bytes(lua, rules + 2, "a:on"));
         script_pattern_see(rule->pattern, report->text, count > 0);
-        if (count > 0) {
+        is_handled &= rule->is_alternative;
+        if (count > 0 && !is_handled) {
+            is_handled = true;
             struct script_task *task = script_run_spawn(lua, delivery->run, 1 + count);
             task->place = delivery->place;
             task->has_only_output = true;
@@ -180,14 +184,14 @@ static void listen_to(lua_State *lua, sim_machine_number machine, const char *ca
     }
 }
 
-int script_output_on(lua_State *lua, sim_machine_number machine)
+/* The pattern and the callback are at 2 and 3. */
+static void add_rule(lua_State *lua, const char *call, bool is_alternative)
 {
-    const char *call = sim_is_app_number(machine) ? "a:on(pattern, fn)" : "m:on(pattern, fn)";
-    listen_to(lua, machine, call);
     (void)script_check_text(lua, 2, call);
     script_check_function(lua, 3, call);
     (void)lua_getiuservalue(lua, 1, 1);
     struct rule *rule = lua_newuserdatauv(lua, sizeof *rule, 2);
+    rule->is_alternative = is_alternative;
     rule->place = script_run_check(lua, call)->start;
     (void)script_where(lua, &rule->place, NULL);
     rule->pattern = script_pattern_new(lua, &rule->place);
@@ -196,6 +200,27 @@ int script_output_on(lua_State *lua, sim_machine_number machine)
         (void)lua_setiuservalue(lua, -2, i);
     }
     lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+    lua_pop(lua, 1);
+}
+
+int script_output_on(lua_State *lua, sim_machine_number machine)
+{
+    const char *call = sim_is_app_number(machine) ? "a:on(pattern, fn)" : "m:on(pattern, fn)";
+    listen_to(lua, machine, call);
+    if (!lua_istable(lua, 2) || lua_rawlen(lua, 2) == 0) {
+        add_rule(lua, call, false);
+        return 0;
+    }
+
+    enum { LIST = 4 };
+    script_check_function(lua, 3, call);
+    lua_settop(lua, 3);
+    lua_pushvalue(lua, 2);
+    for (lua_Integer place = 1; place <= (lua_Integer)lua_rawlen(lua, LIST); place++) {
+        (void)lua_rawgeti(lua, LIST, place);
+        lua_replace(lua, 2);
+        add_rule(lua, call, place > 1);
+    }
     return 0;
 }
 

@@ -3,12 +3,13 @@
 
 #include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
+#include "sim/check/utf8.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/lock_check/lock_check.h"
 
 static const char call[] = "lock_check";
 
-/* The check may run long after an overlap, so the timeline needs its lines as a witness. Each is { copy, time, text }. */
+/* Each line of the witness is { machine, time, text }. The check's own have false in place of the machine. */
 static void add_lines(lua_State *lua, int list, struct check_finding *finding)
 {
     for (lua_Integer place = 1; lua_geti(lua, list, place) == LUA_TTABLE; place++) {
@@ -17,13 +18,20 @@ static void add_lines(lua_State *lua, int list, struct check_finding *finding)
             lua_geti(lua, line, field);
         }
 
-        uint64_t time_ns = (uint64_t)(lua_tonumber(lua, line + 2) * 1e9);
-        check_finding_witness(finding,
-                              (struct check_witness){.client = script_check_machine(lua, line + 1, call),
-                                                     .sent_ns = time_ns,
-                                                     .returned_ns = time_ns,
-                                                     .outcome = CHECK_TXN_OK,
-                                                     .text = lua_tostring(lua, line + 3)});
+        uint64_t time_ns = script_check_ns(lua, line + 2, call);
+        struct base_bytes bytes = script_check_bytes(lua, line + 3, call);
+        char text[SCRIPT_TEXT_MAX];
+        (void)check_utf8_print(text, sizeof text, bytes.data, bytes.size);
+
+        sim_machine_number machine = 0;
+        if (lua_toboolean(lua, line + 1)) {
+            machine = script_check_machine(lua, line + 1, call);
+        }
+        check_finding_witness(finding, (struct check_witness){.client = machine,
+                                                              .sent_ns = time_ns,
+                                                              .returned_ns = time_ns,
+                                                              .outcome = CHECK_TXN_OK,
+                                                              .text = text});
         lua_settop(lua, line - 1);
     }
 }
@@ -33,6 +41,13 @@ static const char *text_of(lua_State *lua, const char *field)
 {
     (void)lua_getfield(lua, 1, field);
     return lua_tostring(lua, -1);
+}
+
+static void add_time(lua_State *lua, struct check_finding *finding, const char *operand)
+{
+    if (lua_getfield(lua, 1, operand) != LUA_TNIL) {
+        check_finding_time(finding, operand, script_check_ns(lua, lua_gettop(lua), call));
+    }
 }
 
 static struct check_finding *new_finding(lua_State *lua)
@@ -50,6 +65,9 @@ static struct check_finding *new_finding(lua_State *lua)
         check_finding_number(finding, "other_copy", CHECK_OPERAND_MACHINE,
                              script_check_machine(lua, lua_gettop(lua), call));
     }
+
+    add_time(lua, finding, SCRIPT_WAITED_OPERAND);
+    add_time(lua, finding, SCRIPT_COMPACTION_OPERAND);
 
     const char *note = text_of(lua, "note");
     if (note) {

@@ -38,6 +38,7 @@
 #include "sim/script/run/shared_boot.h"
 #include "sim/script/run/tasks.h"
 #include "sim/script/run/trial_run.h"
+#include "sim/script/run/uncompacted_run.h"
 #include "sim/script/search.h"
 #include "sim/script/strict/evaluated.h"
 #include "sim/script/strict/mistakes.h"
@@ -533,6 +534,7 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
         script_run_other_steps(run_marked, &(*worlds)->step_choice, file, number, options, worlds, out);
     } else {
         run_marked(file, number, options, worlds, out);
+        script_run_uncompacted(run_marked, file, number, options, out);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "sim/linux/control.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/kubernetes/pods.h"
+#include "sim/server/machine/connection_log.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/others.h"
 #include "sim/server/sdk/sdk.h"
@@ -280,6 +281,12 @@ static uint32_t describe_discovery(const struct sim_world *world, struct base_ar
     return server->driver->discovery(world, arena, out);
 }
 
+static uint64_t dormant_until(const struct sim_machine *machine)
+{
+    const struct server_node *node = machine->target_state;
+    return linux_kernel_dormant_until(node->kernel);
+}
+
 const struct sim_app_host server_app_host = {.check = check,
                                              .start = start,
                                              .signal = send_signal,
@@ -288,5 +295,7 @@ const struct sim_app_host server_app_host = {.check = check,
                                              .endpoint = endpoint,
                                              .request = server_http_request,
                                              .discovery = describe_discovery,
+                                             .connection_log = server_connection_log_of,
+                                             .dormant_until = dormant_until,
                                              .services = &server_service_host,
                                              .processes = &server_process_host};

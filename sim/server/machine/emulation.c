@@ -5,9 +5,11 @@
 #include "sim/base/paced_mark.h"
 #include "sim/check/evidence.h"
 #include "sim/check/finding/cause.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/linux/process/refused.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/server/containers/networks.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/machine/processor.h"
@@ -272,6 +274,24 @@ static void record_requests_of_test(const struct server_node *node, bool has_fai
     }
 }
 
+/* A check's program has failed to work for as long as the finding says. Shorter pauses would have left it enough time,
+ * and the report lists them anyway. */
+static bool may_have_caused_failure(const struct server_node *node)
+{
+    const struct check *check = node->world->check;
+    if (node->machine->role != SIM_ROLE_APPLICATION || !node->machine->as_app.is_checked) {
+        return true;
+    }
+
+    const struct check_finding *finding = check_finding_of(check, check_first(check));
+    const struct check_operand *waited = check_finding_operand(finding, SCRIPT_WAITED_OPERAND);
+    uint64_t lost_ns = linux_kernel_lost_ns(node->kernel);
+    if (waited) {
+        return lost_ns >= (uint64_t)waited->number / 2;
+    }
+    return lost_ns > 0;
+}
+
 /* A server that went on to pass every check did not depend on the request. */
 void server_check_unsupported(struct sim_world *world)
 {
@@ -285,7 +305,7 @@ void server_check_unsupported(struct sim_world *world)
         }
         bool has_failed = check_first(world->check) || (sim_is_member(machine) && !node->status.is_ready);
         const char *busy = linux_kernel_busy_thread(node->kernel);
-        if (busy && has_failed) {
+        if (busy && has_failed && may_have_caused_failure(node)) {
             check_suggest_cause(world->check, machine->name, busy);
             sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: %s; its preemption may have caused the failure",
                            machine->name, busy);

@@ -27,6 +27,7 @@
 #include "sim/server/host/functions.h"
 #include "sim/server/host/lock_sites.h"
 #include "sim/server/kubernetes/network.h"
+#include "sim/server/machine/connection_log.h"
 #include "sim/server/machine/names.h"
 #include "sim/server/machine/native.h"
 #include "sim/server/machine/processes.h"
@@ -156,14 +157,21 @@ static void tap(void *context, const struct linux_tap *event)
     }
     server_others_tap(node, event);
     server_requests_tap(node, event);
+    server_connection_log_see_stream(node, event);
     server_transfers_see_stream(node, event);
     if (node->world->steps) {
         server_steps_tap(node, event);
     }
 }
 
+static void tap_state(void *context, const struct linux_tap *event)
+{
+    server_connection_log_see_stream(context, event);
+}
+
 static void tap_datagram(void *context, const struct linux_tap *event)
 {
+    server_connection_log_see_datagram(context, event);
     server_requests_tap(context, event);
     server_transfers_see_datagram(context, event);
 }
@@ -226,6 +234,7 @@ static void create_kernel(struct server_node *node)
                               .transmit = transmit,
                               .call = call,
                               .tap = tap,
+                              .tap_state = tap_state,
                               .tap_datagram = tap_datagram,
                               .random = drew,
                               .abandon = abandon,
@@ -336,6 +345,7 @@ void server_node_free(struct server_node *node)
     server_command_release(&node->next);
     server_processes_free(node);
     free_kernel(node);
+    server_connection_log_free(node);
     node->machine->target_state = NULL;
     server_syncs_forget(node);
     free(node->container);

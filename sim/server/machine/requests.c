@@ -3,9 +3,7 @@
 
 #include "sim/world/programs/request_point.h"
 
-/* Whether the bytes are whole HTTP/2 frames, none of which carries data or ends a stream. gRPC clients send more of
- * these than requests. */
-static bool is_http2_control(struct base_bytes bytes)
+bool server_is_http2_control(struct base_bytes bytes)
 {
     enum { HEADER_BYTES = 9, DATA = 0, HEADERS = 1, LAST_TYPE = 9, END_STREAM = 1 };
     static const char preface[] = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -29,7 +27,7 @@ static bool is_http2_control(struct base_bytes bytes)
 void server_requests_tap(struct server_node *node, const struct linux_tap *event)
 {
     bool is_watched = node->world->reach && node->machine->role == SIM_ROLE_APPLICATION;
-    if (!is_watched || event->kind != LINUX_TAP_SENT || is_http2_control(event->bytes)) {
+    if (!is_watched || event->kind != LINUX_TAP_SENT || server_is_http2_control(event->bytes)) {
         return;
     }
 

@@ -5,6 +5,9 @@
 
 #include "sim/server/state.h"
 
+/* Whether the bytes are whole HTTP/2 frames, none of which carries data or ends a stream. gRPC clients send more of
+ * these than requests. */
+bool server_is_http2_control(struct base_bytes bytes);
 /* Notes what the current system call sends, in a stream or a datagram. */
 void server_requests_tap(struct server_node *node, const struct linux_tap *event);
 /* Passes the point if this call has just sent a request. */

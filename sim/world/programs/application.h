@@ -96,6 +96,8 @@ struct sim_app_host {
     /* With SIM_CAN_DISCOVERY: describes the discovery service, and returns the version of its protocol. */
     uint32_t (*discovery)(const struct sim_world *world, struct base_arena *arena,
                           struct sim_app_options *out);
+    const struct sim_connection_log *(*connection_log)(const struct sim_machine *machine);
+    uint64_t (*dormant_until)(const struct sim_machine *machine);
 };
 
 /* Creates the machine and starts the program. Returns NULL, or why it cannot. */

@@ -2,7 +2,9 @@
 #include "sim/world/programs/supervision.h"
 
 #include "sim/disk/posix.h"
+#include "sim/target/target.h"
 #include "sim/world/inside.h"
+#include "sim/world/programs/application.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -32,6 +34,22 @@ void sim_app_note_checked(struct sim_world *world, sim_machine_number app)
     struct sim_machine *machine = sim_machine_at(world, app);
     assert(machine->role == SIM_ROLE_APPLICATION);
     machine->as_app.is_checked = true;
+}
+
+const struct sim_connection_log *sim_app_connection_log(const struct sim_world *world, sim_machine_number app)
+{
+    const struct sim_machine *machine = sim_machine_at(world, app);
+    assert(machine->role == SIM_ROLE_APPLICATION && machine->as_app.is_checked);
+    return world->target->apps->connection_log(machine);
+}
+
+uint64_t sim_app_dormant_until(const struct sim_world *world, sim_machine_number app)
+{
+    const struct sim_machine *machine = sim_machine_at(world, app);
+    if (!machine->is_alive) {
+        return 0;
+    }
+    return world->target->apps->dormant_until(machine);
 }
 
 void sim_app_kill_without_fault(struct sim_world *world, sim_machine_number app)

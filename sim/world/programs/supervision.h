@@ -5,6 +5,7 @@
 
 #include "sim/world/world.h"
 
+struct sim_connection_log;
 struct sim_machine;
 
 /* Makes all writes to the machine's disk durable, as a minute of background write-back would. */
@@ -15,6 +16,13 @@ bool sim_machine_has_data(const struct sim_world *world, sim_machine_number numb
 
 /* A lock check or a client check restarts this application whenever it exits. */
 void sim_app_note_checked(struct sim_world *world, sim_machine_number app);
+
+/* Of such an application. Valid until the simulation goes on. */
+const struct sim_connection_log *sim_app_connection_log(const struct sim_world *world,
+                                                        sim_machine_number app);
+
+/* Until this time, only data on one of those connections can wake it. 0 if it is down, listens, or uses UDP. */
+uint64_t sim_app_dormant_until(const struct sim_world *world, sim_machine_number app);
 
 /* Kills a live application to prepare a trial, which does not count as a fault. Not for injection points. */
 void sim_app_kill_without_fault(struct sim_world *world, sim_machine_number app);

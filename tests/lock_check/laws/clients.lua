@@ -17,13 +17,17 @@ law.rows("a flaw fails exactly the rows that provoke it", {
   { "", "" }, { "exits", "" }, { "quitter", "majority restart bootstrap cut first" }, { "fragile", "bootstrap first" },
   { "pinned", "leader partition", false, "no failover" }, { "quiet", "", "watches" }, { "gap", "first", "watches" },
   { "forgetful", "majority restart cut", "watches" }, { "one_read", "majority restart cut first", "watches" },
-  { "regap", "cut", "watches" },
+  { "regap", "cut", "watches" }, { "rotating", "follower leader partition", "working", "partial failover" },
+  { "crippled", "majority restart cut first", "working", "partial recovery" },
+  { "liar", "majority restart bootstrap cut first", "working" }, { "stale", "partition", "watches", "stale value" },
+  { "leading", "cut", "watches", "missed change" }, { "mortal", "cut", "watches", "missed change" },
 }, function(traits, failing, only_sign, rule)
   for _, sign in ipairs(only_sign and { only_sign } or SIGNS) do
     for row in pairs(ROWS) do
       local world, check = client(sign, traits, choose { "", "revisions" })
-      is({ sign, row, law.set(failing)[row] and (rule or "no recovery") or "held", {} },
-        { sign, row, check(row), world.limits })
+      is({ sign, row, law.set(failing)[row] and (rule or "no recovery") or "held" }, { sign, row, check(row) })
+      is(traits == "crippled" and row == "bootstrap", #world.limits > 0)
+      sleep(1*us) -- A scenario has a limit on its instructions between two waits.
     end
   end
 end)
@@ -70,7 +74,7 @@ law.each("a program that is never healthy is not judged, and soon if it exits", 
     if not exits then p.sleep(math.huge) end
   end)
   is({ "not judged", exits }, { check "cut", world.time < 9 })
-  is(not exits and sign ~= "registers", world.reason:find 'printed "hello"' ~= nil)
+  is(not exits, world.reason:find 'printed "hello"' ~= nil)
 end)
 
 law.times("a key without a lease is no sign of health", 1, function()
@@ -134,3 +138,118 @@ law.each("a key needs members with registers, unlike a function", { { 0, 1 }, { 
     local is_possible = is_function or size > 0 and lacks == ""
     is(is_possible and "held" or "refused", world.check(ROWS.cut, { registers = is_function and is_registered or "k" }))
   end)
+
+law.each("a sign that goes on without the store holds, and the report says what that shows",
+  { { "cache", "static" }, { "majority", "cut", "first", "bootstrap" } }, function(traits, row)
+    local world, check = client("working", traits)
+    is({ "held", 1, 1 }, { check(row), world.figures.worked_without_store, #world.limits })
+    has(traits == "cache" and "had to use the store again" or "did not use the store regularly", world.limits)
+  end)
+
+law.times("a program that contacts no machine is not judged", 1, function()
+  local world, check = client("working", "", "", function(p)
+    while true do p.sleep(1, p.print "done") end
+  end)
+  is("not judged", check "cut")
+  has("never contacted another machine", world.reason)
+end)
+
+law.rows("a loss is accepted only while a member is down, and only if some work goes on", {
+  { "rotating", "leader", "held", 1 }, { "", "leader", "held" }, { "pinned", "leader", "no failover" },
+  { "rotating crippled", "leader", "partial recovery", 1 },
+}, function(traits, row, wanted, accepted)
+  local world, check, options = client("working", traits)
+  options.accept = "partial failover"
+  is({ wanted, accepted }, { check(row), world.figures.accepted_loss })
+  that(traits ~= "rotating" or math.abs(world.figures.work - 2 / 3) < 0.05, "the table has the share")
+end)
+
+law.each("a loss may last for `within`, but no longer", { BOTH }, function(is_late)
+  local world, check, options = client("working", "", "", function(p)
+    for round = 1, math.huge do
+      local fault = p.world.faults[1]
+      local is_hurt = fault and not fault.to and p.now() < fault.time + (is_late and 280 or 195)
+      if not (is_hurt and round % 2 == 0) and p.request("job", function() return true end) then p.print "done" end
+      p.sleep(0.5)
+    end
+  end)
+  options.within = 200
+  is(is_late and "partial failover" or "held", check "leader")
+  that(math.abs(world.figures.work - (is_late and 0.5 or 0.93)) < 0.08, "the table has the last share")
+end)
+
+law.each("health must last", { { "registers", "working" } }, function(sign)
+  local world, check = client(sign, "", "", function(p, program)
+    local request = p.request
+    function p.request(...)
+      local fault = p.world.faults[1]
+      if not fault or p.now() < fault.time + 12 then return request(...) end
+    end
+    program(p)
+  end)
+  is({ "no failover", 0 }, { check "leader", world.figures.work })
+end)
+
+law.each("a probe counts its failures", { BOTH }, function(is_flawed)
+  local world, check, options = client("working", "")
+  local count = 0
+  function options.working(c, app)
+    count = count + 1
+    is("a1", app.name)
+    return not (is_flawed and not c[1].alive and count % 8 == 0) or nil
+  end
+  is(is_flawed and "partial failover" or "held", check "leader")
+  if is_flawed then has("15 of 12", world.reason) end
+end)
+
+law.rows("a wait ends early only if nothing can wake the program", {
+  { math.huge, nil, true }, { 250, nil, false }, { math.huge, "m1", true }, { math.huge, "m2", false },
+}, function(timer, peer, is_early)
+  for _, sign in ipairs(SIGNS) do
+    local world, check, options = client(sign, "pinned")
+    options.within, world.dormant_until = 300, timer
+    world.open_connections[1] = peer and { peer = peer, port = 1, opened = 0, is_established = true }
+    is({ "no failover", is_early }, { check "leader", world.time < 150 })
+  end
+end)
+
+law.each("a watcher is not blamed for a value that the store has lost", { BOTH }, function(is_store)
+  local world, check = client("watches", "", "", function(p, program)
+    local print_line = p.print
+    function p.print(line)
+      print_line(line)
+      if line ~= "config is 103" or p.has_returned then return end
+      p.has_returned = true
+      if is_store then p.world.values.k = "102" else print_line "config is 102" end
+    end
+    program(p)
+  end)
+  is({ not is_store, is_store }, { check "leader" == "stale value", #world.limits == 1 })
+end)
+
+law.times("a finding has the lines since its fault, each kind once", 1, function()
+  local world, check = client("working", "", "", function(p)
+    p.print "starting"
+    for round = 1, math.huge do
+      p.peer = p.world.store[1]
+      if p.request("job", function() return true end) then p.print "done" else p.print("error " .. round) end
+      p.sleep(0.5)
+    end
+  end)
+  is("no failover", check "leader")
+  local texts = {}
+  for place, line in ipairs(world.finding.lines) do texts[place] = line[3]:gsub("[%d.]+", "N") end
+  is({ "has no connection to another machine", "log: error N (N times, last at Ns)",
+    "note: the check compacts the store's history up to revision true" }, texts)
+end)
+
+law.rows("patterns may be lists", {
+  { { working = { "^other", "^done" } }, "held" }, { { working = { "^other" } }, "not judged" },
+  { { working = {} }, "refused" }, { { working = { "^done", 5 } }, "refused" },
+  { { working = { a = "x" } }, "refused" }, { { watches = "k", shows = { "was (.*)", "is (.*)" } }, "held" },
+  { { watches = "k", shows = { "(.)", "a" } }, "refused" },
+  { { working = "^done", accept = "needs fencing" }, "refused" },
+}, function(options, wanted)
+  local world = client(options.watches and "watches" or "working", "")
+  is(wanted, world.check(ROWS.leader, options))
+end)

@@ -119,7 +119,8 @@ local function scripted(lines)
 end
 
 local function start_copies(world)
-  return world.modules.copies.start(world.c, { command = {}, acquired = "^became", working = "^working", within = 10 })
+  local options = { command = {}, acquired = { "^became" }, working = { "^working" }, within = 10 }
+  return world.modules.copies.start(world.c, options)
 end
 
 law.rows("a fault is aimed at the holder or at a tenure's first action, not at a stale one", {

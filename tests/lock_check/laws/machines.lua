@@ -14,8 +14,8 @@ local function add_clock(world)
   end
 
   function world.now() return world.time end
-  function world.spawn(fn, a, b)
-    local task = { resume = coroutine.wrap(function() fn(a, b) end) }
+  function world.spawn(fn, a, b, c)
+    local task = { resume = coroutine.wrap(function() fn(a, b, c) end) }
     schedule(task, world.time)
     return task
   end
@@ -29,7 +29,7 @@ local function add_clock(world)
       if pause then schedule(task, world.time + pause) end
     end
     world.time, is_in_task = stop, false
-    if stop > 2000 then error "the check does not end" end
+    if stop > 5000 then error "the check does not end" end
   end
 end
 
@@ -76,7 +76,8 @@ local function new_process(world, app)
     p.call("print", { line = line })
     world.log(line:match "%a+", app)
     for _, listener in ipairs(app.listeners) do
-      local capture = line:match(listener.pattern)
+      local capture
+      for _, pattern in ipairs(listener.patterns) do capture = capture or line:match(pattern) end
       if capture then listener.call(app, capture) end
     end
   end
@@ -88,14 +89,18 @@ local function new_process(world, app)
     p.call("after:request", { peer = peer, size = #name, line = name })
     p.sleep(TRIP)
     while find_block(world, peer, app) == "delay" and world.time < deadline do p.sleep(POLL) end
-    if not find_block(world, peer, app) then return result end
+    app.request_count = app.request_count + 1
+    if find_block(world, peer, app) or not result then return result and nil end
+    app.reply_count, app.received = app.reply_count + 1, world.time
+    return result
   end
   return p
 end
 
 local function new_machine(world, name, program)
   local m = { name = name, life = 0, listeners = {}, hooks = { print = {}, ["after:request"] = {} } }
-  function m.on(_, pattern, call) table.insert(m.listeners, { pattern = pattern, call = call }) end
+  m.request_count, m.reply_count, m.received = 0, 0, 0
+  function m.on(_, patterns, call) table.insert(m.listeners, { patterns = patterns, call = call }) end
   function m.disk(_, options) world.log(options.stall and "disk_stall" or "disk_error", m).length = options.stall end
   function m.clock() world.log("skew", m) end
   function m.kill() m.alive, m.paused, m.task.is_killed = false, false, true end

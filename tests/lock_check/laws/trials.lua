@@ -69,8 +69,8 @@ end)
 law.times("a victim that has kept the lock keeps its rivals", 1, function()
   local world = new_world("lock", program "")
   is("held", world.check(LOST))
-  local trial = world.run.trials[3]
-  is({ "a1 lost a reply at its request 1 as holder", 0 }, { trial.text, #world.find("kill", nil, trial.began) })
+  local trial = world.run.trials[#world.run.trials]
+  is({ "a1 lost a request at its request 1 as holder", 0 }, { trial.text, #world.find("kill", nil, trial.began) })
 end)
 
 -- The recorded tenure has `recorded` requests before its grant, and each later one `later(number of the trial)`.
@@ -108,7 +108,7 @@ law.each("a grant begins at its line, or else at the first action", { BOTH }, fu
   end)
   is("held", world.check(LOST))
   local faults = world.find "cut"
-  is(says_so and { "acquire", "load" } or { "load", "renew" }, { faults[1].call, faults[2].call })
+  is(says_so and { "acquire", "load" } or { "load", "renew" }, { faults[1].call, faults[3].call }) -- Two at each step.
 end)
 
 law.times("the chosen steps are the tenure's distinct ones, and its ends come first", 200, function()
