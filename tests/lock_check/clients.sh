@@ -2,27 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # clients.sh PROGRAM: each flaw of service.py fails its row on etcd, and the sound program holds there.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../server/common.sh"
-requires python3
-unset FAULTLINE_OUTPUT CI
-export XDG_CACHE_HOME="$work/cache"
-mkdir src
-cp "$here/service.py" src
-
-# serves STATUS VERDICT ROLE FLAW ROW [OPTIONS]
-serves() {
-    test_case "$3 $4: $5"
-    case $3 in
-    lock) sign='acquired = "^became leader"' ;;
-    register) sign='registers = "/services/api/"' ;;
-    watch) sign='watches = "/config", shows = "^config is (.*)", value = [[{"port": 102, "share": "{value}%"}]]' ;;
-    work) sign='working = "^done"' ;;
-    esac
-    echo "client_check { 'python3', '-IS', '/app/service.py', '$3', '$4', $sign, within = $within, ${6:-} }" >case.lua
-    on_etcd "$1" "$5.*$2" fuzz case.lua --program python3 --mount /app=./src --jobs 1 --filter "$5"
-}
-within=20
+# shellcheck source=tests/lock_check/service.sh
+. "$(dirname "$0")/service.sh"
 small='cluster = { members = 1 }, outage = 12'
 
 serves 1 'no recovery' watch forgetful 'the program is cut off' "$small"
@@ -35,7 +16,7 @@ serves 1 'no recovery' watch regapped 'the program is cut off' "$small"
 has 'a change while the reply to request 1 of its reconnection was late'
 serves 0 held watch sound 'the program is cut off' "$small"
 serves 1 'no recovery' register deaf 'the program is cut off' "$small"
-serves 0 ' [6-9]\.[0-9] s  *0 s  *0  held' register sound 'the program is cut off' "$small"
+serves 0 ' [6-9]\.[0-9] s  *0 s  *0  *\(9[0-9]\|100\) %  held' register sound 'the program is cut off' "$small"
 serves 1 'no recovery' work hasty "the store's bootstrap fails" "$small"
 serves 1 'no recovery' work timid 'the store restarts' 'cluster = { members = 1 }, outage = 30'
 has 'accepted connections, but did not answer'

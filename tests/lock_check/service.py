@@ -7,10 +7,15 @@ hasty      gives up if its first request fails    deaf       ignores that its le
 eternal    registers without a lease              changes    is sound, but does not show the value that it starts with
 timid      gives up after ten unanswered requests brittle    gives up after ten requests that were reset
 trusting   has no timeout until a reply begins    gapped     reads the key, and then watches it from the present
-regapped   does so only after it has lost a watch
+regapped   does so only after it has lost a watch  skipping   applies only the first event of each reply
+orphaned   stops watching after a deletion        resigned   prints its line without the store after an error
+rotating   takes the members in turn              stale      polls the members in turn for their own copies
+
+These are sound: polling does that with linearizable reads, caching prints its line even after an error, pausing sleeps at
+random, and bursting works in bursts. spinning is weary, and has a second process that polls the clock.
 """
-import binascii, json, os, socket, sys
-from time import sleep
+import binascii, json, os, random, socket, sys
+from time import monotonic, sleep
 
 ROLE, FLAW, TTL = sys.argv[1], (sys.argv[2:] or [""])[0], int((sys.argv[3:] or [5])[0])
 KEY = binascii.b2a_base64(b"/services/api/1" if ROLE == "register" else b"/config", newline=False).decode()
@@ -75,12 +80,41 @@ def register():
 def show(records):
     global revision
     for record in records:
-        if int(record["mod_revision"]) > revision and (revision or FLAW != "changes"):
+        if "value" not in record:
+            print("the config is gone", flush=True)
+            if FLAW == "orphaned":
+                sleep(1e6)
+        elif int(record["mod_revision"]) > revision and (revision or FLAW != "changes"):
             print("config is", binascii.a2b_base64(record["value"]).decode(), flush=True)
         revision = max(revision, int(record["mod_revision"]))
 
 
+def poll():
+    hosts.append(hosts.pop(0))
+    for record in ask("kv/range", key=KEY, serializable=FLAW == "stale").get("kvs", []):
+        print("config is", binascii.a2b_base64(record["value"]).decode(), flush=True)
+
+
+def resume():
+    global revision
+    if not revision:
+        reply = ask("kv/range", key=KEY)
+        show(reply.get("kvs", []))
+        revision = int(reply["header"]["revision"])
+    for reply in send("watch", {"create_request": {"key": KEY, "start_revision": revision + 1}}, 10):
+        if reply.get("canceled"):
+            revision = 0
+            return
+        records = [event["kv"] for event in reply.get("events", [])]
+        show(records[:1])
+        revision = max([revision] + [int(record["mod_revision"]) for record in records])
+
+
 def watch():
+    if FLAW in ("stale", "polling"):
+        return poll()
+    if FLAW == "skipping":
+        return resume()
     is_again = revision > 0
     request = {"key": KEY, "start_revision": revision + 1 if is_again and FLAW == "resuming" else 0}
     if FLAW == "gapped" or (is_again and FLAW == "regapped"):
@@ -92,13 +126,31 @@ def watch():
             show(ask("kv/range", key=KEY).get("kvs", []))
         if is_again and FLAW == "reading":
             sleep(1e6)
+        if reply.get("canceled"):
+            print("error: the watch was canceled", flush=True)
         show(event["kv"] for event in reply.get("events", []))
 
 
 def work():
-    ask("kv/range", key=KEY)
-    print("done", flush=True)
+    if FLAW in ("caching", "resigned") and errors > 0:
+        print("done from memory", flush=True)
+        if FLAW == "resigned":
+            return
+    for _ in range(random.randint(5, 15) if FLAW == "bursting" else 1):
+        ask("kv/range", key=KEY)
+        print("done", flush=True)
+    if FLAW == "rotating":
+        hosts.append(hosts.pop(0))
+    if FLAW == "bursting" or (FLAW == "pausing" and random.random() < 0.1):
+        sleep(random.uniform(0, 20))
 
+
+if FLAW == "spinning" and os.fork() == 0:
+    while True:
+        due = monotonic() + 1
+        sleep(0.99)
+        while monotonic() < due:
+            pass
 
 while True:
     try:
@@ -106,6 +158,6 @@ while True:
     except (OSError, ValueError):
         hosts.append(hosts.pop(0))
         errors += 1
-        if (FLAW == "weary" and errors == 10) or (FLAW == "hasty" and replies == 0):
+        if (FLAW in ("weary", "spinning") and errors == 10) or (FLAW == "hasty" and replies == 0):
             sleep(1e6)
     sleep(1)

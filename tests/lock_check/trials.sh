@@ -29,6 +29,10 @@ checks 0 '^a reply is late .* 0 s  *0  held$' --filter late
 write_check '2 deaf' "$accept"
 checks 1 'loss not noticed' --filter late
 
+test_case "a program cannot know whether the store acted on a request without a reply"
+write_check '5 hopeful' "$accept, steps = 3"
+checks 1 '^expect: loss not noticed: .* lost a request' --filter 'is lost'
+
 test_case "a new number for each action fences nothing, unlike the token of the grant"
 write_check '2 blind counter'
 checks 1 'loss not noticed' --filter paused

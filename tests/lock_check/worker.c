@@ -11,6 +11,7 @@
  *   thrice    prints three                      forgetful never renews after its first term
  *   split     sets its lease in a second request
  *   drains    on SIGTERM, releases the lock and then finishes its work
+ *   hopeful   renews seldom, and takes a renewal without a reply for done if the store then answers another request
  *   deadline  works until a deadline that counts from its last successful request, or with `reply` from the reply */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
@@ -119,6 +120,17 @@ static void work_until_deadline(long token)
     } while (now_ms() < deadline_ms);
 }
 
+static bool assumes_renewal(long token)
+{
+    long reply = call("renew", token);
+    if (reply != NO_REPLY) {
+        return reply == token;
+    }
+
+    (void)poll(NULL, 0, TIMEOUT_MS);
+    return call("count", 0) > 0;
+}
+
 static void lead(long token)
 {
     term_count++;
@@ -132,6 +144,13 @@ static void lead(long token)
 
     if (is("deadline")) {
         work_until_deadline(token);
+        return;
+    }
+
+    if (is("hopeful")) {
+        do {
+            print_more_steps(token, 7, (int)ttl_s * 100);
+        } while (assumes_renewal(token));
         return;
     }
 
