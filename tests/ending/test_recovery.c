@@ -346,3 +346,22 @@ Test(ending_recovery, members_are_probed_while_their_recovery_is_open)
         LAW_IS(story < CONFIRMED ? question.members : 0, ending_members_to_probe(probing, question.members));
     }
 }
+
+Test(ending_recovery, two_rounds_suffice_only_in_a_seed_that_may_end_early_and_has_no_failed_probe)
+{
+    while (next_cluster()) {
+        enum { CLEAN, WHOLE_SEED, OWN_FAILURE, OTHER_FAILURE, ONE_ROUND, STORIES } story = law_below(STORIES);
+        facts.does_each_serve_all = true;
+        facts.may_end_early = story != WHOLE_SEED;
+        if (story == OTHER_FAILURE) {
+            play(ending_bit(peer), other_kind, REPAIRED_NS, "x");
+        }
+        if (story == OWN_FAILURE) {
+            play(ending_bit(victim), kind, REPAIRED_NS, "x");
+        }
+        play_victim(REPAIRED_NS + SECOND, story == ONE_ROUND ? "o?" : "ooo");
+
+        LAW_IS(story == CLEAN || story == ONE_ROUND, ending_is_early(&facts));
+        (void)expect_blamed(story != CLEAN);
+    }
+}

@@ -227,6 +227,7 @@ int script_call_regression(lua_State *lua)
         script_path_error(lua, &path, "found faults = \"%.100s\", expected a value of --faults",
                           given.faults);
     }
+    regression_of(lua)->is_declared = true;
     script_fuzz_request(lua, given.faults);
     script_fuzz_limit_defaults(lua, given.kinds);
     if (lua_getfield(lua, 1, "params") != LUA_TNIL) {

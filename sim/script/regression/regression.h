@@ -8,6 +8,7 @@
 #include "sim/world/steps/points.h"
 
 struct script_regression {
+    bool is_declared;
     bool pins_draws;
     uint64_t draws_seed;
     uint64_t random_fault_count; /* So far, with those that were left out. */

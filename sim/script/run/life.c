@@ -4,6 +4,8 @@
 #include "sim/check/verdict.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/prompt/session.h"
+#include "sim/script/regression/regression.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/run/progress.h"
 #include "sim/script/run/shared_boot.h"
 #include "sim/script/run/tasks.h"
@@ -65,6 +67,16 @@ void script_branch_if_due(const struct script_run *run, const struct script_vari
     }
 }
 
+/* A member may fail some seconds after the healing, so some seeds of each fuzzer probe for the whole period. Fuzzers
+ * choose by the seed's remainders too, which a prime does not fall in step with. A regression test has few seeds. */
+static bool may_end_early(const struct script_run *run)
+{
+    enum { WHOLE_PERIOD_EVERY = 7 };
+    uint64_t seed = run->has_ended_boot ? run->seed_after_boot : run->options->seed;
+    bool is_regression = script_regression_of(run->state->lua)->is_declared;
+    return script_is_fuzzer(run) && !run->is_trial && !is_regression && seed % WHOLE_PERIOD_EVERY != 1;
+}
+
 /* Returns false if the script has ended with a mistake. */
 static bool heal(struct script_run *run, struct script_stop *stop)
 {
@@ -74,6 +86,9 @@ static bool heal(struct script_run *run, struct script_stop *stop)
 
     script_settings_check_faults(run);
     script_line_log_end(run->lines);
+    if (may_end_early(run)) {
+        sim_recovery_allow_early_end(run->world);
+    }
     sim_loads_stop_all(run->world);
     sim_world_heal_all(run->world);
     if (run->options->tape) {

@@ -103,6 +103,8 @@ struct script_run {
     const struct script_run_options *options;
     uint64_t until_ns; /* That of the options, unless a branch point has changed it. */
     bool has_ended_boot;
+    /* In a copy of a shared boot, the options keep the seed of the boot. */
+    uint64_t seed_after_boot;
     struct script_log_tail *log_tail; /* NULL unless the target has processes. */
     struct check_finding *failed_expectation; /* The record of the latest failure, if `expect` raised it. */
     struct script_task *abandoned;

@@ -20,6 +20,7 @@ int script_cluster_end_boot(lua_State *lua)
     }
     run->has_ended_boot = true;
     uint64_t seed = options->at_boot_end ? options->at_boot_end(options->context) : options->seed;
+    run->seed_after_boot = seed;
     sim_random_diverge(seed == script_boot_seed(run->scenario, seed) ? 0 : seed);
 
     const struct script_regression *regression = script_regression_of(lua);

@@ -239,5 +239,10 @@ void sim_final_probes_decide(struct sim_world *world, struct sim_recovery_answer
                     "a member did not answer in time while the scenario was still holding a goroutine");
     }
 
+    struct ending_recovery facts = recovery_observe(world);
+    if (answer.unrecovered == 0 && ending_is_early(&facts)) {
+        sim_world_note(world,
+                       "no final probe has failed, so this seed of the fuzzer ends after two rounds of them");
+    }
     sim_recovery_decide(world, world->served->recovery->final.question, ~excused);
 }

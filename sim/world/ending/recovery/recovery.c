@@ -35,6 +35,16 @@ uint64_t sim_recovery_period_ns(const struct sim_world *world)
     return ending_period_ns(sim_longest_election_ns(world));
 }
 
+/* The benchmark of flaws has shown only for the servers of drivers that this loses nothing. An application may need the
+ * time to fail, and a measurement has its own verdict. */
+void sim_recovery_allow_early_end(struct sim_world *world)
+{
+    struct sim_recovery *recovery = world->served->recovery;
+    const struct sim_target *target = world->target;
+    recovery->may_end_early =
+        target->hooks && !target->deployment && world->apps.count == 0 && !recovery->has_probes;
+}
+
 bool sim_recovery_has_probes(const struct sim_world *world)
 {
     return world->served->recovery->has_probes;
@@ -124,7 +134,8 @@ struct ending_recovery recovery_observe(const struct sim_world *world)
                                     .member_count = world->member_count,
                                     .election_ns = sim_longest_election_ns(world),
                                     .does_each_serve_all = sim_world_can(world, SIM_CAN_REVISIONS),
-                                    .has_final_reads = sim_needs_final_reads(world)};
+                                    .has_final_reads = sim_needs_final_reads(world),
+                                    .may_end_early = world->served->recovery->may_end_early};
 }
 
 struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,

@@ -10,6 +10,8 @@ struct sim_recovery *sim_recovery_new(void);
 void sim_recovery_free(struct sim_recovery *recovery);
 
 uint64_t sim_recovery_period_ns(const struct sim_world *world);
+/* A fuzzer calls this before the healing. It has no effect on etcd, on cores, with applications or after a measurement. */
+void sim_recovery_allow_early_end(struct sim_world *world);
 bool sim_recovery_has_probes(const struct sim_world *world);
 /* Whether the network is configured to lose or corrupt packets. */
 bool sim_recovery_is_lossy(const struct sim_world *world);

@@ -21,6 +21,7 @@ struct sim_recovery {
     uint64_t confirmed;        /* Members whose recovery it has shown, */
     uint64_t confirmed_faults; /* after so many faults. */
     bool has_probes;
+    bool may_end_early;
     struct {
         struct sim_recovery_question question;
         uint64_t next_ns;

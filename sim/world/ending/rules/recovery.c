@@ -6,7 +6,7 @@
 #define UNIT_MIN_NS UINT64_C(1000000000)
 #define PERIOD_MIN_NS UINT64_C(10000000000)
 
-enum { PERIOD_ELECTIONS = 5, LAPSE_FAILURES = 2 };
+enum { PERIOD_ELECTIONS = 5, LAPSE_FAILURES = 2, EARLY_DIVISOR = 10 };
 
 /* What the members did with one kind of request before the fault. */
 struct baseline {
@@ -165,12 +165,30 @@ static struct demand demand_of(const struct ending_recovery *facts, struct sim_r
 
 /* --- what it has served --- */
 
+bool ending_is_early(const struct ending_recovery *facts)
+{
+    for (uint32_t member = 1; facts->may_end_early && member <= facts->member_count; member++) {
+        for (enum sim_access access = SIM_ACCESS_READ; access <= SIM_ACCESS_WRITE; access++) {
+            const struct ending_stream *stream = &facts->record->streams[access][member];
+            for (uint32_t slot = 0; slot < stream->count; slot++) {
+                if (stream->probes[slot].ended_ns != UINT64_MAX && stream->probes[slot].status != BASE_OK) {
+                    return false;
+                }
+            }
+        }
+    }
+    return facts->may_end_early;
+}
+
 static struct ending_service service_of(const struct ending_recovery *facts,
                                         const struct ending_stream *stream, uint64_t repaired_ns,
                                         struct demand demand)
 {
     struct ending_service service = {.last_error = BASE_TIMEOUT};
     uint64_t period_ns = ending_period_ns(facts->election_ns);
+    if (ending_is_early(facts)) {
+        period_ns /= EARLY_DIVISOR;
+    }
     unsigned recent_failures = 0; /* A bit for each of the last ENDING_LAPSE_WINDOW probes. */
 
     for (uint32_t slot = 0; slot < stream->count; slot++) {

@@ -7,7 +7,10 @@
  *     x x x ok ok x x ok ok ok x ok ok ok ok
  *                     ^ recovered here, if the last success was sent a period later
  *
- * A lapse is two failures among four consecutive requests of one kind, so a single failure is none. */
+ * A lapse is two failures among four consecutive requests of one kind, so a single failure is none.
+ *
+ * Most seeds of a fuzzer may end early. As long as no probe of the run has failed, a tenth of the period then suffices,
+ * which is two rounds of the final probes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RULES_RECOVERY_H
 #define SIM_WORLD_ENDING_RULES_RECOVERY_H
@@ -22,7 +25,11 @@ struct ending_recovery {
     uint64_t election_ns;     /* The longest timeout of any member. */
     bool does_each_serve_all; /* As in etcd and in cores. */
     bool has_final_reads;
+    bool may_end_early;
 };
+
+/* Whether a tenth of the period suffices. */
+bool ending_is_early(const struct ending_recovery *facts);
 
 /* Sets of members have bit n - 1 for member n. */
 struct sim_recovery_question {
