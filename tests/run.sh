@@ -55,7 +55,7 @@ compile() {
     [ "$cc" = gcc ] || cxx=clang++
     shift 3
     # CMake reads the launcher from the environment only when it creates a folder, so pass it on.
-    CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja} cmake -S . -B "$folder" \
+    CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja} cmake -S . -B "$folder" -DFAULTLINE_UNITY_BUILD=ON \
         -DCMAKE_C_COMPILER="$cc" -DCMAKE_C_COMPILER_LAUNCHER="${CMAKE_C_COMPILER_LAUNCHER:-}" \
         -DCMAKE_CXX_COMPILER="$cxx" -DCMAKE_CXX_COMPILER_LAUNCHER="${CMAKE_CXX_COMPILER_LAUNCHER:-}" "$@" &&
         cmake --build "$folder" -j "$jobs" --target "$target"
