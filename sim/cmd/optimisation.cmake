@@ -13,6 +13,8 @@ string(JOIN "|" warm "^sim/(base|disk|trace|target|check(/liveness|/observe|/raf
     "^sim/script/(bindings/point|run/life|run/tasks|state).c")
 # What takes long only on large inputs.
 set(mild "^sim/check/(histories|models)/")
+# What runs at each system call, packet or request of a real server.
+set(busy "^sim/(check/client|drivers|linux|server/machine|world)/")
 # What runs once per command or failure.
 string(JOIN "|" cold "^reports/([^/]*$|activity/|ci/|html/|plot/|systems/)" "^sim/campaign/(exhaust|modes|timeline)/"
     "^sim/(cluster|cmd|compat|debug|deployment|explain|image|shrink|suites)/"
@@ -26,6 +28,7 @@ set(targets faultline faultline_core faultline_sim faultline_server faultline_re
 if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
     set(warm_options -O2 -fno-lto)
     set(mild_options -O1 -fno-lto)
+    set(busy_options -Og -fno-lto)
     set(other_options -Og -fno-lto)
     set(cold_options -O0 -fno-lto)
     if(FAULTLINE_SANITIZE) # Instrumented code is slow to optimise, and clang's -Og is -O1.
@@ -33,6 +36,7 @@ if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
             list(APPEND cold_options -fsanitize-address-outline-instrumentation) # The same checks compile faster as calls.
         endif()
         set(warm_options -O1 -fno-lto)
+        set(busy_options ${cold_options})
         set(other_options ${cold_options})
         target_compile_options(faultline_core PRIVATE -O1)
     endif()
@@ -43,10 +47,11 @@ if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
     endforeach()
     set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
 else()
-    # Link-time optimisation compiles a file a second time, which cold code does not repay.
+    # Link-time optimisation compiles a file a second time, which only frequent calls repay.
     set(warm_options "")
     set(mild_options "")
-    set(other_options "")
+    set(busy_options "")
+    set(other_options -fno-lto)
     set(cold_options -fno-lto)
 endif()
 
@@ -64,6 +69,8 @@ foreach(target ${targets})
             set(heat mild)
         elseif(name MATCHES "${cold}")
             set(heat cold)
+        elseif(name MATCHES "${busy}")
+            set(heat busy)
         else()
             set(heat other)
         endif()
