@@ -118,6 +118,17 @@ def shows(run: Run, flaw: dict[str, str]) -> bool:
     return run.verdict == VIOLATED
 
 
+def named_rule(run: Run, flaw: dict[str, str]) -> tuple[str, str]:
+    """Returns the rule of Raft that the finding names first, and whether the list expects that one."""
+    operands = {operand["name"]: operand["value"] for operand in run.finding.get("operands", [])}
+    rule = operands.get("broken_rule", "")
+    if not flaw.get("broken_rule"):
+        return rule, ""
+    if rule in flaw["broken_rule"].split("|"):
+        return rule, "yes"
+    return rule, "no"
+
+
 def search(runs: Generator[Run, None, None], flaws: list[dict[str, str]]) -> list[float]:
     """Prints a row for each flaw, and returns the times of those that were found."""
     missing, times = list(flaws), []
@@ -125,14 +136,14 @@ def search(runs: Generator[Run, None, None], flaws: list[dict[str, str]]) -> lis
         for run in runs:
             for flaw in [flaw for flaw in missing if shows(run, flaw)]:
                 print_row(flaw["name"], f"{run.cpu_seconds:.1f}", run.seed, run.finding.get("checker"),
-                          run.finding.get("rule"), run.scenario)
+                          run.finding.get("rule"), run.scenario, *named_rule(run, flaw))
                 missing.remove(flaw)
                 times.append(run.cpu_seconds)
             if not missing:
                 break
 
     for flaw in missing:
-        print_row(flaw["name"], "missed", "", "", "", "")
+        print_row(flaw["name"], "missed", "", "", "", "", "", "")
     return times
 
 
@@ -147,7 +158,7 @@ def print_flaws(budget: float, sample: pathlib.Path, pattern: str, program: str,
         sys.exit(f"{sample}: no flaw matches '{pattern}'")
 
     times = []
-    print_row("flaw", "cpu_seconds", "seed", "checker", "rule", "scenario")
+    print_row("flaw", "cpu_seconds", "seed", "checker", "rule", "scenario", "broken_rule", "as_expected")
     with tempfile.TemporaryDirectory() as folder, open(os.devnull, "w") as log:
         os.chdir(folder)
         subprocess.run(["sh", sample.with_name("prepare.sh"), program], check=True, stdout=sys.stderr)
