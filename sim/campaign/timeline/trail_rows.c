@@ -247,6 +247,19 @@ static bool is_return(const struct sim_trail *trail, const struct sim_fact *fact
     return is_between && (fact->kind == SIM_FACT_RECEIVED || fact->kind == SIM_FACT_WRITTEN);
 }
 
+/* A cause's proof may cite the same reply. */
+static bool is_stated(const struct sim_trail *trail, const struct sim_fact *fact)
+{
+    for (uint32_t slot = 0; fact->kind == SIM_FACT_REPLIED && slot < trail->statement_count; slot++) {
+        const struct sim_statement *statement = &trail->statements[slot];
+        if (statement->member == fact->member && statement->time_ns == fact->time_ns &&
+            statement->event == fact->event) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_facts(struct table *table, const struct sim_trail *trail, uint32_t age, size_t row_count_max)
 {
     const struct sim_followed_write *write = write_of(trail, age);
@@ -255,7 +268,7 @@ static void add_facts(struct table *table, const struct sim_trail *trail, uint32
     struct drafts drafts = {.write = write, .rows = table->rows, .row_count = table->count};
     for (const struct sim_fact *fact = write->facts; fact < write->facts + write->fact_count; fact++) {
         bool is_unresolved = fact->kind == SIM_FACT_UNDELIVERED && write->abandoned_ns != 0;
-        if ((age == 0 || is_return(trail, fact)) && !is_unresolved) {
+        if ((age == 0 || is_return(trail, fact)) && !is_unresolved && !is_stated(trail, fact)) {
             add_draft(&drafts, fact);
         }
     }
