@@ -26,6 +26,50 @@ culprit=$(sed -n 's/^cause: \(m.\).*/\1/p' out)
 has " $culprit  *power off"
 has " $culprit  *restarts"
 
+test_case "a candidate that answers a read does not lead either"
+echo 'scenario "candidate" { seeds = 1, run = function(c)
+  local leader = c:await_leader()
+  local candidate = c[leader.id % 3 + 1]
+  c:isolate(candidate)
+  expect(c:client { endpoints = leader }:put("key", unique_value()))
+  sleep(1*s)
+  leader:crash()
+  c[candidate.id % 3 + 1]:pause()
+  c:heal()
+  sleep(2*s)
+  c:client { endpoints = candidate }:get("key")
+end }' >candidate.lua
+gives 1 '^cause: m. answered the read of "key" from its own copy: it did not lead' \
+    run candidate.lua --server driver.lua --server-args 'rpc follower_reads'
+has 'sends RequestVote(term'
+
+test_case "a lost write that no message carried is a possible cause, even if other entries were committed meanwhile"
+echo 'scenario "uncarried" { seeds = 1, run = function(c)
+  local leader = c:await_leader()
+  local follower = c[leader.id % 3 + 1]
+  local prompt, late = c:client { endpoints = leader }, c:client { endpoints = leader }
+  for n = 1, 3 do expect(prompt:put("key" .. n, unique_value())) end
+  sleep(150*ms)
+  c:isolate(c[follower.id % 3 + 1])
+  follower:pause()
+  c:hold(late, leader)
+  spawn(function() late:put("lost", unique_value()) end)
+  spawn(function() prompt:put("carried", unique_value()) end)
+  sleep(20*ms)
+  c:cut(leader, follower)
+  c:release(late, leader)
+  sleep(20*ms)
+  follower:resume()
+  sleep(50*ms)
+  leader:crash()
+  c:heal()
+  sleep(2*s)
+  c:client { endpoints = c:await_leader() }:get("lost")
+end }' >uncarried.lua
+gives 1 '^cause: possibly .* acknowledged the write of .* before that value had been seen in any message' \
+    run uncarried.lua --server driver.lua --server-args 'rpc match_is_log_end'
+has '^rule:  commit only what a majority has acknowledged'
+
 test_case "a lack of progress shows where each member stands"
 fuzzes 'stream candidate_never_retries' '^cause: m. has been a candidate of term' --seeds 1..40 --json report.json
 is "stuck candidates" 2 "$(grep -c 'candidate in term .*; last reply at .*NOT_LEADER.*; last log line: starting election' out)"

@@ -58,6 +58,14 @@ case("term decreased…m2 granted a vote in term 3…votes for m1 in term 2", fu
   accept(late)
 end)
 
+case("term decreased…m2 voted for m3 in term 3…votes for m1 in the same term. In between it replied in term 2. Either",
+  function()
+    local old = arrive(ask(1, 2, 2, { 1 }))
+    accept(ask(3, 2, 3, { 1 }))
+    answer(old, "refused")
+    accept(ask(unless("the same candidate asks again", 1, 3), 2, 3, { 1 }))
+  end)
+
 case("deposed leader followed…m2 granted a vote in term 2…accepts m1's AppendEntries of term 1", function()
   accept(ask(3, 2, 2, { 1 }))
   local late = arrive(append(1, 2, 1, { 1, 1 }, 1))
@@ -172,6 +180,16 @@ case("commit without a quorum…m1, leader of term 1, committed entry 2 of term 
   append(1, 2, 1, { 1, 1 }, 2, 2)
 end, 5)
 
+case("commit without a quorum…acknowledged the write of \"value\", entry 4 of term 1, with 1 of 3 copies", function()
+  local log, requests, carriers = { 1 }, {}, {}
+  for slot = 1, 3 do
+    table.insert(log, 1)
+    requests[slot], carriers[slot] = write(1, function() return append(1, 2, 1, log, slot) end)
+  end
+  for slot = 1, unless("the last entry is acknowledged too", 2, 3) do accept(carriers[slot]) end
+  for _, request in ipairs(requests) do check.shown_acknowledge(request) end
+end)
+
 case("commit of an older term's entry…m1, leader of term 3, committed entry 2 of term 1 because a majority had it",
   function()
     append(1, 2, 1, { 1, 1 }, 1)
@@ -210,6 +228,15 @@ case("reply for another entry…although it had accepted one of term 2", functio
   replicate(2, 2, is_kept and { 1, 1, 2 } or { 1, 2 }, 1, { 3, 1 })
   append(2, 1, 2, is_kept and { 1, 1, 2 } or { 1, 2 }, 2, 2)
   check.shown_acknowledge(request)
+end)
+
+case("reply for another entry…entry 3 of term 1, although it had accepted one of term 2", function()
+  local request = write(1, function() return append(1, 2, 1, { 1, 1, 1 }, 1) end)
+  elect(2, 2, { 1 }, { 3 })
+  replicate(2, 2, { 1, 2, 2 }, 1, { 3 })
+  arrive(shown.other("snapshot", 2, 1, 2, { 1, 2 }))
+  accept(append(2, 1, 2, { 1, 2, 2 }, 2, 3))
+  if not unless("it does not answer") then check.shown_acknowledge(request) end
 end)
 
 case("uncommitted entry applied…m1 has met a higher term, but acknowledged the write", function()

@@ -44,6 +44,25 @@ static void receive_state(struct check_rules *rules, const struct rules_member *
     }
 }
 
+/* Members whose role is in doubt are left out, which can only make a majority smaller. */
+static uint32_t count_sure_voters(const struct rules_cluster *cluster)
+{
+    uint32_t count = 0;
+    for (uint32_t member = 1; member <= cluster->configurations->seat_count; member++) {
+        count += rules_roles(cluster->configurations, member) == RULES_VOTER;
+    }
+    return count;
+}
+
+static bool may_have_majority(const struct rules_member *candidate, const struct rules_term *term)
+{
+    uint32_t count = 1;
+    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        count += (peer->voted_for & shown_bit(candidate->number)) != 0;
+    }
+    return 2 * count > count_sure_voters(candidate->cluster);
+}
+
 /* A second winner may log entries of the term, and send none before it loses its leadership. */
 static void look_for_second_winner(struct check_rules *rules, struct rules_cluster *cluster,
                                    const struct rules_term *term)
@@ -58,10 +77,7 @@ static void look_for_second_winner(struct check_rules *rules, struct rules_clust
         }
     }
 
-    uint32_t voter_count = 0;
-    for (uint32_t member = 1; member <= cluster->configurations->seat_count; member++) {
-        voter_count += rules_roles(cluster->configurations, member) == RULES_VOTER;
-    }
+    uint32_t voter_count = count_sure_voters(cluster);
     uint32_t winner_count = 0;
     for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
         winner_count += vote_counts[member] > 0 && 2 * (vote_counts[member] + 1) > voter_count;
@@ -87,6 +103,10 @@ static void receive_vote(struct check_rules *rules, const struct rules_member *m
     struct shown_peer *voter = shown_peer(rules, term, own->from);
     if (is_certain || (voter->asked_by & shown_bit(member->number))) {
         rules_peer(rules, term, own->from)->voted_for |= shown_bit(member->number);
+    }
+    bool is_campaigning = candidate->status.role == RAFT_CANDIDATE && candidate->status.term == number;
+    if (is_campaigning && may_have_majority(member, term)) {
+        candidate->unelected_moment = 0;
     }
     if (is_certain) {
         voter->grant = *own;

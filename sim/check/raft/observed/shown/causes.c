@@ -90,9 +90,13 @@ void shown_explain_second_vote(struct check_rules *rules, const struct rules_mem
     }
 
     bool has_restarted = first->sent.incarnation != own->incarnation;
+    const struct check_sighting *old_reply = &own->old_term_reply;
+    bool has_gone_back = old_reply->sent.moment > first->sent.moment && old_reply->term < number;
     enum check_shown_rule rule = CHECK_RULE_DOUBLE_VOTE;
     if (has_restarted) {
         rule = CHECK_RULE_VOTE_FORGOTTEN;
+    } else if (has_gone_back) {
+        rule = CHECK_RULE_TERM_DECREASED;
     }
     struct check_breach *breach = shown_breach(rules, member, rule, number);
     if (has_granted) {
@@ -111,6 +115,12 @@ void shown_explain_second_vote(struct check_rules *rules, const struct rules_mem
         shown_say(breach, " Its vote was not durable.");
     } else if (has_restarted) {
         shown_say(breach, " Either its vote was not durable, or it does not look at it.");
+    } else if (has_gone_back) {
+        shown_say(breach,
+                  " In between it replied in term %" PRIu64
+                  ". Either it had returned to that term, or it does not look at its vote.",
+                  old_reply->term);
+        shown_cite(breach, old_reply);
     } else if (own->status.leader != 0 && own->status.leader != member->number &&
                own->status.term == number) {
         shown_say(breach, " In between it accepted m%" PRIu32 " as leader, which must not clear the vote.",

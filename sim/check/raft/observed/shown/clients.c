@@ -8,7 +8,8 @@
 
 #include "sim/check/deferred.h"
 
-enum { CONFIRMED_READS_MIN = 2 }; /* A heartbeat may coincide with one read by chance. */
+/* A heartbeat may coincide with a request by chance, so one request shows no habit. */
+enum { CONFIRMED_READS_MIN = 2, PROMPTED_WRITES_MIN = 3 };
 
 static uint32_t listed_count(const struct check_shown_write *write)
 {
@@ -53,12 +54,14 @@ static bool can_follow(const struct rules_member *member, const struct check_sho
 
 /* --- writes --- */
 
-/* A leader that answers early does so for most writes, while a wrong count follows a reply, and is seldom noticed. */
+/* A leader that answers early does so for most writes, and waits for no follower. A wrong count always follows a reply. */
 static enum check_shown_rule rule_of_reply(struct check_rules *rules, const struct rules_term *term,
                                            uint32_t from_moment)
 {
     const struct shown_run *run = rules->shown;
-    if (term->shown->reply_moment > from_moment && run->committed_reply_count > run->early_reply_count) {
+    bool is_rare = run->committed_reply_count > run->early_reply_count;
+    bool always_waits = run->unprompted_reply_count == 0 && run->prompted_reply_count >= PROMPTED_WRITES_MIN;
+    if (term->shown->reply_moment > from_moment && (is_rare || always_waits)) {
         return CHECK_RULE_TOO_FEW_COPIES;
     }
     return CHECK_RULE_EARLY_REPLY;
@@ -75,7 +78,8 @@ void check_shown_requested(struct check_rules *rules, struct check_shown_write *
     }
 }
 
-/* The value may travel in a form that is not recognised. But then some entry must have been committed since the request. */
+/* The value may travel in a form that is not recognised. But then some entry must have been committed since the request, so
+ * the breach is only certain without one. */
 static void check_uncarried_write(struct check_rules *rules, const struct rules_member *member,
                                   const struct check_shown_write *write)
 {
@@ -91,17 +95,19 @@ static void check_uncarried_write(struct check_rules *rules, const struct rules_
     if (write->log_before.term == term->number) {
         has_quorum &= rules_count_stored(member->cluster, term, write->log_before.index + 1).is_quorum;
     }
-    if (has_quorum) {
-        return;
-    }
 
-    rules->shown->early_reply_count++;
+    rules->shown->early_reply_count += !has_quorum;
     struct check_breach *breach =
         shown_breach(rules, member, rule_of_reply(rules, term, write->first_moment), term->number);
-    shown_say(breach,
-              "m%" PRIu32 ", leader of term %" PRIu64 ", acknowledged the write of %s before any message had "
-              "carried it, and before a majority had acknowledged any entry since the request.",
+    breach->is_certain = !has_quorum;
+    shown_say(breach, "m%" PRIu32 ", leader of term %" PRIu64 ", acknowledged the write of %s before ",
               member->number, term->number, write->value);
+    if (has_quorum) {
+        shown_say(breach, "that value had been seen in any message.");
+    } else {
+        shown_say(breach, "any message had carried it, and before a majority had acknowledged any entry "
+                          "since the request.");
+    }
     if (term->shown->reply_moment > write->first_moment) {
         shown_say(breach, " Either it answers before it commits, or it counts copies wrongly.");
     }
@@ -160,8 +166,11 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
         return;
     }
 
-    bool has_other = is_replaced && rules_has(member->cluster, member->cluster->committed,
-                                              rules_entry_at(member->cluster, own->tip, entry.index));
+    /* A snapshot removes entries without a replacement, so what the member has acknowledged since counts too. */
+    const struct shown_image *image = shown_image_now(own);
+    struct rules_place other = rules_entry_at(member->cluster, own->tip, entry.index);
+    bool has_accepted = is_replaced || rules_has(member->cluster, image->log, other);
+    bool has_other = has_accepted && rules_has(member->cluster, member->cluster->committed, other);
     if (!has_other) {
         struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_UNCOMMITTED_APPLIED,
                                                    rules_max(own->heard_term, entry.term));
@@ -185,10 +194,13 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
     shown_say(breach,
               "m%" PRIu32 " acknowledged the write of %s, %s, although it had accepted one of term %" PRIu64
               " at that index. Either it answers by the index alone, or it has kept the old entry.",
-              member->number, write->value, shown_entry(rules, entry).text,
-              rules_entry_at(member->cluster, own->tip, entry.index).term);
+              member->number, write->value, shown_entry(rules, entry).text, other.term);
     shown_cite(breach, &write->carriers[slot]);
-    shown_cite_exchange(breach, &replacement->exchange);
+    if (is_replaced) {
+        shown_cite_exchange(breach, &replacement->exchange);
+    } else {
+        shown_cite(breach, &image->log_proof);
+    }
 }
 
 /* Returns the slot of the last entry that the member has logged itself, or CHECK_WRITE_ENTRIES_MAX. */
@@ -218,6 +230,12 @@ void check_shown_wrote(struct check_rules *rules, const struct check_shown_call 
     rules->shown->call = call;
     rules->shown->write = write;
     check_examined(rules->check, CHECK_COMMIT);
+    if (led && shown_member(rules, call->member)->status.term == led->number) {
+        bool is_prompted = led->shown->reply_moment > call->began.moment;
+        rules->shown->prompted_reply_count += is_prompted;
+        rules->shown->unprompted_reply_count += !is_prompted;
+    }
+
     if (write->entry_count == 0) {
         check_uncarried_write(rules, member, write);
     } else if (slot < CHECK_WRITE_ENTRIES_MAX && !shown_is_committed(member->cluster, write)) {
@@ -254,7 +272,7 @@ static void check_follower_read(struct check_rules *rules, const struct rules_me
                                 const struct check_shown_call *call)
 {
     const struct shown_member *own = shown_member(rules, member->number);
-    if (own->follower_moment == 0 || own->follower_moment > call->began.moment ||
+    if (own->unelected_moment == 0 || own->unelected_moment > call->began.moment ||
         own->asking_moment > call->began.moment) {
         return;
     }
@@ -374,7 +392,7 @@ static void check_leader_read(struct check_rules *rules, const struct rules_memb
 {
     const struct shown_member *own = shown_member(rules, member->number);
     struct rules_term *term = shown_led_term(rules, member);
-    bool has_followed = own->follower_moment != 0 && own->follower_moment < call->began.moment;
+    bool has_followed = own->unelected_moment != 0 && own->unelected_moment < call->began.moment;
     if (!term || own->heard_term > term->number || own->campaign_term > term->number || has_followed ||
         term->shown->is_contested) {
         return;

@@ -132,6 +132,19 @@ static const struct check_breach *find_of_witness(const struct search *search)
     return NULL;
 }
 
+/* Any breach that concerns the missed write, even one that a correct server might seem to commit. */
+static const struct check_breach *find_of_missed_write(const struct search *search)
+{
+    const struct check_shown_write *missed = search->failure->missed;
+    for (uint32_t slot = 0; missed && slot < search->run->breach_count; slot++) {
+        const struct check_breach *breach = search->run->breaches[slot];
+        if (breach->write == missed->id && is_in_time(search, breach)) {
+            return breach;
+        }
+    }
+    return NULL;
+}
+
 /* A leader can only lack the writes beyond its commit index, and a new one only those of earlier terms. */
 static bool may_have_missed(const struct check_breach *breach, const struct check_shown_write *write)
 {
@@ -194,7 +207,10 @@ static const struct check_breach *choose_for_reads(const struct search *search, 
     }
 
     *is_sure = false;
-    return related;
+    if (related) {
+        return related;
+    }
+    return find_of_missed_write(search);
 }
 
 static const struct check_breach *find_reported(const struct shown_run *run,

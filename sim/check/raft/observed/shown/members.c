@@ -242,7 +242,7 @@ void check_shown_started(struct check_rules *rules, uint32_t number, const struc
         own->lossy_incarnation = own->incarnation;
     }
     own->started = own->timer = check_shown_stamp(rules, number, start->clock_ns);
-    own->follower_moment = own->started.moment;
+    own->unelected_moment = own->started.moment;
     shown_image_restart(rules, own);
 }
 

@@ -20,16 +20,19 @@ static void set_role(struct shown_member *member, const struct check_sighting *m
         return;
     }
 
+    /* A further request for a vote of the same term may leave after the member has won. */
+    bool is_unelected = role == RAFT_FOLLOWER || term > status->term;
+    if (role == RAFT_LEADER) {
+        member->unelected_moment = 0;
+    } else if (is_unelected && member->unelected_moment == 0) {
+        member->unelected_moment = message->sent.moment;
+    }
+
     if (leader != 0 || term > status->term || role != RAFT_FOLLOWER) {
         status->leader = leader;
     }
     status->role = role;
     status->term = term;
-    if (role != RAFT_FOLLOWER) {
-        member->follower_moment = 0;
-    } else if (member->follower_moment == 0) {
-        member->follower_moment = message->sent.moment;
-    }
 }
 
 /* --- candidates and voters --- */
@@ -453,6 +456,10 @@ static void see_reply(struct check_rules *rules, struct rules_member *member,
         see_rejection(rules, member, reply);
     }
 
+    if (reply->own.term != 0 && reply->own.term < own->status.term) {
+        own->old_term_reply = reply->own;
+    }
+
     /* Any other term in a refusal may be the request's own, repeated. */
     if (reply->own.outcome == CHECK_SHOWN_REFUSED && reply->own.term > reply->request.term) {
         shown_image_add_term(rules, &reply->own, reply->own.term, false);
@@ -493,7 +500,7 @@ void check_shown_sent(struct check_rules *rules, struct check_shown_message *mes
     if (shown_may_acknowledge(own)) {
         credit(rules, member, message);
     }
-    if (own->kind < CHECK_SHOWN_PRE_VOTE_REPLY) {
+    if (own->kind <= CHECK_SHOWN_SNAPSHOT || own->kind == CHECK_SHOWN_APPEND) {
         shown->asking_moment = own->sent.moment;
     }
     if (own->kind >= CHECK_SHOWN_SNAPSHOT) {

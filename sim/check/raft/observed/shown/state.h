@@ -145,10 +145,11 @@ struct shown_member {
 
     /* Of this incarnation. */
     struct check_shown_status status;
-    uint32_t follower_moment; /* Since which it has only followed; 0 if it does not. */
+    uint32_t unelected_moment;            /* Since which it cannot have led; 0 if it may lead. */
+    struct check_sighting old_term_reply; /* Its last reply with a lower term than it had shown. */
     uint64_t queried; /* The members that an unknown message of it has reached since it last began to lead, */
     uint64_t may_have_voted; /* and those of them that have sent it one, or an uncertain vote, since. */
-    uint32_t asking_moment;  /* When it has last sent anything but a reply of Raft. */
+    uint32_t asking_moment;  /* When it has last sent anything but a reply of Raft or a request for a vote. */
     raft_term campaign_term; /* The highest. */
     raft_term led_term;      /* Likewise. */
     raft_term heard_term;    /* The highest of the appends that have arrived. */
@@ -183,9 +184,11 @@ struct shown_run {
     uint32_t rule_counts[CHECK_RULE_COUNT];
     const char *excuse; /* The first that has relaxed a rule, or NULL. */
     bool has_stopped;
-    uint64_t committed_reply_count; /* Of writes that were committed when their clients had the replies, */
-    uint64_t early_reply_count;     /* and of the others. */
-    bool has_repeated_election;     /* A candidate has gone on to the next term. */
+    uint64_t committed_reply_count;  /* Of writes that were committed when their clients had the replies, */
+    uint64_t early_reply_count;      /* and of the others. */
+    uint64_t prompted_reply_count;   /* Of a leader's writes during which a follower's reply arrived, */
+    uint64_t unprompted_reply_count; /* and of its others. */
+    bool has_repeated_election;      /* A candidate has gone on to the next term. */
 };
 
 static inline uint64_t shown_bit(uint32_t member)
