@@ -380,8 +380,8 @@ struct check_clients {
 
     uint64_t final_stamp; /* When the final reads began; UINT64_MAX before. */
     uint64_t final_ns;
-    uint64_t final_members; /* Those that have answered them. */
-    uint64_t final_sampled; /* Those that were last asked for only one of several keys. */
+    uint64_t final_members;    /* Those that have answered them. */
+    uint64_t final_sampled;    /* Those that were last asked for only one of several keys. */
     uint64_t final_performers; /* Those that have answered such a read themselves, and did not pass it on. */
     uint64_t final_learners;
     uint64_t final_paging; /* Those that have yet to return their last page. */

@@ -22,6 +22,8 @@
 #include "sim/linux/process/computation.h"
 #include "sim/linux/process/holds.h"
 
+#include <assert.h>
+
 enum {
     BURST_NS = 50000,
     WORKING_BURST_NS = 200000, /* If computation takes time, this holds about as many calls. */
@@ -181,6 +183,7 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
             scheduler->current = thread;
         }
     }
+    assert(scheduler->current);
     scheduler->slice_calls = slice.calls;
     if (count == 1 && scheduler->load.is_high && scheduler->current->process->has_go_monitor) {
         /* It would mostly be chosen again. */
