@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # What has changed since the last release, for the linters and CI's sample of tests.
-last_release=d355a759
+last_release=c4e764a7
 
 # changed_files [COMMIT]: also those that are not committed. Prints nothing without the history.
 # A file that has only moved, or whose includes have, is unchanged.
