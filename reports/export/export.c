@@ -4,6 +4,7 @@
 #include "reports/export/export_forms.h"
 #include "reports/export/sequence.h"
 #include "sim/base/affixes.h"
+#include "sim/base/environment.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/check/utf8.h"
@@ -44,6 +45,7 @@ bool report_export_knows(const char *path)
 
 void report_export_quoted(struct base_bytes text, FILE *out)
 {
+    char *masked = sim_environment_hide(&text, SIM_HIDE_LONG);
     fputc('"', out);
     for (size_t at = 0; at < text.size;) {
         unsigned byte = text.data[at];
@@ -59,6 +61,7 @@ void report_export_quoted(struct base_bytes text, FILE *out)
         at += size > 0 ? size : 1;
     }
     fputc('"', out);
+    free(masked);
 }
 
 static void take(void *context, const struct sim_event *event)

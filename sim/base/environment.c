@@ -14,8 +14,9 @@
 enum {
     PIN_DIGITS = 12,
     LONG_BYTES_MIN = 6,
-    CUT_BYTES_MIN = 10,  /* The start of a value counts from this size on where a message may have cut it, */
-    START_BYTES_MIN = 32 /* and from this size on anywhere. */
+    ELIDED_BYTES_MIN = 4, /* The start of a value counts from this size on before an ellipsis, */
+    CUT_BYTES_MIN = 10,   /* from this size on where a message may have cut it silently, */
+    START_BYTES_MIN = 32  /* and from this size on anywhere. */
 };
 
 /* A value, or one of its encodings, such as base64. A text may spell each of its bytes in several ways. */
@@ -126,8 +127,12 @@ static size_t match_size(const struct form *form, struct base_bytes text, size_t
     if (spelled.value_size < form->size) {
         size_t cut =
             end + sim_spelling_unfinished_size((struct base_bytes){text.data + end, text.size - end});
-        bool is_cut =
-            cut == text.size || is_at(text, cut, "\"") || is_at(text, cut, "…") || is_at(text, cut, "...");
+        bool is_elided =
+            is_at(text, cut, "…") || is_at(text, cut, "...") || (hiding == SIM_HIDE_HEAD && cut == text.size);
+        if (is_elided && spelled.value_size >= ELIDED_BYTES_MIN) {
+            return spelled.text_size;
+        }
+        bool is_cut = cut == text.size || is_at(text, cut, "\"");
         return spelled.value_size >= (is_cut ? CUT_BYTES_MIN : START_BYTES_MIN) ? spelled.text_size : 0;
     }
     bool is_word = (at == 0 || !isalnum(text.data[at - 1])) && (end == text.size || !isalnum(text.data[end]));

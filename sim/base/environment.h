@@ -26,7 +26,8 @@ bool sim_environment_is_used(void);
 
 enum sim_hiding {
     SIM_HIDE_LONG, /* Values of 6 bytes or more. A program prints shorter ones, such as "1" or "error", by chance. */
-    SIM_HIDE_ALL /* Also the others, as whole words: for text into which Faultline itself has put values. */
+    SIM_HIDE_HEAD, /* The same, in the first bytes of a longer text, which end without an ellipsis. */
+    SIM_HIDE_ALL   /* Also the others, as whole words: for text into which Faultline itself has put values. */
 };
 
 /* Returns the filtered text with a zero byte after it, which the caller frees; or NULL if it has no value. `text` is

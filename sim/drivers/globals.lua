@@ -45,6 +45,7 @@ function api.secret(name)
   for _, encode in ipairs { api.base64.encode, api.hex } do
     native.add_secret_form(name, encode(shared.secrets[name]))
   end
+  native.add_secret_form(name, api.hex(shared.secrets[name]):upper())
   for offset = 0, 2 do native.add_secret_form(name, inner_base64(shared.secrets[name], offset)) end
   return shared.secrets[name]
 end

@@ -3,6 +3,7 @@
 
 #include "core/kv/kv.h"
 #include "core/wire/auth.h"
+#include "sim/base/environment.h"
 #include "sim/base/private_values.h"
 #include "sim/base/text.h"
 #include "sim/check/utf8.h"
@@ -10,16 +11,18 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { KEY_MAX = 40, VALUE_MAX = 24, QUOTED_MAX = 64, JSON_MAX = 130 };
 
-/* Quote user bytes, escaping embedded quotation marks. */
+/* Quote user bytes, escaping embedded quotation marks. A secret is masked first, because the cut may divide it. */
 static void put_quoted(struct sim_text *line, struct base_bytes bytes, size_t max)
 {
     char text[QUOTED_MAX];
     size_t at = 0;
     size_t shown = 0;
+    char *masked = sim_environment_hide(&bytes, SIM_HIDE_LONG);
     sim_text_add(line, "\"");
     while (at < bytes.size && shown < max) {
         size_t step = check_utf8_size(bytes.data + at, bytes.size - at);
@@ -36,6 +39,7 @@ static void put_quoted(struct sim_text *line, struct base_bytes bytes, size_t ma
         shown++;
     }
     sim_text_add(line, "%s\"", at < bytes.size ? "…" : "");
+    free(masked);
 }
 
 void sim_quoted_text(struct base_bytes bytes, char out[SIM_CALL_TEXT])

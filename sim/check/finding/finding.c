@@ -211,7 +211,11 @@ void check_finding_hide_environment(struct check_finding *finding)
     }
     for (uint32_t slot = 0; slot < finding->operand_count; slot++) {
         struct base_bytes *bytes = &finding->operands[slot].bytes;
-        char *hidden = sim_environment_hide(bytes, SIM_HIDE_LONG);
+        enum sim_hiding hiding = SIM_HIDE_LONG;
+        if (finding->operands[slot].kind == CHECK_OPERAND_VALUE) {
+            hiding = SIM_HIDE_HEAD;
+        }
+        char *hidden = sim_environment_hide(bytes, hiding);
         if (hidden) {
             bytes->data = memcpy(allocate_text(finding, bytes->size), hidden, bytes->size);
             free(hidden);

@@ -50,4 +50,15 @@ for PEER_TOKEN in yellow faultline 123456 '"value"'; do
     plays 0 '1 held' 'cli = c:client { endpoints = c[1] }; expect(cli:put("k", "a yellow 1234567"))
       expect(cli:get("k") == "a yellow 1234567")'
 done
+
+test_case "a secret in a value is masked wherever a report cuts the value"
+PEER_TOKEN=Kq7ZrWx93abcdef0123456789ABCDEFG
+for padding in '' 1234567890 12345678901234567890; do
+    value=$padding$(echo $PEER_TOKEN | sed 's/./&" .. "/g') # The script's own text does not have it.
+    plays 1 violated "cli = c:client { endpoints = c[1] }; expect(cli:put('k', \"$value\")); c:isolate(c[3])
+      expect(cli:put('k', 'purple')); c:client { endpoints = c[3] }:get('k')" --json cut.json
+    cp out console
+    gives 1 PEER_TOKEN replay last -v --export cut.edn --export cut.mmd --html cut.html --perfetto cut.trace.json
+    for file in console out cut.*; do lacks Kq7Z "$file"; done
+done
 finish
