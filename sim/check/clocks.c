@@ -23,8 +23,9 @@ struct check_clocks {
     struct period *periods; /* By time. The end of a freeze begins one in the future. */
     uint32_t period_count, period_capacity;
 
-    uint64_t has_led;   /* Members that may have led, as bits, */
-    uint64_t is_leader; /* and those that were last seen as leaders. */
+    uint64_t has_led;                        /* Members that may have led, as bits, */
+    uint64_t is_leader;                      /* and those that were last seen as leaders. */
+    uint64_t led_since_ns[RAFT_MEMBERS_MAX]; /* Its last time as leader. */
     uint64_t led_until_ns[RAFT_MEMBERS_MAX];
 };
 
@@ -186,6 +187,9 @@ void check_clocks_see_role(struct check *check, uint64_t now, uint32_t member, b
     struct check_clocks *clocks = check->clocks;
     const uint64_t bit = bit_of(member);
     if (is_leader) {
+        if (!(clocks->is_leader & bit)) {
+            clocks->led_since_ns[member - 1] = now;
+        }
         clocks->has_led |= bit;
         clocks->is_leader |= bit;
         clocks->led_until_ns[member - 1] = LEADS_NOW;
@@ -202,6 +206,7 @@ void check_clocks_see_start(struct check *check, uint32_t member)
 {
     if (!check_observes(check, CHECK_SEES_RAFT_STATE)) {
         check->clocks->has_led |= bit_of(member);
+        check->clocks->led_since_ns[member - 1] = UINT64_MAX;
         check->clocks->led_until_ns[member - 1] = LEADS_NOW;
     }
 }
@@ -227,7 +232,57 @@ static uint64_t leaders_since(const struct check *check, uint64_t from_ns)
 struct check_countdown check_leaders_countdown(const struct check *check, uint64_t from_ns,
                                                uint64_t duration_ns)
 {
-    return (struct check_countdown){from_ns, duration_ns, leaders_since(check, from_ns)};
+    struct check_countdown countdown = {.from_ns = from_ns,
+                                        .duration_ns = duration_ns,
+                                        .members = leaders_since(check, from_ns)};
+    if (countdown.members == UINT64_MAX) {
+        return countdown;
+    }
+
+    for (uint64_t rest = countdown.members; rest != 0; rest &= rest - 1) {
+        int slot = __builtin_ctzll(rest);
+        if (check->clocks->led_until_ns[slot] != LEADS_NOW) {
+            countdown.deposed |= UINT64_C(1) << slot;
+        }
+    }
+    return countdown;
+}
+
+/* Those that were seen as leaders at that time. */
+static uint64_t leaders_at(const struct check_clocks *clocks, uint64_t time_ns)
+{
+    uint64_t leaders = 0;
+    for (uint64_t rest = clocks->has_led; rest != 0; rest &= rest - 1) {
+        int slot = __builtin_ctzll(rest);
+        if (clocks->led_since_ns[slot] <= time_ns && time_ns <= clocks->led_until_ns[slot]) {
+            leaders |= UINT64_C(1) << slot;
+        }
+    }
+    return leaders;
+}
+
+/* What the slowest of these clocks lost while it counted the last `duration_ns` before `end_ns`. */
+static uint64_t loss_before(const struct check *check, uint64_t members, uint64_t end_ns,
+                            uint64_t duration_ns)
+{
+    const struct check_clocks *clocks = check->clocks;
+    wide_ns left = (wide_ns)duration_ns * TRUE_RATE_PPM;
+    wide_ns lost = 0;
+
+    for (uint32_t count = count_begun(clocks, end_ns); count > 0 && left > 0; count--) {
+        const struct period *period = &clocks->periods[count - 1];
+        uint64_t rate = rate_ppm(check, period, members, SLOWEST);
+        wide_ns length_ns = end_ns - period->from_ns;
+        if (length_ns * rate >= left) {
+            length_ns = left / rate;
+            left = 0;
+        } else {
+            left -= length_ns * rate;
+        }
+        lost += length_ns * (TRUE_RATE_PPM - rate);
+        end_ns = period->from_ns;
+    }
+    return (uint64_t)(lost / TRUE_RATE_PPM);
 }
 
 struct check_countdown check_lease_countdown(const struct check *check, uint64_t from_ns, uint64_t ttl_ns)
@@ -240,6 +295,15 @@ struct check_countdown check_lease_countdown(const struct check *check, uint64_t
 
     /* Without fencing, an isolated leader renews for up to 2E, while its successor already counts. */
     uint64_t head_start_ns = 2 * check->extremes.election_ns;
+    uint64_t rivals = leaders_at(check->clocks, from_ns);
+    uint64_t former = rivals & countdown.deposed;
+    if (former == 0) {
+        former = rivals;
+    }
+    if ((rivals & (rivals - 1)) != 0) {
+        countdown.overstay_ns = loss_before(check, former, from_ns, head_start_ns);
+    }
+
     if (head_start_ns > from_ns) {
         head_start_ns = from_ns;
     }
@@ -251,9 +315,27 @@ struct check_countdown check_lease_countdown(const struct check *check, uint64_t
 void check_countdown_include(struct check_countdown *countdown, uint32_t member)
 {
     countdown->members |= bit_of(member);
+    countdown->deposed &= ~bit_of(member);
 }
 
 /* --- ends --- */
+
+/* Takes out the leaders that have stepped down by `time_ns`. Returns when the next one does, or UINT64_MAX. */
+static uint64_t drop_deposed(const struct check_clocks *clocks, struct check_countdown *countdown,
+                             uint64_t time_ns)
+{
+    uint64_t next_ns = UINT64_MAX;
+    for (uint64_t rest = countdown->deposed & countdown->members; rest != 0; rest &= rest - 1) {
+        int slot = __builtin_ctzll(rest);
+        uint64_t until_ns = clocks->led_until_ns[slot];
+        if (until_ns <= time_ns) {
+            countdown->members &= ~(UINT64_C(1) << slot);
+        } else if (until_ns < next_ns) {
+            next_ns = until_ns;
+        }
+    }
+    return next_ns;
+}
 
 static uint64_t end_at_pace(const struct check *check, struct check_countdown countdown, enum pace pace)
 {
@@ -261,20 +343,23 @@ static uint64_t end_at_pace(const struct check *check, struct check_countdown co
     uint64_t time_ns = countdown.from_ns;
     wide_ns left = (wide_ns)countdown.duration_ns * TRUE_RATE_PPM; /* In millionths of a nanosecond. */
 
-    for (uint32_t next = count_begun(clocks, time_ns); left > 0; next++) {
+    while (left > 0) {
+        uint32_t next = count_begun(clocks, time_ns);
         const struct period *period = NULL;
         if (next > 0) {
             period = &clocks->periods[next - 1];
         }
+        uint64_t change_ns = drop_deposed(clocks, &countdown, time_ns);
+        if (next < clocks->period_count && clocks->periods[next].from_ns < change_ns) {
+            change_ns = clocks->periods[next].from_ns;
+        }
         uint64_t rate = rate_ppm(check, period, countdown.members, pace);
 
-        if (next < clocks->period_count) {
-            wide_ns passed = (wide_ns)(clocks->periods[next].from_ns - time_ns) * rate;
-            if (passed < left) {
-                left -= passed;
-                time_ns = clocks->periods[next].from_ns;
-                continue;
-            }
+        wide_ns passed = (wide_ns)(change_ns - time_ns) * rate;
+        if (change_ns != UINT64_MAX && passed < left) {
+            left -= passed;
+            time_ns = change_ns;
+            continue;
         }
 
         assert(rate > 0); /* Every freeze ends. */
@@ -304,7 +389,10 @@ uint64_t check_countdown_earliest_end(const struct check *check, struct check_co
 
     uint64_t end_ns = end_at_pace(check, countdown, FASTEST);
     assert(end_ns <= true_end(countdown));
-    return end_ns;
+    if (end_ns - countdown.from_ns < countdown.overstay_ns) {
+        return countdown.from_ns;
+    }
+    return end_ns - countdown.overstay_ns;
 }
 
 uint64_t check_countdown_latest_end(const struct check *check, struct check_countdown countdown)
@@ -337,6 +425,12 @@ bool check_countdown_must_run(struct check *check, uint64_t checkers, enum check
         return true;
     }
 
+    if (at_ns < end_at_pace(check, countdown, FASTEST)) {
+        check_limit(
+            check, CHECK_LIMIT_EVIDENCE, checkers,
+            "a deposed leader with a slow clock renewed a lease; it may be short by what that clock lost");
+        return false;
+    }
     check_limit(check, CHECK_LIMIT_EVIDENCE, checkers,
                 "%s ran on a fast clock; it may be short by what that clock gained meanwhile",
                 timed_names[timed]);

@@ -2,8 +2,8 @@
  *
  * The simulation reports each change of a clock's rate, so a margin lasts exactly as long as its cause. A countdown
  * may pass from one member to another, as a lease does between leaders. At each instant it therefore runs as fast as
- * the fastest of their clocks at most, and as slowly as the slowest at least. True time is always among them: a
- * slow clock never shortens a duration, and no checker demands that it lengthen one. */
+ * the fastest of their clocks at most, and as slowly as the slowest at least. A leader's clock stops counting when it
+ * steps down. True time is always among them, so no checker demands that a slow clock lengthen a duration. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_CLOCKS_H
 #define SIM_CHECK_CLOCKS_H
@@ -28,6 +28,8 @@ struct check_countdown {
     uint64_t from_ns;     /* True time. */
     uint64_t duration_ns; /* On their clocks. */
     uint64_t members;     /* As bits, from member 1. */
+    uint64_t deposed;     /* Those of them that have stepped down, and count only until then. */
+    uint64_t overstay_ns; /* A deposed leader went on for this much longer, because its clock was slow. */
 };
 
 /* The countdown of the members that may have led since `from_ns`. */

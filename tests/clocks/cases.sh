@@ -26,8 +26,28 @@ on_core() {
     gives 0 '1 planted, 1 detected' run script.lua --checks +client --plant early-expiry
     lacks exempted
 
+    test_case "a slow leader that is cut off renews for longer, which is an exemption"
+    write_script "local old = c:await_leader() local lease = c:client { endpoints = old, timeout = 0.3 }:grant(10)
+      old:clock { drift = -0.7 } c:isolate(old) for _ = 1, 30 do lease:keepalive() sleep(0.2) end
+      old:clock { drift = 0 } sleep(12)" 'cluster = { lease_fencing = false },'
+    gives 0 'lease exempted: a deposed leader with a slow clock' run script.lua --seeds 5 --jobs 1
+
+    test_case "a frozen clock delays a follower's timeouts"
+    write_script "c:await_healthy() local m = c:followers()[1] local cli = c:client { endpoints = m, timeout = 60 }
+      cli:put('a', 'b') m:clock { freeze = 6 } c:leader():power_off() sleep(0.5) cli:put('k', 'v') sleep(5)"
+    gives 0 '1 held' run script.lua --seeds 3 --jobs 1
+
+    test_case "a holder's allowance for drift is an exemption, but a greater drift is not"
+    lock='c:await_healthy() local a = c:client() for _, m in ipairs(c:members()) do m:clock { drift = 0 } end
+      a:clock { drift = param("drift", 0) } a:lock("l", { lease = a:grant(10) }) c:client():lock("l")'
+    write_script "$lock" 'clock = { drift = 0.1 },'
+    gives 0 'lock exempted: a lock.s holder allows' run script.lua --param drift=-0.15
+    gives 1 'two holders' run script.lua --param drift=-0.4
+    gives 0 '1 held' run script.lua
+    lacks exempted
+
     test_case "checkpoints"
-    gives 0 '7 held' run "$here/leases.lua" --jobs 1
+    gives 0 '9 held' run "$here/leases.lua" --jobs 1
 
     test_case "first_timeout"
     write_script "$restart" 'cluster = { tick = 1*ms },'

@@ -101,3 +101,26 @@ case("a forced survivor has a checkpoint in its snapshot, and misses the renewal
   c:force_new_cluster(survivor)
   sleep(60*s)
 end, { snapshot_entries = 5 })
+
+for _, is_renewed in ipairs { false, true } do
+  local event = is_renewed and "renewal" or "checkpoint"
+  case("a restore lacks the " .. event .. " that a forced restart had inherited", function(c)
+    local m = c:leader()
+    local cli = c:client { endpoints = m }
+    local lease = assert(cli:grant(340))
+    sleep(is_renewed and 310*s or 100*s)
+    local backup = assert(c:backup(m))
+    if is_renewed then expect(lease:keepalive()) else sleep(210*s) end
+    for _ = 1, 20 do cli:delete("absent") end -- These entries cause a snapshot, but the restore loses no write.
+    sleep(2*s)
+    power_off(c)
+    c:force_new_cluster(m)
+    sleep(5*s)
+    power_off(c)
+    cli = c:client { endpoints = c:restore(backup) }
+    for _ = 1, 120 do
+      cli:put("k", "w")
+      sleep(1*s)
+    end
+  end, { snapshot_entries = 5 })
+end

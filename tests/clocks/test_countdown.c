@@ -94,7 +94,9 @@ Test(check_clocks, bounds_are_those_of_the_fastest_and_slowest_handover)
         }
 
         /* A little less than has passed is over by then, and a little more is not. */
-        struct check_countdown countdown = {from * MS, most_ns - ROUNDING_NS, members};
+        struct check_countdown countdown = {.from_ns = from * MS,
+                                            .duration_ns = most_ns - ROUNDING_NS,
+                                            .members = members};
         cr_assert_leq(check_countdown_earliest_end(history.check, countdown), to * MS, "round %d", round);
         countdown.duration_ns = most_ns + ROUNDING_NS;
         cr_assert_gt(check_countdown_earliest_end(history.check, countdown), to * MS, "round %d", round);
@@ -116,8 +118,10 @@ Test(check_clocks, a_fault_that_has_ended_leaves_no_margin)
         uint32_t true_from = draw(&state, STEPS);
         draw_history(&history, &state, true_from);
 
-        const struct check_countdown countdown = {true_from * MS + draw(&state, 2), draw(&state, 1000) * MS,
-                                                  UINT64_MAX};
+        uint64_t from_ns = true_from * MS + draw(&state, 2);
+        const struct check_countdown countdown = {.from_ns = from_ns,
+                                                  .duration_ns = draw(&state, 1000) * MS,
+                                                  .members = UINT64_MAX};
         uint64_t end_ns = countdown.from_ns + countdown.duration_ns;
         cr_assert_eq(check_countdown_earliest_end(history.check, countdown), end_ns, "round %d", round);
         cr_assert_eq(check_countdown_latest_end(history.check, countdown), end_ns, "round %d", round);
@@ -136,8 +140,8 @@ Test(check_clocks, only_a_margin_that_decides_is_an_exemption)
 {
     struct check *check = new_check(0, false);
     const uint64_t lease = CHECK_BIT(LEASE);
-    const struct check_countdown fast = {0, 100 * MS, 1};
-    const struct check_countdown slow = {0, 100 * MS, 2};
+    const struct check_countdown fast = {.duration_ns = 100 * MS, .members = 1};
+    const struct check_countdown slow = {.duration_ns = 100 * MS, .members = 2};
     check_clocks_set(check, 0, 1, 1000000, 0);
     check_clocks_set(check, 0, 2, -500000, 0);
 
@@ -167,6 +171,46 @@ Test(check_clocks, only_leaders_count)
     cr_assert_eq(check_leaders_countdown(check, 10 * MS, MS).members, 3);
     cr_assert_eq(check_leaders_countdown(check, 10 * MS + 1, MS).members, 2);
     check_free(check);
+}
+
+Test(check_clocks, a_deposed_leader_counts_only_until_it_steps_down)
+{
+    struct check *check = new_check(0, false);
+    check_clocks_see_role(check, 0, 1, true);
+    check_clocks_set(check, 0, 1, 1000000, 0);
+    check_clocks_see_role(check, 10 * MS, 1, false);
+
+    struct check_countdown countdown = check_leaders_countdown(check, 0, 100 * MS);
+    cr_assert_eq(check_countdown_earliest_end(check, countdown), 90 * MS);
+    check_countdown_include(&countdown, 1);
+    cr_assert_eq(check_countdown_earliest_end(check, countdown), 50 * MS);
+    check_free(check);
+}
+
+Test(check_clocks, a_slow_leader_shortens_only_a_lease_that_it_renews_beside_its_successor)
+{
+    enum { BESIDE, BEFORE_SUCCESSOR, SLOW_LONG_AGO, FENCED, STORIES };
+    for (int story = 0; story < STORIES; story++) {
+        struct check *check = new_check(0, story != FENCED);
+        check_clocks_see_role(check, 0, 1, true);
+        check_clocks_set(check, 0, 1, -500000, 0);
+        if (story == SLOW_LONG_AGO) {
+            check_clocks_set(check, 80 * MS, 1, 0, 0);
+        }
+        check_clocks_see_role(check, 100 * MS + (story == BEFORE_SUCCESSOR), 2, true);
+        check_clocks_see_role(check, 110 * MS, 1, false);
+
+        /* Two election timeouts of 10 ms took 40 ms. */
+        uint64_t end_ns = 150 * MS;
+        if (story == BESIDE) {
+            end_ns -= 20 * MS;
+        }
+        const struct check_countdown lease = check_lease_countdown(check, 100 * MS, 50 * MS);
+        cr_assert(check_countdown_must_run(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE, lease, end_ns - 1));
+        cr_assert(!check_countdown_must_run(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE, lease, end_ns));
+        cr_assert_eq(count_exemptions(check), story == BESIDE, "story %d", story);
+        check_free(check);
+    }
 }
 
 Test(check_clocks, a_server_may_lead_until_it_shows_another_role)

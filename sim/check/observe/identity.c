@@ -80,6 +80,15 @@ static struct check_cluster *cluster_before(const struct check *check, const str
     return NULL;
 }
 
+/* A forced cluster keeps its parent's id and indexes, but not the history of its leases. */
+static const struct check_cluster *writer_of(const struct check_cluster *cluster, raft_index index)
+{
+    while (cluster->parent && cluster->forced_term != 0 && index <= cluster->inherited) {
+        cluster = cluster->parent;
+    }
+    return cluster;
+}
+
 void check_restored(struct check *check, uint64_t now, uint32_t number, const struct check_restored *restored)
 {
     check_last_pass(check);
@@ -97,7 +106,8 @@ void check_restored(struct check *check, uint64_t now, uint32_t number, const st
     cluster->store.compacted = restored->revision + restored->bump; /* An upper bound. */
     if (cluster->parent) {
         check_store_adopt(&cluster->store, &cluster->parent->store, restored);
-        check_lease_adopt(&cluster->lease, &cluster->parent->lease, restored->index, now);
+        check_lease_adopt(&cluster->lease, &writer_of(cluster->parent, restored->index)->lease,
+                          restored->index, now);
     }
 }
 

@@ -218,11 +218,16 @@ static void revoked(struct check *check, uint64_t now, struct check_member *memb
     }
     if (is_early(check, record, promise_of(record), now) ||
         is_early(check, record, extension_of(lease, record), now)) {
+        /* A deposed leader may have renewed it later than the primary. */
+        uint64_t renewed_ns = record->renewed_ns;
+        if (renewed_ns < record->promised_ns) {
+            renewed_ns = record->promised_ns;
+        }
         check_found(check, cluster, CHECK_LEASE, now, member->number,
                     "lease ended early: lease %" PRIx64
                     " was revoked at %s, expected it to last until %s (renewed at %s, TTL %" PRId64 " s)",
                     (uint64_t)id, check_seconds(check, now), check_seconds(check, bound),
-                    check_seconds(check, record->renewed_ns), record->ttl_s);
+                    check_seconds(check, renewed_ns), record->ttl_s);
     }
 }
 

@@ -37,21 +37,31 @@ static bool is_trusted(const struct sim_hold *hold)
 }
 
 /* Beliefs matter when somebody else is given a lock: those that are over end then. */
-static void end_stale(struct sim_world *world)
+static void end_stale(const struct sim_hold *new_hold)
 {
+    struct sim_world *world = new_hold->world;
     struct sim_hold *next = NULL;
     for (struct sim_hold *hold = world->holds; hold; hold = next) {
         next = hold->next;
-        if (!is_trusted(hold)) {
-            sim_hold_end(hold);
+        if (is_trusted(hold)) {
+            continue;
         }
+
+        bool is_rival = hold->client != new_hold->client && base_bytes_equal(hold->name, new_hold->name);
+        if (is_rival && is_believed(hold) && is_believed(new_hold)) {
+            check_limit(
+                world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(LOCK),
+                "a lock's holder allows for the scenario's drift of clocks, so it trusts its lease for less "
+                "than its TTL");
+        }
+        sim_hold_end(hold);
     }
 }
 
 bool sim_hold_begin(struct sim_hold *hold, int64_t revision)
 {
     struct sim_world *world = hold->world;
-    end_stale(world);
+    end_stale(hold);
     hold->is_over = !is_believed(hold);
     if (hold->is_over) {
         return false;

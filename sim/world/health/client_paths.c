@@ -31,8 +31,10 @@ static bool is_link_fast(const struct sim_machine *from, const struct sim_machin
 static bool is_open(const struct sim_machine *client, const struct sim_machine *member, uint64_t since_ns)
 {
     const struct sim_world *world = client->world;
-    return member->is_alive && client->disturbed_ns < since_ns && member->disturbed_ns < since_ns &&
-           world->disturbed_ns < since_ns && is_link_fast(member, client) && is_link_fast(client, member);
+    bool has_stood_still = member->clock.frozen_until_ns > since_ns;
+    return member->is_alive && !has_stood_still && client->disturbed_ns < since_ns &&
+           member->disturbed_ns < since_ns && world->disturbed_ns < since_ns &&
+           is_link_fast(member, client) && is_link_fast(client, member);
 }
 
 /* A client that cancels a watch must notify its member. */

@@ -60,7 +60,8 @@ bool sim_reach_is_sound(const struct sim_machine *machine)
 static bool is_undisturbed(const struct sim_machine *machine)
 {
     int64_t drift_ppm = machine->clock.drift_ppm;
-    return machine->disturbed_ns <= machine->world->now_ns && drift_ppm <= DRIFT_PPM &&
+    bool is_frozen = machine->clock.frozen_until_ns > machine->world->now_ns;
+    return machine->disturbed_ns <= machine->world->now_ns && !is_frozen && drift_ppm <= DRIFT_PPM &&
            drift_ppm >= -DRIFT_PPM;
 }
 
