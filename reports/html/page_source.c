@@ -80,11 +80,15 @@ json_t *report_page_source(const struct report_run *run)
     const char *colon = finding && finding->location ? strrchr(finding->location, ':') : NULL;
     const struct campaign_event *statement = find_marked(run, CAMPAIGN_ROW_STATEMENT);
     long failing = statement ? (long)statement->line : 0;
+    (void)snprintf(path, sizeof path, "%s", run->scenario->file);
     if (colon && finding->checker == CHECK_EXPECT) {
-        (void)snprintf(path, sizeof path, "%.*s", (int)(colon - finding->location), finding->location);
-        failing = strtol(colon + 1, NULL, 10);
-    } else {
-        (void)snprintf(path, sizeof path, "%s", run->scenario->file);
+        /* The rows of the script's view have lines of the scenario's own file, also if a module has failed. */
+        int size = (int)(colon - finding->location);
+        bool is_own = strncmp(path, finding->location, (size_t)size) == 0 && path[size] == '\0';
+        if (is_own || !statement) {
+            (void)snprintf(path, sizeof path, "%.*s", size, finding->location);
+            failing = strtol(colon + 1, NULL, 10);
+        }
     }
     char *text = read_script(path);
     if (!text) {

@@ -11,6 +11,7 @@
 #include "sim/check/plan.h"
 #include "sim/check/raft/observed/rules.h"
 #include "sim/check/raft/peer_traffic.h"
+#include "sim/check/service/broken_promise.h"
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
 #include "sim/check/verdict.h"
@@ -343,16 +344,36 @@ static bool may_be_loss(const struct check *check, const struct check_cluster *c
            cluster->is_damaged;
 }
 
-void check_found(struct check *check, struct check_cluster *cluster, enum check_judge judge, uint64_t now,
-                 uint32_t machine, const char *format, ...)
+/* Returns false if the run does not report this checker's finding. */
+static bool admit_finding(const struct check *check, struct check_cluster *cluster, enum check_judge judge)
 {
     if (may_be_loss(check, cluster, judge)) {
         if (cluster) {
             cluster->is_damaged = true;
         }
+        return false;
+    }
+    return is_heard(check, judge);
+}
+
+void check_report_broken_promise(struct check *check, struct check_cluster *cluster,
+                                 struct check_finding *take_finding)
+{
+    if (!admit_finding(check, cluster, take_finding->checker)) {
+        check_finding_free(take_finding);
         return;
     }
-    if (!is_heard(check, judge)) {
+
+    char loss[sizeof check->violation.sentence] = "";
+    check_loss_tell(check, cluster, take_finding->checker, loss, sizeof loss);
+    take_finding->detail = check_finding_text(take_finding, "%s%s", take_finding->detail, loss);
+    check_report(check, take_finding);
+}
+
+void check_found(struct check *check, struct check_cluster *cluster, enum check_judge judge, uint64_t now,
+                 uint32_t machine, const char *format, ...)
+{
+    if (!admit_finding(check, cluster, judge)) {
         return;
     }
     struct check_violation violation = {.judge = judge, .time_ns = now, .machine = machine};

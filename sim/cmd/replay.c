@@ -21,6 +21,7 @@
 #include "sim/campaign/timeline/assembly.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/script/print.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/watchdog.h"
@@ -550,7 +551,7 @@ static struct overview run_for_verdict(struct replay *replay, const struct campa
     }
     replay->is_inspected = true;
     run(replay, unit, NULL, outcome);
-    if (!replay->is_loud && outcome->verdict == SCRIPT_HELD) {
+    if (!replay->is_loud && outcome->verdict != SCRIPT_INAPPLICABLE && !has_violation(outcome)) {
         overview = run_keeping_events(replay, unit, &shown);
     }
     script_outcome_release(&shown);
@@ -594,6 +595,10 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         if (has_violation(&outcome) || campaign_is_hang(failure) || cmd_inspect_is_pending()) {
             replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
+        } else if (campaign_rows_are_view(overview.events, overview.count)) { /* As after a script error. */
+            failure->events = overview.events;
+            failure->event_count = overview.count;
+            overview = (struct overview){0};
         }
         bool is_last = cmd_last_adopt(
             &(struct cmd_failure){.plan = &replay->plan.options, .tally = &tally, .failure = failure});

@@ -164,6 +164,11 @@ static void put_request(struct sim_text *line, const struct wire_request *reques
         [WIRE_DEFRAGMENT] = "defragment",
     };
     const char *verb = verbs[request->kind];
+    if (request->kind == WIRE_ALARM && request->alarm == WIRE_ALARM_LIST) {
+        verb = "list alarms";
+    } else if (request->kind == WIRE_ALARM && request->alarm == WIRE_ALARM_CLEAR) {
+        verb = "clear alarms";
+    }
     sim_text_add(line, "%s", verb ? verb : wire_request_text(request->kind));
     if (request->kind == WIRE_WATCH_CREATE) {
         sim_text_add(line, " ");
@@ -267,17 +272,37 @@ void sim_call_name(const struct wire_request *request, uint64_t call, char text[
     }
 }
 
+/* The request's text has only the branch for success. */
+static void put_branch(struct sim_text *line, const struct kv_txn *txn, bool has_held)
+{
+    if (has_held) {
+        sim_text_add(line, ", comparison held");
+        return;
+    }
+
+    sim_text_add(line, ", comparison failed");
+    const struct kv_op *write = first_write(txn->failure, txn->failure_count);
+    if (write) {
+        sim_text_add(line, ", so ");
+        put_operation(line, write);
+    }
+}
+
 /* Describe the result of a read, a comparison or a grant. */
 static void put_found(struct sim_text *line, const struct wire_request *request,
                       const struct wire_response *response)
 {
     const struct kv_result *result = &response->result;
     bool is_plain = request->kind == WIRE_KV && request->op.kind != KV_TXN;
-    if (response->lease != 0 && request->kind != WIRE_BACKUP) {
+    if (request->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0) {
+        sim_text_add(line, ", not found");
+    } else if (request->kind == WIRE_LEASE_TIME_TO_LIVE || request->kind == WIRE_LEASE_KEEPALIVE) {
+        sim_text_add(line, ", %" PRId64 " s left", response->ttl_s);
+    } else if (response->lease != 0 && request->kind != WIRE_BACKUP) {
         sim_text_add(line, ", lease %" PRIx64, (uint64_t)response->lease);
     } else if (request->kind == WIRE_KV && !is_plain && request->op.txn &&
                request->op.txn->compare_count > 0) {
-        sim_text_add(line, ", comparison %s", result->succeeded ? "held" : "failed");
+        put_branch(line, request->op.txn, result->succeeded);
     } else if (is_plain && request->op.kind == KV_DELETE_RANGE) {
         sim_text_add(line, ", %" PRId64 " deleted", result->count);
     } else if (is_plain && request->op.kind == KV_RANGE && result->record_count > 0) {

@@ -367,7 +367,8 @@ static void put_sentence(struct line *line, const struct view *view, const char 
     while (*(at = put_part(line, view, at, "[", &ignored)) == '[') {
         at = put_choice(line, view, at);
     }
-    if (view->text.size > 0 && !strstr(sentence, "{text}")) {
+    bool is_said = base_bytes_equal(view->text, base_bytes_of(sentence));
+    if (view->text.size > 0 && !is_said && !strstr(sentence, "{text}")) {
         put_text(line, ": ");
         put_bytes(line, view->text);
     }

@@ -112,6 +112,11 @@ types 2 '^7$' 'here' wrong.lua
 types 3 '^not judged: a spawned task' 'spawn(function() while true do sleep(1*s) end end)'
 types 0 '^held: ' '#c' "$here/../../scenarios/swarm/basics.lua" --seed 1
 
+test_case "a function of the prompt has only its own rows"
+types 0 'put "p" = "1" ← ok' 'local function probe() c:client():put("p", "1") end
+probe()'
+lacks 'end }'
+
 test_case "files as people save them"
 printf '\357\273\277local a = 1\r\n\r\nif a then\r\n  a = 2\r\nend\r\na' >typed
 gives 0 '^2$' replay -i <typed

@@ -52,6 +52,49 @@ runs 1 '^history: ' 'local old = c:await_leader()
   reader:get("color")' 'cluster = { read = "lease" },'
 has '^> .* 6  reader:get("color")$'
 has '^> .* get "color" ← ok, "red"'
+has '^> .* put "color" = "blue" ← ok'
+
+test_case "a witness has its rows among the requests of a load"
+runs 1 '^history: stale result' 'local old = c:await_leader()
+  c:load { clients = 3, rate = 60, pinned = true, keys = 2, timeout = 500*ms }
+  sleep(1*s) c:isolate(old) old:stall { timer = 10*s } sleep(6*s)' 'cluster = { read = "lease" },'
+is "marked replies" 2 "$(grep -c '^> .* ← ok' out)"
+
+test_case "a poll shows each of its few values"
+runs 1 'get "mode" ← ok, "b"' 'c:await_healthy() local cli = c:client()
+  spawn(function() for _, mode in ipairs { "a", "b", "a" } do c:client():put("mode", mode) sleep(1*s) end end)
+  for _ = 1, 30 do cli:get("mode") sleep(100*ms) end
+  expect(false)'
+[ "$(grep -c 'get "mode" ← ' out)" -le 6 ] || fail "the poll is not folded"
+
+test_case "rows name what a request did, and where"
+runs 1 'comparison failed, so delete "x"' 'c:await_healthy() local cli = c:client { endpoints = c[2] }
+  cli:txn { compare = { { "a", "version", "=", 5 } }, success = { { "put", "t", "1" } }, failure = { { "delete", "x" } } }
+  cli:grant(5*s):ttl()
+  c[3]:defrag()
+  c:remove_member(c[1])
+  local watch = cli:watch("k")
+  c[3]:stop()
+  expect(watch:next { within = 1*s })'
+has 'get TTL of lease [0-9a-f]* ← ok, 4 s left'
+has 'defragment ← ok, .* from m3$'
+has 'remove a member (m1) ← '
+has 'watch "k" ← ok, from m2$'
+has 'watch 1 of c2'
+lacks 'stopped: stopped'
+
+test_case "a replay shows the script up to an error, and a run that is not judged"
+echo 'scenario "x" { run = function(c) c:await_healthy() c[1]:crash()
+  c[2]:crash() c[2]:wipe() c[1]:wipe() if not param("fine", false) then error "no" end end }' >wrong.lua
+gives 2 '  2  c\[2\]:crash()' replay wrong.lua --seed 1
+gives 3 '  2  c\[2\]:crash()' replay wrong.lua --seed 1 --param fine=true
+
+test_case "a page has the scenario's own lines if a module has failed"
+echo 'return function() expect(false) end' >failing.lua
+printf 'local fail = require "failing"\nscenario "x" { run = function(c)\n  sleep(1)\n  fail()\nend }\n' >caller.lua
+gives 1 failing.lua:1 replay caller.lua --seed 1 --html caller.html
+has '"file": *"caller.lua"' caller.html
+has '"failing": *4' caller.html
 
 test_case "the final checks have rows if they fail"
 runs 1 '^progress: ' 'c:await_healthy()

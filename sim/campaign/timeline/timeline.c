@@ -272,6 +272,11 @@ static void describe_call(struct campaign_kept *row, const struct sim_recorder *
     row->content =
         sim_bulk_hash(sim_bulk_hash(answer->member_id, base_bytes_of(request)), base_bytes_of(timeless));
     row->sent_ns = row->event.time_ns - recorder->took_ns;
+
+    row->found = sim_bulk_hash(0, base_bytes_of(request));
+    if (is_kv && answer->result.record_count > 0) {
+        row->found = sim_bulk_hash(row->found, answer->result.records[0].value);
+    }
 }
 
 /* A fuzzer has no view, but an assertion may be about its request. */
@@ -281,6 +286,13 @@ static bool is_of_script(const struct campaign_story *timeline, const struct sim
         recorder->cause.kind == SIM_CAUSE_DIRECT || recorder->cause.kind == SIM_CAUSE_INDIRECT;
     return is_requested &&
            (recorder->cause.step != 0 || (timeline->judge == CHECK_EXPECT && !timeline->has_held));
+}
+
+/* On a core, only these requests name the member that answered. */
+static bool depends_on_member(const struct wire_request *request)
+{
+    bool is_read = request->kind == WIRE_KV && request->op.kind == KV_RANGE;
+    return is_read || request->kind == WIRE_DEFRAGMENT || request->kind == WIRE_STATUS;
 }
 
 static bool is_anomaly(enum check_judge checker)
@@ -314,9 +326,7 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     }
     sim_call_text(recorder->asked, call);
     sim_answer_text(recorder->asked, recorder->answer, event->fields[2] != 0, recorder->took_ns, answer);
-    if (timeline->has_log) {
-        campaign_call_add_target(timeline, recorder->asked, call, sizeof call);
-    }
+    campaign_call_add_target(timeline, recorder->asked, call, sizeof call);
     (void)snprintf(text, sizeof text, "%s ← %s", call, answer);
     size_t source_at = strlen(text);
     campaign_call_add_recipient(timeline, event, text, sizeof text);
@@ -325,7 +335,7 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
         suspicion = campaign_call_suspicion(&timeline->subject, recorder->asked, recorder->answer,
                                             event->fields[2] != 0) |
                     campaign_call_add_source(timeline, event, text, sizeof text);
-    } else if (recorder->asked->kind == WIRE_KV && recorder->asked->op.kind == KV_RANGE) {
+    } else if (depends_on_member(recorder->asked)) {
         (void)campaign_call_add_source(timeline, event, text, sizeof text);
     }
     if (is_witnessed) {

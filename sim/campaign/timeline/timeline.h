@@ -41,8 +41,8 @@ struct campaign_kept {
     bool is_landmark; /* It is evidence, however much has happened since. */
     enum campaign_bearing bearing;
     struct sim_cause cause;
-    uint64_t sent_ns;        /* Of a call; */
-    uint64_t shape, content; /* see script/items.h. */
+    uint64_t sent_ns;               /* Of a call; */
+    uint64_t shape, content, found; /* see script/items.h. */
 };
 
 struct campaign_story {

@@ -2,8 +2,10 @@
 #include "sim/check/service/history.h"
 
 #include "sim/check/consistency.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/ledger.h"
 #include "sim/check/service/answer.h"
+#include "sim/check/service/broken_promise.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -85,6 +87,7 @@ void check_history_invoke(struct check *check, uint64_t now, uint64_t call,
     if (cluster) {
         begun.cluster = cluster->slot;
         begun.floor = cluster->history.floor;
+        begun.floor_reply = cluster->history.floor_reply;
         begun.newest = cluster->store.revision;
         begun.membership = cluster->history.membership;
         begun.lease = check_lease_promise(cluster, request);
@@ -245,6 +248,31 @@ static void judge_serial(struct check *check, uint64_t now, uint32_t client, con
     }
 }
 
+static void add_reply(struct check_finding *finding, struct check_telling reply, int64_t revision)
+{
+    check_finding_witness(finding,
+                          (struct check_witness){.client = reply.client,
+                                                 .sent_ns = reply.sent_ns,
+                                                 .returned_ns = reply.returned_ns,
+                                                 .outcome = CHECK_TXN_OK,
+                                                 .text = check_finding_text(finding,
+                                                                            "a reply with revision %" PRId64,
+                                                                            revision)});
+}
+
+static void report_stale(struct check *check, struct check_cluster *cluster, const struct check_call *call,
+                         const char *action, struct check_telling reply, int64_t revision)
+{
+    struct check_finding *finding = check_finding_new(CHECK_HISTORY, reply.returned_ns, reply.client, NULL);
+    finding->detail = check_finding_text(finding,
+                                         "stale result: client %" PRIu32 "'s %s returned revision %" PRId64
+                                         ", but revision %" PRId64 " had been seen before it was called",
+                                         check_client_number(reply.client), action, revision, call->floor);
+    add_reply(finding, reply, revision);
+    add_reply(finding, call->floor_reply, call->floor);
+    check_report_broken_promise(check, cluster, finding);
+}
+
 /* Bounds of an answer's revision by what happened before its call and until now. */
 static bool bounds_hold(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
                         const struct wire_request *request, const struct wire_response *response,
@@ -265,10 +293,8 @@ static bool bounds_hold(struct check *check, uint64_t now, uint32_t client, cons
     }
     bool is_ordered = request->kind == WIRE_KV || request->kind == WIRE_COMPACT;
     if (is_ordered && call->cluster == cluster->slot && revision < call->floor) {
-        check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "stale result: client %" PRIu32 "'s %s returned revision %" PRId64
-                    ", but revision %" PRId64 " had been seen before it was called",
-                    check_client_number(client), verb(request), revision, call->floor);
+        report_stale(check, cluster, call, verb(request),
+                     (struct check_telling){client, call->invoke_ns, now}, revision);
         return false;
     }
     return true;
@@ -443,5 +469,6 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
     cluster->history.serial_ns = now;
     if (cluster->history.floor < response->revision) {
         cluster->history.floor = response->revision;
+        cluster->history.floor_reply = (struct check_telling){client, call.invoke_ns, now};
     }
 }

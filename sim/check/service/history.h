@@ -14,6 +14,12 @@ struct check_cluster;
 struct check_member;
 
 /* A call under way. */
+/* The reply that first had the newest revision. */
+struct check_telling {
+    uint32_t client;
+    uint64_t sent_ns, returned_ns;
+};
+
 struct check_call {
     uint64_t number;
     uint64_t invoke_ns;
@@ -24,6 +30,7 @@ struct check_call {
     struct check_promise lease; /* What was promised of the lease it names. */
     uint32_t cluster;           /* Slot of the cluster that floor and newest are about. */
     bool is_write;
+    struct check_telling floor_reply;
 };
 
 /* Calls of one content: how many were asked for and may still take effect, and
@@ -51,6 +58,7 @@ struct check_history {
     int64_t acknowledged; /* Newest that a write was acknowledged with. */
     uint64_t serial_ns;
     raft_index membership; /* The last change of the members that any client was told of. */
+    struct check_telling floor_reply;
 };
 
 void check_calls_release(struct check_calls *calls);

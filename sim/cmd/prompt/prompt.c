@@ -354,7 +354,8 @@ static int conclude(const struct prompt *prompt, const struct script_outcome *ou
         return status_of(outcome);
     }
     if (script_stopped_early(outcome)) {
-        printf("not judged: a spawned task was still running after %d s, so the final checks have not run\n",
+        printf("not judged: a spawned task was still running after %d s, so the final checks have not run.\n"
+               "A saved scenario would wait for it until the time limit, so give its loop an end.\n",
                SCRIPT_PROMPT_FINISH_S);
         return CMD_UNJUDGED;
     }

@@ -67,11 +67,31 @@ static bool has_begun(struct script_run *run, struct script_wait *wait)
     return watch->is_over || sim_client_watch_has_begun(run->world, watch->client, watch->number);
 }
 
+static void log_beginning(const struct watch *watch)
+{
+    struct script_run *run = watch->run;
+    if (!run->lines || watch->is_over) {
+        return;
+    }
+
+    char text[SIM_CALL_TEXT];
+    sim_call_text(&watch->request, text);
+    uint32_t member = script_line_log_sender(run->lines, watch->client);
+    if (!sim_client_watch_has_begun(run->world, watch->client, watch->number)) {
+        script_line_log_reply(run->lines, true, "%s ← no member has answered yet", text);
+    } else if (member != 0) {
+        script_line_log_reply(run->lines, false, "%s ← ok, from m%u", text, (unsigned)member);
+    }
+}
+
 /* The client, and the watch. */
 static int end_begin(lua_State *lua, int status, lua_KContext context)
 {
-    (void)status;
     (void)context;
+    if (status == LUA_YIELD) {
+        const struct watch_object *object = script_object_at(lua, 2, &script_watch_class);
+        log_beginning(object->watch);
+    }
     lua_pushvalue(lua, 2);
     return 1;
 }
@@ -281,7 +301,7 @@ static void print_watch(const void *object, char out[64])
 {
     const struct watch_object *watch = object;
     (void)snprintf(out, 64, "watch %llu of c%u", (unsigned long long)watch->watch->number,
-                   (unsigned)watch->watch->client);
+                   (unsigned)sim_client_number(watch->watch->client));
 }
 
 void script_watch_open(lua_State *lua)

@@ -54,6 +54,7 @@ struct script_line_log {
 
     struct sim_cause lenders[SIM_NUMBER_MAX + 1]; /* For whom each client makes its own requests. */
     uint64_t last_error_ns;                       /* Of the script's requests. */
+    struct sim_reply_source last_received;        /* By any client. */
 };
 
 /* --- steps --- */
@@ -302,6 +303,11 @@ static void take_event(void *context, const struct sim_event *event)
     } else if (is_script_running(log)) {
         cause = act(log);
     }
+    if (event->kind == SIM_EVENT_RECEIVE_STREAM && event->machine > SIM_MEMBERS_MAX) {
+        log->last_received = (struct sim_reply_source){.time_ns = event->time_ns,
+                                                       .client = event->machine,
+                                                       .member = (uint32_t)event->fields[0]};
+    }
 
     /* A built-in function notes its figures and phases, which would crowd out the script's own notes. */
     if (event->kind == SIM_EVENT_NOTE && event->machine == 0 && cause.step != 0 && locate(log).is_built_in) {
@@ -316,6 +322,15 @@ static void take_event(void *context, const struct sim_event *event)
 }
 
 /* --- the script's calls --- */
+
+uint32_t script_line_log_sender(const struct script_line_log *log, sim_machine_number client)
+{
+    if (log && log->last_received.client == client &&
+        log->last_received.time_ns == sim_world_now(log->run->world)) {
+        return log->last_received.member;
+    }
+    return 0;
+}
 
 void script_line_log_act(struct script_line_log *log)
 {

@@ -34,6 +34,9 @@ void script_line_log_reply(struct script_line_log *log, bool is_error, const cha
 /* A call returns an error. That gets a step unless an event has just shown it. */
 void script_line_log_error(struct script_line_log *log, const char *call, const char *code);
 
+/* The member from which the client has received a message at this instant, or 0. */
+uint32_t script_line_log_sender(const struct script_line_log *log, sim_machine_number client);
+
 void script_line_log_end(struct script_line_log *log);
 
 uint32_t script_line_log_step_count(const struct script_line_log *log);

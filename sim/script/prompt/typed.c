@@ -198,7 +198,9 @@ static void make_chunk(lua_State *lua, const struct script_tree *tree, size_t fr
 
     const struct capture capture = {tree, from};
     const struct script_insertions more = {place_capture, &capture};
-    append(chunk, typed->is_expression ? "return " : "");
+    if (typed->is_expression) { /* A tail call would take the statement off the stack. */
+        append(chunk, "local frame__ <close> = nil return ");
+    }
     if (!script_instrument_with(tree, from, typed->is_expression ? NULL : &more, chunk)) {
         memcpy(base_buffer_extend(chunk, tree->text.size - from), tree->text.data + from,
                tree->text.size - from);

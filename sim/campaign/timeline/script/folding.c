@@ -1,6 +1,7 @@
 /* Items of one statement and shape form a series, such as the successful puts of one line. Faults and changes cut a
  * series into groups. The last item of a group stands for the others, so that a poll shows the reply that ended it. A
- * series also shows its first item, unless that equals the last. */
+ * series also shows its first item, unless that equals the last. A poll whose value changes only a few times has a group
+ * for each value. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/script/folding.h"
 
@@ -71,13 +72,39 @@ static void fold_group(const struct member *group, uint32_t count, bool begins_s
     }
 }
 
+static uint32_t end_of_value(const struct member *group, uint32_t first, uint32_t count)
+{
+    uint32_t end = first + 1;
+    while (end < count && group[end].item->found == group[first].item->found) {
+        end++;
+    }
+    return end;
+}
+
+static void fold_values(const struct member *group, uint32_t count, bool begins_series, uint32_t series_count)
+{
+    uint32_t value_count = 0;
+    for (uint32_t first = 0; first < count; first = end_of_value(group, first, count)) {
+        value_count++;
+    }
+    if (value_count > WHOLE_MAX || value_count == count) {
+        fold_group(group, count, begins_series, series_count);
+        return;
+    }
+
+    for (uint32_t first = 0, end = 0; first < count; first = end) {
+        end = end_of_value(group, first, count);
+        fold_group(group + first, end - first, begins_series && first == 0, series_count);
+    }
+}
+
 static void fold_series(const struct member *series, uint32_t count)
 {
     for (uint32_t first = 0, end = 0; first < count; first = end) {
         while (end < count && series[end].segment == series[first].segment) {
             end++;
         }
-        fold_group(series + first, end - first, first == 0, count);
+        fold_values(series + first, end - first, first == 0, count);
     }
 }
 

@@ -80,6 +80,7 @@ static void classify(struct campaign_item *item, const struct campaign_kept *kep
     if (kind == SIM_EVENT_RETURN) {
         item->shape = kept->shape;
         item->content = kept->content;
+        item->found = kept->found;
     } else if (kind == SIM_EVENT_NOTE) {
         item->shape = shape_of_note(kept);
         item->remainder = CAMPAIGN_REMAINS_VALUES;
@@ -389,6 +390,13 @@ static const struct campaign_kept *find_wrong_reply(const struct campaign_story 
     return stored;
 }
 
+/* A load has one row, but a checker may object to one of its replies. */
+static bool is_violating_reply(const struct campaign_story *timeline, const struct campaign_kept *kept)
+{
+    return timeline->judge != CHECK_EXPECT && kept->event.kind == SIM_EVENT_RETURN &&
+           kept->event.time_ns == timeline->until_ns && kept->cause.kind == SIM_CAUSE_WORKLOAD;
+}
+
 void campaign_items_collect(struct campaign_items *items, const struct campaign_story *timeline,
                             struct campaign_story_place start)
 {
@@ -397,7 +405,8 @@ void campaign_items_collect(struct campaign_items *items, const struct campaign_
     const struct campaign_kept *wrong_reply = find_wrong_reply(timeline);
     for (const struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count;
          kept++) {
-        if (!campaign_is_effect(kept) || campaign_is_event_of_link(kept->event.kind)) {
+        bool is_shown = campaign_is_effect(kept) || is_violating_reply(timeline, kept);
+        if (!is_shown || campaign_is_event_of_link(kept->event.kind)) {
             continue;
         }
 

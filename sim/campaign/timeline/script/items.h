@@ -30,6 +30,7 @@ struct campaign_item {
     enum campaign_item_remainder remainder;
     char machines[CAMPAIGN_NAME_MAX];
     uint64_t shape;   /* Equal for items that may be folded, */
+    uint64_t found;   /* this for equal requests that have found the same value, */
     uint64_t content; /* and this for those that differ only in time. */
 
     /* The results of folding. */
