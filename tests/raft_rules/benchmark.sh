@@ -43,6 +43,31 @@ gives 1 '^cause: m. answered the read of "key" from its own copy: it did not lea
     run candidate.lua --server driver.lua --server-args 'rpc follower_reads'
 has 'sends RequestVote(term'
 
+test_case "a deposed leader's read has a cause, even if its successor's message has arrived meanwhile"
+echo 'scenario "resumed" { seeds = 1, run = function(c)
+  local leader = c:await_leader()
+  local reader = c:client { endpoints = leader, timeout = 10*s }
+  expect(reader:put("first", unique_value()))
+  expect(reader:get("first"))
+  local others = c:followers()
+  leader:pause()
+  for _, other in ipairs(others) do c:hold(other, leader) end
+  sleep(2*s)
+  expect(c:client { endpoints = others }:put("key", unique_value()))
+  spawn(function() reader:get("key") end)
+  sleep(20*ms)
+  c:hold(leader, reader)
+  leader:resume()
+  sleep(20*ms)
+  for _, other in ipairs(others) do c:release(other, leader) end
+  sleep(300*ms)
+  c:release(leader, reader)
+  sleep(200*ms)
+end }' >resumed.lua
+gives 1 '^cause: m. led term 1, and answered the read of "key".* Either it does not confirm' \
+    run resumed.lua --server driver.lua --server-args 'rpc read_without_quorum'
+has '^rule:  before answering a read, have a majority confirm'
+
 test_case "a lost write that no message carried is a possible cause, even if other entries were committed meanwhile"
 echo 'scenario "uncarried" { seeds = 1, run = function(c)
   local leader = c:await_leader()

@@ -387,21 +387,61 @@ static void check_early_read(struct check_rules *rules, const struct rules_membe
     shown_cite(breach, &term->shown->latest);
 }
 
+/* A later leader's append has reached the member, which may have handled it before or after the read. */
+static void explain_superseded_read(struct check_rules *rules, const struct rules_member *member,
+                                    const struct rules_term *term, const struct check_shown_call *call)
+{
+    const struct shown_member *own = shown_member(rules, member->number);
+    bool may_have_forwarded =
+        own->asking_moment > call->began.moment && own->asking_moment != term->shown->latest.sent.moment;
+    /* A server that has confirmed all other reads may pass them through its log, and have applied a wrong entry. */
+    bool has_follower_reads = rules->shown->rule_counts[CHECK_RULE_FOLLOWER_READ] > 0;
+    bool may_log_reads = !has_follower_reads && rules->shown->unconfirmed_read_count == 0;
+    if (may_have_forwarded || may_log_reads) {
+        return;
+    }
+
+    enum check_shown_rule rule = CHECK_RULE_UNCONFIRMED_READ;
+    if (has_follower_reads) {
+        rule = CHECK_RULE_FOLLOWER_READ;
+    }
+
+    const struct rules_term *newest = member->cluster->shown->newest;
+    struct check_breach *breach = shown_breach(rules, member, rule, term->number);
+    breach->index = term->shown->commit;
+    shown_say(breach,
+              "m%" PRIu32 " led term %" PRIu64
+              ", and answered the read of %s, although no majority had accepted a "
+              "heartbeat that it sent after the request. m%" PRIu64 " has led term %" PRIu64 " since %s. "
+              "Either it does not confirm its leadership, or it answers as a follower.",
+              member->number, term->number, call->key, newest->leader, newest->number,
+              shown_time(newest->shown->first.sent.time_ns).text);
+    shown_cite(breach, &term->shown->latest);
+    shown_cite(breach, &newest->shown->first);
+}
+
 static void check_leader_read(struct check_rules *rules, const struct rules_member *member,
                               const struct check_shown_call *call)
 {
     const struct shown_member *own = shown_member(rules, member->number);
     struct rules_term *term = shown_led_term(rules, member);
     bool has_followed = own->unelected_moment != 0 && own->unelected_moment < call->began.moment;
-    if (!term || own->heard_term > term->number || own->campaign_term > term->number || has_followed ||
-        term->shown->is_contested) {
+    if (!term || own->campaign_term > term->number || has_followed || term->shown->is_contested) {
         return;
     }
 
     struct rules_question question = {term, RULES_CONFIRMED, call->began.moment, rules_leader_log(term),
                                       term->floor};
+    bool is_confirmed = rules_count(member->cluster, question).is_quorum;
+    if (own->heard_term > term->number) {
+        if (!is_confirmed) {
+            explain_superseded_read(rules, member, term, call);
+        }
+        return;
+    }
+
     check_early_read(rules, member, term, call);
-    if (rules_count(member->cluster, question).is_quorum) {
+    if (is_confirmed) {
         rules->shown->confirmed_read_count++;
     } else if (member->cluster->shown->newest->number > term->number) {
         explain_deposed_read(rules, member, term, call);
