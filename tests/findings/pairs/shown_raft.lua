@@ -206,6 +206,16 @@ case("commit index without a source…m1 begins to lead term 2 with entry 2 of t
   append(1, 3, 2, { 1, 1 }, 2, 2)
 end)
 
+case("commit index without a source…m1 begins to lead term 2 with entry 2 of term 1 as committed", function()
+  local message = append(1, 2, 1, { 1, 1 }, 1)
+  if unless("a majority had acknowledged it") then accept(message) end
+  restart(1)
+  elect(1, 2, { 1, 1 }, { 3 })
+  -- The first message follows the leader's own entry, so it does not show which entry is committed.
+  answer(arrive(append(1, 3, 2, { 1, 1, 2 }, 3, 2)), "refused")
+  append(1, 3, 2, { 1, 1, 2 }, 1, 2)
+end)
+
 case("reply before the commit…acknowledged the write of \"value\", entry 2 of term 1, with 1 of 3 copies", function()
   local request, carrier = write(1, function() return append(1, 2, 1, { 1, 1 }, 1) end)
   if unless("a follower has acknowledged it") then accept(carrier) end

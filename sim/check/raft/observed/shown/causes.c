@@ -291,8 +291,8 @@ void shown_explain_commit(struct check_rules *rules, const struct rules_member *
         return;
     }
 
-    /* A new leader has had no reply to count, unless it remembers those of a term that it has led before. */
-    if (term->shown->reply_moment == 0 && entry.term < term->number && own->led_term != term->number) {
+    /* A new leader has had no reply to count. The entry's term may only be known from a later append than its first. */
+    if (entry.term < term->number && term->shown->first.commit >= entry.index) {
         struct check_breach *breach = shown_breach(rules, member, CHECK_RULE_COMMIT_INVENTED, term->number);
         shown_say(breach,
                   "m%" PRIu32 " begins to lead term %" PRIu64
@@ -300,6 +300,7 @@ void shown_explain_commit(struct check_rules *rules, const struct rules_member *
                   "anything beyond index %" PRId64 ".",
                   member->number, term->number, shown_entry(rules, entry).text,
                   shown_index(rules, member->cluster->committed.index));
+        shown_cite(breach, &term->shown->first);
         if (own->incarnation > 1 && own->status.commit == 0) {
             shown_say(breach, " No leader had told it a commit index since its restart.");
             breach->restart_after_ns = breach->restart_before_ns = own->started.time_ns;
