@@ -10,6 +10,7 @@ trusting   has no timeout until a reply begins    gapped     reads the key, and 
 regapped   does so only after it has lost a watch  skipping   applies only the first event of each reply
 orphaned   stops watching after a deletion        resigned   prints its line without the store after an error
 rotating   takes the members in turn              stale      polls the members in turn for their own copies
+limping    keeps its backoff after an error
 
 These are sound: polling does that with linearizable reads, caching prints its line even after an error, pausing sleeps at
 random, and bursting works in bursts. spinning is weary, and has a second process that polls the clock.
@@ -20,7 +21,7 @@ from time import monotonic, sleep
 ROLE, FLAW, TTL = sys.argv[1], (sys.argv[2:] or [""])[0], int((sys.argv[3:] or [5])[0])
 KEY = binascii.b2a_base64(b"/services/api/1" if ROLE == "register" else b"/config", newline=False).decode()
 hosts = [url[7:].split(":")[0] for url in os.environ["HOSTS"].split(",")][:1 if FLAW == "first" else None]
-errors, replies, lease, revision, failed_requests = 0, 0, None, 0, 0
+errors, replies, lease, revision, failed_requests, has_failed = 0, 0, None, 0, 0, False
 
 
 def read_lines(link):
@@ -139,6 +140,8 @@ def work():
     for _ in range(random.randint(5, 15) if FLAW == "bursting" else 1):
         ask("kv/range", key=KEY)
         print("done", flush=True)
+    if FLAW == "limping" and has_failed:
+        sleep(1)
     if FLAW == "rotating":
         hosts.append(hosts.pop(0))
     if FLAW == "bursting" or (FLAW == "pausing" and random.random() < 0.1):
@@ -157,7 +160,7 @@ while True:
         globals()[ROLE]()
     except (OSError, ValueError):
         hosts.append(hosts.pop(0))
-        errors += 1
+        errors, has_failed = errors + 1, True
         if (FLAW in ("weary", "spinning") and errors == 10) or (FLAW == "hasty" and replies == 0):
             sleep(1e6)
     sleep(1)

@@ -232,7 +232,8 @@ function verdict.require_share(run, demand)
   if not store.serves(run) then native.give_up("the store itself stopped serving") end
   if share.rate_of(sample) > 0 then return judge_loss(run, demand, sample, latency) end
   verdict.note_share(run, 0)
-  return verdict.report(run, verdict.timeout(run, demand.rule, "its last work since " .. demand.cause))
+  local finding = verdict.timeout(run, demand.rule, "its last work since " .. demand.cause)
+  return verdict.report(run, finding)
 end
 
 return verdict

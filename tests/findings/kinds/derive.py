@@ -21,7 +21,7 @@ TABLES = {
     "sim/drivers/": (r"sim/drivers/.*\.lua", {r"(native\.violate|  report_flaw)\(": 0}),
     "sim/script/audit/": (r"sim/script/audit/.*\.lua", {r":fail\(": 1, r" fail\(": 0, r"\brule = ": 0}),
     "sim/script/kubernetes/": (r"sim/script/kubernetes/.*\.lua", {r"native\.report\(": 1}),
-    "sim/script/lock_check/": (r"sim/script/lock_check/.*\.lua", {r"\b(report|require_health)\(": 1, r"\brule = ": 0}),
+    "sim/script/lock_check/": (r"sim/script/lock_check/.*\.lua", {r"\b(report|require_health|new_finding)\(": 1, r"\b(partial_)?rule = ": 0}),
 }
 
 

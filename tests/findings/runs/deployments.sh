@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# deployments.sh PROGRAM COMPILER: pairs for the findings about etcd's files, Compose files and manifests, which need an image.
+# deployments.sh PROGRAM COMPILER: pairs for the findings about etcd's files and clients, Compose files and manifests, which need an image.
 set -eu
 # shellcheck source=tests/compose/common.sh
 . "$(dirname "$0")/../../compose/common.sh"
@@ -8,6 +8,20 @@ set -eu
 . "$here/common.sh"
 flock "$DEBS" sh "$root/scenarios/compose/etcd/image.sh" images/etcd.tar
 write='c:await_healthy(); expect(c:client():put("k", "v"))'
+
+# --- clients of etcd ---
+
+# serves FLAW ROLE ROW OPTIONS
+serves() {
+    echo "client_check { 'python3', '-IS', '/app/service.py', '$2', '$1', within = 20, outage = 5, $4 }" >case.lua
+    "$faultline" replay case.lua --seed 1 --scenario "$3" --server etcd --server-binary "$etcd" --program python3 \
+        --mount "/app=$root/tests/lock_check"
+}
+works='working = "^done"' watches='watches = "/config", shows = "^config is (.*)"' single='cluster = { members = 1 }'
+pair 'partial failover' serves rotating sound work 'the store loses its leader' "$works"
+pair 'partial recovery' serves limping sound work 'the program is cut off' "$works, $single"
+pair 'stale value' serves stale polling watch 'the store is partitioned' "$watches"
+pair 'missed change' serves skipping sound watch 'the program is cut off' "$watches, $single"
 
 # --- Compose files ---
 

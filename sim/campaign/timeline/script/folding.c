@@ -131,7 +131,11 @@ void campaign_items_fold(struct campaign_items *items, const struct script_lines
 
         bool is_change = item->class == CAMPAIGN_ITEM_CHANGE;
         if (item->class == CAMPAIGN_ITEM_REPEATS || (is_change && folding == CAMPAIGN_FOLD_THROUGHOUT)) {
-            members[count++] = member_of(item, lines, segment);
+            struct member member = member_of(item, lines, segment);
+            if (item->kind == SIM_EVENT_LEASE_GIVEN_UP && folding == CAMPAIGN_FOLD_THROUGHOUT) {
+                member.shape = 0; /* A load may have many holders. */
+            }
+            members[count++] = member;
         } else if (item->class != CAMPAIGN_ITEM_FIXED && folding == CAMPAIGN_FOLD_BETWEEN_CHANGES) {
             segment++;
         }

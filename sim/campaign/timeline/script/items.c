@@ -92,9 +92,9 @@ static void classify(struct campaign_item *item, const struct campaign_kept *kep
     } else if (kind == SIM_EVENT_FAULT || kind == SIM_EVENT_CLOCK || kind == SIM_EVENT_LINK) {
         item->class = CAMPAIGN_ITEM_FAULT;
         item->remainder = CAMPAIGN_REMAINS_VALUES;
-    } else if (is_lease_end(kind)) {
+    } else if (kind == SIM_EVENT_EXPIRE || kind == SIM_EVENT_REVOCATION) {
         item->shape = 0; /* Each client of a load has its own lease. */
-    } else if (kind != SIM_EVENT_REFUSE) {
+    } else if (kind != SIM_EVENT_REFUSE && kind != SIM_EVENT_LEASE_GIVEN_UP) {
         item->class = CAMPAIGN_ITEM_FAULT;
         item->remainder = CAMPAIGN_REMAINS_MACHINES;
     }
