@@ -334,6 +334,21 @@ case("a rejected transaction explains its keys, and one revision between two sid
   expect(explains({ key = "a" }, { "m1", "m2" }, put(6, "m1"), put(7, "m2"), put(8, "m1")))
 end)
 
+case("a rejected transaction explains a late difference only on a member that has just joined", function()
+  local function explains(...)
+    local finding = { member = "m1", revision = 7, expected_revision = 8,
+      witness = { { member = "m1" }, { member = "m2", client = "c8" } } }
+    return causes.diverging_transaction(run_of(finding, {
+      call(-20, "m1", "compacted", op("get", "1s", { revision = 2 }), op("delete", "1s")),
+      event(-20, "m1", "commit"), ...,
+    }))
+  end
+  expect(explains(event(4, "m2", "start"), event(5, "m2", "commit")))
+  expect(not explains(event(5, "m2", "commit")))
+  expect(not explains(event(-19, "m2", "start"), event(-18, "m2", "commit")))
+  expect(not explains(event(4, "m2", "start"), log(4.5, "m2", "applying snapshot"), event(5, "m2", "commit")))
+end)
+
 case("a watch from now gets only a write that overtook it", function()
   local function shown_at(time)
     return run_of({ member = "m1", key = "k", watch_key = "k", revision = 3, start_revision = 4, requested_revision = 0,

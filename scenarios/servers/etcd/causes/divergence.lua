@@ -103,13 +103,23 @@ end
 
 ---@param run table
 ---@param since number
----@return boolean has_peers at least two members have applied entries since then
-local function has_peers(run, since)
+---@return table? commit the first by which two members have applied entries since then
+local function second_members_commit(run, since)
   local one = evidence.first(run:select("commit"), since)
   for _, commit in ipairs(run:select("commit")) do
-    if commit.time >= since and commit.machine ~= one.machine then return true end
+    if commit.time >= since and commit.machine ~= one.machine then return commit end
   end
-  return false
+end
+
+---A member that joins a cluster of one applies the whole log, so the difference begins only then.
+---@param run table
+---@param call table a rejected transaction
+---@return number
+local function time_of_divergence(run, call)
+  local commit = second_members_commit(run, call.time)
+  local start = commit and evidence.first(run:select("start", nil, commit.machine), call.time)
+  if not start or run:select("log", "applying snapshot", commit.machine)[1] then return call.reply.time end
+  return commit.time
 end
 
 ---A member replays the entries after the last write that its database has committed. It has no client waiting then
@@ -137,7 +147,8 @@ end
 local function explains(run, call, count)
   local finding, member = run.finding, call.reply.member
   local has_replayed = was_replayed(run, call)
-  if not (has_peers(run, call.time) or has_replayed) or evidence.is_tampered(run, nil, call.time) then return false end
+  local has_peers = second_members_commit(run, call.time) ~= nil
+  if not (has_peers or has_replayed) or evidence.is_tampered(run, nil, call.time) then return false end
   -- A single member sends no message that would show its commits.
   local has_applied = evidence.first(run:select("commit", nil, finding.member), call.time)
     or (has_replayed and finding.member == member)
@@ -177,7 +188,7 @@ function causes.diverging_transaction(run)
   for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
     local status = call.reply and call.reply.status_name
     if (status == "compacted" or status == "future revision") and writes_beside_reads(call.operations or {})[1]
-      and run.time - call.reply.time <= WINDOW then
+      and run.time - time_of_divergence(run, call) <= WINDOW then
       rejected[#rejected + 1] = call
     end
   end
