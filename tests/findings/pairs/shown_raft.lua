@@ -144,6 +144,17 @@ case("entry without its predecessor…m2 accepts m1's AppendEntries after entry 
   accept(append(1, 2, 1, unless("the message has no entries", { 1, 1, 1 }, { 1, 1 }), 2))
 end)
 
+-- m1 has led term 2 without sending its entry, so no message shows what precedes that entry in its log.
+case("entry without its predecessor…m2 accepts m1's AppendEntries after entry 2 of term 1", function()
+  replicate(1, 1, { 1, 1, 1 }, 1, { 3 })
+  elect(1, 2, { 1, 1, 1 }, { 3 })
+  elect(1, 3, { 1, 1, 1, 2 }, { 3 })
+  append(1, 3, 3, { 1, 1, 1, 2, 3 }, 4)
+  if unless("a snapshot has brought it") then arrive(shown.other("snapshot", 1, 2, 3, { 1, 1 })) end
+  if unless("an unknown message may have brought it") then arrive(shown.other("unknown", 1, 2)) end
+  accept(append(1, 2, 3, { 1, 1, 1 }, 2))
+end)
+
 case("entries deleted…m2 acknowledged entry 3 of term 1…accepted a message that ends at index 2", function()
   local late = append(1, 2, 1, { 1, 1 }, 1)
   replicate(1, 1, { 1, 1, 1 }, 1, { 2 })

@@ -24,6 +24,17 @@ static void add_range(struct shown_peer *peer, struct shown_range range)
     peer->offers[peer->offer_count++] = range;
 }
 
+/* No message has shown where the term's entries begin, so those of any earlier term may precede them. */
+static void offer_earlier_terms(struct check_rules *rules, const struct rules_member *member,
+                                raft_term number, struct shown_range range)
+{
+    for (struct rules_term *term = member->cluster->terms; term; term = term->next) {
+        if (term->number < number) {
+            add_range(shown_peer(rules, term, member->number), range);
+        }
+    }
+}
+
 void shown_offer(struct check_rules *rules, const struct rules_member *member, struct rules_place log,
                  raft_index from)
 {
@@ -32,6 +43,9 @@ void shown_offer(struct check_rules *rules, const struct rules_member *member, s
         raft_index first = rules_max(from + 1, term->first_index);
         if (first <= log.index) {
             add_range(shown_peer(rules, term, member->number), (struct shown_range){first, log.index});
+        }
+        if (term->first_index == 0) {
+            offer_earlier_terms(rules, member, log.term, (struct shown_range){from + 1, log.index});
         }
         if (!term->previous) {
             return;

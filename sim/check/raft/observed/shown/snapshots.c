@@ -21,8 +21,10 @@ static bool may_end_snapshot(struct check_rules *rules, struct rules_term *term,
     const struct shown_member *receiver = rules->shown->members[message->to];
     bool is_needed = entry.index > rules_peer(rules, term, message->to)->match ||
                      (receiver && receiver->status.latest.outcome == CHECK_SHOWN_REFUSED);
-    return is_needed && entry.index <= cluster->shown->highest_index &&
-           rules_has(cluster, rules_leader_log(term), entry) &&
+    /* The leader's log has every committed entry, also where its messages have left a gap. */
+    bool is_in_log =
+        rules_has(cluster, rules_leader_log(term), entry) || rules_has(cluster, cluster->committed, entry);
+    return is_needed && entry.index <= cluster->shown->highest_index && is_in_log &&
            rules_may_be_committed(cluster, entry, UINT64_MAX);
 }
 
