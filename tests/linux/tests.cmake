@@ -19,6 +19,7 @@ target_compile_definitions(test_linux PRIVATE _GNU_SOURCE GUEST="$<TARGET_FILE:l
 add_dependencies(test_linux linux_guest linux_guest_random_device)
 set_tests_properties(linux_calls linux_fast_path linux_journal linux_polling linux_preemption linux_host linux_storage linux_supervisor linux_tcp PROPERTIES SKIP_RETURN_CODE 77)
 faultline_test_script(linux_call_table "linux" linux/call_table.sh)
+faultline_test_script(linux_go_retry "linux;unsanitized" linux/go_retry.sh $<TARGET_FILE:faultline>)
 faultline_test_script(linux_mistakes "linux;unsanitized" linux/mistakes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(linux_marks "linux;unsanitized" linux/preemption.sh $<TARGET_FILE:faultline> $<TARGET_FILE:linux_guest>)
 faultline_test_script(linux_budget "linux;unsanitized" linux/budget.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -15,7 +15,7 @@ static const struct {
     const char *name;
     uint32_t call_ps;
     uint32_t argument_ps; /* For each unit of its first argument. */
-    bool is_yield;        /* Applies with linux_options.meters_yields, and is not scaled. */
+    bool is_yield;        /* Is not scaled, and never free with linux_options.meters_yields. */
 } metered[] = {
     /* Allocations stand for the code around them, and for the garbage collector. */
     {"runtime.mallocgc", 250000, 400, false},
@@ -29,24 +29,45 @@ static const struct {
  * holds its count here: below that, but high enough for Go's monitor to preempt goroutines. */
 enum { WORKING_CALLS = 1024 };
 
+/* Without a speed, a thread may enter metered functions so often between two waits before that takes time. This is about
+ * 30 ms of work, which a server that only handles requests does not reach. */
+enum { FREE_PASSES = 1 << 17, REFERENCE_THOUSANDTHS = 1000 };
+
 enum { SCALE_BITS = 20, SLOWDOWN_THOUSANDTHS_MAX = 10000000 };
 enum { METER_BYTES = 128, JUMP_BYTES = 5, JUMP_OPCODE = 0xe9, PROLOGUE_BYTES = 16 };
 
 /* Turns picoseconds on the reference processor into nanoseconds on this one, with SCALE_BITS of fraction. */
-static uint64_t scale_of(const struct linux_kernel *kernel)
+static uint64_t scale_of(uint64_t work_thousandths)
 {
-    return (linux_min(kernel->behaviour.work_thousandths, SLOWDOWN_THOUSANDTHS_MAX) << SCALE_BITS) / 1000000;
+    return (linux_min(work_thousandths, SLOWDOWN_THOUSANDTHS_MAX) << SCALE_BITS) / 1000000;
 }
 
 static uint64_t scaled_ns(const struct linux_kernel *kernel, uint64_t work_ps)
 {
-    return work_ps * scale_of(kernel) >> SCALE_BITS;
+    return work_ps * scale_of(kernel->behaviour.work_thousandths) >> SCALE_BITS;
 }
 
-void linux_computation_prepare(struct linux_kernel *kernel)
+void linux_computation_prepare(const struct linux_thread *thread)
 {
-    kernel->arena.page->work_scale = scale_of(kernel);
-    kernel->arena.page->call_cost_ns += scaled_ns(kernel, CALL_PS);
+    const struct linux_kernel *kernel = thread->kernel;
+    struct linux_page *page = kernel->arena.page;
+    if (linux_computation_is_on(kernel)) {
+        page->work_scale = scale_of(kernel->behaviour.work_thousandths);
+        page->free_passes = 0;
+        page->call_cost_ns += scaled_ns(kernel, CALL_PS);
+    } else {
+        page->work_scale = scale_of(REFERENCE_THOUSANDTHS);
+        page->free_passes = FREE_PASSES - (int64_t)thread->used_free_passes;
+    }
+}
+
+void linux_computation_note_stretch(struct linux_thread *thread)
+{
+    int64_t left = thread->kernel->arena.page->free_passes;
+    thread->used_free_passes = FREE_PASSES;
+    if (left > 0 && left <= FREE_PASSES) {
+        thread->used_free_passes -= (uint32_t)left;
+    }
 }
 
 static void charge(struct linux_thread *thread, uint64_t work_ps)
@@ -67,6 +88,7 @@ void linux_computation_note_bytes(struct linux_thread *thread, uint64_t size)
 
 void linux_computation_note_wait(struct linux_thread *thread)
 {
+    thread->used_free_passes = 0;
     if (linux_computation_is_on(thread->kernel) && !thread->is_retry && !thread->is_go_monitor) {
         charge(thread, WAIT_PS);
     }
@@ -103,14 +125,12 @@ static void write_jump(uint8_t *code, uint64_t from, uint64_t to)
     base_store_u32(code + 1, (uint32_t)(to - from - JUMP_BYTES));
 }
 
-/* Returns the end of the code. */
-static uint8_t *write_meter(uint8_t *at, size_t slot, uint64_t site)
+/* Expects the page's address in r12. Returns the end of the code. */
+static uint8_t *write_charge(uint8_t *at, size_t slot, uint64_t site)
 {
     static_assert(offsetof(struct linux_page, clock_ns) == 0, "see the operands below");
     static_assert(offsetof(struct linux_page, clock_limit_ns) == 16, "see the operands below");
     static_assert(offsetof(struct linux_page, work_scale) == 24, "see the operands below");
-    const uint64_t page = LINUX_PAGE_ADDRESS;
-    at = mempcpy(mempcpy(at, "\x49\xbc", 2), &page, 8);     /* movabs $page, %r12 */
     at = mempcpy(at, "\x4d\x8b\x2c\x24", 4);                /* mov (%r12), %r13 */
     at = mempcpy(at, "\x4d\x3b\x6c\x24\x10", 5);            /* cmp 16(%r12), %r13 */
     at = mempcpy(mempcpy(at, "\x72\x09\xcc", 3), &site, 8); /* jb 1f; int3; .quad site; 1: */
@@ -127,7 +147,25 @@ static uint8_t *write_meter(uint8_t *at, size_t slot, uint64_t site)
     return mempcpy(at, "\x4d\x01\x2c\x24", 4);                                   /* add %r13, (%r12) */
 }
 
-static void install_meter(struct linux_tracee *tracee, size_t slot, uint64_t site, uint64_t address)
+/* Returns the end of the code. */
+static uint8_t *write_meter(const struct linux_kernel *kernel, uint8_t *at, size_t slot, uint64_t site)
+{
+    static_assert(offsetof(struct linux_page, free_passes) == 32, "see the operands below");
+    const uint64_t page = LINUX_PAGE_ADDRESS;
+    at = mempcpy(mempcpy(at, "\x49\xbc", 2), &page, 8); /* movabs $page, %r12 */
+    if (metered[slot].is_yield && kernel->options.meters_yields) {
+        return write_charge(at, slot, site);
+    }
+
+    uint8_t *charge_start = mempcpy(at, "\x49\xff\x4c\x24\x20\x79\x00", 7); /* decq 32(%r12); jns end */
+    uint8_t *end = write_charge(charge_start, slot, site);
+    assert(end - charge_start <= INT8_MAX);
+    charge_start[-1] = (uint8_t)(end - charge_start);
+    return end;
+}
+
+static void install_meter(const struct linux_kernel *kernel, struct linux_tracee *tracee, size_t slot,
+                          uint64_t site, uint64_t address)
 {
     uint8_t prologue[PROLOGUE_BYTES] = {0};
     (void)linux_tracee_read(tracee, site, prologue, sizeof prologue);
@@ -137,7 +175,7 @@ static void install_meter(struct linux_tracee *tracee, size_t slot, uint64_t sit
     }
 
     uint8_t code[METER_BYTES] = {0};
-    uint8_t *end = mempcpy(write_meter(code, slot, site), prologue, size);
+    uint8_t *end = mempcpy(write_meter(kernel, code, slot, site), prologue, size);
     assert(end + JUMP_BYTES <= code + sizeof code);
     write_jump(end, address + (uint64_t)(end - code), site + size);
     write_jump(prologue, site, address);
@@ -146,15 +184,10 @@ static void install_meter(struct linux_tracee *tracee, size_t slot, uint64_t sit
     }
 }
 
-static bool has_meters(const struct linux_kernel *kernel)
-{
-    return linux_computation_is_on(kernel) || kernel->options.meters_yields;
-}
-
 void linux_computation_meter(struct linux_kernel *kernel, struct linux_memory *memory, const char *host_path,
                              uint64_t bias)
 {
-    if (!has_meters(kernel) || !kernel->host.find_go_function) {
+    if (!kernel->host.find_go_function) {
         return;
     }
 
@@ -163,13 +196,10 @@ void linux_computation_meter(struct linux_kernel *kernel, struct linux_memory *m
                                    MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE};
     bool is_mapped = false;
     for (size_t slot = 0; slot < sizeof metered / sizeof metered[0]; slot++) {
-        bool applies =
-            metered[slot].is_yield ? kernel->options.meters_yields : linux_computation_is_on(kernel);
-        uint64_t site =
-            applies ? kernel->host.find_go_function(kernel->host.context, host_path, metered[slot].name) : 0;
+        uint64_t site = kernel->host.find_go_function(kernel->host.context, host_path, metered[slot].name);
         is_mapped = is_mapped || (site != 0 && linux_memory_map(memory, arguments) == (int64_t)area);
         if (site != 0 && is_mapped) {
-            install_meter(memory->tracee, slot, bias + site, area + slot * METER_BYTES);
+            install_meter(kernel, memory->tracee, slot, bias + site, area + slot * METER_BYTES);
         }
     }
 }
@@ -179,7 +209,7 @@ bool linux_computation_take_fault(struct linux_thread *thread, const siginfo_t *
     struct user_regs_struct *registers = &thread->context.registers;
     uint64_t area = registers->rip & PAGE_MASK;
     bool is_in_meter = area == LINUX_METERS_LOW || area == LINUX_METERS_MIDDLE;
-    if (!has_meters(thread->kernel) || fault->si_signo != SIGTRAP || !is_in_meter) {
+    if (fault->si_signo != SIGTRAP || !is_in_meter) {
         return false;
     }
 

@@ -2,8 +2,10 @@
  *
  * Every program pays for its system calls, its wake-ups and the bytes that its calls move. A Go program also pays on entry
  * to a few metered functions, above all its allocator. The weights are fitted to native runs of etcd; the manual's "Size
- * and speed" has the comparison. None of this applies while linux_behaviour.work_thousandths is 0, except for
- * the meter of linux_options.meters_yields. */
+ * and speed" has the comparison.
+ *
+ * While linux_behaviour.work_thousandths is 0, only the meters apply, and only to a thread that has passed them very often
+ * without a wait. Such a thread may be retrying until another goroutine has run, and Go preempts it only if time passes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_LINUX_PROCESS_COMPUTATION_H
 #define SIM_LINUX_PROCESS_COMPUTATION_H
@@ -16,7 +18,9 @@ static inline bool linux_computation_is_on(const struct linux_kernel *kernel)
 }
 
 /* Sets the page's costs for the next stretch. */
-void linux_computation_prepare(struct linux_kernel *kernel);
+void linux_computation_prepare(const struct linux_thread *thread);
+/* Call after that stretch. */
+void linux_computation_note_stretch(struct linux_thread *thread);
 /* These two are paid when the burst ends, since the stub predicts the clock without them. */
 void linux_computation_note_bytes(struct linux_thread *thread, uint64_t size);
 void linux_computation_note_wait(struct linux_thread *thread);

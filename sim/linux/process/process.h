@@ -141,7 +141,8 @@ struct linux_thread {
     struct linux_polling polling;
     struct linux_busy busy;
     struct linux_streak streak;
-    uint32_t repeat_count; /* How often in a row it has made this call before. */
+    uint32_t repeat_count;     /* How often in a row it has made this call before. */
+    uint32_t used_free_passes; /* Since it last waited; see computation.c. */
     bool was_delayed;
     bool is_after_call;    /* Its own code has not run since its last system call. */
     const void *held_site; /* The description of the call site at which it waits, or NULL. */

@@ -219,7 +219,7 @@ static bool execute(struct linux_thread *thread)
     page->burst_end_ns = scheduler->burst_start_ns + burst_ns(kernel);
     page->clock_limit_ns = page->burst_end_ns + burst_ns(kernel);
     page->call_cost_ns = scheduler->call_cost_ns + scheduler->busy_cost_ns;
-    linux_computation_prepare(kernel);
+    linux_computation_prepare(thread);
     /* The thread may run ahead only past calls after which it would continue anyway. */
     page->hooked = kernel->hooked;
     if (kernel->stops_at_calls) {
@@ -237,6 +237,7 @@ static bool execute(struct linux_thread *thread)
     thread->is_relieved = false;
     siginfo_t fault;
     enum linux_stop stop = linux_stretch_run(thread, &fault);
+    linux_computation_note_stretch(thread);
     if (stop != LINUX_STOP_LOST && linux_busy_exceeds_budget(thread)) {
         return false;
     }

@@ -121,6 +121,7 @@ struct linux_page {
     int64_t wall_offset_ns;
     uint64_t clock_limit_ns; /* From here on a clock read is a system call, which reaches the scheduler. */
     uint64_t work_scale;     /* See process/computation.c. */
+    int64_t free_passes;     /* Likewise. Each meter counts it down, and charges once it is negative. */
 
     /* The rest serves the fast path, except `argument`. */
     uint64_t burst_end_ns;
