@@ -79,14 +79,11 @@ checks 3 'the store itself did not take a write for 9 s' --fail-fast
 write_client 2 'registers = function() end, within = 9'
 checks 3 'the store itself did not answer for 9 s' --fail-fast
 
-test_case "Node.js need not search for its time zone at each restart, and keeps one that it is given"
+test_case "a program's name does not change its environment"
 cp /bin/sh node
 cat >zone.lua <<'END'
 scenario "zone" { seeds = 1, run = function(c)
-  for wanted, app in pairs { UTC = {}, CET = { env = { TZ = "CET" } }, unset = { files = { ["/etc/localtime"] = "" } } } do
-    app[1], app[2], app[3], app.may_exit = "./node", "-c", "echo zone ${TZ-unset}", true
-    c:app(app):await("^zone " .. wanted)
-  end
+  c:app { "./node", "-c", "echo zone ${TZ-unset}", may_exit = true }:await "^zone unset"
 end }
 END
 gives 0 '1 held' run zone.lua --program ./node

@@ -57,24 +57,6 @@ static void add_workspace_variables(const struct server_options *options,
     }
 }
 
-/* A machine without /etc/localtime is in UTC. To name that zone, the ICU library of Node.js would open every file of
- * /usr/share/zoneinfo at each start, which takes thousands of calls. */
-static void add_time_zone(struct server_node *node, struct server_arguments *environment)
-{
-    const char *program = options_of(node)->arguments[0];
-    const char *slash = strrchr(program, '/');
-    if (strcmp(slash ? slash + 1 : program, "node") != 0) {
-        return;
-    }
-
-    uint8_t *zone = NULL;
-    size_t size = 0;
-    if (linux_kernel_read_file(server_host_of(node)->kernel, "/etc/localtime", &zone, &size) == ENOENT) {
-        server_arguments_add(environment, "TZ=UTC");
-    }
-    free(zone);
-}
-
 /* The scenario's variables override those of --env, then come the presets, and last the driver's. */
 static void add_environment(struct server_node *node, struct server_command *command)
 {
@@ -85,7 +67,6 @@ static void add_environment(struct server_node *node, struct server_command *com
     server_arguments_add(&presets.environment, "HOME=/tmp");
     server_arguments_add(&presets.environment, "HOSTNAME=%s", server_host_of(node)->machine->name);
     server_arguments_add(&presets.environment, "PYTHONUNBUFFERED=1"); /* Or lines would arrive late. */
-    add_time_zone(node, &presets.environment);
     server_sdk_add_environment(&presets.environment);
     command->has_sdk_environment = true;
     node->server->driver->tool(server_host_of(node), &presets);
