@@ -49,3 +49,23 @@ enum sim_severity sim_line_severity(const uint8_t *line, size_t size)
     }
     return severity;
 }
+
+bool sim_line_has_fatal_prefix(const uint8_t *line, size_t size)
+{
+    enum { DATE_DIGITS = 4, DATE_WITH_YEAR_DIGITS = 8 };
+    if (size == 0 || line[0] != 'F') {
+        return false;
+    }
+
+    size_t end = 1;
+    while (end < size && line[end] >= '0' && line[end] <= '9') {
+        end++;
+    }
+    bool has_date = end - 1 == DATE_DIGITS || end - 1 == DATE_WITH_YEAR_DIGITS;
+    return has_date && end + 3 < size && line[end] == ' ' && line[end + 3] == ':';
+}
+
+bool sim_line_is_fatal(const uint8_t *line, size_t size)
+{
+    return sim_line_has_fatal_prefix(line, size) || sim_line_severity(line, size) == SIM_LINE_FATAL;
+}

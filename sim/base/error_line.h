@@ -3,6 +3,7 @@
 #ifndef SIM_BASE_ERROR_LINE_H
 #define SIM_BASE_ERROR_LINE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,5 +14,9 @@ enum sim_severity { SIM_LINE_PLAIN, SIM_LINE_FAILURE, SIM_LINE_ERROR, SIM_LINE_F
 
 /* By its gravest word, such as "cannot", "error" or "fatal", in any case. */
 enum sim_severity sim_line_severity(const uint8_t *line, size_t size);
+/* Does the line have the prefix of a fatal message of glog, Abseil or klog, as in "F0101 00:00:06.141"? */
+bool sim_line_has_fatal_prefix(const uint8_t *line, size_t size);
+/* By that prefix, or by its gravest word. */
+bool sim_line_is_fatal(const uint8_t *line, size_t size);
 
 #endif

@@ -62,8 +62,7 @@ static void take(void *context, const struct sim_event *event)
     memcpy(line->text, event->text.data, line->size);
     bool is_command = line->size >= 2 && memcmp(line->text, "$ ", 2) == 0;
     log->has_fatal &= event->time_ns - log->fatal_ns <= SIM_ERROR_RECENT_NS;
-    if (!log->has_fatal && !is_command &&
-        sim_line_severity(event->text.data, event->text.size) == SIM_LINE_FATAL) {
+    if (!log->has_fatal && !is_command && sim_line_is_fatal(event->text.data, event->text.size)) {
         log->has_fatal = true;
         log->fatal_ns = event->time_ns;
         log->fatal_first = log->count > BEFORE_FATAL_COUNT ? log->count - BEFORE_FATAL_COUNT : 0;

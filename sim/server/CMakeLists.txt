@@ -36,6 +36,7 @@ add_library(faultline_server STATIC
     exits/programs.c
     exits/record.c
     exits/removals.c
+    exits/stack_trace.c
     exits/table.c
     host/binaries.c
     host/cache.c

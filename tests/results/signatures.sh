@@ -69,4 +69,26 @@ has 's the end"' report.json
 test_case "older signatures of that crash, with only its frame or last line, still match"
 is_accepted_by "$exited signal 6 $frame"
 is_accepted_by "$exited signal 6 after: the end"
+
+test_case "the message of a stack trace is quoted, and not its last address"
+member_follows <<END
+E0101 00:00:05.000000 peer.cc:7] error: a peer is unreachable
+F0101 00:00:06.141000 log.cc:12] slot 7 has another command
+*** Check failure stack trace: ***
+$(seq 20 | sed 's/.*/    @           0x42aa&  (unknown)/')
+abort
+END
+has "^  .scenario: .*] $exited signal 6 after: F.* log.cc:N] slot N has another command"
+has ' m1  *log: F0101 .* slot 7 has another command'
+is_accepted_by "$exited signal 6 $frame"
+
+test_case "so is a plain line before the frames of backtrace_symbols"
+member_follows <<END
+two leaders in one term
+Backtrace:
+./server(elect+0x12)[0x42aaa4]
+./server(main+0x9)[0x42abb5]
+exit
+END
+has "^  .scenario: .*] $exited exit status N after: two leaders in one term\$"
 finish

@@ -138,3 +138,32 @@ Test(verdicts_crash, mutated_reports_give_bounded_text)
     }
     cr_assert_eq(escapes, 0);
 }
+
+/* A law: each message is found before each form of trace, whatever its heading. */
+Test(verdicts_crash, a_native_stack_trace_has_the_message_before_it)
+{
+    static const char *const messages[] = {"F0101 00:00:06.141000 log.cc:12] Check failed: a == b",
+                                           "two leaders",
+                                           "==7==ERROR: AddressSanitizer: heap-use-after-free"};
+    static const char *const headings[] = {"", "*** Check failure stack trace: ***\n", "Backtrace:\n\n",
+                                           "*** Aborted at 17 (unix time) ***\nPC: @ 0x0 (unknown)\n"};
+    static const char *const frames[] = {"    @     0x42aaa4  f()", "    #0 0x42aaa4 in f",
+                                         " 0# 0x000042AAA4 in f",   " 1: 0xb09980 f() [node]",
+                                         "./kv(f+0x12) [0x42aaa4]", "  @ 000000000042aaa4 f"};
+    for (size_t number = 0; number < 3 * 4 * 6; number++) {
+        const char *message = messages[number % 3];
+        const char *frame = frames[number / 12];
+        char output[512];
+        (void)snprintf(output, sizeof output, "ready\n%s\n%s%s\nfreed here:\n%s\nbye\n", message,
+                       headings[number / 3 % 4], frame, frame);
+        struct server_crash crash = feed(output);
+        const char *found = server_stack_trace_message(&crash.trace, false, 1);
+        cr_assert(found && strcmp(found, message) == 0, "%s", output);
+        cr_expect_null(server_stack_trace_message(&crash.trace, false, UINT64_C(60000000000)));
+    }
+
+    struct server_crash crash = feed("term 7\n12 0x42aaa4 bytes\nmapped at [0x42aaa4] now\n");
+    cr_expect_null(server_stack_trace_message(&crash.trace, false, 1), "no line is a frame");
+    crash = feed("term 7\n*** SIGSEGV (@0x0) received by PID 7; stack trace: ***\n    @ 0x42aaa4 f\n");
+    cr_expect_null(server_stack_trace_message(&crash.trace, true, 1), "a fault has no message");
+}

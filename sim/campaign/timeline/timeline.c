@@ -495,8 +495,7 @@ static void keep_log(struct campaign_story *timeline, const struct sim_event *ev
         return;
     }
     timeline->fatal_count +=
-        timeline->fatal_count > 0 ||
-        (!is_command && sim_line_severity(event->text.data, event->text.size) == SIM_LINE_FATAL);
+        timeline->fatal_count > 0 || (!is_command && sim_line_is_fatal(event->text.data, event->text.size));
     add_log_row(timeline, event, text, CAMPAIGN_LOG_ROWS);
 }
 

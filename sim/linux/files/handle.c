@@ -114,6 +114,10 @@ void linux_inode_fetch(const struct linux_inode *inode, uint64_t offset, uint64_
 /* A read from the start generates the text again. */
 static int64_t read_generated(struct linux_handle *handle, uint64_t offset, struct linux_io *io)
 {
+    if (linux_proc_is_memory(handle->path)) {
+        return linux_proc_read_memory(handle->file.kernel, handle->path, offset, io->bytes, io->size);
+    }
+
     if (offset == 0 || handle->text.size == 0) {
         linux_queue_release(&handle->text);
         int error = linux_proc_read(handle->file.kernel, NULL, handle->path, &handle->text);
@@ -192,6 +196,9 @@ static int64_t handle_write(struct linux_file *file, struct linux_io *io)
     struct linux_handle *handle = (struct linux_handle *)file;
     struct sim_disk *disk = handle->volume->disk;
     uint64_t offset = linux_handle_offset(handle, true, io);
+    if (!handle->inode && linux_proc_is_memory(handle->path)) {
+        return linux_unsupported(file->kernel, EIO, "a write to /proc/PID/mem");
+    }
     if (io->size == 0 || !handle->inode) {
         return (int64_t)io->size; /* Generated files ignore what is written. */
     }

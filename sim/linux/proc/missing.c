@@ -10,7 +10,7 @@ static const struct {
     const char *directory;
     const char *names;
 } standard[] = {
-    {"/proc/PID", " clear_refs fd fdinfo map_files mem mountstats net ns oom_adj pagemap personality stack "
+    {"/proc/PID", " clear_refs fd fdinfo map_files mountstats net ns oom_adj pagemap personality stack "
                   "syscall task timerslack_ns wchan "},
     {"/proc",
      " buddyinfo bus consoles crypto devices driver fs interrupts iomem ioports irq kallsyms kcore keys kmsg "

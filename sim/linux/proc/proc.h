@@ -38,6 +38,11 @@ void linux_proc_list(struct linux_kernel *kernel, const char *path, void (*visit
 /* Appends a file's text or a link's target. `reader` may be NULL. Returns 0 or -errno. */
 int linux_proc_read(struct linux_kernel *kernel, const struct linux_process *reader, const char *path,
                     struct linux_queue *text);
+/* Is the path /proc/PID/mem, or the same file of a thread? */
+bool linux_proc_is_memory(const char *path);
+/* Reads that file, whose offsets are addresses. Returns the count of bytes, or -errno. */
+int64_t linux_proc_read_memory(struct linux_kernel *kernel, const char *path, uint64_t address, void *bytes,
+                               size_t size);
 /* The open file to which the link /proc/PID/fd/N leads; NULL for any other path. */
 struct linux_file *linux_proc_descriptor(struct linux_kernel *kernel, const char *path);
 /* Returns the length of the target, which is 0 if there is none. */

@@ -204,6 +204,7 @@ const struct linux_proc_file linux_proc_process_files[] = {
     {.path = "/io", .text = "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n"},
     {.path = "/limits", .generate = limits},
     {.path = "/maps", .generate = linux_proc_maps},
+    {.path = "/mem", .text = "", .mode = S_IFREG | 0600}, /* See linux_proc_read_memory. */
     {.path = "/mountinfo", .generate = linux_proc_mount_details},
     {.path = "/mounts", .generate = linux_proc_mounts},
     {.path = "/net/arp", .text = "IP address       HW type     Flags       HW address            Mask     Device\n"},

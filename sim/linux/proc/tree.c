@@ -195,6 +195,36 @@ int linux_proc_read(struct linux_kernel *kernel, const struct linux_process *rea
     return 0;
 }
 
+bool linux_proc_is_memory(const char *path)
+{
+    if (take_number(&path, "/proc") < 0) {
+        return false;
+    }
+    (void)take_number(&path, "/task");
+    return strcmp(path, "/mem") == 0;
+}
+
+/* Follows mem_rw in Linux's fs/proc/base.c, but cannot read a page without PROT_READ. The stub's data counts as
+ * unmapped, because its bytes depend on the host. */
+int64_t linux_proc_read_memory(struct linux_kernel *kernel, const char *path, uint64_t address, void *bytes,
+                               size_t size)
+{
+    struct place place;
+    assert(linux_proc_is_memory(path));
+    if (size == 0 || !locate(kernel, path, &place) || !place.request.process->memory) {
+        return 0;
+    }
+    if (address - LINUX_PAGE_ADDRESS < LINUX_PAGE_BYTES) {
+        return -EIO;
+    }
+
+    size_t count = linux_tracee_read(place.request.process->memory->tracee, address, bytes, size);
+    if (count == 0) {
+        return -EIO;
+    }
+    return (int64_t)count;
+}
+
 struct linux_file *linux_proc_descriptor(struct linux_kernel *kernel, const char *path)
 {
     struct place place;

@@ -55,8 +55,11 @@ static void set_frame(struct server_crash *crash, const char *text, size_t size)
 
 static void begin(struct server_crash *crash, enum server_crash_state state, bool is_final, uint64_t now_ns)
 {
-    *crash =
-        (struct server_crash){.state = state, .is_final = is_final, .seen_ns = now_ns, .error = crash->error};
+    *crash = (struct server_crash){.state = state,
+                                   .is_final = is_final,
+                                   .seen_ns = now_ns,
+                                   .error = crash->error,
+                                   .trace = crash->trace};
 }
 
 /* "go.etcd.io/etcd/server/v3/lease.(*lessor).Renew(0xc0, {0x1, 0x2})". The runtime and loggers only raise
@@ -242,9 +245,9 @@ static void drop_long_quotation(char *line, size_t start)
 }
 
 /* Of fatal lines the first is the cause; of others the last. */
-static void see_error(struct server_error_line *error, const char *line, uint64_t now_ns)
+static void see_error(struct server_error_line *error, const char *line, enum sim_severity severity,
+                      uint64_t now_ns)
 {
-    enum sim_severity severity = sim_line_severity((const uint8_t *)line, strlen(line));
     bool is_graver =
         severity > error->severity || (severity == error->severity && severity != SIM_LINE_FATAL);
     if (severity != SIM_LINE_PLAIN && (is_graver || now_ns - error->seen_ns > SIM_ERROR_RECENT_NS)) {
@@ -263,7 +266,9 @@ static void see_error(struct server_error_line *error, const char *line, uint64_
 void server_crash_see(struct server_crash *crash, const char *line, uint64_t now_ns)
 {
     static const char *const go_starts[] = {"panic: ", "fatal error: ", "unexpected fault address", NULL};
-    see_error(&crash->error, line, now_ns);
+    enum sim_severity severity = sim_line_severity((const uint8_t *)line, strlen(line));
+    see_error(&crash->error, line, severity, now_ns);
+    server_stack_trace_see(&crash->trace, line, severity, now_ns);
     if (continue_report(crash, line) || see_native(crash, line, now_ns)) {
         return;
     }

@@ -5,6 +5,7 @@
 #define SIM_SERVER_EXITS_CRASH_H
 
 #include "sim/base/error_line.h"
+#include "sim/server/exits/stack_trace.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -42,7 +43,8 @@ struct server_crash {
         uint64_t seen_ns;
         char text[200]; /* The start of `whole`. */
         char whole[SERVER_LINE_MAX];
-    } error; /* The gravest recent line. It outlasts the reports above. */
+    } error;                         /* The gravest recent line. It outlasts the reports above. */
+    struct server_stack_trace trace; /* So does this. */
 };
 
 /* Takes the next line, in which control characters have become spaces. */

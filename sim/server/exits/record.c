@@ -2,7 +2,7 @@
  *
  * 1. the report of the language's runtime, with its top frame;
  * 2. the fatal message that the driver has found;
- * 3. the status or signal, with the gravest recent line;
+ * 3. the status or signal, with a recent fatal line, the message of a stack trace, or the gravest recent line;
  * 4. the status or signal, with the last line.
  *
  * Events and exemptions get a summary. A finding gets the whole message, because two failures may differ only at its
@@ -81,6 +81,21 @@ static void set_released_sentence(const struct server_exit *exit, struct check_f
     finding->released = check_finding_text(finding, "%s" CHECK_CRASH_MESSAGE "%s", name, text);
 }
 
+/* Returns NULL unless a stack trace says more than the gravest recent line. */
+static const char *message_of_trace(const struct server_exit *exit, uint64_t now_ns)
+{
+    const struct server_crash *crash = exit->crash;
+    bool has_fatal_line = server_crash_has_error(crash, true, now_ns);
+    bool was_survived =
+        exit->node->machine->is_leaving && crash->trace.frame_ns < exit->node->evidence.stop_ns;
+    bool is_error_later = exit->signal == 0 && server_crash_has_error(crash, false, now_ns) &&
+                          crash->error.seen_ns > crash->trace.frame_ns;
+    if (has_fatal_line || was_survived || is_error_later) {
+        return NULL;
+    }
+    return server_stack_trace_message(&crash->trace, crash->is_bad_access, now_ns);
+}
+
 static const char *choose_message(const struct server_exit *exit, struct check_finding *finding)
 {
     const struct server_crash *crash = exit->crash;
@@ -89,6 +104,12 @@ static const char *choose_message(const struct server_exit *exit, struct check_f
     bool is_error_last = strstr(exit->words.whole, crash->error.whole) != NULL;
     bool was_survived =
         exit->node->machine->is_leaving && crash->error.seen_ns < exit->node->evidence.stop_ns;
+    const char *traced = message_of_trace(exit, finding->time_ns);
+    if (lacks_message && !exit->child && traced) {
+        struct server_exit_words words;
+        describe_status(exit, traced, &words);
+        return check_finding_text(finding, "%s", words.whole);
+    }
     if (lacks_message && !exit->child && !is_error_last && !was_survived &&
         server_crash_has_error(crash, exit->signal != 0, finding->time_ns)) {
         struct server_exit_words words;

@@ -71,6 +71,17 @@ CASE(proc)
     SHOW(labs(boot + atol(text_of("/proc/uptime")) - time(NULL)) < 60);
     SHOW(open("/proc/999999999/stat", O_RDONLY));
     SHOW(open("/proc/self/fd/99", O_RDONLY));
+
+    static const char word[] = "in memory";
+    char copy[sizeof word] = "";
+    int memory = open("/proc/self/mem", O_RDONLY);
+    SHOW(pread(memory, copy, sizeof word, (off_t)word));
+    SHOW(strcmp(copy, word));
+    SHOW(lseek(memory, (off_t)word + 3, SEEK_SET) == (off_t)word + 3 && read(memory, copy, 3) == 3);
+    SHOW(read(memory, copy + 3, 4) == 4 && strcmp(copy, "memory") == 0);
+    SHOW(pread(memory, copy, 1, 0));
+    SHOW(pread(memory, copy, 0, 0));
+    close(memory);
     SHOW(open("/sys/fs/cgroup/none/memory.max", O_RDONLY));
 
     int ends[2];
