@@ -13,6 +13,7 @@ local VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5
 local FIXED_FORMATS = { [FIXED64] = "<i8", [FIXED32] = "<I4" }
 local NUMBER_MAX, DEPTH_MAX, FIELDS_MAX = (1 << 29) - 1, 32, 10000
 local SHOWN_BYTES_MAX = 64
+local UINT64_MAX = "18446744073709551615"
 
 ---@alias protobuf.message table<integer, any> a repeated field is { repeated = LIST }
 ---@alias protobuf.object table<string, any> as in JSON
@@ -64,8 +65,39 @@ local function from_json(value)
   return out
 end
 
+---Iterates over JSON: each step gives the text up to the next string, and that string with its quotes, or "".
+---@type fun(text: string): fun(): string?, string?
+local function split_at_strings(text)
+  local at = 1
+  return function()
+    if at > #text then return nil end
+    local from, open = at, text:find('"', at, true) or #text + 1
+    local close = text:find('["\\]', open + 1)
+    while close and text:sub(close, close) == "\\" do close = text:find('["\\]', close + 2) end
+    at = (close or #text) + 1
+    return text:sub(from, open - 1), text:sub(open, at - 1)
+  end
+end
+
+---A uint64 has the same varint as the int64 with its bits.
+---@type fun(what: string, number: string): string?
+local function as_int64(what, number)
+  if not number:find("^-?%d+$") or math.type(tonumber(number)) == "integer" then return nil end
+  check.that(#number <= #UINT64_MAX and ("0"):rep(#UINT64_MAX - #number) .. number <= UINT64_MAX
+    and not number:find("^-"), what, number, "an integer that fits in 64 bits")
+  return tostring(tonumber(number:sub(1, -2)) * 10 + tonumber(number:sub(-1)))
+end
+
+---The decoder of JSON would round a uint64, and take an empty list for an empty message. So both are rewritten first.
 ---@type fun(what: string, text: string): string
-function protobuf.encode_json(what, text) return protobuf.encode(what, from_json(native.json_decode(text))) end
+function protobuf.encode_json(what, text)
+  local parts = {}
+  for between, quoted in split_at_strings(text) do
+    between = between:gsub("-?%d[%d.eE+-]*", function(number) return as_int64(what, number) end)
+    table.insert(parts, between:gsub("%[%s*%]", '{"repeated":[]}') .. quoted)
+  end
+  return protobuf.encode(what, from_json(native.json_decode(table.concat(parts))))
+end
 
 -- --- decoding ---
 
@@ -118,25 +150,48 @@ function protobuf.decode(bytes, budget)
   return lists
 end
 
----@alias protobuf.reading { left: integer, is_sent: table<string, boolean> }
+---@alias protobuf.paths table<string, boolean> fields, each as ".OUTER.INNER"
+---@alias protobuf.reading { left: integer, is_sent: table<string, boolean>, is_packed: protobuf.paths }
 
----@type fun(bytes: string, reading: protobuf.reading, depth: integer): protobuf.object?, boolean?
-local function read_object(bytes, reading, depth)
+---@type fun(bytes: string): boolean
+local function is_text(bytes) return utf8.len(bytes) ~= nil and not bytes:find("%c") end
+
+---A repeated field of numbers may arrive in any mix of packed runs and single values.
+---@type fun(list: (integer|string)[], budget: { left: integer }): integer[]?
+local function unpack_numbers(list, budget)
+  local numbers = {}
+  for _, value in ipairs(list) do
+    if type(value) == "number" then table.insert(numbers, value) end
+    local at = 1
+    while type(value) == "string" and at <= #value do
+      local number, after = read_varint(value, at)
+      if not number or budget.left == 0 then return nil end
+      numbers[#numbers + 1], budget.left, at = number, budget.left - 1, after
+    end
+  end
+  if numbers[1] then return numbers end
+end
+
+---@type fun(bytes: string, reading: protobuf.reading, depth: integer, path: string): protobuf.object?, boolean?
+local function read_object(bytes, reading, depth, path)
   local lists = depth <= DEPTH_MAX and protobuf.decode(bytes, reading)
   if not lists then return nil end
 
   local object, has_sent = {}, false
   for number, list in pairs(lists) do
-    for slot, value in ipairs(list) do
+    local field = path .. "." .. number
+    local numbers = reading.is_packed[field] and unpack_numbers(list, reading)
+    for slot, value in ipairs(numbers or list) do
       if reading.is_sent[value] and value ~= "" then
         has_sent = true
       elseif type(value) == "string" and value ~= "" then
-        local inner, inner_has_sent = read_object(value, reading, depth + 1)
-        local is_text = utf8.len(value) and not value:find("%c")
-        if inner and (inner_has_sent or not is_text) then list[slot], has_sent = inner, has_sent or inner_has_sent end
+        local inner, inner_has_sent = read_object(value, reading, depth + 1, field)
+        if inner and (inner_has_sent or not is_text(value)) then
+          list[slot], has_sent = inner, has_sent or inner_has_sent
+        end
       end
     end
-    object[tostring(number)] = list[2] and list or list[1]
+    object[tostring(number)] = numbers or list[2] and list or list[1]
   end
   return object, has_sent
 end
@@ -145,8 +200,40 @@ end
 ---parse as one, and so is text that parses as a message around something that was sent.
 ---@param bytes string which `decode` accepts
 ---@param is_sent table<string, boolean>
+---@param is_packed? protobuf.paths these fields are lists of numbers, which no single message could show
 ---@return protobuf.object
-function protobuf.interpret(bytes, is_sent) return (read_object(bytes, { left = FIELDS_MAX, is_sent = is_sent }, 1)) end
+function protobuf.interpret(bytes, is_sent, is_packed)
+  return (read_object(bytes, { left = FIELDS_MAX, is_sent = is_sent, is_packed = is_packed or {} }, 1, ""))
+end
+
+---Adds the fields whose bytes are neither text nor a message, and parse as varints.
+---@type fun(object: protobuf.object, paths: protobuf.paths, path: string?)
+function protobuf.add_packed_candidates(object, paths, path)
+  for key, item in pairs(object) do
+    local field = (path or "") .. "." .. key
+    if type(item) == "string" and not is_text(item) and unpack_numbers({ item }, { left = FIELDS_MAX }) then
+      paths[field] = true
+    elseif type(item) == "table" and not item[1] then
+      protobuf.add_packed_candidates(item, paths, field)
+    end
+  end
+end
+
+---Returns the fields that are lists of numbers in the text of a message. Anything but a string or a message counts as a
+---number, so the text may have slots.
+---@type fun(text: string): protobuf.paths
+function protobuf.find_lists_of_numbers(text)
+  local paths, keys, last_string = {}, {}, ""
+  for between, quoted in split_at_strings(text) do
+    if between:find("^%s*:") and keys[1] then keys[#keys] = last_string:sub(2, -2) end
+    if between:find("^%s*:%s*%[%s*[^%s{%]]") then paths["." .. table.concat(keys, ".")] = true end
+    for brace in between:gmatch("[{}]") do
+      if brace == "{" then table.insert(keys, "") else table.remove(keys) end
+    end
+    last_string = quoted
+  end
+  return paths
+end
 
 ---Ids use all 64 bits, and a sign would give half of them another shape. So only what fits an int32 is negative.
 ---@type fun(number: integer): string
@@ -171,6 +258,18 @@ function protobuf.text(value)
     table.insert(parts, (value[1] and "" or '"' .. key .. '":') .. protobuf.text(item))
   end
   return (value[1] and "[%s]" or "{%s}"):format(table.concat(parts, ","))
+end
+
+---@type fun(paths: protobuf.paths, first: protobuf.object, second: protobuf.object): boolean
+function protobuf.differ_in(paths, first, second)
+  for path in pairs(paths) do
+    local one, other = first, second
+    for key in path:gmatch("%d+") do
+      one, other = type(one) == "table" and one[key], type(other) == "table" and other[key]
+    end
+    if one ~= other then return true end
+  end
+  return false
 end
 
 -- --- default values, which a server does not send ---

@@ -48,7 +48,8 @@ end
 local function find_declared(kind, reply)
   local list = declared[DECLARED_AS[kind] or kind]
   if not list then return nil end
-  return find_closest(list, { status = reply.status, is_json = reply.is_json, text = reply.text:match("^.*%S") or "" })
+  local text = reply.text:match("^.*%S") or ""
+  return find_closest(list, { status = reply.status, is_json = reply.is_json, text = text, reread = reply.reread })
 end
 
 ---Returns nil unless the reply may be of that kind. The trial boot takes only what it has learned.

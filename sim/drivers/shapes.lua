@@ -16,6 +16,7 @@ local SLOT_NAMES = { [KEY] = "{key}", [VALUE] = "{value}", [OTHER_VALUE] = "{val
 local NUMBER_PATTERN = "%f[%w][%a_.-]*%d[%w_.\128-\255-]*" -- Includes names, hashes and durations.
 local NEXT_NUMBER = "^(" .. NUMBER_PATTERN .. ")()"
 local NOT_ZERO, ANY = "#", "*"
+local PACKED_SAMPLES_MIN = 3
 local TEXT_SLOTS_MAX = 4 -- Matching backtracks over each.
 
 ---@class driver.reply
@@ -23,6 +24,7 @@ local TEXT_SLOTS_MAX = 4 -- Matching backtracks over each.
 ---@field text string JSON is in its canonical form
 ---@field is_json boolean
 ---@field object? protobuf.object the message of gRPC that the text shows
+---@field reread? fun(is_packed: protobuf.paths): protobuf.object that message, if these fields are lists of numbers
 ---@field is_retrieved? boolean it is what another member has at the target of a write's 303
 ---@field is_redirect? boolean the client has not followed it
 
@@ -70,9 +72,9 @@ function shapes.reply(status, text, may_be_json)
   return { status = status, text = text, is_json = false }
 end
 
----@type fun(object: protobuf.object): driver.reply
-function shapes.grpc_reply(object)
-  return { status = "OK", text = protobuf.text(object), is_json = true, object = object }
+---@type fun(object: protobuf.object, reread: function?): driver.reply
+function shapes.grpc_reply(object, reread)
+  return { status = "OK", text = protobuf.text(object), is_json = true, object = object, reread = reread }
 end
 
 ---@type fun(reply: driver.reply|driver.shape): integer 0 for a line
@@ -138,6 +140,28 @@ function shapes.add(list, shape)
     if distance == shapes.NEAR then known.numbers[slot] = NOT_ZERO end
     if distance > shapes.NEAR then known.numbers[slot] = ANY end
   end
+end
+
+---Packed numbers look like any bytes. They are taken for a list if it has one length in all samples, and changes.
+---@param samples { reply: driver.reply, value: string? }[]
+---@return driver.shape[]
+function shapes.of_samples(samples)
+  local plain, candidates = {}, {}
+  for slot, sample in ipairs(samples) do
+    plain[slot] = shapes.of(sample.reply, sample.value)
+    if sample.reply.reread then protobuf.add_packed_candidates(sample.reply.object, candidates) end
+  end
+  if #samples < PACKED_SAMPLES_MIN or not next(candidates) then return plain end
+
+  local packed, has_changed = {}, false
+  for slot, sample in ipairs(samples) do
+    if not sample.reply.reread then return plain end
+    packed[slot] = shapes.of(shapes.grpc_reply(sample.reply.reread(candidates)), sample.value)
+    if packed[slot].skeleton ~= packed[1].skeleton then return plain end
+    has_changed = has_changed or protobuf.differ_in(candidates, sample.reply.object, samples[1].reply.object)
+  end
+  if has_changed then return packed end
+  return plain
 end
 
 ---Adds only the shape that most samples have, because any of them may be an error.
@@ -212,11 +236,25 @@ local function capture(parts, first, text, at, captures, depth)
   return at == #text + 1
 end
 
+---@type table<string, protobuf.paths> by skeleton
+local lists_of_numbers = {}
+
+---Returns the reply as this shape reads it: where the shape has a list of numbers, bytes are such a list.
+---@type fun(shape: driver.shape, reply: driver.reply): driver.reply
+local function with_lists_of(shape, reply)
+  if not reply.reread then return reply end
+  local paths = lists_of_numbers[shape.skeleton] or protobuf.find_lists_of_numbers(base64.decode(shape.skeleton))
+  lists_of_numbers[shape.skeleton] = paths
+  if not next(paths) then return reply end
+  return shapes.grpc_reply(reply.reread(paths))
+end
+
 ---@type fun(shape: driver.shape, reply: driver.reply): driver.match?
 function shapes.match(shape, reply)
   local parts, captures = parts_of(shape), {}
   if shape.status ~= reply.status then return nil end
 
+  reply = with_lists_of(shape, reply)
   local whole = reply.text
   if shape.defaults and reply.object then
     whole = protobuf.text(protobuf.complete(reply.object, shape.defaults))

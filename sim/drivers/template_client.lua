@@ -37,7 +37,8 @@ end
 ---@type fun(reply: grpc.reply): driver.reply
 local function from_grpc(reply)
   if reply.status ~= "OK" then return shapes.reply(reply.status, reply.message, false) end
-  return shapes.grpc_reply(protobuf.interpret(reply.body, replies.is_sent))
+  local function read(is_packed) return protobuf.interpret(reply.body, replies.is_sent, is_packed) end
+  return shapes.grpc_reply(read(), read)
 end
 
 ---@type fun(name: string, m: table, key: string, value: string?): driver.reply

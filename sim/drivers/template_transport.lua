@@ -63,22 +63,42 @@ end
 
 ---@alias transport.place { id: integer, port: integer, path: string }
 
+---As in RFC 3986, 5.2.4. The query stays as it is.
+---@type fun(target: string): string
+local function without_dot_segments(target)
+  local path, query = target:match("^/?([^?]*)(.*)$")
+  local segments = {}
+  for segment, after in (path .. "/"):gmatch("([^/]*)/()") do
+    local is_dots, is_last = segment == "." or segment == "..", after > #path + 1
+    if segment == ".." then table.remove(segments) end
+    if not is_dots then
+      table.insert(segments, segment)
+    elseif is_last then
+      table.insert(segments, "")
+    end
+  end
+  return "/" .. table.concat(segments, "/") .. query
+end
+
+---Follows RFC 3986, 5.2.2. Neither the scheme nor the host depends on case.
 ---@type fun(from: transport.place, location: string): transport.place? nil unless it is on a member
 local function resolve(from, location)
   location = location:gsub("#.*", "")
   if location:find("%G") then return nil end
+  if location == "" then return from end
 
-  local host, port, path = location:gsub("^http:", ""):match("^//([^:/?]*):?(%d*)(.*)$")
+  local host, port, path = location:gsub("^[Hh][Tt][Tt][Pp]:", ""):match("^//([^:/?]*):?(%d*)(.*)$")
   if host then
-    local id, number = network.find_member(host), tonumber(port) or 80
+    local id, number = network.find_member(host:lower()), tonumber(port) or 80
     if not id or number < 1 or number > 65535 then return nil end
-    return { id = id, port = number, path = path:gsub("^/?", "/") }
+    return { id = id, port = number, path = without_dot_segments(path) }
   end
 
   if location:find("^[%w.+-]+:") then return nil end
   local base = from.path:match("^[^?]*")
-  if location:find("^/") then base = "" elseif not location:find("^?") then base = base:match("^.*/") or "/" end
-  return { id = from.id, port = from.port, path = base .. location }
+  if location:find("^?") then return { id = from.id, port = from.port, path = base .. location } end
+  if not location:find("^/") then location = (base:match("^.*/") or "/") .. location end
+  return { id = from.id, port = from.port, path = without_dot_segments(location) }
 end
 
 ---@alias transport.response { status: integer, body: string, headers: table<string, string> }

@@ -23,6 +23,7 @@ enum {
     PREFIX_BYTES = 5, /* A compression flag and a big-endian length. */
     STREAM_WINDOW_BYTES = 1 << 20,
     CONNECTION_WINDOW_BYTES = 16 << 20,
+    HTTP_OK = 200,
     TIMEOUT_MS_MAX = 99999999 /* The header has at most eight digits. */
 };
 
@@ -37,6 +38,7 @@ struct grpc_stream {
     struct base_buffer incoming;
     size_t reply_bytes_max;
     uint32_t message_count;
+    int http_status; /* 0 until the reply's headers arrive. */
     int code;
     char text[200];
 };
@@ -103,7 +105,9 @@ static bool accepts_prefix(struct grpc_stream *stream, uint8_t flag, size_t size
         return true;
     }
 
-    if (flag != 0) {
+    if (flag > 1) {
+        refuse_reply(stream, "its body is not in the format of gRPC");
+    } else if (flag == 1) {
         refuse_reply(stream, "it is compressed, although the client offered no compression");
     } else if (size > stream->reply_bytes_max) {
         (void)snprintf(cause, sizeof cause, "it has %zu bytes, and the limit is %zu", size,
@@ -113,6 +117,34 @@ static bool accepts_prefix(struct grpc_stream *stream, uint8_t flag, size_t size
         refuse_reply(stream, "it has several messages, and only unary calls are supported");
     }
     return stream->call != NULL;
+}
+
+/* The body of such a reply is a page of a proxy or web server, and no message. */
+static bool is_http_error(const struct grpc_stream *stream)
+{
+    return stream->reply_bytes_max > 0 && stream->http_status != 0 && stream->http_status != HTTP_OK;
+}
+
+/* As in gRPC's http-grpc-status-mapping.md. */
+static enum grpc_code code_of_http_status(int status)
+{
+    switch (status) {
+    case 400:
+        return GRPC_INTERNAL;
+    case 401:
+        return GRPC_UNAUTHENTICATED;
+    case 403:
+        return GRPC_PERMISSION_DENIED;
+    case 404:
+        return GRPC_UNIMPLEMENTED;
+    case 429:
+    case 502:
+    case 503:
+    case 504:
+        return GRPC_UNAVAILABLE;
+    default:
+        return GRPC_UNKNOWN;
+    }
 }
 
 static int on_header(nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name,
@@ -131,6 +163,8 @@ static int on_header(nghttp2_session *session, const nghttp2_frame *frame, const
         }
     } else if (stream && base_bytes_equal(key, base_bytes_of("grpc-message"))) {
         (void)snprintf(stream->text, sizeof stream->text, "%.*s", (int)value_size, (const char *)value);
+    } else if (stream && base_bytes_equal(key, base_bytes_of(":status"))) {
+        stream->http_status = (int)strtol((const char *)value, NULL, 10);
     }
     return 0;
 }
@@ -142,7 +176,7 @@ static int on_body(nghttp2_session *session, uint8_t flags, int32_t id, const ui
     struct grpc_stream *stream = nghttp2_session_get_stream_user_data(session, id);
     size_t used = 0;
     (void)flags;
-    if (!stream || !stream->call) {
+    if (!stream || !stream->call || is_http_error(stream)) {
         return 0;
     }
     struct base_buffer *incoming = &stream->incoming;
@@ -195,6 +229,11 @@ static int on_stream_close(nghttp2_session *session, int32_t id, uint32_t error,
         stream->next->previous = stream->previous;
     }
     channel->unary_count -= !stream->is_streaming;
+    if (is_http_error(stream) && stream->code == GRPC_NO_STATUS) {
+        stream->code = code_of_http_status(stream->http_status);
+        (void)snprintf(stream->text, sizeof stream->text, "HTTP status %d", stream->http_status);
+    }
+
     bool is_whole = stream->message_count == 1 && stream->incoming.size == 0;
     if (stream->call && stream->reply_bytes_max > 0 && stream->code == GRPC_OK && !is_whole) {
         channel->events.finished(stream->call, GRPC_MALFORMED,

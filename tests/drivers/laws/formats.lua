@@ -138,3 +138,16 @@ law.times("a driver's own `put` confirms an absence only if it returns true", 1,
   function host.driver.put(_, key, value) store.values[key] = value end
   is("failed", host.ask("get", "k"))
 end)
+
+law.rows("a request's JSON becomes the fields that Protocol Buffers specify", {
+  { "9223372036854775807", "\8\255\255\255\255\255\255\255\255\127" },
+  { "9223372036854775808", "\8\128\128\128\128\128\128\128\128\128\1" },
+  { "18446744073709551615", "\8" .. ("\255"):rep(9) .. "\1" }, { "-1", "\8" .. ("\255"):rep(9) .. "\1" },
+  { "18446744073709551616" }, { "-9223372036854775809" }, { "100000000000000000000" },
+  { "1e19", "\9" .. ("<d"):pack(1e19) }, { '"18446744073709551616"', "\10\02018446744073709551616" },
+  { "[]", "" }, { "[ ]", "" }, { "{}", "\10\0" }, { "[{}]", "\10\0" }, { '{"2":[]}', "\10\0" },
+  { '"\\"[]"', '\10\3"[]' },
+}, function(value, wanted)
+  local is_encoded, bytes = pcall(require "host" {}.protobuf.encode_json, "put", ('{"1":%s,"2":7}'):format(value))
+  is(wanted and wanted .. "\16\7" or false, is_encoded and bytes)
+end)

@@ -77,6 +77,19 @@ law.rows("a location is followed only to another place on a member", {
   end
 end)
 
+law.rows("a location is resolved as in the examples of RFC 3986, 5.4", {
+  { "./g", "/b/c/g" }, { "g/", "/b/c/g/" }, { "g?y", "/b/c/g?y" }, { ".", "/b/c/" }, { "./", "/b/c/" }, { "..", "/b/" },
+  { "../", "/b/" }, { "../g", "/b/g" }, { "../..", "/" }, { "../../g", "/g" }, { "../../../../g", "/g" },
+  { "/./g", "/g" }, { "/../g", "/g" }, { "g.", "/b/c/g." }, { "..g", "/b/c/..g" }, { "./../g", "/b/g" },
+  { "./g/.", "/b/c/g/" }, { "g/./h", "/b/c/g/h" }, { "g;x=1/../y", "/b/c/y" }, { "g?y/../x", "/b/c/g?y/../x" },
+  { "g#s/../x", "/b/c/g" }, { "g//h", "/b/c/g//h" }, { "HTTP://M1/x/../G", "/G" }, { "hTtP://m1:/g", "/g" },
+}, function(location, wanted)
+  local host = new_host { get = "GET :80/b/c/{key}?q" }
+  host.script(to(location))
+  host.ask("get", "d")
+  is("http://m1:80" .. wanted, host.requests[2].url)
+end)
+
 law.each("eight redirects are followed", { { 8, 9 } }, function(count)
   local replies = { [count + 1] = FOUND }
   for i = 1, count do replies[i] = to("/" .. i) end

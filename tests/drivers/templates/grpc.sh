@@ -54,6 +54,21 @@ gives 2 "d.lua:3: put: found \"key\", expected the field's number" server d.lua
 rpc '' '' 'GRPC :5440/Put {"1":"{key}","2":"{value}"}'
 gives 2 'd.lua:3: put: .*PACKAGE.SERVICE/METHOD' server d.lua
 
+test_case "an error of HTTP becomes a status of gRPC"
+rpc http404
+gives 2 'reply: .UNIMPLEMENTED HTTP status 404' server d.lua
+rpc http200
+gives 2 'its body is not in the format of gRPC' server d.lua
+
+test_case "a packed list of counters has one form, whatever its bytes look like"
+body='for i = 1, 150 do expect(cli:put("k", "v" .. i)) end'
+rpc packed0
+plays 0 'stored  *.OK {"2":{"1":\[#,#\]}}.$' "$body"
+lacks unlearned
+rpc packed40 "replies = { stored = 'OK {\"2\":{\"1\":[#,#]}}' }"
+plays 0 '1 held' "$body"
+lacks unlearned
+
 test_case "a function makes the same call"
 rpc '' 'get = function(m, key)
   local reply = grpc(m, 5440, "/kv.Store/Get", { key }, { headers = { tenant = "a" } })

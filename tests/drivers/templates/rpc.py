@@ -3,6 +3,7 @@
 
 The reply to a write of the key FAULT has that fault, and with the argument every reply has it. A number is the status of every read.
 With the argument member1, a success has a word. member2 refuses everything, and names the leader.
+With packedN, a success has a packed list of counters, which begin at N. With httpN, each reply is a page with that status.
 """
 import socket, struct, sys
 
@@ -22,13 +23,20 @@ FAULTS = {
 }
 WORD = field(2, b"done") if sys.argv[-1] == "member1" else b""
 store = {}
+counter = int(sys.argv[-1][6:]) if sys.argv[-1].startswith("packed") else None
+
+def varint(number): return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
 
 def apply(request):
+    global counter
     key, rest = request[2:2 + request[1]], request[2 + request[1]:]
     fault = FAULTS.get(sys.argv[-1].encode()) or rest and FAULTS.get(key)
     if fault: return fault
     if rest:
         store[key] = rest[2:]
+        if counter is not None:
+            counter += 1
+            return message(field(2, field(1, 2 * varint(counter)))), b"0"
         return message(b"\x08\1" + WORD), b"0"
     if sys.argv[-1].isdigit(): return b"", sys.argv[-1].encode()
     if key not in store: return b"", b"5"
@@ -41,6 +49,9 @@ while True:
         stream.read(24)
         while head := stream.read(9):
             payload = stream.read(int.from_bytes(head[:3], "big"))
+            if head[3] == 0 and sys.argv[-1].startswith("http"):
+                client.sendall(frame(1, 4, header(b":status", sys.argv[-1][4:].encode())) + frame(0, 1, b"404 page not found"))
+                break
             if head[3] == 0:
                 body, status = apply(payload[5:])
                 trailers = header(b"grpc-message", b"not%20here") + (header(b"grpc-status", status) if status else b"")
