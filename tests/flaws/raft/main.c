@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { PEER_PORT = 7001, CLIENT_PORT = 7000, LISTENER_COUNT = 2 };
+enum { PEER_PORT = 7001, CLIENT_PORT = 7000, LISTENER_COUNT = 2, PIECE_BYTES_MAX = 1 << 25 };
 
 struct raft raft = {.snapshot_entries = 64};
 struct connection connections[CONNECTIONS_MAX];
@@ -26,6 +26,17 @@ bool has(const char *option_or_mistake)
         }
     }
     return false;
+}
+
+long option(const char *name_and_equals, long otherwise)
+{
+    size_t size = strlen(name_and_equals);
+    for (char **word = options; *word; word++) {
+        if (strncmp(*word, name_and_equals, size) == 0) {
+            otherwise = atol(*word + size);
+        }
+    }
+    return otherwise;
 }
 
 long min(long a, long b)
@@ -55,16 +66,19 @@ void reserve(struct text *text, size_t size)
     }
 }
 
+/* vsnprintf is slow for what does not fit, so the text is formatted only once, into a large buffer. */
 void add(struct text *text, const char *format, ...)
 {
+    static char buffer[PIECE_BYTES_MAX];
     va_list arguments;
     va_start(arguments, format);
-    reserve(text, (size_t)vsnprintf(NULL, 0, format, arguments));
+    size_t size = (size_t)vsnprintf(buffer, sizeof buffer, format, arguments);
     va_end(arguments);
+    must(size < sizeof buffer);
 
-    va_start(arguments, format);
-    text->size += (size_t)vsprintf(text->data + text->size, format, arguments);
-    va_end(arguments);
+    reserve(text, size);
+    memcpy(text->data + text->size, buffer, size + 1);
+    text->size += size;
 }
 
 const char *word(char **rest)
@@ -80,8 +94,17 @@ long number(char **rest)
     return atol(word(rest));
 }
 
+/* With backoff=MS, the pause between failed connections grows by 60 % up to that limit, as in gRPC. */
+static long pauses[MEMBERS_MAX], retry_at[MEMBERS_MAX];
+
 static void drop(struct connection *connection)
 {
+    int peer = connection->peer;
+    if (peer && !connection->has_received && raft.now >= retry_at[peer]) {
+        pauses[peer] = min(max(pauses[peer] * 8 / 5, option("first_pause=", 1000)), option("backoff=", 0));
+        retry_at[peer] = raft.now + pauses[peer];
+    }
+
     close(connection->fd);
     connection->fd = 0;
     connection->request = IDLE;
@@ -126,6 +149,9 @@ static struct connection *connect_to(int peer)
         }
     }
 
+    if (raft.now < retry_at[peer]) {
+        return NULL;
+    }
     struct connection *connection = adopt(socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0));
     if (!connection) {
         return NULL;
@@ -187,6 +213,13 @@ static void take_line(struct connection *connection)
     }
 }
 
+static bool is_too_large(const struct connection *connection)
+{
+    const struct text *in = &connection->in;
+    size_t limit = (size_t)option("limit=", 0);
+    return limit > 0 && !connection->is_client && in->size > limit && !memchr(in->data, '\n', limit);
+}
+
 static void receive(struct connection *connection)
 {
     struct text *in = &connection->in;
@@ -200,6 +233,14 @@ static void receive(struct connection *connection)
     }
 
     in->size += (size_t)size;
+    connection->has_received = true;
+    pauses[connection->peer] = 0;
+    if (is_too_large(connection)) {
+        dprintf(2, "message too large\n");
+        drop(connection);
+        return;
+    }
+
     for (char *end; connection->fd && (end = memchr(in->data, '\n', in->size));) {
         *end++ = '\0';
         take_line(connection);

@@ -4,9 +4,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "raftkv.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
-enum { ROUNDS_KEPT = 1024, SMALL_VALUE_BYTES = 100, NEVER_MS = 1000000 };
+enum { ROUNDS_KEPT = 1024, SMALL_VALUE_BYTES = 100, NEVER_MS = 1000000, SIDE_FILE_ENTRIES = 100 };
 
 static long next[MEMBERS_MAX], match[MEMBERS_MAX], confirmed[MEMBERS_MAX];
 static struct {
@@ -34,8 +35,25 @@ static bool is_majority(int count)
     return count > raft.count / 2;
 }
 
+/* Ends as glog's CHECK does: the message, a stack trace, for whose symbols it opens its own memory, and abort. */
+static void fail_check(const char *condition)
+{
+    dprintf(2, "F0101 00:00:06.141000 raft.c:%d] Check failed: %s\n", __LINE__, condition);
+    dprintf(2, "*** Check failure stack trace: ***\n");
+    for (int frame = 0; frame < 14; frame++) {
+        if (!has("plain_trace")) {
+            close(open("/proc/self/mem", O_RDONLY));
+        }
+        dprintf(2, "    @           0x%x  (unknown)\n", 0x42aaa4 + frame * 0x1234);
+    }
+    abort();
+}
+
 static void adopt_term(long term)
 {
+    if (raft.role == LEADER && raft.last > raft.commit + 1 && raft.term > 2 && has("check_fails")) {
+        fail_check("no backlog at a change of term");
+    }
     if (raft.role == LEADER && !has("leader_stays")) {
         reset_timer();
         raft.role = FOLLOWER;
@@ -53,13 +71,19 @@ static void adopt_term(long term)
 
 /* --- the leader --- */
 
+static int chunk_bytes(void)
+{
+    return (int)option("chunk=", CHUNK_BYTES);
+}
+
 static bool is_chunk_due(int peer)
 {
     if (transfers[peer].index != raft.base) {
         transfers[peer].index = raft.base;
         transfers[peer].offset = transfers[peer].sent_at = 0;
     }
-    bool is_overdue = raft.now >= transfers[peer].sent_at + HEARTBEAT_MS && !has("snapshot_sent_once");
+    long pause_ms = option("resend=", HEARTBEAT_MS);
+    bool is_overdue = raft.now >= transfers[peer].sent_at + pause_ms && !has("snapshot_sent_once");
     return transfers[peer].sent_at == 0 || is_overdue;
 }
 
@@ -69,16 +93,16 @@ static void replicate(int peer)
     bool needs_snapshot = next[peer] <= raft.base;
     if (needs_snapshot && is_chunk_due(peer)) {
         long offset = min(transfers[peer].offset, (long)raft.snapshot.size);
-        bool is_last = offset + CHUNK_BYTES >= (long)raft.snapshot.size;
+        bool is_last = offset + chunk_bytes() >= (long)raft.snapshot.size;
         transfers[peer].sent_at = raft.now;
         add(&message, "SNAPSHOT %d %ld %ld %ld %ld %ld %d %.*s", raft.id, raft.term, latest_round, raft.base,
-            raft.base_term, offset, is_last, CHUNK_BYTES, raft.snapshot.data + offset);
+            raft.base_term, offset, is_last, chunk_bytes(), raft.snapshot.data + offset);
         call(peer, &message);
         return;
     }
 
     long previous = min(max(next[peer] - 1, raft.base), raft.last);
-    long end = needs_snapshot ? previous : min(raft.last, previous + BATCH);
+    long end = needs_snapshot ? previous : min(raft.last, previous + option("batch=", BATCH));
     add(&message, "APPEND %d %ld %ld %ld %ld %ld", raft.id, raft.term, latest_round, previous,
         term_at(previous), raft.commit);
     for (long index = previous + 1; index <= end; index++) {
@@ -390,7 +414,7 @@ static void on_snapshot(struct text *reply, long term, char *rest)
             add(&chunks, "%s", rest);
         }
         if (!is_next || !is_last) {
-            long wanted = is_next ? offset + CHUNK_BYTES : (long)chunks.size;
+            long wanted = is_next ? offset + chunk_bytes() : (long)chunks.size;
             add(reply, "RECEIVED %d %ld %ld %ld %ld %ld\n", raft.id, raft.term, term, index, offset, wanted);
             return;
         }
@@ -489,6 +513,11 @@ static bool knows_commit(void)
 
 static void on_read(struct connection *client)
 {
+    /* The term of the commit index is looked up in the log, which may no longer have that entry. */
+    if (raft.commit == raft.base && raft.base > 0 && has("read_needs_entry")) {
+        answer(client, "NOT_LEADER", "");
+        return;
+    }
     if (knows_commit() && (has_lease() || has("read_without_quorum"))) {
         answer_read(client);
         return;
@@ -503,6 +532,21 @@ static void on_read(struct connection *client)
     broadcast();
 }
 
+/* A needless election is safe. */
+static void maybe_step_down(bool is_read)
+{
+    static long request_count;
+    if (raft.role != LEADER) {
+        return;
+    }
+
+    bool resigns = term_at(1) == raft.term && !is_read && raft.last + 1 == option("resigns=", 0);
+    if (resigns || ++request_count == option("yields=", 0)) {
+        raft.role = FOLLOWER;
+        raft.election_at = raft.now + 4L * ELECTION_MS;
+    }
+}
+
 void raft_on_client(struct connection *client, char *rest)
 {
     const char *verb = word(&rest);
@@ -510,6 +554,7 @@ void raft_on_client(struct connection *client, char *rest)
     client->key = strdup(word(&rest));
     client->value = strcmp(verb, "PUT") == 0 ? strdup(word(&rest)) : NOTHING;
     client->deadline = raft.now + CLIENT_MS;
+    maybe_step_down(is_read);
     if (has("verbose")) {
         dprintf(2, "request %s %s\n", verb, client->key);
     }
@@ -536,6 +581,9 @@ static void apply_next(void)
     const struct entry *entry = entry_at(++raft.applied);
     if (strcmp(entry->key, NOTHING) != 0) {
         store_set(entry->key, entry->value);
+    }
+    if (raft.applied % SIDE_FILE_ENTRIES == 0 && has("side_file")) {
+        save_counter();
     }
 
     for (struct connection *client = connections; client < connections + connection_count; client++) {

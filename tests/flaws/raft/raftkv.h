@@ -31,7 +31,7 @@ struct entry {
 
 struct connection {
     int fd, peer;
-    bool is_client, is_connecting;
+    bool is_client, is_connecting, has_received;
     struct text in, out;
     enum { IDLE, WRITING, READING } request;
     long deadline, index, term, round;
@@ -55,6 +55,7 @@ extern int connection_count;
 
 /* main.c */
 bool has(const char *option_or_mistake);
+long option(const char *name_and_equals, long otherwise);
 long min(long a, long b);
 long max(long a, long b);
 void must(bool is_ok);
@@ -71,6 +72,7 @@ long term_at(long index);
 const char *store_get(const char *key);
 void store_set(const char *key, const char *value);
 void save_vote(void);
+void save_counter(void);
 void log_append(long term, const char *key, const char *value);
 void log_truncate(long first);
 void log_sync(void);
