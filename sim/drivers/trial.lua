@@ -6,6 +6,7 @@
 --     3. Cut members off until writes stop. That shows the election time, and what a new leader prints.
 --     4. Stop all members, which shows their status after SIGTERM, and restart them.
 --
+-- A needless election may fall into any step, so a step that goes wrong is repeated with the new leader.
 -- A driver of functions that needs no evidence of its leader has only the first step and the stop.
 --
 -- No guarantee depends on the result. A server may break in steps 3 and 4, so what is known is saved after each step.
@@ -26,7 +27,9 @@ local trial = {}
 
 local PATIENCE, STOP_PATIENCE, SETTLING = 60, 15, 2
 local ELECTION_TURNS, WRITES_PER_TURN = 5, 3
-local VALUE_SIZES = { 110, 900, 7000 }
+local ATTEMPTS_MAX = 5 -- Of one step.
+-- No size is near 64 KiB: a server with datagrams would take one such value, but could send no two together.
+local VALUE_SIZES = { 110, 900, 7000, 250000 }
 -- Only lines with such a word are candidates. Who has printed them, and when, decides.
 local LEADER_WORDS = { "leader", "elected", "won", "primary", "master" }
 
@@ -35,6 +38,7 @@ local lines = {}
 ---@type table<integer, driver.answer> the last one to each member before any was stored
 local early_writes = {}
 local has_lost_member, has_announcement = false, false
+local repetition_count = 0 -- Of steps. Each may stand for an election.
 
 ---@type fun(scope: driver.scope, line: string)
 function trial.see_line(scope, line)
@@ -121,6 +125,35 @@ local function find_writer()
   end
 end
 
+---Runs a step with the member that has stored `write`. If that member fails a request, or the step has doubts, the
+---leader may have changed. The step is then forgotten and repeated, for as long as the member turns out to be deposed.
+---@param write driver.answer
+---@param step fun(write: driver.answer): problem: string?, has_doubts: boolean?
+---@return driver.answer? write of the last attempt; nil if no member stores a value any more
+---@return string? problem
+local function follow_leader(write, step)
+  for attempt = 1, ATTEMPTS_MAX do
+    local forget, failure_count = requests.checkpoint(), requests.failure_counts[write.member]
+    local problem, has_doubts = step(write)
+    local has_failed = problem ~= nil or requests.failure_counts[write.member] ~= failure_count
+    if not (has_failed or has_doubts) or has_lost_member or attempt == ATTEMPTS_MAX then return write, problem end
+
+    -- A member may also have lost and regained its lead, so one failure earns one repetition.
+    local still_stores, successor = trial.try_member(write.member, 1)
+    if still_stores and not (has_failed and attempt == 1) then return write, problem end
+    if not still_stores then successor = find_writer() end
+    if not successor then return nil, problem end
+
+    forget()
+    write, repetition_count = successor, repetition_count + 1
+  end
+end
+
+---@type fun(write: driver.answer): string?
+local function learn_own_replies(write)
+  return requests.learn_replies(write.member, write.member) or requests.learn_own_copy(write.member, write.member)
+end
+
 ---Members that forward requests refuse them only while they know no leader.
 ---@param writer integer
 local function learn_early_refusals(writer)
@@ -179,15 +212,18 @@ local function refuses_reads(id, write)
 end
 
 ---@param write driver.answer
+---@return boolean has_doubts a member that has served may have been the new leader, and not a follower that forwards
 local function learn_followers(write)
-  learned.refuses_writes, learned.refuses_reads = true, true
+  local writer_count, reader_count = 0, 0
   for id in ipairs(members) do
     if id ~= write.member then
-      learned.refuses_writes = refuses_writes(id, write.member) and learned.refuses_writes
-      learned.refuses_reads = refuses_reads(id, write) and learned.refuses_reads
+      if not refuses_writes(id, write.member) then writer_count = writer_count + 1 end
+      if not refuses_reads(id, write) then reader_count = reader_count + 1 end
       requests.learn_own_copy(write.member, id)
     end
   end
+  learned.refuses_writes, learned.refuses_reads = writer_count == 0, reader_count == 0
+  return writer_count == 1 or reader_count == 1
 end
 
 -- --- steps 3 and 4 ---
@@ -215,7 +251,8 @@ local function write_without(victim)
   return stored
 end
 
----Looks for words that only the victim had printed, and that one other member has printed since. Each did so once.
+---Looks for words that only the victim had printed, and that one other member has printed since. Each did so once,
+---apart from earlier elections.
 ---@type fun(victim: integer, earlier_count: integer)
 local function learn_announcement(victim, earlier_count)
   local is_tried = {}
@@ -228,7 +265,10 @@ local function learn_announcement(victim, earlier_count)
       for other, line in ipairs(phrase and not is_tried[phrase] and lines or {}) do
         if line.words:find(phrase, 1, true) then table.insert(printed, other) end
       end
-      if #printed == 2 and printed[2] > earlier_count and lines[printed[2]].member ~= victim then
+      local old, new = printed[#printed - 1], printed[#printed]
+      local is_handover = old and old <= earlier_count and lines[old].member == victim and new > earlier_count
+        and lines[new].member ~= victim
+      if is_handover and #printed <= 2 + repetition_count then
         learned.phrase, learned.keyword = phrase, keyword
         return
       end
@@ -274,7 +314,17 @@ local function learn_refusal_in_minority(victim, old)
   if not (is_seen or read.is_ok or learned.stranger) then requests.learn_refusal(read) end
 end
 
----@param first driver.answer the first write that was stored
+---Followers that forward requests also refuse them during an election. One is therefore asked again, with a new leader.
+---@type fun(victim: integer, leader: integer): boolean
+local function has_serving_follower(victim, leader)
+  for id in ipairs(members) do
+    if id ~= victim and id ~= leader then return put(id, nil, 1 + 4 * learned.latency).is_ok end
+  end
+  return false
+end
+
+---@param first driver.answer the leader has stored it
+---@return boolean? has_doubts the cut contradicts what the followers have shown
 local function learn_election(first)
   local writer = not learned.refuses_writes and shared.first_victim or first.member
   for turn = 0, #members - 1 do
@@ -292,6 +342,8 @@ local function learn_election(first)
       learned.failover = write.ended_at - began
       if not (shared.announcement or learned.refuses_writes) then learn_announcement(victim, earlier_count) end
     end
+    local has_doubts = write and learned.refuses_writes
+      and (not has_stalled or has_serving_follower(victim, write.member))
     if write and shared.template_client then
       note_staleness(victim, write)
       requests.learn_replies(write.member, write.member)
@@ -302,7 +354,7 @@ local function learn_election(first)
       learn_announcement_among_candidates(victim, earlier_count)
     end
     native.isolate(0)
-    if has_stalled or learned.refuses_writes then return end
+    if has_stalled or learned.refuses_writes then return has_doubts end
 
     -- The next quorum needs this member, so its recovery would pass for an election.
     tasks.sleep(SETTLING)
@@ -331,9 +383,12 @@ local function learn_durability(earlier)
   if not write then return end
 
   learned.optional_calls = native.learn_optional_calls()
-  requests.learn_replies(write.member, write.member)
-  local reader = learned.stranger and earlier.member or write.member
-  local _, read = await_value(reader, earlier, requests.LAG_MAX)
+  local reader, read
+  follow_leader(write, function(latest)
+    requests.learn_replies(latest.member, latest.member)
+    reader = learned.stranger and earlier.member or latest.member
+    read = select(2, await_value(reader, earlier, requests.LAG_MAX))
+  end)
   learned.loses_state = read.is_ok and read.result == nil
   if learned.loses_state and guarantees("durability") then
     report_flaw("a restart of all members lost a write in the first boot", report.miss(earlier, read), reader,
@@ -342,21 +397,36 @@ local function learn_durability(earlier)
   if read.result and not learned.stall then native.mark_healthy() end
 end
 
----@param write driver.answer the first that was stored
----@return string? problem
-local function learn_cluster(write)
+---@type fun(write: driver.answer): nil, boolean
+local function learn_roles(write)
   local began = native.now()
   local timed = put(write.member)
   learned.latency = timed.is_ok and native.now() - began or 0
   for id in ipairs(timed.is_ok and shared.template_client and members or {}) do note_staleness(id, timed) end
-  if #members > 1 then learn_followers(write) end
+  local has_doubts = #members > 1 and learn_followers(write)
   learn_early_refusals(write.member)
+  return nil, has_doubts
+end
+
+---@param write driver.answer the leader has stored it
+---@return string? problem
+local function learn_cluster(write)
+  local forget = requests.checkpoint()
+  write = follow_leader(write, learn_roles) or write
   if shared.announcement and not has_announcement then return report.no_announcement() end
   native.mark_healthy()
   check_step()
   if not shared.first_victim then report.save() end
 
-  if #members > 2 then learn_election(write) end
+  if #members > 2 and learn_election(write) then
+    tasks.sleep(SETTLING)
+    local successor = find_writer()
+    if successor then
+      forget()
+      repetition_count = repetition_count + 1
+      learn_election(follow_leader(successor, learn_roles) or successor)
+    end
+  end
   check_step()
   if not (learned.stall or has_lost_member) then native.mark_healthy() end
   if learned.failover then learned.optional_calls = native.learn_optional_calls() end
@@ -365,9 +435,9 @@ end
 
 ---A cluster that has stored a value, and then stores none without any fault, has failed whatever the driver says.
 ---@type fun(first: driver.answer): boolean
-local function has_stopped_serving(first)
+local function report_stop(first)
   local failure = requests.unseen_writes[1]
-  if has_lost_member or not guarantees("progress") or find_writer() or has_lost_member then return false end
+  if has_lost_member or not guarantees("progress") then return false end
   report_flaw("the cluster stopped serving in the first boot", report.stop(failure, patience()), first.member,
     "progress", { failure })
   return true
@@ -392,22 +462,23 @@ end
 function trial.run()
   local write, problem, attempts = find_writer()
   learned.boot = native.now()
+  local latest
   if write then
     native.mark_healthy()
-    problem = requests.learn_replies(write.member, write.member) or requests.learn_own_copy(write.member, write.member)
+    latest, problem = follow_leader(write, learn_own_replies)
   end
   if problem and shared.first_victim then return native.end_trial() end -- The earlier attempt's result stays.
   if problem then
     -- Functions can do without the trial, and their runs will meet the same problem.
     learned.has_failed = shared.template_client
-      and (write and has_stopped_serving(write) or has_lost_member or has_hanging_member(attempts))
+      and (write and not latest and report_stop(write) or has_lost_member or has_hanging_member(attempts))
     report.save()
     return native.end_trial((learned.is_other_workload or shared.template_client) and problem or nil)
   end
 
   native.mark_healthy()
   learned.has_served, learned.optional_calls = true, native.learn_optional_calls()
-  if not learned.is_brief then problem = learn_cluster(write) end
+  if not learned.is_brief then problem = learn_cluster(latest or write) end
   if problem then return native.end_trial(problem) end
 
   local is_healthy = not (learned.stall or has_lost_member)
@@ -436,15 +507,23 @@ function trial.try_size()
   native.end_trial()
 end
 
+---@type fun(earlier: driver.answer, size: integer): string?
+local function try_value(earlier, size)
+  local value = (earlier.value .. size .. ("0123456789abcdef"):rep(size // 16)):sub(1, size)
+  local write = shared.ask(tasks.current("put"), earlier.member, requests.TIMEOUT, "put", earlier.key, value)
+  local _, read = await_value(earlier.member, write, requests.LAG_MAX)
+  if not (write.is_ok and read.result == value and put(earlier.member).is_ok) then return "it was not stored" end
+end
+
 ---Reports the size of the largest value that a client can read back. No driver says what a server takes, so a refusal,
 ---a value that is cut short, a crash and an error of the driver all just end this boot.
 function trial.try_values()
   local first = find_writer()
-  for _, size in ipairs(first and VALUE_SIZES or {}) do
-    local value = (first.value .. size .. ("0123456789abcdef"):rep(size // 16)):sub(1, size)
-    local write = shared.ask(tasks.current("put"), first.member, requests.TIMEOUT, "put", first.key, value)
-    local _, read = await_value(first.member, write, requests.LAG_MAX)
-    if not (write.is_ok and read.result == value and put(first.member).is_ok) or has_lost_member then break end
+  for _, size in ipairs(VALUE_SIZES) do
+    if not first then break end
+    local problem
+    first, problem = follow_leader(first, function(write) return try_value(write, size) end)
+    if problem or has_lost_member then break end
     native.answer_trial(size)
   end
   native.end_trial()

@@ -34,6 +34,12 @@ local is_acknowledged = {}
 ---@type { write: driver.answer, read: driver.answer }? the first read that has missed an acknowledged put
 requests.miss = nil
 
+---@type table<integer, integer> by member, its requests that have visibly failed
+requests.failure_counts = {}
+
+---@param id integer
+local function count_failure(id) requests.failure_counts[id] = (requests.failure_counts[id] or 0) + 1 end
+
 ---The requests for one key never overlap. An unknown value may be a refusal that is not learned yet, and is no miss.
 ---@param answer driver.answer
 local function look_for_miss(answer)
@@ -58,6 +64,7 @@ function requests.see_answer(answer)
     :format(answer.name, answer.member, quote(answer.sent or answer.key), reply))
   native.note_operand(answer.key .. " " .. (answer.value or ""))
   if answer.key:find(shapes.KEY_PREFIX, 1, true) then look_for_miss(answer) end
+  if learned.has_served and not answer.is_ok then count_failure(answer.member) end
   if answer.name == "put" or answer.name == "delete" then table.insert(requests.unseen_writes, answer) end
 end
 
@@ -105,6 +112,30 @@ end
 
 -- --- learning ---
 
+-- What an election can falsify. A stale read or a miss stays a fact, whoever led.
+local REVOCABLE = { "stored", "found", "absent", "own_found", "own_absent", "deleted", "missing", "refused",
+  "reply_end", "latency", "refuses_writes", "refuses_reads", "ignores_reads", "stranger", "has_redirects",
+  "dead_redirect", "failover", "phrase", "keyword" }
+
+---@type fun(value: any): any
+local function copy_of(value)
+  if type(value) ~= "table" then return value end
+  local copy = {}
+  for key, item in pairs(value) do copy[key] = copy_of(item) end
+  return copy
+end
+
+---@return fun() forget what has been learned since this call
+function requests.checkpoint()
+  local saved, valueless_count = {}, #valueless
+  for _, name in ipairs(REVOCABLE) do saved[name] = copy_of(learned[name]) end
+
+  return function()
+    for _, name in ipairs(REVOCABLE) do learned[name] = saved[name] end
+    for slot = #valueless, valueless_count + 1, -1 do valueless[slot] = nil end
+  end
+end
+
 ---If a reply without a value fits the shape of one with a value, then that slot may hold an error's text.
 local function mark_ambiguous_shapes()
   for _, kind in ipairs { "found", "own_found" } do
@@ -135,8 +166,9 @@ local function learn_from(round)
   local samples, last, is_all_known, reply_end = {}, {}, true, "line"
   local function sample(case, answer, is_verified, value)
     samples[case], last[case] = samples[case] or {}, answer
+    if not is_verified then count_failure(answer.member) end
     if not answer.reply then return end
-    if is_verified then table.insert(samples[case], shapes.of(answer.reply, value)) end
+    if is_verified then table.insert(samples[case], { reply = answer.reply, value = value }) end
     if VAGUENESS[answer.reply_end or "line"] > VAGUENESS[reply_end] then reply_end = answer.reply_end end
     is_all_known = is_all_known and answer.is_ok
   end
@@ -150,7 +182,7 @@ local function learn_from(round)
   local failures = {}
   for case, list in pairs(samples) do
     local kind, answer = learned[case] and case or "stored", last[case]
-    if #list > 1 then shapes.add_usual(learned[kind], list) end
+    if #list > 1 then shapes.add_usual(learned[kind], shapes.of_samples(list)) end
     local has_form = list[1] and replies.is_known(kind) or answer.reply and replies.match(kind, answer.reply)
     if is_template[answer.name] and not has_form then failures[case] = answer end
   end
