@@ -157,6 +157,7 @@ static void see_close(void *context, const struct server_piece *piece)
 
 static bool see_piece(struct sim_world *world, const struct server_piece *piece, char *label)
 {
+    enum { BULK_PIECE_BYTES = 16384 }; /* A frame of HTTP/2. */
     struct driver_run *run = driver_run_of(world);
     struct driver_observer *observer = run->observer;
     if (driver_raft_recording(run)) {
@@ -169,6 +170,10 @@ static bool see_piece(struct sim_world *world, const struct server_piece *piece,
     uint64_t *connection = &observer->members[piece->from].connections[piece->to];
     if (piece->kind == SERVER_PIECE_CLOSED && *connection == piece->connection) {
         *connection = 0;
+    }
+    if (piece->kind == SERVER_PIECE_SENT && piece->bytes.size >= BULK_PIECE_BYTES &&
+        has_started(observer, piece->to)) {
+        check_shown_bulk_sent(driver_rules_of(observer), piece->to, world->now_ns);
     }
     observer->label = label;
     observer->has_entry_label = false;

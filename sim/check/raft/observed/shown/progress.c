@@ -221,6 +221,11 @@ static void check_higher_term(const struct inquiry *inquiry)
     }
 }
 
+void check_shown_bulk_sent(struct check_rules *rules, uint32_t member, uint64_t now_ns)
+{
+    shown_member(rules, member)->bulk_ns = now_ns;
+}
+
 static void check_rejections(const struct inquiry *inquiry)
 {
     struct check_rules *rules = inquiry->rules;
@@ -229,7 +234,7 @@ static void check_rejections(const struct inquiry *inquiry)
     const struct check_sighting *latest = &rejections->latest.request;
     if (rejections->count < REJECTIONS_MIN || !is_recent(inquiry, latest->sent) || inquiry->own->is_damaged ||
         !has_lasted(inquiry, first->sent, latest->sent.time_ns, latest->sent.clock_ns) ||
-        first->previous.index == 0) {
+        first->previous.index == 0 || inquiry->own->bulk_ns > first->sent.time_ns) {
         return;
     }
 

@@ -47,6 +47,8 @@ struct check_shown_start {
 void check_shown_started(struct check_rules *rules, uint32_t member, const struct check_shown_start *start);
 /* The member's disk has failed, which explains a refusal or a changed log. Bad data also explains what it forgets. */
 void check_shown_damaged(struct check_rules *rules, uint32_t member, bool has_bad_data);
+/* A peer is sending the member many bytes. That may be a snapshot which is never seen whole, as the member refuses it. */
+void check_shown_bulk_sent(struct check_rules *rules, uint32_t member, uint64_t now_ns);
 /* The rules lack a message or a fact, so they find no further breach. `why` is static. */
 void check_shown_stop(struct check_rules *rules, const char *why);
 /* From now on the member may or may not vote. If it `is_staying`, a request for its vote can settle that. */

@@ -164,6 +164,7 @@ struct shown_member {
     uint32_t withheld_count;        /* and the number of terms in a row with one. */
     struct check_stamp leader_heard;
     struct shown_rejections rejections;
+    uint64_t bulk_ns; /* When a peer has last sent it many bytes at once. */
 };
 
 struct shown_run {
