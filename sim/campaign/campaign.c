@@ -12,6 +12,7 @@
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/rerun.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/turns.h"
@@ -518,11 +519,12 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
 {
     *campaign = (struct campaign){.options = options};
     campaign_load_watch_limit(options->seed_ns);
-    if (!campaign_plan_init(&campaign->plan, &options->plan, error)) {
+    if (!campaign_plan_open(&campaign->plan, &options->plan, error)) {
         return false;
     }
     if (!campaign_memory_suffices(&campaign->plan, error) ||
         !exhaust_expand(&campaign->plan, options, seed_ns(options), error) ||
+        !campaign_plan_has_units(&campaign->plan, &options->plan, error) ||
         (options->planned && !options->planned(options->context, &campaign->plan, error))) {
         campaign_plan_release(&campaign->plan);
         return false;

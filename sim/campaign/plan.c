@@ -8,6 +8,7 @@
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/sharding.h"
 #include "sim/campaign/turns.h"
 #include "sim/campaign/statistics/grid.h"
@@ -78,8 +79,21 @@ static bool is_meant(const struct script_scenario *scenario, const struct script
            (!options->claim || campaign_claim_is_carried(scenario, options->claim));
 }
 
-static void add_unit(struct campaign_plan *plan, const struct script_file *file,
-                     const struct script_scenario *scenario, const struct campaign_plan_options *options)
+bool campaign_selects_name(const struct campaign_plan_options *options, const char *name)
+{
+    return (!options->filter || strstr(name, options->filter)) &&
+           (!options->scenario || strcmp(name, options->scenario) == 0);
+}
+
+bool campaign_selects_sample_of(const struct campaign_plan_options *options, const char *name)
+{
+    char whole[2 * SCRIPT_TEXT_MAX];
+    (void)snprintf(whole, sizeof whole, "%s" CAMPAIGN_SAMPLE_SUFFIX, name);
+    return campaign_selects_name(options, name) || campaign_selects_name(options, whole);
+}
+
+static struct campaign_unit unit_with_seeds(const struct script_file *file, const struct script_scenario *scenario,
+                                            const struct campaign_plan_options *options)
 {
     struct campaign_unit unit = {.file = file, .scenario = scenario, .seed_first = 1};
     unit.seed_last = options->is_endless ? UINT64_MAX : scenario->seeds;
@@ -87,6 +101,22 @@ static void add_unit(struct campaign_plan *plan, const struct script_file *file,
         unit.seed_first = options->seed_first;
         unit.seed_last = options->seed_last;
     }
+    return unit;
+}
+
+bool campaign_unit_of(const struct script_file *file, const struct script_scenario *scenario,
+                      const struct campaign_plan_options *options, struct campaign_unit *unit)
+{
+    struct campaign_plan_options unnamed = *options;
+    unnamed.filter = unnamed.scenario = NULL;
+    *unit = unit_with_seeds(file, scenario, options);
+    return !scenario->is_experiment && is_kind_meant(scenario, options->kind) && is_meant(scenario, scenario, &unnamed);
+}
+
+static void add_unit(struct campaign_plan *plan, const struct script_file *file,
+                     const struct script_scenario *scenario, const struct campaign_plan_options *options)
+{
+    struct campaign_unit unit = unit_with_seeds(file, scenario, options);
     if (options->trials) {
         unit.seed_last = unit.seed_first + options->trials[plan->unit_count] - 1;
     }
@@ -221,6 +251,17 @@ static bool takes_turns(const struct campaign_plan *plan, const struct campaign_
     return wants_turns && plan->unit_count > 1 && !options->exhaust;
 }
 
+/* The scenarios that `fuzz` adds have a fixed number of runs, and a selection may leave only those. */
+static bool has_endless_unit(const struct campaign_plan *plan, const struct campaign_plan_options *options)
+{
+    for (size_t slot = 0; slot < plan->unit_count; slot++) {
+        if (plan->units[slot].seed_last == UINT64_MAX) {
+            return true;
+        }
+    }
+    return options->has_seeds || options->trials;
+}
+
 /* Tasks of all units together. When endless they go seed by seed, else each unit has its own. */
 static uint64_t count_tasks(struct campaign_plan *plan, bool is_endless)
 {
@@ -298,7 +339,16 @@ static const char *find_unused_tag(const struct campaign_plan *plan, const struc
     return options->tag && !is_tag_used(plan, options->tag) ? options->tag : NULL;
 }
 
-bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_options *options,
+bool campaign_plan_has_units(const struct campaign_plan *plan, const struct campaign_plan_options *options,
+                             char error[SCRIPT_TEXT_MAX])
+{
+    if (plan->unit_count == 0) {
+        explain_nothing(plan, options, error);
+    }
+    return plan->unit_count > 0;
+}
+
+bool campaign_plan_open(struct campaign_plan *plan, const struct campaign_plan_options *options,
                         char error[SCRIPT_TEXT_MAX])
 {
     *plan = (struct campaign_plan){.is_by_seed = options->is_endless, .shard_count = 1};
@@ -324,9 +374,8 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", sim_guard_conflict());
         is_good = false;
     }
-    if (is_good && plan->unit_count == 0) {
-        explain_nothing(plan, options, error);
-        is_good = false;
+    if (is_good && !options->filter && !options->scenario) { /* Those may still select an added scenario. */
+        is_good = campaign_plan_has_units(plan, options, error);
     }
     if (is_good && options->first_boot) {
         is_good = add_first_boot(plan, options, error);
@@ -340,10 +389,26 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
         campaign_plan_release(plan);
         return false;
     }
-    if (plan->is_by_seed && !takes_turns(plan, options)) {
+    if (plan->unit_count == 0) {
+        return true;
+    }
+    if (plan->is_by_seed && !takes_turns(plan, options) && has_endless_unit(plan, options)) {
         plan->task_count = count_tasks(plan, !options->has_seeds);
     } else {
         campaign_plan_recount(plan, options);
+    }
+    return true;
+}
+
+bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_options *options,
+                        char error[SCRIPT_TEXT_MAX])
+{
+    if (!campaign_plan_open(plan, options, error)) {
+        return false;
+    }
+    if (!campaign_plan_has_units(plan, options, error)) {
+        campaign_plan_release(plan);
+        return false;
     }
     return true;
 }
@@ -353,7 +418,7 @@ void campaign_plan_recount(struct campaign_plan *plan, const struct campaign_pla
     plan->is_by_seed = false;
     plan->takes_turns = takes_turns(plan, options);
     plan->has_deadline = options->is_endless;
-    if (plan->takes_turns && options->is_endless && !options->has_seeds) {
+    if (plan->takes_turns && options->is_endless && !options->has_seeds && has_endless_unit(plan, options)) {
         for (size_t i = 0; i < plan->unit_count; i++) {
             plan->units[i].start = i;
         }

@@ -39,6 +39,7 @@ target_sources(faultline PRIVATE
     inspect.c
     last.c
     layout.c
+    left_out.c
     line.c
     list.c
     main.c

@@ -11,6 +11,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/changes.h"
 #include "sim/campaign/run_options.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
@@ -23,6 +24,7 @@
 #include "sim/cmd/guesses.h"
 #include "sim/cmd/last.h"
 #include "sim/cmd/layout.h"
+#include "sim/cmd/left_out.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/request.h"
 #include "sim/cmd/server_checks.h"
@@ -149,11 +151,14 @@ static bool must_stop(void *context)
     return cmd_run_cannot_store(run) || cmd_sweep_files_changed(run->used_files);
 }
 
+static void note_left_out(const struct run *run, const struct campaign_plan *plan);
+
 /* The old results file stays until all that could be wrong with a command line is known. */
 static bool on_plan(void *context, const struct campaign_plan *plan, char error[SCRIPT_TEXT_MAX])
 {
     struct run *run = context;
     cmd_plan_doubt(plan);
+    note_left_out(run, plan);
     if (run->figures && !run->has_tables_only && !run->has_planned) {
         warn_without_gnuplot(plan);
     }
@@ -243,6 +248,16 @@ static bool runs_default_server_fuzzer(const struct run *run)
            plan->path_count == 1 && strcmp(plan->paths[0], default_scenarios(run)) == 0;
 }
 
+static void note_left_out(const struct run *run, const struct campaign_plan *plan)
+{
+    const struct campaign_plan_options *options = &run->plan.options;
+    bool is_default = run->command->folder && options->server && !options->base_binaries[0] &&
+                      options->path_count == 1 && strcmp(options->paths[0], default_scenarios(run)) == 0;
+    if (is_default && !run->has_planned) {
+        cmd_note_left_out(options, plan, strcmp(options->server, "etcd") == 0);
+    }
+}
+
 /* Episodes build their own clusters, and their trials or plants would be those of another subject. */
 static bool runs_episodes(const struct run *run)
 {
@@ -258,7 +273,7 @@ static bool tests_whole_server(const struct run *run)
     const struct campaign_plan_options *plan = &run->plan.options;
     bool runs_five_failures = plan->kind == CAMPAIGN_SCENARIOS && plan->path_count == 1 &&
                               cmd_is_shipped(plan->paths[0], "servers/claims");
-    bool has_selection = plan->filter || plan->scenario || plan->tag || plan->claim;
+    bool has_selection = !campaign_selects_name(plan, CAMPAIGN_FIRST_BOOT_NAME) || plan->tag || plan->claim;
     bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
     return (runs_default_server_fuzzer(run) || runs_five_failures) && !has_selection && is_ordinary;
 }

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
@@ -274,7 +275,8 @@ bool exhaust_expand(struct campaign_plan *plan, const struct campaign_options *o
     if (!options->plan.exhaust || !exhaust_request_parse(&job.request, options->plan.exhaust)) {
         return exhaust_add_samples(plan, job);
     }
-    if (!choose_faults(&job.request, sim_target_or_default(options->plan.target), error)) {
+    if (!campaign_plan_has_units(plan, &options->plan, error) ||
+        !choose_faults(&job.request, sim_target_or_default(options->plan.target), error)) {
         return false;
     }
     for (size_t i = 0; i < plan->unit_count; i++) {

@@ -7,13 +7,14 @@
 
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/turns.h"
 #include "sim/target/hooks.h"
 #include "sim/target/target.h"
 
 enum {
-    SEEDS_MIN = 10, /* A shorter campaign is a first look, or a replay. */
+    SEEDS_MIN = CAMPAIGN_ADDING_SEEDS_MIN,
     APPLICATION_TRIALS_PER_SEED = 2,
     APPLICATION_TRIALS_MIN = 30, /* Even a program of five steps has a dozen kinds of them, if it restarts. */
     SEEDS_PER_FIRST_START_TRIAL = 2, /* Each such trial boots a cluster, which seeds share. */
@@ -28,11 +29,17 @@ static uint64_t seed_count_of(const struct campaign_unit *unit)
     return count < EXHAUST_TRIAL_COUNT_MAX ? count : EXHAUST_TRIAL_COUNT_MAX;
 }
 
+/* A short campaign gets no added scenario, unless the user has selected those in place of this unit. */
+static bool is_first_look(const struct campaign_unit *unit, const struct campaign_plan_options *options)
+{
+    return seed_count_of(unit) < SEEDS_MIN && campaign_selects_name(options, unit->scenario->name);
+}
+
 /* Results files and reports tell scenarios apart by name. */
 static void name_sample(struct script_scenario *scenario, struct exhaust_plan *trials)
 {
     struct campaign_text_stream name;
-    fprintf(campaign_text_open(&name), "%s, with a crash at a step", scenario->name);
+    fprintf(campaign_text_open(&name), "%s" CAMPAIGN_SAMPLE_SUFFIX, scenario->name);
     trials->sampled_scenario = campaign_text_copy(scenario->name);
     trials->sample_name = campaign_text_close(&name);
     scenario->name = trials->sample_name;
@@ -114,10 +121,14 @@ static const struct script_file *add_file(struct campaign_plan *plan, struct exh
 }
 
 /* The boot for snapshots takes thousands of writes, so a campaign of any length has only the one that its first seed belongs to. */
-static bool sample_snapshots(struct campaign_plan *plan, struct exhaust_job job)
+static bool sample_snapshots(struct campaign_plan *plan, struct exhaust_job job,
+                             const struct campaign_unit *fuzzer)
 {
-    uint64_t seed_count = seed_count_of(&plan->units[0]);
-    if (seed_count < SEEDS_MIN) {
+    uint64_t seed_count = seed_count_of(fuzzer);
+    if (!campaign_selects_name(&job.options->plan, CAMPAIGN_SNAPSHOTS_NAME)) {
+        return true;
+    }
+    if (is_first_look(fuzzer, &job.options->plan)) {
         const struct sim_target *target = sim_target_or_default(job.options->plan.target);
         plan->is_too_short_for_snapshots =
             target->hooks && !target->hooks->continue_first_boot && sim_target_can(target, SIM_CAN_REGISTERS);
@@ -131,7 +142,7 @@ static bool sample_snapshots(struct campaign_plan *plan, struct exhaust_job job)
 
     struct campaign_unit unit = {.file = file, .scenario = script_get(file, 0)};
     uint64_t boot_size = unit.scenario->seeds_per_boot;
-    unit.seed_first = plan->units[0].seed_first > 0 ? plan->units[0].seed_first : 1;
+    unit.seed_first = fuzzer->seed_first > 0 ? fuzzer->seed_first : 1;
     unit.seed_first -= campaign_block_offset(boot_size, unit.seed_first);
     unit.seed_last = unit.seed_first + (seed_count < boot_size ? seed_count : boot_size) - 1;
     plan->units = campaign_grow(plan->units, plan->unit_count, sizeof unit);
@@ -139,11 +150,12 @@ static bool sample_snapshots(struct campaign_plan *plan, struct exhaust_job job)
     return true;
 }
 
-static bool sample_first_start(struct campaign_plan *plan, struct exhaust_job job)
+static bool sample_first_start(struct campaign_plan *plan, struct exhaust_job job,
+                               const struct campaign_unit *fuzzer)
 {
     const struct campaign_plan_options *options = &job.options->plan;
-    uint64_t seed_count = seed_count_of(&plan->units[0]);
-    if (seed_count < SEEDS_MIN) {
+    uint64_t seed_count = seed_count_of(fuzzer);
+    if (is_first_look(fuzzer, options) || !campaign_selects_sample_of(options, CAMPAIGN_FIRST_START_NAME)) {
         return true;
     }
 
@@ -154,8 +166,8 @@ static bool sample_first_start(struct campaign_plan *plan, struct exhaust_job jo
 
     const struct campaign_unit unit = {.file = file,
                                        .scenario = script_get(file, 0),
-                                       .seed_first = plan->units[0].seed_first};
-    uint64_t trial_count = seed_count / SEEDS_PER_FIRST_START_TRIAL;
+                                       .seed_first = fuzzer->seed_first};
+    uint64_t trial_count = seed_count > 1 ? seed_count / SEEDS_PER_FIRST_START_TRIAL : 1;
     if (trial_count > FIRST_START_TRIALS_DENSE) {
         trial_count = FIRST_START_TRIALS_DENSE + (trial_count - FIRST_START_TRIALS_DENSE) / 4;
     }
@@ -163,20 +175,48 @@ static bool sample_first_start(struct campaign_plan *plan, struct exhaust_job jo
     return true;
 }
 
+static void sample_application(struct campaign_plan *plan, struct exhaust_job job, struct campaign_unit unit)
+{
+    bool is_own_fuzzer = campaign_scenario_has_tag(unit.scenario, "swarm");
+    bool expects_violation = unit.scenario->shows && unit.scenario->shows[0];
+    if (!is_own_fuzzer && !expects_violation) {
+        uint64_t count = APPLICATION_TRIALS_PER_SEED * seed_count_of(&unit);
+        job.has_only_fuzzed_apps = true;
+        maybe_add_sample(plan, job, unit, count < APPLICATION_TRIALS_MIN ? APPLICATION_TRIALS_MIN : count);
+    }
+}
+
 static void sample_applications(struct campaign_plan *plan, struct exhaust_job job)
 {
+    const struct campaign_plan_options *options = &job.options->plan;
     size_t unit_count = plan->unit_count;
-    job.has_only_fuzzed_apps = true;
     for (size_t slot = 0; slot < unit_count; slot++) {
         const struct campaign_unit unit = plan->units[slot];
-        bool is_own_fuzzer = campaign_scenario_has_tag(unit.scenario, "swarm");
-        bool expects_violation = unit.scenario->shows && unit.scenario->shows[0];
-        if (seed_count_of(&unit) >= SEEDS_MIN && !is_own_fuzzer && !expects_violation) {
-            uint64_t count = APPLICATION_TRIALS_PER_SEED * seed_count_of(&unit);
-            maybe_add_sample(plan, job, unit,
-                             count < APPLICATION_TRIALS_MIN ? APPLICATION_TRIALS_MIN : count);
+        if (seed_count_of(&unit) >= SEEDS_MIN) {
+            sample_application(plan, job, unit);
         }
     }
+
+    /* A selection may name a sample, and leave out its scenario. */
+    for (size_t slot = 0; slot < plan->file_count; slot++) {
+        for (uint32_t number = 0; number < script_count(plan->files[slot]); number++) {
+            const struct script_scenario *scenario = script_get(plan->files[slot], number);
+            struct campaign_unit unit;
+            if (!campaign_selects_name(options, scenario->name) &&
+                campaign_selects_sample_of(options, scenario->name) &&
+                campaign_unit_of(plan->files[slot], scenario, options, &unit)) {
+                sample_application(plan, job, unit);
+            }
+        }
+    }
+}
+
+/* The default fuzzer is the command's first file. Its seeds decide those of the added scenarios, even if it does not run. */
+static bool find_fuzzer(const struct campaign_plan *plan, const struct campaign_plan_options *options,
+                        struct campaign_unit *unit)
+{
+    return plan->file_count > 0 && script_count(plan->files[0]) > 0 &&
+           campaign_unit_of(plan->files[0], script_get(plan->files[0], 0), options, unit);
 }
 
 bool exhaust_add_samples(struct campaign_plan *plan, struct exhaust_job job)
@@ -190,7 +230,9 @@ bool exhaust_add_samples(struct campaign_plan *plan, struct exhaust_job job)
     }
 
     size_t unit_count = plan->unit_count;
-    if (options->snapshots && !sample_snapshots(plan, job)) {
+    struct campaign_unit fuzzer = {0};
+    bool has_fuzzer = find_fuzzer(plan, options, &fuzzer);
+    if (has_fuzzer && options->snapshots && !sample_snapshots(plan, job, &fuzzer)) {
         return false;
     }
 
@@ -198,7 +240,8 @@ bool exhaust_add_samples(struct campaign_plan *plan, struct exhaust_job job)
     if (!options->first_start || sim_target_can(target, SIM_CAN_POWER_LOSS)) {
         job.request.faults |= 1u << SIM_STEP_POWER_OFF;
     }
-    if (options->first_start && sim_target_can(target, SIM_CAN_CRASH) && !sample_first_start(plan, job)) {
+    if (has_fuzzer && options->first_start && sim_target_can(target, SIM_CAN_CRASH) &&
+        !sample_first_start(plan, job, &fuzzer)) {
         return false;
     }
     if (!options->first_start && options->faults && strcmp(options->faults, "all") == 0) {
