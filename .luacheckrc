@@ -6,7 +6,7 @@ std = {
     "utf8", "coroutine",
     "scenario", "experiment", "E", "us", "ms", "s", "min", "hour", "KiB", "MiB", "GiB", "ppm", "now", "sleep", "spawn", "expect",
     "eventually", "always", "sometimes", "record", "note", "offers", "checker_runs", "json", "claim",
-    "choose_in_turn", "largest_value", "not_tested",
+    "choose_in_turn", "largest_value", "not_applicable", "not_tested",
     "choose_evenly", "unique_value", "reached", "recovery_step", "fault_kinds", "param_used", "requested_faults",
     "cluster_description", "observe", "begin_step", "compared_systems", "default_members", "lock_check",
     "client_check", "random_fault", "regression",

@@ -407,6 +407,9 @@
 ---@field pause? boolean `pause = false`: pause the members outside the turn, so that their terms stay low
 ---@field lose? boolean `lose = false`: lose the messages that have waited between the members
 ---@field read? string `read = nil`: without steps: read this key before the write
+---@field idle? boolean `idle = false`: with read: the members must serve that read, and get no write
+---@field watch? faultline.duration `watch = 0`: if the members do not serve in time, ask for so much longer; the finding then says when they did
+---@field context? string `context = nil`: what such a finding adds about the members, such as what one has missed
 
 ---@class faultline.replace_member_options
 ---@field joint? boolean `joint = false`: use one joint change
@@ -849,7 +852,7 @@ function cluster:measure_failure(fn) end
 ---@param options? faultline.audit_options
 function cluster:audit(options) end
 
----`c:turn(members, {steps=, step=, hold_reply=, wait=, slow=, pause=, lose=, read=})`: on a server, connect only these members until the next turn; the last is the pivot. Return the member that has served a write, or with steps, whether the pivot has taken them
+---`c:turn(members, {steps=, step=, hold_reply=, wait=, slow=, pause=, lose=, read=, idle=, watch=, context=})`: on a server, connect only these members until the next turn; the last is the pivot. Return the member that has served a write, or with steps, whether the pivot has taken them
 ---@param options? faultline.turn_options
 function cluster:turn(members, options) end
 
@@ -984,6 +987,10 @@ function member:read_file(path) end
 ---`m:list_files(path)`: with --server: return the sorted names in a directory
 ---@return string[]?, string?
 function member:list_files(path) end
+
+---`m:stat_file(path)`: with --server: return a regular file's {size=, inode=}, or nil and a reason
+---@return table?, string?
+function member:stat_file(path) end
 
 ---`m:stall{timer=d}`: suppress ticks while the clock keeps running
 ---@param options? faultline.member_stall_options
@@ -1311,7 +1318,7 @@ function discovery:registered(token) end
 ---@field now faultline.duration monotonic clock
 local application = {}
 
----`a:on(pattern, fn)`: from now on, spawn fn(a, captures…) for each output line that matches the Lua pattern
+---`a:on(pattern, fn)`: from now on, spawn fn(a, captures…) for each output line that matches the Lua pattern, or one of a list
 function application:on(pattern, fn) end
 
 ---`a:await(pattern, {within=})`: wait for the next line that matches, and return its captures
@@ -1506,8 +1513,8 @@ function system_name() end
 ---`default_members(preferred)`: return the number of members that the driver declares, or nil without a driver. Outside run, return the preferred number instead, if the driver leaves it open and such a cluster boots
 function default_members(preferred) end
 
----`largest_value()`: for a fuzzer of your own, outside run: boot the driver's cluster, and return the largest of 0, 110, 900 and 7000 bytes that it stores as a value; nil without a driver
-function largest_value() end
+---`largest_value(limit)`: for a fuzzer of your own, outside run: boot the driver's cluster, and return the largest of 0, 110, 900, 7000 and 250000 bytes that it stores as a value, but at most the limit, by default 7000; nil without a driver
+function largest_value(limit) end
 
 ---`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled
 function checker_runs(name) end
@@ -1587,6 +1594,9 @@ function quantile(delay, share) end
 
 ---`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its points known to the report; a true cond says that a fault has struck there
 function recovery_step(recovery, step, cond) end
+
+---`not_applicable(reason)`: end a run that has nothing to test; it counts neither as held nor as failed
+function not_applicable(reason) end
 
 ---`not_tested(subject, reason)`: make the report warn that a subject was not tested; if every run says so, so does its row on the console, but the verdict stays
 function not_tested(subject, reason) end

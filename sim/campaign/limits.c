@@ -44,9 +44,21 @@ static void merge(struct campaign_limit **all, size_t *count, struct campaign_li
     (*all)[slot].runs += one.runs;
 }
 
+/* A run that does not apply has ended before its faults, and does not count as one without any. */
+static bool is_void(const struct script_outcome *outcome, const struct check_limit *limit)
+{
+    char texts[CHECK_LIMIT_TEXT_MAX];
+    return outcome->verdict == SCRIPT_INAPPLICABLE &&
+           check_evidence_may_be(limit, CHECK_EVIDENCE_RUNS_WITHOUT_FAULT) &&
+           check_evidence_decode(limit, texts).kind == CHECK_EVIDENCE_RUNS_WITHOUT_FAULT;
+}
+
 void campaign_limits_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
 {
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        if (is_void(outcome, &outcome->limits[i])) {
+            continue;
+        }
         if (outcome->limits[i].kind == CHECK_LIMIT_TALLY) {
             campaign_evidence_add(tally, seed, &outcome->limits[i]);
         } else {

@@ -350,7 +350,7 @@ static void print_counts(FILE *out, const struct campaign_tally *tally, bool is_
     } parts[] = {
         {tally->violated, "violated"},   {tally->shown, "showed the hazard"},  {tally->wrong, "wrong"},
         {tally->unjudged, "not judged"}, {tally->parted, "not deterministic"},
-        {tally->inapplicable, "do not apply to this core"}, {tally->known, "known"},
+        {tally->inapplicable, "do not apply"}, {tally->known, "known"},
     };
     uint64_t total = tally->scenario->exhaust ? tally->scenario->exhaust->trial_count : tally->runs;
     fprintf(out, "  (%" PRIu64, tally->runs);

@@ -60,5 +60,7 @@ char *debug_brief_stacks(struct sim_world *world, const struct script_outcome *o
 char *debug_whole_stacks(struct sim_world *world, const struct script_outcome *outcome);
 int debug_read_file(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *bytes);
 int debug_list_files(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *names);
+int debug_stat_file(struct sim_world *world, uint32_t machine, const char *path, uint64_t *size,
+                    uint64_t *inode);
 
 #endif

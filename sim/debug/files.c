@@ -73,6 +73,23 @@ int debug_list_files(struct sim_world *world, uint32_t machine, const char *path
     return error;
 }
 
+int debug_stat_file(struct sim_world *world, uint32_t machine, const char *path, uint64_t *size,
+                    uint64_t *inode)
+{
+    struct linux_file_view file;
+    int error = find_own(kernel_of(world, machine), path, &file);
+    if (error != 0) {
+        return error;
+    }
+    if (file.is_directory) {
+        return EISDIR;
+    }
+
+    *size = file.size;
+    *inode = file.inode;
+    return 0;
+}
+
 /* --- copying --- */
 
 struct copy {

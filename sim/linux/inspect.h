@@ -59,6 +59,7 @@ struct linux_file_view {
     bool is_directory;
     uint64_t size;
     char host_path[LINUX_INSPECT_PATH_BYTES]; /* "" unless it is a file of the host. */
+    uint64_t inode;
 };
 
 /* Devices, pipes, sockets and the generated files of /proc give ENOTSUP. */

@@ -154,6 +154,7 @@ static const struct {
     {"member", "image", "image"},
     {"member", "read_file", "string?, string?"},
     {"member", "list_files", "string[]?, string?"},
+    {"member", "stat_file", "table?, string?"},
     {"client", "put", "integer|false, record|error|nil"},
     {"client", "get", "string|records|false|nil, record|error|nil"},
     {"client", "range", "records|false, error?"},

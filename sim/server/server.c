@@ -235,6 +235,7 @@ struct sim_target *server_open(const struct server_products *products, const str
         .fork = linux_checkpoint_fork,
         .read_file = debug_read_file,
         .list_files = debug_list_files,
+        .stat_file = debug_stat_file,
         .stacks = debug_brief_stacks,
         .steps = &server_step_host,
     };

@@ -169,6 +169,9 @@ struct sim_target {
     const char *description;                       /* The Lua file among those of --cluster, or NULL. */
     const struct sim_cluster_files *cluster_files; /* NULL without --cluster. */
     const struct script_comparison *comparison;    /* NULL without --base-binary. */
+    /* As read_file, for a regular file's size and inode number. */
+    int (*stat_file)(struct sim_world *world, uint32_t machine, const char *path, uint64_t *size,
+                     uint64_t *inode);
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -15,6 +15,6 @@ faultline_test_script(search_hashicorp "server;unsanitized" search/hashicorp.sh 
 faultline_test_script(check_preconditions "scenarios;mutant" check/preconditions.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(campaign_whole_boots "campaign;reports" campaign/whole_boots.sh $<TARGET_FILE:faultline>)
 faultline_test_script(search_lengths "server;unsanitized" search/lengths.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-foreach(name calls example fuzzer leader_search reduction snapshots)
+foreach(name boot_elections calls catch_up compaction_evidence example fuzzer leader_search reduction selection snapshots)
     faultline_test_script(turns_${name} "server;unsanitized" turns/${name}.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 endforeach()

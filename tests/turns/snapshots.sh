@@ -35,6 +35,7 @@ on 'snapshot=50 snapshot_ignored_at_start' 0 'known' "$@" --seeds 4 --known know
 test_case "without a compaction, only a campaign that asked for one is not judged"
 warning="snapshots not tested: no compaction in 3000 writes; lower the server's threshold"
 on snapshot=0 0 "$warning" fuzz --seeds 10 --jobs 1
+has '(10 seeds, 9 do not apply)'
 driver=
 on 'stream snapshot=0' 3 "$warning" "$@" --seeds 1
 

@@ -2,6 +2,7 @@
 -- to just before a compaction. programs/snapshots.lua has what each seed then does.
 
 local compaction = require "programs.compaction"
+local compaction_search = require "programs.compaction_search"
 local compound = require "faults.compound"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
@@ -11,12 +12,13 @@ local stage = require "programs.stage"
 
 local LARGE_COUNT = 10 -- Their snapshot needs several chunks on most servers.
 local WAVE = 8 -- So many writes are in flight, each to a key of its own.
-local MARGIN = 2 * WAVE -- The boot ends so many writes before the next compaction.
--- Some servers write or send their whole log with each entry, so the search also ends after so many bytes.
+-- The boot ends so many writes before the next compaction. Elections and probes add entries that it does not count.
+local MARGIN_MIN, MARGIN_MAX = 2 * WAVE, 12 * WAVE
+-- Some servers write or send their whole log with each entry, so writing also ends after so many bytes.
 local BYTES_MAX = 1024*MiB
-local WRITES_MAX = offers("crash") and 3000 or 1100 -- Without a disk, the writes only make the catch-up long.
 local FEW_WRITES = 150
 local TIMER_MAX = offers("crash") and 30*s or 1*s -- Other servers look at their logs only now and then.
+local READ_PATIENCE_ELECTIONS, READ_PATIENCE_MIN = 32, 32*s -- Just over what the checker `progress` allows.
 local MESSAGES_PER_ENTRY_MAX = 40
 
 ---@class swarm.snapshot_cluster
@@ -28,12 +30,21 @@ local MESSAGES_PER_ENTRY_MAX = 40
 ---@field behind faultline.member[] the others
 ---@field absences faultline.fault[]
 ---@field value_size integer of the large values
+---@field state_bytes integer of them all
 ---@field write_count integer
 ---@field interval? integer writes between two compactions; nil if none was seen
+---@field compacted_at? integer the write count at the last one that the boot has seen
+---@field sign? "step"|"log"|"count" what tells of the next one: a rare step, a log that loses entries, or nothing
+---@field why_untested? string without an interval
+---@field has_missed_interval? boolean with the sign "count", those who are behind need a snapshot already
+---@field backlog? integer the most entries that a member lacks, if that is known
+---@field absence? string what those who were behind have missed, for a finding
+---@field has_caught_up? boolean those who were behind have served in the last catch-up
 ---@field steps table<string, string[]> of a compaction and of a catch-up
+---@field reader? faultline.client
 ---@field has_struck? boolean a fault has just interrupted the writes
 ---@field is_stuck? boolean the script must end, so that the final checks tell the cause
-local cluster = {}
+local cluster = { BYTES_MAX = BYTES_MAX, FEW_WRITES = FEW_WRITES, TIMER_MAX = TIMER_MAX }
 cluster.__index = cluster
 
 -- --- writes ---
@@ -54,6 +65,24 @@ function cluster:require_service(members)
     self.quorums.leader = operator.recovers(self.c) and (self.c:leader() or members[1]) or nil
   end
   self.is_stuck = self.is_stuck or not self.quorums.leader
+end
+
+-- A write would repair a server whose reads need an entry in its log, so none is sent until the read succeeds.
+---@param members faultline.member[]
+function cluster:require_read(members)
+  local leader = self.quorums.leader
+  if self.is_stuck or not leader.alive or self.quorums:send(leader, "get", "changed"):await() ~= false then return end
+
+  if self.has_spare then
+    local options = { read = "changed", idle = true, context = "no further write was sent" }
+    self.is_stuck = not self.c:turn(members, options)
+  else
+    self.reader = self.reader or self.c:client { timeout = E }
+    stage.await(math.max(READ_PATIENCE_ELECTIONS * E, READ_PATIENCE_MIN), function()
+      sleep(E / 2)
+      return self.reader:get("changed") ~= false
+    end)
+  end
 end
 
 ---@param key string
@@ -97,9 +126,9 @@ function cluster:change_old_keys(generation)
   if offers("delete") then self:send("deleted" .. generation):await() end
 end
 
----@type fun(c: faultline.cluster): integer
-local function bytes_so_far(c)
-  local cost = c:cost()
+---@return integer
+function cluster:bytes_so_far()
+  local cost = self.c:cost()
   return cost.bytes + cost.disk_bytes
 end
 
@@ -107,35 +136,60 @@ end
 ---@param members faultline.member[]
 ---@param has_compacted fun(): any
 function cluster:fill_until(members, has_compacted)
-  local bytes_max = bytes_so_far(self.c) + BYTES_MAX
-  local rest = self.interval and 2 * self.interval or WRITES_MAX - self.write_count - FEW_WRITES
-  for _, count in ipairs { FEW_WRITES, rest } do
-    self:fill(members, count, function() return has_compacted() or bytes_so_far(self.c) > bytes_max end)
+  local bytes_max = self:bytes_so_far() + BYTES_MAX
+  for _, count in ipairs { FEW_WRITES, 2 * self.interval } do
+    self:fill(members, count, function() return has_compacted() or self:bytes_so_far() > bytes_max end)
     stage.await(TIMER_MAX, has_compacted)
   end
 end
 
--- Writes until all these members have begun a compaction. Only the leader may ever take one.
+-- Reads, and then writes until all these members have begun a compaction. Only the leader may ever take one.
 ---@param members faultline.member[]
----@return integer? write_count at the first compaction
----@return string[] steps
-function cluster:write_past_compaction(members)
-  local first, count
-  local lists = self.compaction:watch(members, function(m)
-    if not first then first, count = m, self.write_count end
-  end)
-  self:fill_until(members, function() return first end)
+---@param lists table<faultline.member, swarm.disk_steps> which are being watched
+---@return boolean has_lost_entries
+function cluster:finish_compaction(members, lists)
+  local logs = self.compaction.logs
   sleep(E / 2)
+  local has_lost_entries = logs:have_lost_entries(members)
+  self:require_read(members)
 
-  self:fill(members, first and WAVE or 0, function()
+  self:fill(members, WAVE, function()
     for _, m in ipairs(members) do
-      if #lists[m] == 0 then return false end
+      if #lists[m].with_side_files == 0 then return false end
     end
     return true
   end)
-  self:fill(members, first and 1 or 0)
+  self:fill(members, 1)
+  sleep(E / 10)
+  return has_lost_entries or logs:have_lost_entries(members)
+end
+
+-- Returns a test of whether one of these members has begun a compaction since this call. The caller stops the watch.
+---@param members faultline.member[]
+---@return fun(): boolean
+---@return table<faultline.member, swarm.disk_steps>
+function cluster:watch_for_compaction(members)
+  local has_step = false
+  local lists = self.compaction:watch(members, function() has_step = true end)
+  if self.sign == "step" then return function() return has_step end, lists end
+
+  self.compaction.logs:reset()
+  return function() return self.compaction.logs:have_lost_entries(members) end, lists
+end
+
+---@param members faultline.member[]
+function cluster:write_past_compaction(members)
+  if self.sign == "count" then
+    if not self.has_missed_interval then self:fill(members, self.interval) end
+    self.has_missed_interval = false
+    sleep(E / 2)
+    return self:require_read(members)
+  end
+
+  local has_compacted, lists = self:watch_for_compaction(members)
+  self:fill_until(members, has_compacted)
+  self:finish_compaction(members, lists)
   self.compaction:stop()
-  return count, first and self.compaction:trim(lists[first]) or {}
 end
 
 -- --- absent members ---
@@ -151,11 +205,20 @@ function cluster:leave_behind(members, kind)
   end
 end
 
+function cluster:leave_minority_behind()
+  self.holders = self.c:members()
+  self:leave_behind(self:draw_minority())
+end
+
+function cluster:end_absences()
+  for _, fault in ipairs(self.absences) do fault:undo() end
+  self.absences = {}
+end
+
 -- The members that are behind run again, but reach no peer yet: the steps of a start are not those of a catch-up.
 function cluster:wake()
   self.c:turn(self.holders, { steps = 0 })
-  for _, fault in ipairs(self.absences) do fault:undo() end
-  self.absences = {}
+  self:end_absences()
   sleep(E / 4)
 end
 
@@ -169,29 +232,40 @@ function cluster:forget_entries()
   self:require_service(self.holders)
 end
 
+-- Offers each member a write.
+---@param members faultline.member[]
+---@param within number
+---@return boolean? has_served nil if one of them is down
+function cluster:probe(members, within)
+  local handles = {}
+  for i, m in ipairs(members) do
+    if not m.alive then return nil end
+    handles[i] = self.quorums:send(m, "put", "catch-up", new_value())
+  end
+
+  self.write_count = self.write_count + 1
+  return stage.await(within, function()
+    for _, handle in ipairs(handles) do
+      if handle.done and handle.value then return true end
+    end
+  end) or false
+end
+
 -- A server may step back or send only one entry with each heartbeat. So before these members must serve, they get that
 -- much time for each entry that one of them may lack, unless they have exchanged enough messages for all.
 ---@param members faultline.member[] connected already
+---@return boolean? has_served
 function cluster:allow_catch_up(members)
-  local backlog = self.interval or self.write_count
+  local backlog = self.backlog or self.interval or self.write_count
   local deadline, pause = now() + backlog * E / 2, E / 4
   local messages_max = self.c:cost().messages + MESSAGES_PER_ENTRY_MAX * backlog
   while now() < deadline and self.c:cost().messages < messages_max do
-    local handles = {}
-    for i, m in ipairs(members) do
-      if not m.alive then return end
-      handles[i] = self.quorums:send(m, "put", "catch-up", new_value())
-    end
-
-    local has_served = stage.await(math.min(pause, 4 * E), function()
-      for _, handle in ipairs(handles) do
-        if handle.done and handle.value then return true end
-      end
-    end)
-    if has_served then return end
+    local has_served = self:probe(members, math.min(pause, 4 * E))
+    if has_served ~= false then return has_served end
     sleep(math.max(0, pause - 4 * E))
     pause = 1.5 * pause
   end
+  return false
 end
 
 ---@param source faultline.member
@@ -216,7 +290,7 @@ function cluster:catch_up()
   self:wake()
   local list = self.compaction:watch({ victim })[victim]
   self.c:turn(members, { steps = 0, lose = true })
-  self:allow_catch_up(members)
+  self.has_caught_up, self.has_missed_interval = self:allow_catch_up(members), false
   self.compaction:stop()
 
   self.c:turn(self.c:members(), { steps = 0, lose = true })
@@ -234,7 +308,7 @@ function cluster:draw_minority()
 end
 
 function cluster:write_first_keys()
-  self.compaction:learn_writes(#self.c, LARGE_COUNT, function(number)
+  self.compaction:learn_writes(self.c:members(), LARGE_COUNT, function(number)
     if not (self.is_stuck or self:send("large" .. number, large_value(self.value_size)):await()) then
       self:require_service(self.holders)
     end
@@ -244,6 +318,28 @@ function cluster:write_first_keys()
     if not self.is_stuck then self:send(key, new_value()):await() end
   end
   sleep(E / 2)
+end
+
+-- If the compaction comes earlier than expected, the boot goes on to the next one. Each seed would have to otherwise.
+function cluster:approach_compaction()
+  if self.sign == "count" then
+    self:fill(self.holders, self.interval)
+    sleep(TIMER_MAX)
+    self.has_missed_interval = true
+    return
+  end
+
+  -- Without a file of its own, a compaction cannot be told from a side file that is saved shortly before it.
+  local margin = MARGIN_MIN
+  if self.sign == "step" then margin = math.max(MARGIN_MIN, math.min(self.interval // 4, MARGIN_MAX)) end
+
+  local due = self.compacted_at + self.interval
+  while due + self.interval <= self.write_count do due = due + self.interval end
+  local has_compacted = self:watch_for_compaction(self.holders)
+  self:fill(self.holders, due - margin - self.write_count, has_compacted)
+  local was_early = has_compacted()
+  self.compaction:stop()
+  if was_early then self:fill(self.holders, self.interval - margin) end
 end
 
 -- Rehearses a compaction and a catch-up, and leaves a minority behind until shortly before the next compaction. If
@@ -256,24 +352,18 @@ function cluster.boot(swarm, value_size)
   local self = setmetatable({
     c = c, quorums = quorums.of(swarm), compaction = compaction.new(), has_spare = quorums.apply(c),
     holders = c:members(), behind = {}, absences = {}, write_count = 0, steps = {}, value_size = value_size,
+    state_bytes = LARGE_COUNT * value_size,
   }, cluster)
   self:require_service(c:members())
   self.compaction:learn_idle(TIMER_MAX)
   self:write_first_keys()
 
-  self:leave_behind(self:draw_minority())
-  sleep(4 * E) -- A failure detector may write a file.
-  self.interval, self.steps.compaction = self:write_past_compaction(self.holders)
-  if self.has_spare and not self.is_stuck then
-    if self.interval then self:forget_entries() end
-    self.steps["catch-up"] = self:catch_up()
-  end
+  compaction_search.run(self)
   if self.is_stuck or not self.interval then return self end
 
-  self.holders = c:members()
-  self:leave_behind(self:draw_minority())
+  self:leave_minority_behind()
   self:change_old_keys(1)
-  self:fill(self.holders, 2 * self.interval - MARGIN - self.write_count)
+  self:approach_compaction()
   return self
 end
 

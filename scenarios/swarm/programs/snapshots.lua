@@ -4,12 +4,17 @@
 --     compaction   A member fails at one step. It returns to its leader, to a quorum in which only it had the last
 --                  writes, or to one that has had further writes; each of these endings misses some bugs.
 --     catch-up     A member needs a snapshot. Its catch-up is interrupted at a step of its disk or of the network.
+--     size         A member misses over 8 MiB, as a snapshot or as a backlog.
+--     duration     A member is down for minutes.
+--     idleness     A read follows each write, and so each compaction.
 --
--- That member must then lead, and show the old keys. Nothing here names a file, threshold or option of any server.
+-- The member must then lead, and show the old keys. Nothing here names a file, threshold or option of any server.
 
 local audits = require "audits"
 local compound = require "faults.compound"
 local faults = require "faults"
+local long_absences = require "programs.long_absences"
+local new_value = require "programs.new_value"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
 local snapshot_cluster = require "programs.snapshot_cluster"
@@ -20,6 +25,7 @@ local TAIL = 40 -- Uncommitted writes, which reach beyond the next snapshot.
 local DISK_STRIDE = 8 -- So many seeds interrupt a catch-up at its disk, and together they try each step.
 local OVERTAKING_WRITES = 30
 local CHEAP_INTERVAL = 200 -- With at most so many writes between compactions, a seed may wait for a second one.
+local VALUE_BYTES_MAX = 250000
 local HAS_LED = "a member led after its compaction or catch-up"
 
 ---@type fun(place: integer, step: string): string
@@ -64,7 +70,7 @@ local function depend_on(on, victim, others, restarts)
 
     on:allow_catch_up(members)
     on.quorums:doubt(victim)
-    if not on.quorums:serve(members) then return end
+    if not on.quorums:serve(members, { context = on.absence }) then return end
     for _ = 1, 2 do on.quorums:write(on.quorums.leader) end -- A log that is out of step skips the next entries.
   end
   if offers("leader") then reached(HAS_LED, on.quorums.leader == victim) end
@@ -235,29 +241,79 @@ local function interrupt_catch_up(on)
   depend_on(on, victim, others, choose_evenly("restart after " .. name, { true, false }))
 end
 
+-- --- size, duration and idleness ---
+
+---@param on swarm.snapshot_cluster
+---@param members? faultline.member[] a quorum with those who were behind
+local function depend_on_returned(on, members)
+  if not members then return end
+  local victim = on.behind[1]
+  depend_on(on, victim, join(setup.others(members, victim), setup.others(on.c:members(), table.unpack(members))))
+end
+
+-- This needs no sign of a compaction, so it also meets one that happens in memory or within a file.
+---@param on swarm.snapshot_cluster
+local function read_after_each_write(on)
+  local members = on.interval and on.holders or on.c:members()
+  local count = on.FEW_WRITES
+  if on.interval then count = math.min(count, 2 * on.interval) end
+  for _ = 1, count do
+    if on.is_stuck then return end
+    if not on:send("filler1", new_value()):await() then on:require_service(members) end
+    sleep(E / 10)
+    on:require_read(members)
+  end
+
+  sleep(on.TIMER_MAX)
+  on:require_read(members)
+  if on.has_spare then on.c:turn(on.c:members(), { steps = 0 }) end
+end
+
 -- --- the scenario ---
 
 ---@param on swarm.snapshot_cluster
-local function finish_long_catch_up(on)
-  local reason = ("no compaction in %d writes; lower the server's threshold"):format(on.write_count)
-  if not offers("crash") then reason = "only files show a compaction, and this server keeps its state in memory" end
-  not_tested("snapshots", reason .. "; --param recovery=compaction demands a test")
+---@return string[] # the cases that need no compaction
+local function list_plain_cases(on)
+  if not on.has_spare then return { "idle" } end
+  local cases = { "idle", "large backlog" }
+  if long_absences.can_be_long(on.c) then table.insert(cases, "long outage") end
+  return cases
+end
 
-  local is_first_seed = {}
-  for seed = 1, SEED_COUNT do is_first_seed[seed] = seed == 1 end
-  if on.has_spare and choose_in_turn(is_first_seed) then
-    depend_on(on, on.behind[1], join(on.holders, { table.unpack(on.behind, 2) }))
+-- Each of the rare cases has one seed, early enough for a campaign of ten.
+---@param on swarm.snapshot_cluster
+---@param can_interrupt_compaction boolean
+---@return string[] # one case for each seed of the boot
+local function list_cases(on, can_interrupt_compaction)
+  local rare, usual, cases = list_plain_cases(on), {}, {}
+  if on.interval and on.has_spare then
+    table.insert(rare, 2, "large snapshot")
+    table.insert(usual, "catch-up")
   end
+  if on.interval and can_interrupt_compaction then table.insert(usual, "compaction") end
+  if not on.interval and on.has_spare then table.insert(rare, 1, "long catch-up") end
+
+  local usual_count = 0
+  for seed = 1, SEED_COUNT do
+    if rare[1] and (#usual == 0 or seed > 2 and seed % 2 == 1) then
+      cases[seed] = table.remove(rare, 1)
+    elseif #usual > 0 then
+      cases[seed], usual_count = usual[usual_count % #usual + 1], usual_count + 1
+    else
+      cases[seed] = "none"
+    end
+  end
+  return cases
 end
 
 ---@param c faultline.cluster
 ---@param world swarm.config
----@param value_size integer
-local function run(c, world, value_size)
+---@param sizes { usual: integer, largest: integer } of values
+local function run(c, world, sizes)
   c:await_healthy { within = 60 * E }
   local swarm = faults.begin(c, world, {})
-  local on = snapshot_cluster.boot(swarm, value_size)
-  local cases = stage.can_kill() and list_compaction_cases(on) or {}
+  local on = snapshot_cluster.boot(swarm, sizes.usual)
+  local interruptions_of_compaction = on.interval and stage.can_kill() and list_compaction_cases(on) or {}
   c:end_boot()
 
   if param("recovery", "") == "compaction" then param_used("recovery", "compaction", on.interval ~= nil) end
@@ -266,12 +322,22 @@ local function run(c, world, value_size)
   end
   if on.is_stuck then return end
 
-  if not on.interval then
-    finish_long_catch_up(on)
-  elseif on.has_spare and (#cases == 0 or choose_in_turn { true, false }) then
+  local case = choose_in_turn(list_cases(on, #interruptions_of_compaction > 0))
+  if case == "none" then not_applicable("this seed's case needs a compaction whose steps are visible") end
+  if not on.interval then not_tested("snapshots", on.why_untested .. "; --param recovery=compaction demands a test") end
+
+  if case == "catch-up" then
     interrupt_catch_up(on)
-  elseif #cases > 0 then
-    interrupt_compaction(on, choose_in_turn(cases))
+  elseif case == "compaction" then
+    interrupt_compaction(on, choose_in_turn(interruptions_of_compaction))
+  elseif case == "long catch-up" then
+    depend_on(on, on.behind[1], join(on.holders, { table.unpack(on.behind, 2) }))
+  elseif case == "long outage" then
+    depend_on_returned(on, long_absences.stay_away(on))
+  elseif case == "idle" then
+    read_after_each_write(on)
+  else
+    depend_on_returned(on, long_absences.miss_large_state(on, case:match "^large (%a+)$", sizes.largest))
   end
   if not on.has_spare then -- No other member can take over, so one must return with all that it had.
     c:inject(c:tolerates("crash") and "crash" or "pause", { on = choose(c:members()) })
@@ -283,7 +349,8 @@ end
 
 -- Declares the scenario.
 return function()
-  local members, value_size = param("members", 0), largest_value()
+  local members = param("members", 0)
+  local sizes = { usual = largest_value(), largest = largest_value(VALUE_BYTES_MAX) }
   local world = {
     cluster = { members = members > 0 and members or nil, snapshot_entries = param("snapshot_entries", 50) },
     network = { latency = { 0.1*ms, 1*ms }, loss = 0, reorder = 0 },
@@ -292,6 +359,6 @@ return function()
   scenario "swarm: snapshots of a server" {
     tags = { "swarm", "late" }, seeds = SEED_COUNT, seeds_per_boot = SEED_COUNT, limit = 600*min,
     needs = { "registers" }, cluster = world.cluster, network = world.network,
-    run = function(c) run(c, world, value_size) end,
+    run = function(c) run(c, world, sizes) end,
   }
 end

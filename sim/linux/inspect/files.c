@@ -26,6 +26,7 @@ int linux_emulated_inspect_file(struct linux_kernel *kernel, const char *path, s
     if (error == 0) {
         file->is_directory = S_ISDIR(node.mode);
         file->size = file->is_directory ? 0 : node.size;
+        file->inode = linux_node_number(&node);
         (void)snprintf(file->host_path, sizeof file->host_path, "%s", node.file == 0 ? node.host_path : "");
     }
     return error;

@@ -126,6 +126,7 @@ int linux_native_inspect_file(struct native_machine *machine, const char *path, 
 
     file->is_directory = S_ISDIR(status.st_mode);
     file->size = (uint64_t)status.st_size;
+    file->inode = status.st_ino;
     return error == 0 && !file->is_directory && !S_ISREG(status.st_mode) ? ENOTSUP : error;
 }
 

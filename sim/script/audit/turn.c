@@ -14,6 +14,9 @@ struct options {
     struct sim_turn turn;
     uint64_t wait_ns;
     const char *read;
+    bool is_idle;
+    uint64_t watch_ns;
+    const char *context;
 };
 
 static struct sim_world *world_of(lua_State *lua)
@@ -33,7 +36,10 @@ static int begin_turn(lua_State *lua)
         {"lose", SCRIPT_BOOL, offsetof(struct options, turn.loses_messages), 0, 0, NULL},
         {"slow", SCRIPT_BOOL, offsetof(struct options, turn.slows_pivot), 0, 0, NULL},
         {"wait", SCRIPT_NS, offsetof(struct options, wait_ns), 0, 0, NULL},
-        {"read", SCRIPT_TEXT, offsetof(struct options, read), 0, 0, NULL}};
+        {"read", SCRIPT_TEXT, offsetof(struct options, read), 0, 0, NULL},
+        {"idle", SCRIPT_BOOL, offsetof(struct options, is_idle), 0, 0, NULL},
+        {"watch", SCRIPT_NS, offsetof(struct options, watch_ns), 0, 0, NULL},
+        {"context", SCRIPT_TEXT, offsetof(struct options, context), 0, 0, NULL}};
     struct options options = {0};
     (void)script_cluster_self(lua, "turn");
     script_need(lua, SIM_CAN_PROCESSES);
@@ -49,6 +55,9 @@ static int begin_turn(lua_State *lua)
     }
     script_read_table(lua, 3, &(struct script_path){.call = call}, keys, sizeof keys / sizeof keys[0],
                       &options);
+    if (options.is_idle && !options.read) {
+        script_error(lua, "%s: found idle without read, expected the key to read", call);
+    }
     options.turn.members = script_check_members(lua, 2, call);
     if ((lua_Unsigned)__builtin_popcountll(options.turn.members) != lua_rawlen(lua, 2)) {
         script_error(lua, "%s: found the same member twice", call);

@@ -1,7 +1,8 @@
-/* read_file and list_files of members and applications. Unlike c:exec, they start no process and take no time,
- * so the run and its checkers stay as they are. */
+/* read_file, list_files and stat_file of members and applications. Unlike c:exec, they start no process and take no
+ * time, so the run and its checkers stay as they are. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/bindings/member.h"
+#include "sim/script/bindings/files.h"
+
 #include "sim/script/needs.h"
 
 #include <errno.h>
@@ -74,5 +75,24 @@ int script_list_files(lua_State *lua, sim_machine_number machine, const char *ca
         (void)lua_pushstring(lua, name);
         lua_rawseti(lua, -2, ++count);
     }
+    return 1;
+}
+
+int script_stat_file(lua_State *lua, sim_machine_number machine, const char *call)
+{
+    const char *path = check_path(lua, call);
+    uint64_t size = 0;
+    uint64_t inode = 0;
+    int error =
+        script_target(lua)->stat_file(script_run_check(lua, call)->world, machine, path, &size, &inode);
+    if (error != 0) {
+        return push_result(lua, call, error, &(struct base_buffer){.allocator = &script_memory});
+    }
+
+    lua_newtable(lua);
+    lua_pushinteger(lua, (lua_Integer)size);
+    lua_setfield(lua, -2, "size");
+    lua_pushinteger(lua, (lua_Integer)inode);
+    lua_setfield(lua, -2, "inode");
     return 1;
 }

@@ -220,10 +220,20 @@ static int call_default_members(lua_State *lua)
 
 static int call_largest_value(lua_State *lua)
 {
+    enum { DEFAULT_BYTES_MAX = 7000 };
     const struct sim_target *target = script_target(lua);
     refuse_in_run(lua, "largest_value()");
+    lua_Integer limit = DEFAULT_BYTES_MAX;
+    if (!lua_isnoneornil(lua, 1)) {
+        limit = lua_tointeger(lua, 1);
+    }
+    if (limit <= 0) {
+        script_argument_error(lua, 1, "largest_value(limit)", "a positive number of bytes");
+    }
+
     if (target->hooks) {
-        lua_pushinteger(lua, target->hooks->largest_value(target));
+        lua_Integer size = target->hooks->largest_value(target);
+        lua_pushinteger(lua, size < limit ? size : limit);
     } else {
         lua_pushnil(lua);
     }
@@ -365,6 +375,13 @@ static int call_compared_systems(lua_State *lua)
 static int call_reached(lua_State *lua)
 {
     return script_call_reached(lua);
+}
+
+static int call_not_applicable(lua_State *lua)
+{
+    static const char call[] = "not_applicable(reason)";
+    (void)script_run_check(lua, call);
+    script_doom(lua, SCRIPT_INAPPLICABLE, "%.200s", script_check_text(lua, 1, call));
 }
 
 static int call_not_tested(lua_State *lua)

@@ -7,6 +7,7 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/files.h"
 #include "sim/script/bindings/processes.h"
 #include "sim/script/bindings/stopping.h"
 #include "sim/script/diagnostics/run_warnings.h"
@@ -456,6 +457,12 @@ static int call_list_files(lua_State *lua)
 {
     struct sim_world *world = NULL;
     return script_list_files(lua, self(lua, "list_files", &world), "m:list_files(path)");
+}
+
+static int call_stat_file(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_stat_file(lua, self(lua, "stat_file", &world), "m:stat_file(path)");
 }
 
 static int call_image(lua_State *lua)
