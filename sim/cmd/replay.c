@@ -554,6 +554,10 @@ static struct overview run_for_verdict(struct replay *replay, const struct campa
     if (!replay->is_loud && outcome->verdict != SCRIPT_INAPPLICABLE && !has_violation(outcome)) {
         overview = run_keeping_events(replay, unit, &shown);
     }
+    if (replay->plan.options.plant &&
+        outcome->verdict == SCRIPT_HELD) { /* Only a shown run describes its plant. */
+        memcpy(outcome->error, shown.error, sizeof outcome->error);
+    }
     script_outcome_release(&shown);
     return overview;
 }

@@ -25,6 +25,7 @@ on_core() {
       local lease = c:client():grant(10) sleep(7) lease:ttl()"
     gives 0 '1 planted, 1 detected' run script.lua --checks +client --plant early-expiry
     lacks exempted
+    gives 0 '^detected by lease: ' replay script.lua --seed 1 --checks +client --plant early-expiry
 
     test_case "a slow leader that is cut off renews for longer, which is an exemption"
     write_script "local old = c:await_leader() local lease = c:client { endpoints = old, timeout = 0.3 }:grant(10)
