@@ -184,23 +184,27 @@ static void listen_to(lua_State *lua, sim_machine_number machine, const char *ca
     }
 }
 
-/* The pattern and the callback are at 2 and 3. */
-static void add_rule(lua_State *lua, const char *call, bool is_alternative)
+/* The pattern and the callback are at 2 and 3. The patterns of a list count as one, which is `first` or else new. */
+static struct script_pattern *add_rule(lua_State *lua, const char *call, struct script_pattern *first)
 {
     (void)script_check_text(lua, 2, call);
     script_check_function(lua, 3, call);
     (void)lua_getiuservalue(lua, 1, 1);
     struct rule *rule = lua_newuserdatauv(lua, sizeof *rule, 2);
-    rule->is_alternative = is_alternative;
+    rule->is_alternative = first != NULL;
     rule->place = script_run_check(lua, call)->start;
     (void)script_where(lua, &rule->place, NULL);
-    rule->pattern = script_pattern_new(lua, &rule->place);
+    rule->pattern = first;
+    if (!first) {
+        rule->pattern = script_pattern_new(lua, &rule->place);
+    }
     for (int i = 1; i <= 2; i++) {
         lua_pushvalue(lua, 1 + i);
         (void)lua_setiuservalue(lua, -2, i);
     }
     lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
     lua_pop(lua, 1);
+    return rule->pattern;
 }
 
 int script_output_on(lua_State *lua, sim_machine_number machine)
@@ -208,7 +212,7 @@ int script_output_on(lua_State *lua, sim_machine_number machine)
     const char *call = sim_is_app_number(machine) ? "a:on(pattern, fn)" : "m:on(pattern, fn)";
     listen_to(lua, machine, call);
     if (!lua_istable(lua, 2) || lua_rawlen(lua, 2) == 0) {
-        add_rule(lua, call, false);
+        (void)add_rule(lua, call, NULL);
         return 0;
     }
 
@@ -216,10 +220,11 @@ int script_output_on(lua_State *lua, sim_machine_number machine)
     script_check_function(lua, 3, call);
     lua_settop(lua, 3);
     lua_pushvalue(lua, 2);
+    struct script_pattern *first = NULL;
     for (lua_Integer place = 1; place <= (lua_Integer)lua_rawlen(lua, LIST); place++) {
         (void)lua_rawgeti(lua, LIST, place);
         lua_replace(lua, 2);
-        add_rule(lua, call, place > 1);
+        first = add_rule(lua, call, first);
     }
     return 0;
 }

@@ -89,12 +89,16 @@ function phases.check_failover(run, cause, repair)
   phases.change_and_compact(run)
   if not verdict.require_health(run, "no failover", cause) then return end
 
-  if run.sign.meter then
-    verdict.require_share(run,
-      { rule = "no failover", partial_rule = "partial failover", cause = cause, since = since, repair = repair })
-  else
+  -- A client may come back to the failed member only when it renews its connections.
+  sleep(max(0, since + (run.options.outage or 0) - now()))
+  if not run.sign.meter then
     verdict.require_steady(run, "no failover", cause, CHANGES_FOR_EACH_MEMBER * #run.c)
+    return
   end
+
+  local demand = { rule = "no failover", partial_rule = "partial failover", cause = cause, since = since,
+    repair = repair }
+  if verdict.require_share(run, demand) then verdict.qualify_failover(run, since) end
 end
 
 -- --- after a fault ---

@@ -136,6 +136,15 @@ function verdict.require_use(run, cause)
   return verdict.report(run, verdict.disuse(run, cause))
 end
 
+---A cache may serve on, although it has lost the store with one member.
+---@type fun(run: client.run, since: number)
+function verdict.qualify_failover(run, since)
+  local has_no_reply = run.use_gap and select(3, native.exchanges(run.app)) <= since
+  if has_no_reply and now() - since > 2 * run.use_gap then
+    native.note_limit("while one member was down, the sign `working` went on without any reply from the store")
+  end
+end
+
 ---Says what a sign that has gone on without the store still shows.
 ---@type fun(run: client.run)
 function verdict.qualify_sign(run)
@@ -224,6 +233,10 @@ function verdict.require_share(run, demand)
   if is_accepted or share.await(meter, sample, rate, demand.since + limit, limit) then
     if share.reaches(meter, sample, 1, rate) and not share.reaches(meter, sample, 1, usual.rate) then
       native.note_limit("the program is so fast that the store's latency can explain its lower share of work")
+    end
+    local is_late = now() - 2 * sample.window > demand.since + limit and #sample.halves > 4
+    if is_late and not is_accepted then
+      native.note_limit("the program had its full share of work only after `within`; a loss must last for four windows")
     end
     verdict.note_share(run, share.rate_of(sample, 1) / usual.rate)
     return true

@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/check/utf8.h"
+#include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/ending/evidence/intent.h"
 
@@ -141,6 +142,9 @@ void script_trigger_count(const struct script_run *run, const struct script_trig
     const struct script_trigger_key *key = &identity->key;
     may_be_idle = (may_be_idle && sim_intent_is_inferred(run->world)) ||
                   sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
+    if (!has_fired && script_scenario_is_lock_row(run->scenario)) { /* The check sets points of its own. */
+        return;
+    }
     if (may_be_idle && !has_fired) {
         script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_IDLE_POINT,
                                                          .place = identity->place});

@@ -178,6 +178,38 @@ law.each("a loss may last for `within`, but no longer", { BOTH }, function(is_la
   that(math.abs(world.figures.work - (is_late and 0.5 or 0.93)) < 0.08, "the table has the last share")
 end)
 
+law.times("a loss that ends after `within`, but before four windows, shows in the report", 1, function()
+  local world, check = client("working", "", "", function(p)
+    for round = 1, math.huge do
+      local fault = p.world.faults[1]
+      local is_hurt = fault and not fault.to and p.now() < fault.time + 70
+      if not (is_hurt and round % 2 == 0) and p.request("job", function() return true end) then p.print "done" end
+      p.sleep(0.5)
+    end
+  end)
+  is("held", check "leader")
+  has("only after `within`", world.limits)
+end)
+
+law.each("`outage` keeps a member down until a client comes back to it", { BOTH }, function(is_long)
+  local _, check, options = client("working", "", "", function(p, program)
+    local request = p.request
+    function p.request(...)
+      local fault = p.world.faults[1]
+      if not fault or fault.to or p.now() < fault.time + 100 then return request(...) end
+    end
+    program(p)
+  end)
+  options.outage = is_long and 120 or nil
+  is(is_long and "no failover" or "held", check "leader")
+end)
+
+law.times("a cache that does not fail over has a note", 1, function()
+  local world, check = client("working", "cache pinned")
+  is("held", check "leader")
+  has("without any reply from the store", world.limits)
+end)
+
 law.each("health must last", { { "registers", "working" } }, function(sign)
   local world, check = client(sign, "", "", function(p, program)
     local request = p.request
