@@ -378,6 +378,12 @@ static bool has_violation(const struct script_outcome *outcome)
 }
 
 /* The run once more, for what led to its end. */
+/* Where such a run ends depends on the machine, so it has no timeline. */
+static bool has_used_up_time(const struct script_outcome *outcome)
+{
+    return check_evidence_is_in(outcome->limits, outcome->limit_count, CHECK_EVIDENCE_GAVE_UP_BUDGET, NULL);
+}
+
 static void look_at_failure(struct replay *replay, const struct campaign_unit *unit,
                             struct campaign_failure *failure)
 {
@@ -551,7 +557,9 @@ static struct overview run_for_verdict(struct replay *replay, const struct campa
     }
     replay->is_inspected = true;
     run(replay, unit, NULL, outcome);
-    if (!replay->is_loud && outcome->verdict != SCRIPT_INAPPLICABLE && !has_violation(outcome)) {
+    bool has_view =
+        outcome->verdict != SCRIPT_INAPPLICABLE && !has_violation(outcome) && !has_used_up_time(outcome);
+    if (!replay->is_loud && has_view) {
         overview = run_keeping_events(replay, unit, &shown);
     }
     if (replay->plan.options.plant &&
@@ -599,7 +607,7 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         if (has_violation(&outcome) || campaign_is_hang(failure) || cmd_inspect_is_pending()) {
             replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
-        } else if (campaign_rows_are_view(overview.events, overview.count)) { /* As after a script error. */
+        } else if (campaign_rows_are_view(overview.events, overview.count) && !has_used_up_time(&outcome)) {
             failure->events = overview.events;
             failure->event_count = overview.count;
             overview = (struct overview){0};
