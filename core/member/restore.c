@@ -4,7 +4,7 @@
  * Every member of it is given the same backup, list and token, so all begin with
  * the same snapshot: at the index that as many founding entries would have, in term
  * 1, with the listed members for its configuration. Learners and whoever was
- * removed are forgotten; leases begin anew with their TTL or checkpointed remainder. A crash on the way
+ * removed are forgotten; leases begin again with their TTL or checkpointed remainder. A crash on the way
  * leaves a directory that holds the ids alone: harmless, for nothing was promised
  * under them, and it is to be restored once more. */
 /* SPDX-License-Identifier: Apache-2.0 */

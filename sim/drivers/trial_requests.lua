@@ -112,7 +112,7 @@ end
 
 -- --- learning ---
 
--- What an election can falsify. A stale read or a miss stays a fact, whoever led.
+-- What an election can falsify. A stale read or a miss stays a fact under any leader.
 local REVOCABLE = { "stored", "found", "absent", "own_found", "own_absent", "deleted", "missing", "refused",
   "reply_end", "latency", "refuses_writes", "refuses_reads", "ignores_reads", "stranger", "has_redirects",
   "dead_redirect", "failover", "phrase", "keyword" }

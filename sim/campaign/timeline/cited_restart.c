@@ -10,7 +10,7 @@ void campaign_mark_cited_restart(struct campaign_story *timeline)
         return;
     }
 
-    /* Of several ends, a power loss is the likeliest to have lost something. */
+    /* A power loss is likelier than any other end to have lost something. */
     struct campaign_kept *end = NULL;
     struct campaign_kept *start = NULL;
     for (struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count; kept++) {

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-/* It calls `add` with each name that may follow; see script_prompt_complete. */
+/* A completer calls `add` with each name that may follow; see script_prompt_complete. */
 struct cmd_completer {
     void (*complete)(void *context, const char *object, char separator,
                      void (*add)(void *list, const char *name), void *list);

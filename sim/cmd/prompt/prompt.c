@@ -44,7 +44,7 @@ struct prompt {
     bool has_unsaved; /* A `save` has failed. */
     bool has_error;   /* The scenario itself has one. */
 
-    /* Of the current run. */
+    /* The state of the current run. */
     const struct script_run *run; /* NULL outside it. */
     struct campaign_story story;
     struct campaign_story_place shown; /* Up to here, effects have been printed or skipped. */

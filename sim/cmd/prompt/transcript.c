@@ -167,7 +167,7 @@ static bool finds_its_files(const struct cmd_transcript *transcript, const char 
     return !has_others || is_beside;
 }
 
-/* Such as Lua's limit of 200 locals, which no single statement meets. */
+/* The whole file can exceed a limit that no single statement meets, such as Lua's 200 locals. */
 static bool compiles(const char *text, const char *path)
 {
     char error[SCRIPT_TEXT_MAX];

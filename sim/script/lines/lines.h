@@ -40,7 +40,7 @@ struct script_step {
     bool has_failed;    /* The statement raised the run's failure, or the reply is an error. */
 };
 
-/* It borrows its arrays. */
+/* The arrays are borrowed. */
 struct script_lines {
     const struct script_step *steps;
     const struct script_statement *statements;

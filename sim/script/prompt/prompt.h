@@ -45,7 +45,7 @@ enum { SCRIPT_PROMPT_FINISH_S = 60 };
 
 struct script_prompt {
     void *context;
-    /* It may block. `*statement` must stay valid until the next call. A run that finds a busy loop starts again, and then
+    /* `next` may block. `*statement` must stay valid until the next call. A run that finds a busy loop starts again, and then
      * has another first turn. */
     enum script_prompt_action (*next)(void *context, const struct script_turn *turn, const char **statement);
 };

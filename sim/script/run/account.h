@@ -76,7 +76,7 @@ void script_landmarks_assert(struct script_landmarks *landmarks, uint64_t task,
 
 /* The run must have a sink. It may go on afterwards. */
 struct script_account *script_account_of_run(const struct script_run *run);
-/* It has no steps if the scenario is a fuzzer, or had too many. */
+/* The result has no steps if the scenario is a fuzzer, or had too many. */
 struct script_lines script_account_lines(const struct script_account *account);
 size_t script_account_size(const struct script_account *account);
 

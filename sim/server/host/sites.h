@@ -20,7 +20,7 @@ const char *server_shortest_site_name(const struct server *server, const struct 
 bool server_site_names_call(const char *name);
 /* Sets `nearest_line`, which starts at 0, if the site is in the named file and closer to the named line. */
 void server_site_note_if_nearest(const char *site, const char *name, long *nearest_line);
-/* Such a program has its sites after system calls. */
+/* A program without line numbers has its sites after system calls. */
 bool server_sites_lack_lines(const struct symbols_lock_sites *sites);
 struct linux_go_parking server_go_parking(const struct symbols_go_parking *parking);
 

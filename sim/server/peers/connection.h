@@ -24,7 +24,7 @@ enum server_framing {
     SERVER_FRAMING_MAELSTROM
 };
 
-/* Plain text does not say how it is divided, so whoever learns a protocol tries several ways. */
+/* Plain text does not say how it is divided, so the learner of a protocol tries several ways. */
 struct server_text_style {
     const char *separators; /* Between words; static. */
     bool ends_with_write;   /* A message needs no newline. */

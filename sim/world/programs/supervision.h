@@ -17,7 +17,7 @@ bool sim_machine_has_data(const struct sim_world *world, sim_machine_number numb
 /* A lock check or a client check restarts this application whenever it exits. */
 void sim_app_note_checked(struct sim_world *world, sim_machine_number app);
 
-/* Of such an application. Valid until the simulation goes on. */
+/* Only an application of a check has this log. It is valid until the simulation goes on. */
 const struct sim_connection_log *sim_app_connection_log(const struct sim_world *world,
                                                         sim_machine_number app);
 
