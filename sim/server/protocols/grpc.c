@@ -125,7 +125,7 @@ static bool is_http_error(const struct grpc_stream *stream)
     return stream->reply_bytes_max > 0 && stream->http_status != 0 && stream->http_status != HTTP_OK;
 }
 
-/* As in gRPC's http-grpc-status-mapping.md. */
+/* As in gRPC's document "HTTP to gRPC Status Code Mapping". */
 static enum grpc_code code_of_http_status(int status)
 {
     switch (status) {
