@@ -19,6 +19,22 @@
 
 enum { SEEDS = 12 };
 
+/* A statement stands for the faults that it says itself, whose rows follow it. */
+static const char *class_of(const struct campaign_failure *failure, const json_t *marks, size_t slot)
+{
+    const struct campaign_event *rows = failure->events;
+    if (rows[slot].kind != CAMPAIGN_ROW_STATEMENT) {
+        return report_fault_marks_class(marks, &rows[slot]);
+    }
+
+    for (size_t next = slot + 1; next < failure->event_count && rows[next].is_restated; next++) {
+        if (strcmp(report_fault_marks_class(marks, &rows[next]), "fault") == 0) {
+            return "statement fault";
+        }
+    }
+    return "statement";
+}
+
 /* One row per event; the last row is the cluster's state. */
 static void write_timeline(const struct campaign_failure *failure, FILE *out)
 {
@@ -34,10 +50,9 @@ static void write_timeline(const struct campaign_failure *failure, FILE *out)
 
         char when[32];
         campaign_text_time(event->time_ns, when);
-        bool is_statement = event->kind == CAMPAIGN_ROW_STATEMENT;
         fprintf(out, "<li class=\"%s%s\"><span class=\"when\">%.*s s</span><span class=\"who\">",
-                is_statement ? "statement" : report_fault_marks_class(marks, event),
-                is_view && event->is_marked ? " marked" : "", (int)(strlen(when) - 10 + digits), when);
+                class_of(failure, marks, i), is_view && event->is_marked ? " marked" : "",
+                (int)(strlen(when) - 10 + digits), when);
         if (campaign_row_is_event(event)) {
             report_text_escape(out, event->member);
         } else if (event->line != 0) {

@@ -28,16 +28,6 @@ enum { LISTED_SCENARIOS_MAX = 6 };
 
 enum added_faults { ADDS_NONE, ADDS_RANDOM, ADDS_TO_APPLICATIONS, ADDS_UNKNOWN };
 
-/* The fuzzer of deployments has a tag of its own, since strict rules treat it like a user's scenario. */
-static bool draws_faults(const struct script_scenario *scenario)
-{
-    bool has_tag = false;
-    for (const char *const *tag = scenario->tags; tag && *tag; tag++) {
-        has_tag |= strcmp(*tag, "fuzzer") == 0;
-    }
-    return has_tag || script_scenario_is_fuzzer(scenario);
-}
-
 /* --faults reaches applications and fuzzers; `fuzz` sets it if a trial run has started an application. With a server alone,
  * a scenario may still start one of the server's programs. Whether another scenario of a deployment is a fuzzer shows only in
  * its runs. */
@@ -55,7 +45,7 @@ static enum added_faults added_faults(const struct campaign_plan_options *option
     }
 
     for (size_t i = 0; i < plan->unit_count; i++) {
-        if (draws_faults(plan->units[i].scenario)) {
+        if (script_scenario_is_any_fuzzer(plan->units[i].scenario)) {
             return ADDS_RANDOM;
         }
     }
@@ -287,7 +277,7 @@ static void print_unfuzzed(FILE *out, const struct campaign *campaign)
     const char *first = NULL;
     for (const struct campaign_tally *tally = campaign->tallies;
          tally < campaign->tallies + campaign->tally_count; tally++) {
-        bool has_faults = draws_faults(tally->scenario) ||
+        bool has_faults = script_scenario_is_any_fuzzer(tally->scenario) ||
                           campaign_count_of(tally, 1, CHECK_EVIDENCE_USED_FAULTS, "", NULL) > 0;
         if (tally->held > 0 && !has_faults && count++ == 0) {
             first = tally->scenario->name;

@@ -116,8 +116,8 @@ END
 ends 1 run marked.lua --db marked.db
 ends 1 report marked.db -o campaign.html
 ends 1 replay marked.lua --seed 1 --html run.html
-is "faults in the timeline" "link timer traffic" \
-    "$(sed -n 's/^<li class="fault">.*<span>\([a-z]*\).*/\1/p' campaign.html | sort -u | paste -sd ' ')"
+is "faults in the timeline" "3 5 6 7" \
+    "$(sed -n 's/^<li class="statement fault">.*>line \([0-9]*\)<.*/\1/p' campaign.html | sort -u | paste -sd ' ')"
 is "marked events" 4 "$(sqlite3 marked.db "SELECT json_array_length(json, '\$.fault_events') FROM activity")"
 is "faults on the run page" "$(sqlite3 marked.db "SELECT json_extract(json, '\$.fault_events') FROM activity")" \
     "$(grep -o '"fault_events":[^]]*]' run.html | cut -d: -f2)"

@@ -108,7 +108,7 @@ gives 0 held run held.lua --db held.db
 digest=$(python3 -c 'import sqlite3; print(*sqlite3.connect("held.db").execute("SELECT digest FROM runs").fetchone())')
 gives 0 "^held: .* digest $digest$" replay -i held.lua </dev/null
 
-for tag in plain swarm; do
+for tag in plain swarm fuzzer; do
     test_case "a selected timeline of a $tag script shows twenty faults, and what removed the key"
     gives 1 'time  member  *what' replay long.lua --seed 1 --param tag=$tag
     is "power losses" 20 "$(grep -c ' power off' out)"

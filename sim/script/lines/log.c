@@ -517,7 +517,7 @@ struct script_line_log *script_line_log_new(struct script_run *run)
     struct script_line_log *log = sim_allocate(sizeof *log);
     log->sink = (struct sim_sink){.context = log, .event = take_event};
     log->run = run;
-    log->has_steps = !script_is_fuzzer(run) || run->options->prompt;
+    log->has_steps = !script_scenario_is_any_fuzzer(run->scenario) || run->options->prompt;
     log->last_error_ns = UINT64_MAX;
     script_statements_init(&log->statements);
     sim_recorder_add(sim_world_recorder(run->world), &log->sink);

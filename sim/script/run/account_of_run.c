@@ -4,7 +4,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/script/lines/log.h"
-#include "sim/script/lock_check/lock_check.h"
 #include "sim/world/programs/application.h"
 
 #include <assert.h>
@@ -51,12 +50,7 @@ static void *append(void *at, const void *data, size_t size)
 struct script_account *script_account_of_run(const struct script_run *run)
 {
     assert(run->landmarks);
-    struct script_lines lines = script_line_log_read(run->lines);
-    if (script_scenario_is_lock_row(
-            run->scenario)) { /* Its `setup` and its probes are not the run's script. */
-        lines = (struct script_lines){0};
-    }
-
+    const struct script_lines lines = script_line_log_read(run->lines);
     struct script_account head = {.landmarks = *run->landmarks,
                                   .has_all_faults = sim_fault_periods_are_all(run->world),
                                   .step_count = lines.step_count,

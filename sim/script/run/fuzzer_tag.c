@@ -22,6 +22,11 @@ bool script_scenario_is_fuzzer(const struct script_scenario *scenario)
     return has_tag(scenario, "swarm");
 }
 
+bool script_scenario_is_any_fuzzer(const struct script_scenario *scenario)
+{
+    return script_scenario_is_fuzzer(scenario) || has_tag(scenario, "fuzzer");
+}
+
 bool script_scenario_is_lock_row(const struct script_scenario *scenario)
 {
     return has_tag(scenario, SCRIPT_LOCK_TAG) || script_scenario_is_client_row(scenario);
