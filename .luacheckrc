@@ -30,5 +30,6 @@ files["sim/drivers"] = { std = "lua54", read_globals = { "base64", "random", "wr
 -- tests/findings/README.md explains these.
 files["tests/findings/rig"] = { std = "lua54", read_globals = { "check", "trips", "unless", "even_if", "with", "wait", "SECOND" } }
 files["tests/findings/pairs"] = files["tests/findings/rig"]
+files["tests/raft_rules/causes.lua"] = files["tests/findings/rig"]
 files["tests/raft_rules/delays.lua"] = files["tests/findings/rig"]
 files["tests/raft_rules/model.lua"] = files["tests/findings/rig"]

@@ -125,6 +125,9 @@ for words in rpc stream; do
 done
 gives 0 'snapshots	0	0' replay catch-up.lua --seed 1 -v --server driver.lua --param writes=5
 
+test_case "a server is recognised although its first boots have snapshots, and pre-votes with the last entry's term"
+gives 0 '.PREVOTE. is PreVote' run catch-up.lua --server strict.lua --server-args 'rpc prevote snapshot=8' --param writes=20
+
 test_case "a member may forget only what the scenario has destroyed"
 echo 'scenario "forget" { seeds = 1, run = function(c)
   local leader = c:await_leader()

@@ -39,7 +39,7 @@ fails 'deposed leader' 'http local_reads' \
 has 'm2 has led term 2 since 2\.8'
 lacks 'stale_reads = true\|receives* "'
 
-test_case "a pre-vote binds nobody"
+test_case "a pre-vote binds no member"
 declare_raft driver.lua
 gives 0 '/kv.Node/PreVote. is PreVote' run scenarios.lua --server raft.lua --server-args 'grpc pre_vote' --jobs 1
 lacks 'broke\|^cause'
@@ -56,6 +56,23 @@ gives 0 'a member broke a rule of Raft.*commit without a quorum' run harmless.lu
 gives 1 '^ *commit: commit without a quorum' run harmless.lua --server raft.lua --server-args 'lines two_copies' --json report.json
 has '^cause: m1, leader of term 1, committed entry 1 of term 1 with 2 of 5 copies'
 is "the member" m1 "$(operand broken_by)"
+
+test_case "gRPC's backoff excuses a silent member only for as long as it can last"
+echo 'scenario "silent" { seeds = 1, run = function(c)
+  c:await_leader()
+  for id = 1, 3 do c[id]:crash() end
+  for id = 1, 3 do c[id]:restart() end
+  sleep(param("failing", 1) * s)
+  c:isolate(c[1])
+  sleep(100*ms)
+  c:heal()
+  sleep(30*s)
+end }' >silent.lua
+gives 1 '^cause: m1 has not heard a leader, granted a vote or asked for one since its start' \
+    run silent.lua --server driver.lua --server-args 'grpc timer_not_started'
+has '^rule:  campaign after a timeout'
+gives 1 '^ *progress: ' run silent.lua --server driver.lua --server-args 'grpc timer_not_started' --param failing=60
+lacks '^cause'
 
 test_case "a replay has every message in Raft's words, and the page has the terms and logs"
 gives 1 'm1  *receive data  *receives RequestVoteReply(term 3, granted) from m3' \

@@ -23,6 +23,12 @@ void check_name_broken_rule(struct check *check, const struct check_broken_rule 
     check_finding_hide_environment(check->finding);
 }
 
+void check_name_other_breaches(struct check *check, const char *others)
+{
+    assert(check->is_violated);
+    set_text(check->finding, "also_broken", others);
+}
+
 static const char *text_of(const struct check_finding *finding, const char *name)
 {
     const struct check_operand *operand = check_finding_operand(finding, name);
@@ -34,14 +40,17 @@ static const char *text_of(const struct check_finding *finding, const char *name
 
 bool check_finding_broken_rule(const struct check_finding *finding, struct check_broken_rule *out)
 {
-    if (!finding || !check_finding_operand(finding, "broken_by")) {
+    if (!finding) {
         return false;
     }
 
     *out = (struct check_broken_rule){.name = text_of(finding, "broken_rule"),
-                                      .member = (uint32_t)check_finding_operand(finding, "broken_by")->number,
                                       .cause = text_of(finding, "broken_how"),
                                       .text = text_of(finding, "rule_text"),
                                       .others = text_of(finding, "also_broken")};
-    return out->cause[0] != '\0';
+    const struct check_operand *member = check_finding_operand(finding, "broken_by");
+    if (member) {
+        out->member = (uint32_t)member->number;
+    }
+    return out->cause[0] != '\0' || out->others[0] != '\0';
 }

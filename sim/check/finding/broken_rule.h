@@ -16,7 +16,10 @@ struct check_broken_rule {
 
 /* Adds them to the run's violation. */
 void check_name_broken_rule(struct check *check, const struct check_broken_rule *rule);
-/* Returns false if the finding, which may be NULL, has no such cause. The texts are borrowed. */
+/* Adds only `also_broken`, to a violation that none of the run's breaches explains. */
+void check_name_other_breaches(struct check *check, const char *others);
+/* Returns false if the finding, which may be NULL, has neither such a cause nor other breaches. The texts are borrowed,
+ * and a missing one is "". */
 bool check_finding_broken_rule(const struct check_finding *finding, struct check_broken_rule *out);
 
 #endif

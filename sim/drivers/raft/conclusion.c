@@ -67,6 +67,21 @@ static void describe_fault(const struct driver_observer *observer, const struct 
     }
 }
 
+/* gRPC lets an attempt to connect take 20 s. Its backoff then stays below twice the time for which attempts have failed, and
+ * below 144 s, which is its limit with the jitter. */
+static bool may_be_in_backoff(const struct driver_observer *observer, uint32_t member,
+                              const struct check_shown_failure *failure)
+{
+    const uint64_t attempt_ns = UINT64_C(20000000000);
+    const uint64_t first_backoff_ns = UINT64_C(1200000000);
+    const uint64_t last_backoff_ns = UINT64_C(144000000000);
+    uint64_t started_ns = observer->members[member].started_ns;
+    uint64_t calm_ns = rules_max(failure->calm_ns, started_ns);
+
+    uint64_t backoff_ns = rules_min(first_backoff_ns + 2 * (calm_ns - started_ns), last_backoff_ns);
+    return observer->run->world->now_ns < calm_ns + attempt_ns + backoff_ns + 2 * failure->election_ns;
+}
+
 static void describe_standstill(const struct driver_observer *observer, struct check_shown_failure *out)
 {
     struct sim_world *world = observer->run->world;
@@ -91,13 +106,13 @@ static void describe_standstill(const struct driver_observer *observer, struct c
         out->calm_ns = world->now_ns;
     }
 
-    /* gRPC waits up to two minutes before it connects again. */
     enum server_framing framing = observer->run->file->raft.dialect->framing;
     for (uint32_t member = 1; member <= world->member_count; member++) {
         if (framing >= SERVER_FRAMING_DATAGRAMS || has_connection(observer, member, out->peers[member])) {
             out->reconnecting &= ~driver_bit(member);
         }
-        if (framing == SERVER_FRAMING_GRPC && (out->reconnecting & driver_bit(member))) {
+        if (framing == SERVER_FRAMING_GRPC && (out->reconnecting & driver_bit(member)) &&
+            may_be_in_backoff(observer, member, out)) {
             out->peers[member] = 0;
         }
     }
@@ -143,8 +158,7 @@ static void add_proof(const struct driver_observer *observer, const struct check
     trail->has_proof = is_sure && !cause->concerns_disk && cause->rule != CHECK_RULE_ENTRIES_FORGOTTEN;
 }
 
-/* Returns whether it has named a cause. */
-static bool explain(const struct driver_observer *observer, struct sim_trail *trail)
+static void explain(const struct driver_observer *observer, struct sim_trail *trail)
 {
     const struct check *check = observer->run->world->check;
     const struct check_finding *finding = check_finding_of(check, check_first(check));
@@ -161,7 +175,6 @@ static bool explain(const struct driver_observer *observer, struct sim_trail *tr
     if (cause && trail) {
         add_proof(observer, cause, is_sure, trail);
     }
-    return cause != NULL;
 }
 
 void driver_raft_conclude(const struct driver_run *run)
@@ -173,8 +186,9 @@ void driver_raft_conclude(const struct driver_run *run)
         trail->statement_count = 0; /* The run may have started again. */
     }
 
-    bool has_cause = run->observer && check_first(world->check) && explain(run->observer, trail);
-    if (run->observer && !has_cause) {
+    if (run->observer && check_first(world->check)) {
+        explain(run->observer, trail);
+    } else if (run->observer) {
         check_shown_warn(driver_rules_of(run->observer));
     }
 

@@ -44,7 +44,7 @@ void learn_add_paths(struct learn_paths *paths, const struct server_value *value
     }
     for (const struct server_value *child = value->first; child && paths->count < LEARN_PATHS_MAX;
          child = child->next) {
-        /* Of the fields that a text would have as a message, only a word's leading number is credible. */
+        /* A text that is read as a message has only one credible field: its word's leading number. */
         if (value->kind != SERVER_VALUE_TEXT || child->key == 0) {
             const struct server_path path = server_path_to_child(start, child);
             learn_add_paths(paths, child, &path, excluded);

@@ -30,7 +30,8 @@ struct learn_sample {
     int64_t term;
     struct learn_place previous, last;
     struct learn_place sender_log;   /* The most that its sender had been sent, or had sent, by then. */
-    struct learn_place receiver_log; /* Likewise for its receiver, when it arrived. */
+    struct learn_place sender_offer; /* The same across a gap that a snapshot may have filled. */
+    struct learn_place receiver_log; /* Like `sender_log` for its receiver, when it arrived. */
     int64_t receiver_term;           /* The highest that its receiver knew of then. */
 };
 

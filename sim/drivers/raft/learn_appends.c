@@ -359,6 +359,31 @@ static void annotate_appends(const struct table *table, const struct dialect_app
     }
 }
 
+/* Snapshots are not recognised yet. Any other message in which a leader sends clients' values may be one. */
+static void annotate_offers(const struct learn_evidence *evidence)
+{
+    struct learn_place offers[RAFT_MEMBERS_MAX + 1] = {{0}};
+    bool has_led[RAFT_MEMBERS_MAX + 1] = {false};
+    bool may_have_snapshot[RAFT_MEMBERS_MAX + 1] = {false};
+    for (const struct learn_step *step = evidence->steps + 1; step < evidence->steps + evidence->step_count;
+         step++) {
+        struct learn_sample *sample = step->sample;
+        uint32_t from = sample->message.from;
+        uint32_t to = sample->message.to;
+        if (!step->is_arrival) {
+            has_led[from] |= sample->role == LEARN_APPEND;
+            sample->sender_offer = sample->sender_log;
+            if (may_have_snapshot[from] && learn_is_ahead(offers[from], sample->sender_log)) {
+                sample->sender_offer = offers[from];
+            }
+        } else if (sample->role != LEARN_APPEND) {
+            may_have_snapshot[to] |= has_led[from] && sample->has_value;
+        } else if (learn_is_ahead(sample->last, offers[to])) {
+            offers[to] = sample->last;
+        }
+    }
+}
+
 static void annotate_logs(const struct learn_evidence *evidence)
 {
     struct learn_place logs[RAFT_MEMBERS_MAX + 1];
@@ -402,6 +427,7 @@ bool learn_append(struct learn_evidence *evidence, struct driver_dialect *dialec
         learn_fields_of_kind(evidence, form->kind, &form->term, &form->fields);
         annotate_appends(table, form);
         annotate_logs(evidence);
+        annotate_offers(evidence);
     }
 
     free(table->rows);

@@ -17,12 +17,12 @@ struct class
     struct dialect_vote form;
     uint32_t win_count;  /* Of the reigns whose term it asked for, */
     uint32_t last_count; /* and of those in which no other class began later. */
+    bool is_tied;        /* Other fields have behaved like those of its form. */
 };
 
 struct classes {
     struct class items[CLASSES_MAX];
     uint32_t count;
-    bool has_tie;
 };
 
 static int64_t number_of(const struct learn_sample *sample, const struct server_path *path)
@@ -78,10 +78,15 @@ static uint32_t count_log_faults(const struct learn_evidence *evidence, const st
         if (claimed.index < -1 || claimed.term < -1) {
             return UINT32_MAX;
         }
-        bool has_index = claimed.index - form->last_offset == sample->sender_log.index;
-        if (sample->sender_log.term == 0) {
+
+        struct learn_place log = sample->sender_log;
+        if (claimed.index - form->last_offset == sample->sender_offer.index) {
+            log = sample->sender_offer;
+        }
+        bool has_index = claimed.index - form->last_offset == log.index;
+        if (log.term == 0) {
             fault_count += !has_index || claimed.term > 0;
-        } else if (has_index && claimed.term == sample->sender_log.term) {
+        } else if (has_index && claimed.term == log.term) {
             confirmed_count++;
         } else {
             fault_count++;
@@ -291,9 +296,12 @@ static void try_kind(const struct learn_evidence *evidence, const struct driver_
     if (log.has_candidate && log.fault_count != UINT32_MAX) {
         struct learn_choice term = find_term(evidence, dialect, paths, form);
         if (term.has_candidate && term.fault_count != UINT32_MAX) {
-            classes->has_tie |= log.is_tied || term.is_tied;
+            uint32_t first = classes->count;
             dialect_name_of(&dialect->kinds, &sample->message.decoded, form->name);
             add_classes(evidence, paths, form, classes);
+            for (uint32_t slot = first; slot < classes->count; slot++) {
+                classes->items[slot].is_tied = log.is_tied || term.is_tied;
+            }
         }
     }
     free(form);
@@ -336,6 +344,28 @@ static void annotate(const struct learn_evidence *evidence, struct driver_dialec
     dialect->has_unasked_member = (uint32_t)__builtin_popcountll(involved) < evidence->member_count;
 }
 
+/* A pre-vote that has its sender's own term may never differ from the last entry's. The real request then tells the two
+ * fields apart, if it has its terms in the same two places. */
+static void break_tie(const struct learn_evidence *evidence, const struct dialect_vote *real,
+                      struct class *class)
+{
+    struct dialect_vote *form = &class->form;
+    bool is_same = server_path_equals(&form->term, &real->term) &&
+                   server_path_equals(&form->last_term, &real->last_term);
+    bool is_swapped = server_path_equals(&form->term, &real->last_term) &&
+                      server_path_equals(&form->last_term, &real->term);
+    bool has_same_index =
+        server_path_equals(&form->last_index, &real->last_index) && form->last_offset == real->last_offset;
+    if (!has_same_index || !(is_same || is_swapped)) {
+        return;
+    }
+
+    form->term = real->term;
+    form->last_term = real->last_term;
+    class->is_tied =
+        count_log_faults(evidence, form) == UINT32_MAX || count_term_faults(evidence, form) == UINT32_MAX;
+}
+
 static bool choose_classes(struct learn_evidence *evidence, struct classes *classes,
                            struct driver_dialect *dialect)
 {
@@ -354,7 +384,15 @@ static bool choose_classes(struct learn_evidence *evidence, struct classes *clas
         return learn_decline(evidence, LEARN_VOTE_REQUEST, true,
                              "no message before an election has its term and the end of its sender's log");
     }
-    if (classes->has_tie || winner_count > 1 || classes->count > 2) {
+
+    bool has_tie = false;
+    for (struct class *class = classes->items; class < classes->items + classes->count; class ++) {
+        if (class->is_tied && !real->is_tied) {
+            break_tie(evidence, &real->form, class);
+        }
+        has_tie |= class->is_tied;
+    }
+    if (has_tie || winner_count > 1 || classes->count > 2) {
         return learn_decline(evidence, LEARN_VOTE_REQUEST, true,
                              "several messages or fields behave like those of RequestVote");
     }

@@ -73,6 +73,12 @@ static void follow_values(struct driver_observer *observer, const struct server_
             entries->changed = place;
         }
     }
+
+    if (count > 0) {
+        entries->last_write =
+            driver_writes_in_entry(observer->calls->writes, observer->run->members[append->from].cluster,
+                                   append->last);
+    }
 }
 
 static void see_damage(const struct driver_observer *observer, uint32_t member)

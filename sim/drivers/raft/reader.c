@@ -477,7 +477,7 @@ static void read_election_reply(const struct driver_dialect *dialect, struct pai
     }
 }
 
-/* Such a kind may also refuse a vote, so it is only paired if no request for one is open. */
+/* A kind of message that rejects appends may also refuse a vote, so it is only paired if no request for one is open. */
 static void read_refusal(const struct driver_dialect *dialect, struct pairing *pairing, uint64_t kind,
                          const struct server_value *body, struct check_shown_message *out)
 {

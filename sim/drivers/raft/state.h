@@ -86,6 +86,9 @@ void driver_writes_see_encoding(struct driver_writes *writes, struct base_bytes 
 const struct check_sighting *driver_writes_see_entry(struct driver_writes *writes, uint64_t cluster_id,
                                                      const struct check_sighting *append,
                                                      struct rules_place entry, struct base_bytes content);
+/* Returns the first write that was found in that entry, or NULL. */
+const struct check_shown_write *driver_writes_in_entry(const struct driver_writes *writes,
+                                                       uint64_t cluster_id, struct rules_place entry);
 /* A key or value as a cause shows it. */
 void driver_quote(struct base_bytes bytes, char out[CHECK_QUOTE_BYTES]);
 

@@ -345,3 +345,15 @@ const struct check_sighting *driver_writes_see_entry(struct driver_writes *write
     search_entry(writes, append, entry, content, seen);
     return NULL;
 }
+
+const struct check_shown_write *driver_writes_in_entry(const struct driver_writes *writes,
+                                                       uint64_t cluster_id, struct rules_place entry)
+{
+    const uint64_t numbers[] = {cluster_id, entry.index, entry.term};
+    const struct seen_entry *seen =
+        base_map_get(&writes->entries, (struct base_bytes){(const uint8_t *)numbers, sizeof numbers});
+    if (!seen || !seen->write) {
+        return NULL;
+    }
+    return &seen->write->shown;
+}

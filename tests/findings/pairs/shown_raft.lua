@@ -118,7 +118,7 @@ end, 5)
 case("leads without an election…m1 led term 1, and now leads term 2", function()
   if unless("it has asked in an unknown form") then
     arrive(shown.other("unknown", 1, 2))
-    if not even_if("nobody has answered") then arrive(shown.other("unknown", 2, 1)) end
+    if not even_if("no member has answered") then arrive(shown.other("unknown", 2, 1)) end
   end
   append(1, 2, 2, { 1 }, 1)
 end)
@@ -230,6 +230,24 @@ end)
 case("reply before the commit…acknowledged the write of \"value\", entry 2 of term 1, with 1 of 3 copies", function()
   local request, carrier = write(1, function() return append(1, 2, 1, { 1, 1 }, 1) end)
   if unless("a follower has acknowledged it") then accept(carrier) end
+  check.shown_acknowledge(request)
+end)
+
+case("reply before the commit…entry 2 of term 1, with 1 of 3 copies", function()
+  local function exchange_unknown_messages()
+    arrive(shown.other("unknown", 1, 2))
+    arrive(shown.other("unknown", 2, 1))
+  end
+
+  exchange_unknown_messages()
+  local request = check.shown_request(1)
+  if unless("an unknown message has followed the request") then exchange_unknown_messages() end
+  local carrier = append(1, 3, 1, { 1, 1 }, 1, 0, nil, request)
+  check.shown_carry(request, carrier.handle, carrier.last)
+  if unless("the entry has reached that follower") then
+    arrive(append(1, 2, 1, { 1, 1 }, 1, 0, nil, request))
+    arrive(shown.other("unknown", 2, 1))
+  end
   check.shown_acknowledge(request)
 end)
 

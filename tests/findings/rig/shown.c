@@ -11,6 +11,11 @@ struct flight {
     uint32_t arrival_moment; /* Of its first arrival. */
 };
 
+struct request {
+    struct check_shown_call call;
+    struct check_shown_write write;
+};
+
 static struct check *check;
 static uint64_t *clock_ns;
 
@@ -46,7 +51,7 @@ static int change(lua_State *lua)
 }
 
 /* shown_send(struct check_sighting, the request that it answers, its entries, an earlier message with another value in
- * the last of them) returns the message. */
+ * the last of them, the write in the last of them) returns the message. */
 static int send_message(lua_State *lua)
 {
     struct check_shown_message message = {.own =
@@ -63,6 +68,10 @@ static int send_message(lua_State *lua)
     }
 
     struct check_shown_entries entries = {.changed = message.own.last};
+    const struct request *carried = lua_touserdata(lua, 5);
+    if (carried) {
+        entries.last_write = &carried->write;
+    }
     if (original) {
         entries.original = &original->message.own;
     }
@@ -89,11 +98,6 @@ static int arrive(lua_State *lua)
     check_shown_arrived(rules(), &flight->message, arrival);
     return 0;
 }
-
-struct request {
-    struct check_shown_call call;
-    struct check_shown_write write;
-};
 
 /* shown_request(member) returns a client's write, which it sends to that member. */
 static int request(lua_State *lua)
@@ -138,12 +142,13 @@ static int report(lua_State *lua)
     return 0;
 }
 
-/* shown_explain() returns the cause of the run's violation, and the member that it blames. */
-static int explain(lua_State *lua)
+/* Returns the cause of the run's violation, the member that it blames, the other breaches, the rule's name and text, and the
+ * messages of the proof. */
+static int push_cause(lua_State *lua, const struct check_shown_failure *failure)
 {
     bool is_sure = false;
     struct check_broken_rule rule;
-    (void)check_shown_explain(rules(), &(struct check_shown_failure){0}, &is_sure);
+    const struct check_breach *cause = check_shown_explain(rules(), failure, &is_sure);
     if (!check_finding_broken_rule(check_finding_of(check, check_first(check)), &rule)) {
         return 0;
     }
@@ -151,7 +156,59 @@ static int explain(lua_State *lua)
     (void)lua_pushstring(lua, rule.cause);
     lua_pushinteger(lua, rule.member);
     (void)lua_pushstring(lua, rule.others);
-    return 3;
+    (void)lua_pushstring(lua, rule.name);
+    (void)lua_pushstring(lua, rule.text);
+
+    luaL_Buffer proof;
+    luaL_buffinit(lua, &proof);
+    for (uint32_t slot = 0; cause && slot < cause->proof_count; slot++) {
+        char label[CHECK_SIGHTING_TEXT_BYTES];
+        check_sighting_text(rules(), &cause->proof[slot], label);
+        luaL_addstring(&proof, label);
+    }
+    luaL_pushresult(&proof);
+    return 6;
+}
+
+/* shown_explain() returns what push_cause does. */
+static int explain(lua_State *lua)
+{
+    return push_cause(lua, &(struct check_shown_failure){0});
+}
+
+/* shown_stall(an election's time, the members that may be waiting for a connection) ends the run with a lack of progress. */
+static int stall(lua_State *lua)
+{
+    struct check_shown_failure failure = {.election_ns = (uint64_t)luaL_checkinteger(lua, 1),
+                                          .unhindered = UINT64_MAX,
+                                          .reconnecting = (uint64_t)luaL_optinteger(lua, 2, 0)};
+    for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
+        failure.peers[member] = UINT64_MAX;
+        failure.clocks_ns[member] = *clock_ns;
+    }
+
+    check_violate(check, CHECK_PROGRESS, *clock_ns, 0, "no write succeeds");
+    check_shown_report(rules());
+    return push_cause(lua, &failure);
+}
+
+/* shown_misread(member, write) ends the run with a read on that member that misses the write. */
+static int misread(lua_State *lua)
+{
+    struct check_shown_call call = {.id = UINT64_MAX, .member = member_at(lua, 1), .key = "\"key\""};
+    const struct check_shown_call *read = &call;
+    const struct check_shown_write *missed = &((const struct request *)lua_touserdata(lua, 2))->write;
+    call.began = check_shown_stamp(rules(), call.member, *clock_ns);
+    call.answered = check_shown_stamp(rules(), call.member, *clock_ns);
+    check_shown_read(rules(), &call, NULL);
+
+    check_violate(check, CHECK_EXPECT, *clock_ns, 0, "a read misses a write");
+    check_shown_report(rules());
+    return push_cause(lua, &(struct check_shown_failure){.reads = &read,
+                                                         .read_count = 1,
+                                                         .writes = &missed,
+                                                         .write_count = 1,
+                                                         .missed = missed});
 }
 
 void rig_add_shown(lua_State *lua, struct check *own_check, uint64_t *now_ns)
@@ -166,6 +223,8 @@ void rig_add_shown(lua_State *lua, struct check *own_check, uint64_t *now_ns)
                                          {"shown_acknowledge", acknowledge},
                                          {"shown_report", report},
                                          {"shown_explain", explain},
+                                         {"shown_stall", stall},
+                                         {"shown_misread", misread},
                                          {NULL, NULL}};
     check = own_check;
     clock_ns = now_ns;

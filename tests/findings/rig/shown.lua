@@ -13,17 +13,17 @@ function shown.restart(member, options)
   check.shown_start(member, options)
 end
 
-function shown.boot(count)
-  check.reset { observations = "peer_traffic syncs",
-    guarantees = "election vote persisted append_only log_matching commit expect" }
+function shown.boot(count, observations)
+  check.reset { observations = "peer_traffic syncs " .. (observations or ""),
+    guarantees = "election vote persisted append_only log_matching commit expect progress" }
   voters = (1 << count) - 1
   for member = 1, count do shown.restart(member) end
 end
 
-local function send(fields, request, entries, original)
+local function send(fields, request, entries, original, write)
   fields.handle = check.shown_send({ kind = fields.kind, outcome = fields.outcome, from = fields.from, to = fields.to,
     term = fields.term, previous = fields.previous, last = fields.last, commit = fields.commit },
-    request and request.handle, entries, original and original.handle)
+    request and request.handle, entries, original and original.handle, write)
   return fields
 end
 
@@ -36,12 +36,12 @@ function shown.ask(from, to, term, log, kind)
   return send { kind = kind or "vote", from = from, to = to, term = term, last = place(log, #log) }
 end
 
----Sends the entries of `log` after index `previous`.
-function shown.append(from, to, term, log, previous, commit, original)
+---Sends the entries of `log` after index `previous`. `write` is the request whose value is in the last one.
+function shown.append(from, to, term, log, previous, commit, original, write)
   local entries = {}
   for index = previous + 1, #log do table.insert(entries, place(log, index)) end
   return send({ kind = "append", from = from, to = to, term = term, previous = place(log, previous),
-    last = place(log, #log), commit = commit }, nil, entries, original)
+    last = place(log, #log), commit = commit }, nil, entries, original, write)
 end
 
 function shown.other(kind, from, to, term, log)

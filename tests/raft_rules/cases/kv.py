@@ -165,6 +165,8 @@ class Node:
         self.role, self.commit, self.store, self.waiting, self.links, self.heard = "follower", 0, {}, {}, {}, 0
         self.save()
         self.reset_timer()
+        if "timer_not_started" in WORDS and self.term > 0:
+            self.due += 3600
 
     def save(self, syncs=True):
         with open("new", "w") as file:

@@ -190,6 +190,9 @@ void check_shown_arrived(struct check_rules *rules, const struct check_shown_mes
 
     if (is_unknown || (own->kind == CHECK_SHOWN_VOTE_REPLY && own->outcome != CHECK_SHOWN_REFUSED)) {
         receive_vote(rules, member, message);
+    } else if (own->kind == CHECK_SHOWN_VOTE_REPLY && shown_is_set(&message->request)) {
+        shown_peer(rules, rules_term(rules, member->cluster, message->request.term), own->from)->refusal =
+            *own;
     }
     if (shown_may_acknowledge(own) && message->request.term != 0) {
         receive_acknowledgement(rules, member, message);

@@ -2,13 +2,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/raft/observed/shown/state.h"
 
+#include "sim/base/text.h"
 #include "sim/check/state.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Of each rule, the first and the latest breaches are kept. */
+/* A run keeps the first and the latest breaches of each rule. */
 enum { FIRST_KEPT = 128, ALL_KEPT = 1024 };
 
 static const struct {
@@ -133,6 +134,75 @@ bool shown_cite_restart(struct check_breach *breach, const struct check_sighting
     return true;
 }
 
+/* --- breaches that fit several rules --- */
+
+_Static_assert(CHECK_RULE_COUNT <= 64, "each rule has a bit in `alternatives`");
+
+static uint64_t rule_bit(enum check_shown_rule rule)
+{
+    return UINT64_C(1) << rule;
+}
+
+static uint64_t fitting_rules(const struct check_breach *breach)
+{
+    return breach->alternatives | rule_bit(breach->rule);
+}
+
+void shown_add_alternative(struct check_breach *breach, enum check_shown_rule rule)
+{
+    if (rule != breach->rule) {
+        breach->alternatives |= rule_bit(rule);
+    }
+}
+
+/* The member's other breaches count if they fit any of the same rules. If just one rule fits them all, it comes first. */
+static void settle(const struct shown_run *run, struct check_breach *breach)
+{
+    const uint64_t own_rules = fitting_rules(breach);
+    uint64_t common_rules = own_rules;
+    const struct check_breach *deciding = NULL;
+    for (uint32_t slot = 0; slot < run->breach_count; slot++) {
+        const struct check_breach *other = run->breaches[slot];
+        bool counts =
+            other->is_certain && other->member == breach->member && (fitting_rules(other) & own_rules) != 0;
+        if (counts && (common_rules & ~fitting_rules(other)) != 0) {
+            common_rules &= fitting_rules(other);
+            deciding = other;
+        }
+    }
+    if (!deciding || __builtin_popcountll(common_rules) != 1 || common_rules == rule_bit(breach->rule)) {
+        return;
+    }
+
+    breach->rule = (enum check_shown_rule)__builtin_ctzll(common_rules);
+    breach->alternatives = own_rules & ~common_rules;
+    shown_say(breach, " What m%" PRIu32 " did at %s also points to \"%s\".", breach->member,
+              shown_time(deciding->at.time_ns).text, table[breach->rule].name);
+    for (uint32_t slot = 0; slot < deciding->proof_count; slot++) {
+        shown_cite(breach, &deciding->proof[slot]);
+    }
+}
+
+void shown_settle_alternatives(struct shown_run *run)
+{
+    for (uint32_t slot = 0; slot < run->breach_count; slot++) {
+        if (run->breaches[slot]->alternatives != 0) {
+            settle(run, run->breaches[slot]);
+        }
+    }
+}
+
+void shown_list_rules(const struct check_breach *breach, const char *(*describe)(enum check_shown_rule),
+                      const char *separator, char *out, size_t capacity)
+{
+    sim_text_append(out, capacity, "%s", describe(breach->rule));
+    for (enum check_shown_rule rule = 0; rule < CHECK_RULE_COUNT; rule++) {
+        if (breach->alternatives & rule_bit(rule)) {
+            sim_text_append(out, capacity, "%s%s", separator, describe(rule));
+        }
+    }
+}
+
 /* --- the end of the run --- */
 
 static void defer(struct check_rules *rules, const struct check_breach *breach)
@@ -164,11 +234,16 @@ static void report_each_rule(struct check_rules *rules,
 /* The text names no member or time, so that a campaign counts equal warnings together. */
 static void warn(struct check_rules *rules, const struct check_breach *breach)
 {
-    check_limit(
-        rules->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-        "a member broke a rule of Raft: %s. The rule is: %s. To fail on it, and see its messages, add "
-        "protocol = \"raft\" to the driver",
-        table[breach->rule].name, table[breach->rule].text);
+    char rule[CHECK_LIMIT_TEXT_MAX] = "";
+    shown_list_rules(breach, shown_rule_name, " or ", rule, sizeof rule);
+    if (breach->alternatives == 0) { /* A warning has no room for several rules' texts. */
+        sim_text_append(rule, sizeof rule, ". The rule is: %s", table[breach->rule].text);
+    }
+
+    check_limit(rules->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                "a member broke a rule of Raft: %s. To fail on it, and see its messages, add "
+                "protocol = \"raft\" to the driver",
+                rule);
 }
 
 void check_shown_warn(struct check_rules *rules)
@@ -180,7 +255,8 @@ void check_shown_warn(struct check_rules *rules)
 
 void check_shown_report(struct check_rules *rules)
 {
-    const struct shown_run *run = rules->shown;
+    struct shown_run *run = rules->shown;
+    shown_settle_alternatives(run);
     if (run->options.reports_findings) {
         report_each_rule(rules, defer);
     }

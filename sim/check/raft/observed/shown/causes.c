@@ -68,6 +68,7 @@ void shown_explain_term(struct check_rules *rules, const struct rules_member *me
         shown_say(breach, " Its term was not durable.");
     } else if (rule == CHECK_RULE_TERM_FORGOTTEN) {
         shown_say(breach, " Either its term was not durable, or it adopts the older term of a request.");
+        shown_add_alternative(breach, CHECK_RULE_TERM_DECREASED);
     }
 
     if (rule == CHECK_RULE_TERM_FORGOTTEN && is_campaign && own->last.index == 0 && image->log.index > 0) {
@@ -115,12 +116,14 @@ void shown_explain_second_vote(struct check_rules *rules, const struct rules_mem
         shown_say(breach, " Its vote was not durable.");
     } else if (has_restarted) {
         shown_say(breach, " Either its vote was not durable, or it does not look at it.");
+        shown_add_alternative(breach, CHECK_RULE_DOUBLE_VOTE);
     } else if (has_gone_back) {
         shown_say(breach,
                   " In between it replied in term %" PRIu64
                   ". Either it had returned to that term, or it does not look at its vote.",
                   old_reply->term);
         shown_cite(breach, old_reply);
+        shown_add_alternative(breach, CHECK_RULE_DOUBLE_VOTE);
     } else if (own->status.leader != 0 && own->status.leader != member->number &&
                own->status.term == number) {
         shown_say(breach, " In between it accepted m%" PRIu32 " as leader, which must not clear the vote.",
@@ -197,6 +200,14 @@ void shown_explain_election(struct check_rules *rules, const struct rules_member
     }
     shown_say(breach, ".");
 
+    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        bool has_refused = peer->shown && peer->shown->refusal.to == member->number;
+        if (has_refused && !(peer->voted_for & shown_bit(member->number))) {
+            shown_say(breach, " It had received m%" PRIu64 "'s refusal.", peer->id);
+            shown_cite(breach, &peer->shown->refusal);
+        }
+    }
+
     const struct shown_exchange *late = &own->old_grant;
     if (shown_is_set(&late->reply) && own->old_grant_moment > campaign_moment) {
         shown_say(breach, " During this election it also received m%" PRIu32 "'s vote of term %" PRIu64 ".",
@@ -222,8 +233,13 @@ void shown_say_copies(struct check_rules *rules, struct check_breach *breach,
     for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
         for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
             if (peer->id == member && peer->match > 0) {
-                shown_say(breach, "%s m%" PRIu32 " up to %" PRId64, lead, member,
-                          shown_index(rules, peer->match));
+                if (peer->shown->matched.reply.outcome == CHECK_SHOWN_ACCEPTED) {
+                    shown_say(breach, "%s m%" PRIu32 " up to %" PRId64, lead, member,
+                              shown_index(rules, peer->match));
+                } else {
+                    shown_say(breach, "%s m%" PRIu32 " (perhaps, in a message of unclear meaning)", lead,
+                              member);
+                }
                 shown_cite(breach, &peer->shown->matched.reply);
                 lead = ",";
             }

@@ -67,6 +67,13 @@ static enum check_shown_rule rule_of_reply(struct check_rules *rules, const stru
     return CHECK_RULE_EARLY_REPLY;
 }
 
+static void say_early_or_miscounted(struct check_breach *breach)
+{
+    shown_say(breach, " Either it answers before it commits, or it counts copies wrongly.");
+    shown_add_alternative(breach, CHECK_RULE_EARLY_REPLY);
+    shown_add_alternative(breach, CHECK_RULE_TOO_FEW_COPIES);
+}
+
 void check_shown_requested(struct check_rules *rules, struct check_shown_write *write)
 {
     write->first_moment = ++rules->moment;
@@ -109,7 +116,7 @@ static void check_uncarried_write(struct check_rules *rules, const struct rules_
                           "since the request.");
     }
     if (term->shown->reply_moment > write->first_moment) {
-        shown_say(breach, " Either it answers before it commits, or it counts copies wrongly.");
+        say_early_or_miscounted(breach);
     }
     shown_cite(breach, &term->shown->latest);
 }
@@ -135,7 +142,7 @@ static void explain_leader_reply(struct check_rules *rules, const struct rules_m
               member->number, term->number, write->value, shown_entry(rules, entry).text);
     shown_cite(breach, &write->carriers[slot]);
     shown_say_copies(rules, breach, member->cluster, term, entry.index);
-    shown_say(breach, " Either it answers before it commits, or it counts copies wrongly.");
+    say_early_or_miscounted(breach);
 }
 
 /* Between sending the entry and the reply. */
@@ -184,6 +191,7 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
             shown_cite(breach, &led->shown->challenge);
             shown_say(breach,
                       " Either it applies that entry, or it answers with success when it steps down.");
+            shown_add_alternative(breach, CHECK_RULE_EARLY_REPLY);
         }
         shown_cite(breach, &write->carriers[slot]);
         shown_say_application(rules, breach, member, entry);
@@ -195,6 +203,7 @@ static void explain_write(struct check_rules *rules, const struct rules_member *
               "m%" PRIu32 " acknowledged the write of %s, %s, although it had accepted one of term %" PRIu64
               " at that index. Either it answers by the index alone, or it has kept the old entry.",
               member->number, write->value, shown_entry(rules, entry).text, other.term);
+    shown_add_alternative(breach, CHECK_RULE_LOG_DIFFERS);
     shown_cite(breach, &write->carriers[slot]);
     if (is_replaced) {
         shown_cite_exchange(breach, &replacement->exchange);
@@ -363,14 +372,49 @@ static void explain_deposed_read(struct check_rules *rules, const struct rules_m
     }
 }
 
+/* Returns the end of the log with which the term's leader has asked for votes, or no entry if that is not known. */
+static struct rules_place log_at_election(struct check_rules *rules, struct rules_term *term)
+{
+    if (!term || term->leader == RAFT_NONE || shown_term(rules, term)->is_contested) {
+        return (struct rules_place){0};
+    }
+
+    struct rules_place log = shown_peer(rules, term, (uint32_t)term->leader)->campaign.last;
+    if (log.term >= term->number) {
+        return (struct rules_place){0};
+    }
+    return log;
+}
+
+/* No append may have shown where a term's entries begin. They still extend the log with which its leader was elected. */
+static struct rules_place leader_entry_at(struct check_rules *rules, const struct rules_cluster *cluster,
+                                          struct rules_term *term, raft_index index)
+{
+    struct rules_place entry = rules_entry_at(cluster, rules_leader_log(term), index);
+    while (entry.term == RULES_UNKNOWN_TERM) {
+        struct rules_place log = log_at_election(rules, term);
+        if (log.index < index) {
+            break;
+        }
+        entry = rules_entry_at(cluster, log, index);
+        term = rules_find_term(cluster, log.term);
+    }
+    return entry;
+}
+
 /* The messages must show that the leader was behind: its own log has a committed entry beyond its commit index. */
 static void check_early_read(struct check_rules *rules, const struct rules_member *member,
                              struct rules_term *term, const struct check_shown_call *call)
 {
     const struct rules_cluster *cluster = member->cluster;
-    struct rules_place next = rules_entry_at(cluster, rules_leader_log(term), term->shown->commit + 1);
-    bool has_own_commit =
-        term->first_index != 0 && rules_count_stored(cluster, term, term->first_index).is_quorum;
+    struct rules_place next = leader_entry_at(rules, cluster, term, term->shown->commit + 1);
+    struct rules_place inherited = log_at_election(rules, term);
+    raft_index first_index = term->first_index;
+    if (first_index == 0 && inherited.index > 0) {
+        first_index = inherited.index + 1;
+    }
+
+    bool has_own_commit = first_index != 0 && rules_count_stored(cluster, term, first_index).is_quorum;
     if (has_own_commit || next.term == RULES_UNKNOWN_TERM || next.term >= term->number ||
         !rules_may_be_committed(cluster, next, UINT64_MAX)) {
         return;
@@ -380,9 +424,15 @@ static void check_early_read(struct check_rules *rules, const struct rules_membe
     breach->index = term->shown->commit;
     shown_say(breach,
               "m%" PRIu32 " answered the read of %s before it had committed an entry of its term %" PRIu64
-              ". Its commit index was %" PRId64 ", but an earlier leader had committed %s.",
-              member->number, call->key, term->number, shown_index(rules, term->shown->commit),
-              shown_entry(rules, next).text);
+              ".",
+              member->number, call->key, term->number);
+    if (cluster->committed.index > 0) { /* Otherwise the messages may just lack that index. */
+        shown_say(breach, " Its commit index was %" PRId64 ", but an",
+                  shown_index(rules, term->shown->commit));
+    } else {
+        shown_say(breach, " An");
+    }
+    shown_say(breach, " earlier leader had committed %s.", shown_entry(rules, next).text);
     shown_cite(breach, &term->shown->first);
     shown_cite(breach, &term->shown->latest);
 }
@@ -416,6 +466,8 @@ static void explain_superseded_read(struct check_rules *rules, const struct rule
               "Either it does not confirm its leadership, or it answers as a follower.",
               member->number, term->number, call->key, newest->leader, newest->number,
               shown_time(newest->shown->first.sent.time_ns).text);
+    shown_add_alternative(breach, CHECK_RULE_UNCONFIRMED_READ);
+    shown_add_alternative(breach, CHECK_RULE_FOLLOWER_READ);
     shown_cite(breach, &term->shown->latest);
     shown_cite(breach, &newest->shown->first);
 }

@@ -226,17 +226,22 @@ static const struct check_breach *find_reported(const struct shown_run *run,
     return NULL;
 }
 
+/* `cause` may be NULL. */
 static void list_other_rules(const struct shown_run *run, const struct check_breach *cause, char *out,
                              size_t capacity)
 {
-    uint64_t listed[CHECK_RULE_COUNT] = {0};
-    listed[cause->rule] = UINT64_MAX;
+    bool is_listed[CHECK_RULE_COUNT] = {false};
+    if (cause) {
+        is_listed[cause->rule] = true;
+    }
+
     for (uint32_t slot = 0; slot < run->breach_count; slot++) {
         const struct check_breach *breach = run->breaches[slot];
-        if (breach->is_certain && listed[breach->rule] == 0) {
-            listed[breach->rule] = 1;
-            sim_text_append_item(out, capacity, "; ", "%s (m%" PRIu32 " at %s)",
-                                 shown_rule_name(breach->rule), breach->member,
+        if (breach->is_certain && !is_listed[breach->rule]) {
+            char names[CHECK_CAUSE_BYTES] = "";
+            is_listed[breach->rule] = true;
+            shown_list_rules(breach, shown_rule_name, " or ", names, sizeof names);
+            sim_text_append_item(out, capacity, "; ", "%s (m%" PRIu32 " at %s)", names, breach->member,
                                  shown_time(breach->at.time_ns).text);
         }
     }
@@ -258,6 +263,7 @@ const struct check_breach *check_shown_explain(struct check_rules *rules,
     const struct check_breach *cause = find_reported(run, finding);
     if (!cause && failure->read_count > 0) {
         shown_explain_witness(rules, failure);
+        shown_settle_alternatives(run);
         read_witness(rules, &search);
         cause = choose_for_reads(&search, is_sure);
     } else if (!cause && finding->checker == CHECK_PROGRESS) {
@@ -272,21 +278,25 @@ const struct check_breach *check_shown_explain(struct check_rules *rules,
         *is_sure = false;
         cause = find_first(&search, false);
     }
+
+    char others[CHECK_CAUSE_BYTES] = "";
+    list_other_rules(run, cause, others, sizeof others);
     if (!cause) {
+        check_name_other_breaches(rules->check, others);
         return NULL;
     }
 
     char text[CHECK_CAUSE_BYTES + 40] = "";
-    char others[CHECK_CAUSE_BYTES] = "";
+    char demands[CHECK_CAUSE_BYTES] = "";
     if (!*is_sure) {
         sim_text_append(text, sizeof text, "possibly this earlier mistake: ");
     }
     sim_text_append(text, sizeof text, "%s", cause->cause);
-    list_other_rules(run, cause, others, sizeof others);
+    shown_list_rules(cause, shown_rule_text, "; or ", demands, sizeof demands);
     check_name_broken_rule(rules->check, &(struct check_broken_rule){.name = shown_rule_name(cause->rule),
                                                                      .member = cause->member,
                                                                      .cause = text,
-                                                                     .text = shown_rule_text(cause->rule),
+                                                                     .text = demands,
                                                                      .others = others});
     return cause;
 }

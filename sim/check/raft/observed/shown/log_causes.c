@@ -145,8 +145,12 @@ static void say_loss(struct check_rules *rules, struct check_breach *breach,
 
     if (circumstances->has_restarted && circumstances->shorter) {
         shown_say(breach, " Either that deleted the entries, or they were not durable.");
+        shown_add_alternative(breach, CHECK_RULE_ENTRIES_DELETED);
+        shown_add_alternative(breach, CHECK_RULE_ENTRIES_FORGOTTEN);
     } else if (circumstances->has_restarted && circumstances->replacement) {
         shown_say(breach, " Either it kept the old entries, or their replacement was not durable.");
+        shown_add_alternative(breach, CHECK_RULE_LOG_DIFFERS);
+        shown_add_alternative(breach, CHECK_RULE_ENTRIES_FORGOTTEN);
     } else if (circumstances->has_restarted) {
         shown_say(breach, " Its log was not durable.");
     }
@@ -182,6 +186,7 @@ static void explain_invention(struct check_rules *rules, const struct rules_memb
         say_replacement(rules, breach, replacement);
         shown_say(breach, " It has restarted since. Either the deletion was not durable, or it appends "
                           "entries in the wrong place.");
+        shown_add_alternative(breach, CHECK_RULE_LOG_DIFFERS);
     } else if (has_repeated) {
         shown_say(breach, " At %s it accepted entries that it already had, and may have appended them again.",
                   shown_time(own->repeated.reply.sent.time_ns).text);
@@ -189,11 +194,14 @@ static void explain_invention(struct check_rules *rules, const struct rules_memb
     } else if (replacement) {
         say_replacement(rules, breach, replacement);
         shown_say(breach, " Either it has kept the old entries, or it misreports its log.");
+        shown_add_alternative(breach, CHECK_RULE_OVERSTATED_LOG);
     } else {
         shown_say(breach, " Either its log has grown by itself, or it misreports it.");
+        shown_add_alternative(breach, CHECK_RULE_LOG_DIFFERS);
+        shown_add_alternative(breach, CHECK_RULE_OVERSTATED_LOG);
     }
     shown_doubt_logs(rules, member->cluster,
-                     "logs were not compared once a member had an entry that nobody had sent");
+                     "logs were not compared once a member had an entry that no message had carried");
 }
 
 /* A member that has cut its log back for such an append may have ended before its reply, or before its write. */
@@ -242,6 +250,7 @@ void shown_explain_claim(struct check_rules *rules, const struct rules_member *m
     say_loss(rules, breach, &circumstances);
     if (!circumstances.has_restarted && !circumstances.shorter && !circumstances.replacement) {
         shown_say(breach, " Either it has lost or replaced entries, or it misreports its log.");
+        shown_add_alternative(breach, CHECK_RULE_OVERSTATED_LOG);
     }
     forget_log(rules, member);
 }
@@ -286,6 +295,7 @@ void shown_explain_stale_vote(struct check_rules *rules, const struct rules_memb
     }
 
     enum check_shown_rule rule = CHECK_RULE_STALE_VOTE;
+    enum check_shown_rule other_rule = CHECK_RULE_ENTRIES_FORGOTTEN;
     const char *other = NULL;
     if (circumstances.has_restarted) {
         other = "its log was not durable";
@@ -293,9 +303,10 @@ void shown_explain_stale_vote(struct check_rules *rules, const struct rules_memb
     if (circumstances.has_restarted && (circumstances.has_lost_writes || circumstances.replacement)) {
         rule = CHECK_RULE_ENTRIES_FORGOTTEN;
     } else if (circumstances.shorter) {
-        rule = CHECK_RULE_ENTRIES_DELETED;
+        rule = other_rule = CHECK_RULE_ENTRIES_DELETED;
         other = "that deleted its later entries";
     } else if (circumstances.replacement) {
+        other_rule = CHECK_RULE_LOG_DIFFERS;
         other = "it kept the old entries";
     }
 
@@ -313,6 +324,8 @@ void shown_explain_stale_vote(struct check_rules *rules, const struct rules_memb
     }
     if (other) {
         shown_say(breach, " Either %s, or it compares logs wrongly.", other);
+        shown_add_alternative(breach, other_rule);
+        shown_add_alternative(breach, CHECK_RULE_STALE_VOTE);
     }
 }
 
@@ -340,6 +353,7 @@ void shown_explain_predecessor(struct check_rules *rules, const struct rules_mem
     }
     if (is_duplicate) {
         shown_say(breach, " Either it does not check that, or it has appended entries twice.");
+        shown_add_alternative(breach, CHECK_RULE_NO_PREDECESSOR);
         shown_cite_exchange(breach, &own->repeated);
     }
     shown_cite(breach, request);
@@ -381,6 +395,7 @@ void shown_explain_other_entry(struct check_rules *rules, const struct rules_mem
         say_replacement(rules, breach, replacement);
         if (shown_cite_restart(breach, &replacement->exchange.reply)) {
             shown_say(breach, " Either it kept the old entries, or a restart has brought them back.");
+            shown_add_alternative(breach, CHECK_RULE_ENTRIES_FORGOTTEN);
         }
     }
 }
@@ -403,6 +418,7 @@ void shown_explain_changed_log(struct check_rules *rules, const struct rules_mem
                   "term %" PRIu64
                   " there. Either it had kept a conflicting entry, or it has changed its log as leader.",
                   member->number, append->term, shown_entry(rules, entry).text, before.term);
+        shown_add_alternative(breach, CHECK_RULE_LEADER_LOG_CHANGED);
         shown_cite(breach, &shown_term(rules, term)->first_entry);
     }
     shown_doubt_logs(rules, member->cluster,
@@ -434,6 +450,7 @@ void shown_say_application(struct check_rules *rules, struct check_breach *breac
         say_replacement(rules, breach, replacement);
         shown_say(breach, " It has restarted since. Either that has brought the old entries back, or it "
                           "never replaced them.");
+        shown_add_alternative(breach, CHECK_RULE_LOG_DIFFERS);
         return;
     }
     if (replacement) {
@@ -458,6 +475,7 @@ void shown_say_application(struct check_rules *rules, struct check_breach *breac
     if (replacement) {
         shown_say(breach, " Either it applied that entry before it was committed, or it kept it after "
                           "acknowledging another.");
+        shown_add_alternative(breach, CHECK_RULE_LOG_DIFFERS);
         shown_cite_exchange(breach, &replacement->exchange);
     }
 }

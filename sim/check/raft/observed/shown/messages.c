@@ -79,7 +79,10 @@ static void see_campaign(struct check_rules *rules, struct rules_member *member,
     }
 
     peer->campaign = *request;
-    own->campaign_term = rules_max(own->campaign_term, request->term);
+    if (request->term > own->campaign_term) {
+        own->campaign_term = request->term;
+        own->prompt_voters = 0;
+    }
     check_examined(rules->check, CHECK_VOTE);
 
     /* A campaign begins in the term before. Only the image from before the restart is sure to precede it. */
@@ -247,6 +250,29 @@ void shown_count_own_copy(struct check_rules *rules, const struct rules_member *
     }
 }
 
+/* An unknown message counts as all of its leader's entries, but cannot have had a write that was requested after it. If the
+ * append is the first to mention that write's entry, no follower has that entry yet, or a later one. */
+static void limit_unknown_copies(const struct rules_member *leader, struct rules_term *term,
+                                 const struct check_sighting *append, const struct check_shown_write *write)
+{
+    uint32_t unknown_moment = leader->cluster->shown->unknown_moment;
+    bool is_later =
+        write && write->is_distinctive && unknown_moment != 0 && unknown_moment < write->first_moment;
+    bool is_new = append->last.term == term->number && append->last.index > term->known.index;
+    if (!is_later || !is_new || !compares_logs(leader)) {
+        return;
+    }
+
+    raft_index most = append->last.index - 1;
+    for (struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        if (peer->id != leader->number && peer->shown) {
+            peer->shown->reach = rules_min(peer->shown->reach, most);
+            peer->stored = rules_min(peer->stored, most);
+            peer->match = rules_min(peer->match, most);
+        }
+    }
+}
+
 static void see_append(struct check_rules *rules, struct rules_member *member,
                        const struct check_sighting *append, const struct check_shown_entries *entries)
 {
@@ -259,6 +285,7 @@ static void see_append(struct check_rules *rules, struct rules_member *member,
         begin_leading(rules, member, term, append);
     }
 
+    limit_unknown_copies(member, term, append, entries->last_write);
     shown->latest = *append;
     shown->commit = rules_max(shown->commit, append->commit);
     cluster->shown->highest_index = rules_max(cluster->shown->highest_index, append->last.index);

@@ -76,6 +76,29 @@ static void see_rejection(struct shown_member *own, const struct check_shown_mes
     rejections->latest = exchange;
 }
 
+/* A leader may send heartbeats during a transfer. Entries after the snapshot show that it has taken the transfer for done. */
+static void see_rejection_after_snapshot(struct shown_member *own, const struct check_shown_message *reply)
+{
+    const struct check_sighting *snapshot = &own->snapshot;
+    const struct check_sighting *request = &reply->request;
+    bool follows_snapshot = shown_is_set(snapshot) && request->sent.moment > snapshot->sent.moment &&
+                            request->term == snapshot->term &&
+                            request->previous.index == snapshot->last.index &&
+                            request->previous.term == snapshot->last.term;
+    if (!follows_snapshot || !reply->is_exact || !shown_has_entries(request)) {
+        return;
+    }
+
+    struct shown_snapshot_rounds *rounds = &own->snapshot_rounds;
+    if (rounds->count == 0 || rounds->first.term != snapshot->term) {
+        *rounds = (struct shown_snapshot_rounds){.first = *snapshot};
+    }
+    rounds->latest = *snapshot;
+    rounds->rejection = (struct shown_exchange){*request, reply->own};
+    rounds->count++;
+    own->snapshot = (struct check_sighting){0};
+}
+
 void shown_progress_see_sent(struct check_rules *rules, const struct rules_member *member,
                              const struct check_shown_message *message)
 {
@@ -95,8 +118,10 @@ void shown_progress_see_sent(struct check_rules *rules, const struct rules_membe
         own->withheld_count = 0;
     } else if (sent->kind == CHECK_SHOWN_APPEND_REPLY && is_refusal && sent->term <= message->request.term) {
         see_rejection(own, message);
+        see_rejection_after_snapshot(own, message);
     } else if (sent->kind == CHECK_SHOWN_APPEND_REPLY && !is_refusal) {
         own->rejections.count = 0;
+        own->snapshot_rounds.count = 0;
     } else if (sent->kind >= CHECK_SHOWN_UNKNOWN && sent->kind <= CHECK_SHOWN_APPEND) {
         restart_timer(own, sent->sent);
     }
@@ -141,14 +166,23 @@ void shown_progress_see_arrival(struct check_rules *rules, const struct rules_me
         own->rejections.count = 0; /* The leader is trying something else. */
     }
 
+    if (sent->kind == CHECK_SHOWN_SNAPSHOT) {
+        own->snapshot = *sent;
+    }
+
+    bool is_prompt =
+        shown_is_set(&message->request) && arrival.time_ns <= message->request.sent.time_ns + PROMPT_NS;
+    bool is_grant = sent->kind == CHECK_SHOWN_VOTE_REPLY && sent->outcome == CHECK_SHOWN_ACCEPTED;
+    if (is_prompt && is_grant && message->request.term == own->campaign_term) {
+        own->prompt_voters |= shown_bit(sent->from);
+    }
+
     struct rules_term *led = shown_led_term(rules, member);
     if (!led) {
         return;
     }
     struct shown_term *term = led->shown;
     bool is_rejection = sent->kind == CHECK_SHOWN_APPEND_REPLY && sent->outcome == CHECK_SHOWN_REFUSED;
-    bool is_prompt =
-        shown_is_set(&message->request) && arrival.time_ns <= message->request.sent.time_ns + PROMPT_NS;
     if (is_prompt && sent->kind == CHECK_SHOWN_APPEND_REPLY && sent->outcome == CHECK_SHOWN_ACCEPTED &&
         message->request.term == led->number) {
         see_acknowledgement(rules, member->cluster, led, sent, arrival);
@@ -248,9 +282,33 @@ static void check_rejections(const struct inquiry *inquiry)
     if (shown_may_have(rules, inquiry->member, first->previous)) {
         shown_say(breach, " Either it ignores the rejections, or m%" PRIu32 " rejects an entry that it has.",
                   first->to);
+        shown_add_alternative(breach, CHECK_RULE_MATCH_REJECTED);
     }
     shown_cite_exchange(breach, &rejections->first);
     shown_cite_exchange(breach, &rejections->latest);
+}
+
+static void check_snapshots(const struct inquiry *inquiry)
+{
+    const struct shown_snapshot_rounds *rounds = &inquiry->own->snapshot_rounds;
+    const struct check_sighting *latest = &rounds->latest;
+    if (rounds->count < REJECTIONS_MIN || !is_recent(inquiry, latest->sent) || inquiry->own->is_damaged ||
+        !has_lasted(inquiry, rounds->first.sent, latest->sent.time_ns, latest->sent.clock_ns)) {
+        return;
+    }
+
+    struct check_breach *breach =
+        shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_SNAPSHOT_IGNORED, latest->term);
+    shown_say(breach,
+              "m%" PRIu32 " has received m%" PRIu32
+              "'s InstallSnapshot and then rejected the entries after it, %" PRIu32
+              " times since %s. The last snapshot ends with %s. Either m%" PRIu32
+              " does not continue its log from a snapshot, or no transfer was complete.",
+              breach->member, latest->from, rounds->count, shown_time(rounds->first.sent.time_ns).text,
+              shown_entry(inquiry->rules, latest->last).text, breach->member);
+    shown_cite(breach, &rounds->first);
+    shown_cite(breach, latest);
+    shown_cite_exchange(breach, &rounds->rejection);
 }
 
 /* Without any commit so far, the messages may just lack that index. */
@@ -313,6 +371,8 @@ static void check_candidate(const struct inquiry *inquiry)
     if (keeps_refusing) {
         shown_say(breach,
                   " Either a candidate never times out, or each vote that it refuses restarts its timer.");
+        shown_add_alternative(breach, CHECK_RULE_CANDIDATE_STAYS);
+        shown_add_alternative(breach, CHECK_RULE_NO_CAMPAIGN);
         shown_cite_exchange(breach, &own->refusal);
     }
 }
@@ -336,6 +396,94 @@ static void check_withheld_votes(const struct inquiry *inquiry)
     shown_cite_exchange(breach, &own->withheld);
 }
 
+/* Every seat counts, so that a doubt about the voters cannot make a majority. */
+static bool has_won(const struct inquiry *inquiry)
+{
+    const struct rules_configuration *configuration = inquiry->member->cluster->configurations;
+    uint32_t count = 1;
+    for (uint32_t voter = 1; voter <= configuration->seat_count; voter++) {
+        count += (inquiry->own->prompt_voters & shown_bit(voter)) &&
+                 rules_roles(configuration, voter) == RULES_VOTER;
+    }
+    return 2 * count > configuration->seat_count;
+}
+
+static struct check_breach *explain_silent_candidate(const struct inquiry *inquiry)
+{
+    struct check_rules *rules = inquiry->rules;
+    const struct shown_member *own = inquiry->own;
+    struct rules_term *term = rules_term(rules, inquiry->member->cluster, own->status.term);
+    bool is_winner = has_won(inquiry);
+    enum check_shown_rule rule = CHECK_RULE_CANDIDATE_STAYS;
+    if (is_winner) {
+        rule = CHECK_RULE_WINNER_SILENT;
+    }
+
+    struct check_breach *breach = shown_breach(rules, inquiry->member, rule, term->number);
+    shown_say(breach,
+              "m%" PRIu32 " last asked for votes at %s, in term %" PRIu64 ", and has heard no leader since.",
+              breach->member, shown_time(own->timer.time_ns).text, term->number);
+    shown_cite(breach, &shown_peer(rules, term, breach->member)->campaign);
+    if (!is_winner) {
+        shown_say(breach, " Either its election does not time out, or it is stuck");
+        shown_add_alternative(breach, CHECK_RULE_STUCK);
+        return breach;
+    }
+
+    shown_say(breach,
+              " A majority's votes have reached it, but it has sent no AppendEntries. Either it is stuck as "
+              "the winner, or it has missed a vote and its election does not time out");
+    shown_add_alternative(breach, CHECK_RULE_CANDIDATE_STAYS);
+    for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
+        if (peer->shown && peer->shown->grant.to == breach->member) {
+            shown_cite(breach, &peer->shown->grant);
+        }
+    }
+    return breach;
+}
+
+static struct check_breach *explain_silent_follower(const struct inquiry *inquiry, bool is_reconnecting)
+{
+    const struct shown_member *own = inquiry->own;
+    bool is_since_start = own->timer.moment == own->started.moment;
+    bool keeps_refusing = own->refusal_count > 0 && is_recent(inquiry, own->refusal.reply.sent);
+
+    /* Without a connection, a campaign leaves no message. Followers have campaigned before, or there would be no leader. */
+    bool may_be_candidate = is_reconnecting && !inquiry->rules->shown->has_repeated_election;
+    enum check_shown_rule rule = CHECK_RULE_NO_CAMPAIGN;
+    if (may_be_candidate && !is_since_start && !keeps_refusing) {
+        rule = CHECK_RULE_CANDIDATE_STAYS;
+    }
+
+    struct check_breach *breach = shown_breach(inquiry->rules, inquiry->member, rule, own->status.term);
+    shown_say(breach, "m%" PRIu32 " has not heard a leader, granted a vote or asked for one since ",
+              breach->member);
+    if (is_since_start) {
+        shown_say(breach, "its start at ");
+        breach->restart_after_ns = breach->restart_before_ns = own->started.time_ns;
+    }
+    shown_say(breach, "%s.", shown_time(own->timer.time_ns).text);
+    shown_add_alternative(breach, CHECK_RULE_NO_CAMPAIGN);
+
+    if (keeps_refusing) {
+        shown_say(breach,
+                  " It has refused %" PRIu32
+                  " requests for votes meanwhile. Either a refusal restarts its election "
+                  "timer, or that timer is not running",
+                  own->refusal_count);
+        shown_cite_exchange(breach, &own->refusal);
+    } else {
+        shown_say(breach, " Either its election timer is not running, or it is stuck");
+        shown_add_alternative(breach, CHECK_RULE_STUCK);
+        shown_cite(breach, &own->status.latest);
+    }
+    if (may_be_candidate) {
+        shown_say(breach, ", or it has not repeated an election that it began without a connection");
+        shown_add_alternative(breach, CHECK_RULE_CANDIDATE_STAYS);
+    }
+    return breach;
+}
+
 static void check_timer(const struct inquiry *inquiry)
 {
     const struct shown_member *own = inquiry->own;
@@ -347,29 +495,17 @@ static void check_timer(const struct inquiry *inquiry)
         return;
     }
 
-    struct check_breach *breach =
-        shown_breach(inquiry->rules, inquiry->member, CHECK_RULE_NO_CAMPAIGN, own->status.term);
-    shown_say(breach, "m%" PRIu32 " has not heard a leader, granted a vote or asked for one since ",
-              breach->member);
-    if (own->timer.moment == own->started.moment) {
-        shown_say(breach, "its start at ");
-        breach->restart_after_ns = breach->restart_before_ns = own->started.time_ns;
-    }
-    shown_say(breach, "%s.", shown_time(own->timer.time_ns).text);
-
-    if (own->refusal_count > 0 && is_recent(inquiry, own->refusal.reply.sent)) {
-        shown_say(breach,
-                  " It has refused %" PRIu32
-                  " requests for votes meanwhile. Either a refusal restarts its election "
-                  "timer, or that timer is not running",
-                  own->refusal_count);
-        shown_cite_exchange(breach, &own->refusal);
+    bool is_reconnecting = (inquiry->failure->reconnecting & shown_bit(inquiry->member->number)) != 0;
+    struct check_breach *breach = NULL;
+    if (own->status.role == RAFT_CANDIDATE && own->timer.moment == own->claim_moment) {
+        breach = explain_silent_candidate(inquiry);
     } else {
-        shown_say(breach, " Either its election timer is not running, or it is stuck");
-        shown_cite(breach, &own->status.latest);
+        breach = explain_silent_follower(inquiry, is_reconnecting);
     }
-    if (inquiry->failure->reconnecting & shown_bit(breach->member)) {
+
+    if (is_reconnecting) {
         shown_say(breach, ", or it has not reconnected to its peers");
+        shown_add_alternative(breach, CHECK_RULE_STUCK);
     }
     shown_say(breach, ".");
 }
@@ -415,9 +551,10 @@ static void check_heartbeats(struct check_rules *rules, const struct rules_clust
 /* The more specific cases come first, since the first breach becomes the cause. */
 void shown_explain_standstill(struct check_rules *rules, const struct check_shown_failure *failure)
 {
-    static void (*const checks[])(const struct inquiry *) = {check_higher_term,     check_rejections,
-                                                             check_withheld_commit, check_candidate,
-                                                             check_withheld_votes,  check_timer};
+    static void (*const checks[])(
+        const struct inquiry *) = {check_higher_term, check_rejections,     check_withheld_commit,
+                                   check_candidate,   check_withheld_votes, check_snapshots,
+                                   check_timer};
     for (size_t slot = 0; slot < sizeof checks / sizeof checks[0]; slot++) {
         for (uint32_t number = 1; number <= RAFT_MEMBERS_MAX; number++) {
             const struct rules_member *member = rules_member(rules, number);

@@ -10,7 +10,7 @@
 #include "sim/check/raft/observed/rules.h"
 
 enum {
-    CHECK_CAUSE_BYTES = 560,
+    CHECK_CAUSE_BYTES = 720,
     CHECK_SIGHTING_TEXT_BYTES = 168,
     CHECK_PROOF_MAX = 10,
     CHECK_WRITE_ENTRIES_MAX = 4,
@@ -106,6 +106,8 @@ struct check_shown_message {
     raft_index stated_index; /* What the reply itself says that it has; or 0. */
 };
 
+struct check_shown_write;
+
 /* What only the sender's side of an append needs. */
 struct check_shown_entries {
     const struct raft_entry *items; /* With their indexes and terms. */
@@ -113,6 +115,7 @@ struct check_shown_entries {
     /* Unless NULL, this earlier message had another client's write in the entry `changed`. */
     const struct check_sighting *original;
     struct rules_place changed;
+    const struct check_shown_write *last_write; /* A client's write in the last entry; may be NULL. */
 };
 
 /* A stamp without a clock and an incarnation. */
@@ -200,6 +203,7 @@ enum check_shown_rule {
 
 struct check_breach {
     enum check_shown_rule rule;
+    uint64_t alternatives; /* A bit for each other rule whose breach would give the same messages. */
     uint32_t member;
     struct check_stamp at;
     raft_term term;     /* The latest that it concerns. */
@@ -235,12 +239,13 @@ struct check_shown_failure {
     uint64_t clocks_ns[RAFT_MEMBERS_MAX + 1];
 };
 
-/* Defers the breaches as findings, if the options say so. Call it at the end, before check_deferred_conclude. */
+/* Settles the breaches that fit several rules, and defers all as findings if the options say so. Call it at the end, before
+ * check_deferred_conclude. */
 void check_shown_report(struct check_rules *rules);
-/* Otherwise they become warnings, in a run that names no cause. */
+/* Otherwise they become warnings, in a run without a violation. */
 void check_shown_warn(struct check_rules *rules);
 /* Afterwards, gives the run's violation its cause. Returns that breach, which is borrowed, or NULL. Unless `is_sure`, the
- * messages do not show that the breach has done the harm. */
+ * messages do not show that the breach has done the harm. The violation lists the other breaches in either case. */
 const struct check_breach *check_shown_explain(struct check_rules *rules,
                                                const struct check_shown_failure *failure, bool *is_sure);
 

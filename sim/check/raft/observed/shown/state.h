@@ -55,6 +55,7 @@ struct shown_peer {
     uint32_t ballot_epoch;
     uint64_t asked_by;                           /* The candidates whose requests have reached it. */
     struct check_sighting grant;                 /* The last that has arrived. */
+    struct check_sighting refusal;               /* Its last refusal of a vote that has arrived. */
     uint32_t grant_count;                        /* Of its grants that have arrived. */
     uint64_t granted_to;                         /* The candidates that they have reached. */
     struct shown_range offers[SHOWN_RANGES_MAX]; /* Of this term's entries, from any leader. */
@@ -117,6 +118,14 @@ struct shown_rejections {
     uint32_t count;
 };
 
+/* Rounds in a row in which a snapshot has arrived, and the member has then rejected the entries after it. */
+struct shown_snapshot_rounds {
+    struct check_sighting first;  /* The snapshot of the first round, */
+    struct check_sighting latest; /* and of the latest. */
+    struct shown_exchange rejection;
+    uint32_t count;
+};
+
 struct shown_member {
     uint32_t incarnation;
     uint32_t epoch; /* Counts the losses of its state. */
@@ -143,7 +152,7 @@ struct shown_member {
     raft_index known_commit; /* The highest that it has accepted or announced. */
     bool has_snapshot;       /* One may have reached it. */
 
-    /* Of this incarnation. */
+    /* The remaining fields describe this incarnation. */
     struct check_shown_status status;
     uint32_t unelected_moment;            /* Since which it cannot have led; 0 if it may lead. */
     struct check_sighting old_term_reply; /* Its last reply with a lower term than it had shown. */
@@ -164,7 +173,10 @@ struct shown_member {
     uint32_t withheld_count;        /* and the number of terms in a row with one. */
     struct check_stamp leader_heard;
     struct shown_rejections rejections;
-    uint64_t bulk_ns; /* When a peer has last sent it many bytes at once. */
+    struct check_sighting snapshot; /* The last to arrive, until the member rejects what follows. */
+    struct shown_snapshot_rounds snapshot_rounds;
+    uint64_t prompt_voters; /* The members whose votes have reached it promptly in its last campaign. */
+    uint64_t bulk_ns;       /* When a peer has last sent it many bytes at once. */
 };
 
 struct shown_run {
@@ -272,6 +284,13 @@ raft_index shown_most_acknowledged(struct check_rules *rules, const struct rules
 struct check_breach *shown_breach(struct check_rules *rules, const struct rules_member *member,
                                   enum check_shown_rule rule, raft_term term);
 void shown_say(struct check_breach *breach, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* The messages also fit a breach of this rule. Ignores the breach's own rule. */
+void shown_add_alternative(struct check_breach *breach, enum check_shown_rule rule);
+/* Puts one of each breach's rules first, if only that one also fits its member's other breaches. */
+void shown_settle_alternatives(struct shown_run *run);
+/* Appends `describe` of the breach's rule, and of each alternative. */
+void shown_list_rules(const struct check_breach *breach, const char *(*describe)(enum check_shown_rule),
+                      const char *separator, char *out, size_t capacity);
 /* Ignores a message that is unset, or already there. */
 void shown_cite(struct check_breach *breach, const struct check_sighting *message);
 void shown_cite_exchange(struct check_breach *breach, const struct shown_exchange *exchange);
