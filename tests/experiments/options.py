@@ -38,7 +38,7 @@ SET_WAITS = {"election", "heartbeat"}
 
 RUN = """
 local function run(c)
-  if %s then c:app { "sleep", "9" } return sleep(10*ms) end
+  if %s then expect(c:app { "sleep", "9" }) return sleep(10*ms) end
   if not c[1].alive then c:bootstrap() end
   c:await_healthy()
   local cli = c:client()
