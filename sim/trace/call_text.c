@@ -295,7 +295,7 @@ static void put_found(struct sim_text *line, const struct wire_request *request,
     const struct kv_result *result = &response->result;
     bool is_plain = request->kind == WIRE_KV && request->op.kind != KV_TXN;
     if (request->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0) {
-        sim_text_add(line, ", not found");
+        sim_text_add(line, ", no such lease");
     } else if (request->kind == WIRE_LEASE_TIME_TO_LIVE || request->kind == WIRE_LEASE_KEEPALIVE) {
         sim_text_add(line, ", %" PRId64 " s left", response->ttl_s);
     } else if (response->lease != 0 && request->kind != WIRE_BACKUP) {
