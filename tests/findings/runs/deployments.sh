@@ -9,20 +9,6 @@ set -eu
 flock "$DEBS" sh "$root/scenarios/compose/etcd/image.sh" images/etcd.tar
 write='c:await_healthy(); expect(c:client():put("k", "v"))'
 
-# --- clients of etcd ---
-
-# serves FLAW ROLE ROW OPTIONS
-serves() {
-    echo "client_check { 'python3', '-IS', '/app/service.py', '$2', '$1', within = 20, outage = 5, $4 }" >case.lua
-    "$faultline" replay case.lua --seed 1 --scenario "$3" --server etcd --server-binary "$etcd" --program python3 \
-        --mount "/app=$root/tests/lock_check"
-}
-works='working = "^done"' watches='watches = "/config", shows = "^config is (.*)"' single='cluster = { members = 1 }'
-pair 'partial failover' serves rotating sound work 'the store loses its leader' "$works"
-pair 'partial recovery' serves limping sound work 'the program is cut off' "$works, $single"
-pair 'stale value' serves stale polling watch 'the store is partitioned' "$watches"
-pair 'missed change' serves skipping sound watch 'the program is cut off' "$watches, $single"
-
 # --- Compose files ---
 
 # composes SCRIPT KEYS BODY
@@ -103,4 +89,18 @@ pair 'a probe killed a member' deploys 's|/metrics|/health|' '' "$pair_of_pods" 
 pair 'an eviction took the quorum' deploys 's/minAvailable: 2/minAvailable: 1/' '' '' "$budget" evict none
 pair 'a drain never ends' deploys 's/minAvailable: 2/minAvailable: 3/' '' '' "$budget" evict none
 pair 'a rollout took the quorum' deploys /readinessProbe/d '' "$(starts_with 'sleep 8')" '' rollout none
+
+# --- clients of etcd ---
+
+# serves FLAW ROLE ROW OPTIONS
+serves() {
+    echo "client_check { 'python3', '-IS', '/app/service.py', '$2', '$1', within = 20, outage = 5, $4 }" >case.lua
+    "$faultline" replay case.lua --seed 1 --scenario "$3" --server etcd --server-binary "$etcd" --program python3 \
+        --mount "/app=$root/tests/lock_check"
+}
+works='working = "^done"' watches='watches = "/config", shows = "^config is (.*)"' single='cluster = { members = 1 }'
+pair 'partial failover' serves rotating sound work 'the store loses its leader' "$works"
+pair 'partial recovery' serves limping sound work 'the program is cut off' "$works, $single"
+pair 'stale value' serves stale polling watch 'the store is partitioned' "$watches"
+pair 'missed change' serves skipping sound watch 'the program is cut off' "$watches, $single"
 finish_pairs
