@@ -22,6 +22,31 @@ strictly 0 '1 held' "$guard expect(c:client():put('k', 'v'))" 'intends = { "skip
 strictly 0 '1 held' "c:await_leader() if not c:client():put('k', 'v') then expect(false, 'no write') end"
 lacks assertion
 
+test_case "an assertion counts however the scenario names its function, and only if it does"
+cat >lib.lua <<'EOF'
+local M = { inner = {} }
+local function put(c) expect(c:client():put("k", "v")) end
+function M.direct(c) put(c) end
+function M.indirect(c) M.direct(c) end
+function M:method(c) self.direct(c) end
+M.inner.alias = put
+function M.wait(c) c:await_leader() end
+function M.wrap(check) return function(c) c:await_leader() if param("reach", false) then check(c) end end end
+return M
+EOF
+echo 'return require("lib").direct' >single.lua
+prelude='local lib = require "lib" local own = {} local direct = lib.direct function own.f(c) direct(c) end'
+for call in 'lib.direct(c)' 'lib.indirect(c)' 'lib:method(c)' 'lib.inner.alias(c)' 'direct(c)' 'own.f(c)' \
+    'require("lib").direct(c)' 'require("single")(c)' 'spawn(lib.direct, c)'; do
+    strictly 3 'any assertion of "s" (the first is at lib.lua:2)' "lib.wait(c) if #c == 9 then $call end" '' "$prelude"
+    strictly 0 '1 held' "if c:await_leader() == c[1] then $call end" '' "$prelude"
+done
+strictly 0 '1 held' 'lib.wait(c)' '' "$prelude"
+
+echo 'scenario "s" { strict = true, seeds = 2, run = require("lib").wrap(function(c) expect(c:leader()) end) }' >s.lua
+gives 3 '(the first is at s.lua:1)' run s.lua
+gives 0 '1 held' run s.lua --param reach=true
+
 test_case "one seed is enough, and a note names the assertions that none ran"
 strictly 0 '^note: assertions that no seed ran: s.lua:5$' "local ok, err = c:client():put('k', 'v')
   if c:leader() == c[1] or c:leader() == c[2] then expect(ok) end

@@ -5,10 +5,12 @@
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/calls.h"
+#include "sim/script/strict/named_functions.h"
 #include "sim/world/ending/evidence/intent.h"
 
 #include <assert.h>
 #include <stdio.h>
+#include <string.h>
 
 enum { FUNCTIONS_MAX = 64, LINES_NAMED_MAX = 8, LINES_TEXT_MAX = 90 };
 
@@ -17,11 +19,19 @@ struct span {
     uint32_t first_line, last_line;
 };
 
+struct foreign_function {
+    const struct script_source *source;
+    struct span span;
+};
+
 /* In the run's arena. */
 struct script_evaluated {
     const struct script_source *source;
     struct span functions[FUNCTIONS_MAX]; /* The first is `run`. */
     uint32_t function_count;
+    struct foreign_function
+        foreign[FUNCTIONS_MAX]; /* The functions of other files that are their upvalues. */
+    uint32_t foreign_count;
     uint32_t last_line;
     bool has_any; /* An assertion of the scenario's files has run, whether or not it is among those. */
     bool *lines;  /* By line. */
@@ -33,13 +43,17 @@ static void add_function(lua_State *lua, struct script_evaluated *evaluated)
     lua_Debug function;
     lua_pushvalue(lua, -1);
     (void)lua_getinfo(lua, ">S", &function);
-    bool is_of_file =
-        script_source_named(script_state_of(lua)->sources, function.source) == evaluated->source;
+    const struct script_source *source = script_source_named(script_state_of(lua)->sources, function.source);
+    const struct span span = {(uint32_t)function.linedefined, (uint32_t)function.lastlinedefined};
+
+    bool is_of_file = source == evaluated->source;
+    if (!is_of_file && source && source->tree && evaluated->foreign_count < FUNCTIONS_MAX) {
+        evaluated->foreign[evaluated->foreign_count++] = (struct foreign_function){source, span};
+    }
     if (!is_of_file || evaluated->function_count == FUNCTIONS_MAX || !lua_checkstack(lua, 2)) {
         return;
     }
 
-    const struct span span = {(uint32_t)function.linedefined, (uint32_t)function.lastlinedefined};
     for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
         const struct span *known = &evaluated->functions[slot];
         if (known->first_line == span.first_line && known->last_line == span.last_line) {
@@ -171,6 +185,13 @@ static bool is_meant_to_run(const struct script_node *node)
            !script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false");
 }
 
+/* An inner function may be the callback of a trigger that the scenario allows to stay idle. */
+static bool may_stay_idle(const struct script_run *run, const struct script_node *assertion,
+                          const struct script_node *function)
+{
+    return script_node_function(assertion) != function && sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
+}
+
 static void count_assertion(const struct script_run *run, const struct script_node *node,
                             const struct script_node *function)
 {
@@ -191,6 +212,58 @@ static void count_assertion(const struct script_run *run, const struct script_no
                                                      .count = has_run});
 }
 
+static void add_by_span(struct script_named_functions *functions, const struct script_source *source,
+                        struct span span)
+{
+    const struct script_node *root = source->tree->root;
+    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+        if (has_span(node, span)) {
+            script_named_functions_add(functions, source, node);
+        }
+    }
+}
+
+/* Returns NULL if the function has none. */
+static const struct script_node *first_assertion(const struct script_run *run,
+                                                 const struct script_node *function)
+{
+    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
+        if (is_meant_to_run(node) && !may_stay_idle(run, node, function)) {
+            return node;
+        }
+    }
+    return NULL;
+}
+
+/* A scenario without an assertion of its own may leave them to a module, or to a table of helpers. */
+static void count_named_assertions(const struct script_run *run)
+{
+    const struct script_evaluated *evaluated = run->evaluated;
+    struct script_named_functions functions = {.sources = run->state->sources};
+    add_by_span(&functions, evaluated->source, evaluated->functions[0]);
+    for (uint32_t slot = 0; slot < evaluated->foreign_count; slot++) {
+        add_by_span(&functions, evaluated->foreign[slot].source, evaluated->foreign[slot].span);
+    }
+
+    for (uint32_t slot = 0; slot < functions.count; slot++) {
+        const struct script_node *assertion = first_assertion(run, functions.items[slot].node);
+        if (!assertion) {
+            script_named_functions_follow(&functions, slot);
+            continue;
+        }
+
+        /* Shards may find the file under different folders. */
+        const char *file = functions.items[slot].source->path;
+        if (strrchr(file, '/')) {
+            file = strrchr(file, '/') + 1;
+        }
+        char subject[LINES_TEXT_MAX];
+        (void)snprintf(subject, sizeof subject, "the first is at %.60s:%u", file, (unsigned)assertion->line);
+        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, evaluated->has_any);
+        return;
+    }
+}
+
 void script_evaluated_count(const struct script_run *run)
 {
     const struct script_evaluated *evaluated = run->evaluated;
@@ -208,12 +281,7 @@ void script_evaluated_count(const struct script_run *run)
         if (is_meant_to_run(node)) {
             function = function_around(evaluated, node);
         }
-        if (!function) {
-            continue;
-        }
-
-        bool may_be_in_trigger = script_node_function(node) != function;
-        if (may_be_in_trigger && sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER)) {
+        if (!function || may_stay_idle(run, node, function)) {
             continue;
         }
 
@@ -230,5 +298,7 @@ void script_evaluated_count(const struct script_run *run)
         (void)snprintf(subject, sizeof subject, "line%s%s%s", line_count > 1 ? "s" : "", lines + 1,
                        line_count > LINES_NAMED_MAX ? ", …" : "");
         script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, has_any);
+    } else {
+        count_named_assertions(run);
     }
 }

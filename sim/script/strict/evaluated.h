@@ -1,5 +1,5 @@
 /* Which assertions of a strict scenario have run. They are those of its `run`, and of the functions of the same file to
- * which that refers.
+ * which that refers. If those have none, they are the assertions of the functions that it names in tables and modules.
  *
  * Some run must evaluate at least one, and a note names those that none did. A loop over an empty list asserts nothing,
  * so an assertion in a `for` loop of `run` must run too, unless a condition or a jump shows that the author means to
