@@ -20,6 +20,7 @@ struct script_trigger_identity {
     struct sim_random random; /* The script's stream when it set the trigger. */
     bool differs_by_subject;  /* From another trigger at this place. */
     bool differs_by_options;  /* From one with the same subject and machines. */
+    bool is_of_check;         /* A lock check or client check has set it, and not the user's `setup`. */
 };
 
 /* The registry key of the run's newest identity. */
@@ -84,6 +85,18 @@ void script_trigger_key_add_function(struct script_trigger_key *key, lua_State *
     }
 }
 
+static bool is_called_by_user(lua_State *lua)
+{
+    lua_Debug frame;
+    for (int level = 0; lua_getstack(lua, level, &frame) == 1; level++) {
+        (void)lua_getinfo(lua, "S", &frame);
+        if (script_source_named(script_state_of(lua)->sources, frame.source)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const struct script_trigger_identity *script_trigger_identify(lua_State *lua,
                                                               const struct script_trigger_key *key)
 {
@@ -98,6 +111,7 @@ const struct script_trigger_identity *script_trigger_identify(lua_State *lua,
                                           .random = run->state->random};
     lua_pop(lua, 1);
     script_call_path(lua, own.place);
+    own.is_of_check = script_scenario_is_lock_row(run->scenario) && !is_called_by_user(lua);
 
     for (struct script_trigger_identity *other = own.next; other; other = other->next) {
         if (strcmp(other->place, own.place) != 0 || other->key.drawn_kind != key->drawn_kind) {
@@ -142,7 +156,7 @@ void script_trigger_count(const struct script_run *run, const struct script_trig
     const struct script_trigger_key *key = &identity->key;
     may_be_idle = (may_be_idle && sim_intent_is_inferred(run->world)) ||
                   sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
-    if (!has_fired && script_scenario_is_lock_row(run->scenario)) { /* The check sets points of its own. */
+    if (!has_fired && identity->is_of_check) { /* The program may print nothing. */
         return;
     }
     if (may_be_idle && !has_fired) {
