@@ -182,27 +182,44 @@ local function loss_finding(run, demand, sample)
   return finding
 end
 
----The usual rate is that of one window, so a loss counts only against a longer sample of a healthy program.
+---Returns the share of the healthy work that `sample` has, and whether its loss counts.
+---@type fun(run: client.run, sample: share.sample, healthy: share.sample, latency: number): number, boolean
+local function compare(run, sample, healthy, latency)
+  local rate = share.rate_of(healthy)
+  if rate == 0 then native.give_up("the program stopped working without a fault, so its share of work is unknown") end
+  run.usual.rate = rate
+
+  local scale, kept = latency_scale(run, rate, latency), share.rate_of(sample) / rate
+  if kept >= run.sign.meter.enough * scale then return kept, false end
+  if not share.is_significant(sample, healthy, scale) then
+    native.note_limit("the program's work is so irregular that chance can explain its lower share")
+    return kept, false
+  end
+  return kept, true
+end
+
+---The usual rate is that of one window, so a loss counts only against a longer sample of a healthy program. A program
+---may also be busiest after its start, so the loss must hold against a sample at the same age too.
 ---@type fun(run: client.run, demand: client.demand, sample: share.sample, latency: number): boolean
 local function judge_loss(run, demand, sample, latency)
   local meter, finding, unhealthy = run.sign.meter, loss_finding(run, demand, sample), run.unhealthy
+  local age = now() - share.compared_time(sample) - run.started
   sleep(1) -- The finding's timeline must end before the repair.
   if demand.repair then demand.repair() end
   programs.restart(run)
   if not run.sign.await() then native.give_up("the program was not healthy after a restart without a fault") end
 
-  local healthy = share.sample_health(meter, sample.window)
-  local rate = share.rate_of(healthy)
-  run.usual.rate, run.unhealthy = rate, unhealthy
-  if rate == 0 then native.give_up("the program stopped working without a fault, so its share of work is unknown") end
-
-  local scale, kept = latency_scale(run, rate, latency), share.rate_of(sample) / rate
-  verdict.note_share(run, kept)
-  if kept >= meter.enough * scale then return true end
-  if not share.is_significant(sample, healthy, scale) then
-    native.note_limit("the program's work is so irregular that chance can explain its lower share")
-    return true
+  local young_age, restarted = now() - run.started + sample.window / 2, run.started
+  local kept, is_loss = compare(run, sample, share.sample_health(meter, sample.window), latency)
+  if is_loss and age > young_age then
+    sleep(max(0, restarted + age - sample.window / 2 - now()))
+    kept, is_loss = compare(run, sample, share.sample_health(meter, sample.window), latency)
+    if not is_loss then native.note_limit("the program does less work as it gets older, also without a fault") end
   end
+
+  run.unhealthy = unhealthy
+  verdict.note_share(run, kept)
+  if not is_loss then return true end
 
   finding.detail = ("%.0f %% %s"):format(100 * kept, finding.detail)
   return verdict.report(run, finding)

@@ -204,6 +204,23 @@ law.each("`outage` keeps a member down until a client comes back to it", { BOTH 
   is(is_long and "no failover" or "held", check "leader")
 end)
 
+law.each("a program that slows with age is compared at the same age", { BOTH }, function(is_flawed)
+  local world, check, options = client("working", "", "", function(p)
+    local started = p.now()
+    for round = 1, math.huge do
+      local fault = p.world.faults[1]
+      local is_hurt = is_flawed and fault and fault.time > started and round % 2 == 0
+      if not is_hurt and p.request("job", function() return true end) then p.print "done" end
+
+      local is_old = p.now() - started > 150
+      p.sleep(is_old and 1 or 0.4)
+    end
+  end)
+  options.outage = 100
+  is(is_flawed and "partial recovery" or "held", check "cut")
+  if not is_flawed then has("less work as it gets older", world.limits) end
+end)
+
 law.times("a cache that does not fail over has a note", 1, function()
   local world, check = client("working", "cache pinned")
   is("held", check "leader")

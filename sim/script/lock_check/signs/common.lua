@@ -9,6 +9,7 @@ local signs = {}
 ---@field app faultline.application
 ---@field sign client.sign
 ---@field unhealthy? number the longest time so far; nil before the row's fault
+---@field started? number when the program last started
 ---@field fault_began? number
 ---@field usual? share.usual
 ---@field share? number the lowest so far
