@@ -17,6 +17,11 @@ write_case 'c:await_healthy()
 on_etcd 0 'GET http://m1:2379/version ← 200, "{' replay case.lua --seed 1
 has 'c:http ← connection refused'
 
+test_case "the prompt shows a fault once, also if it causes no event"
+printf 'c[1]:stop()\nsleep(1*s)\n' >typed
+on_etcd 0 '^held' replay -i <typed
+[ "$(grep -c 'm1 was told to stop' out)" = 1 ] || fail "the stop is not shown exactly once"
+
 test_case "the final healing leaves down the members that a forced cluster has lost"
 echo 'scenario "forced" { seeds = 1, run = function(c)
   c:await_healthy()

@@ -97,6 +97,35 @@ has '^expect: structure.lua:6: '
 has ' put "k" = "v" ← ok'
 gives 1 '^expect: after.lua:6: ' run after.lua
 
+test_case "after a failure in a loop, a saved scenario fails in the same way"
+echo 'scenario "loop" { strict = true, run = function(c)
+  c:await_leader()
+  local cli = c:client()
+  for i = 1, 3 do
+    local key = "k" .. i
+    expect(cli:put(key, "v") and i < 2)
+  end
+end }' >loop.lua
+types 1 'inner.lua: written' 'cli:get(key)
+save inner.lua' loop.lua
+has '^  *-- cli:get(key)$' inner.lua
+gives 1 '^expect: inner.lua:6: ' run inner.lua --seed 1
+types 1 'outer.lua: written' 'cli:get("k1")
+save outer.lua' loop.lua
+has '^  *cli:get("k1")$' outer.lua
+
+test_case "an added member has a name, and a reply in a called function has its mark"
+echo 'scenario "inner" { run = function(c)
+  local cli = c:client { endpoints = c:await_leader() }
+  c:add_member { start = false }
+  local function fetch(key)
+    return cli:get(key)
+  end
+  expect(fetch("a") == "2")
+end }' >called.lua
+gives 1 '^> .* get "a" ← ok, not found' replay called.lua --seed 1
+has 'start = false }  -- m4$'
+
 test_case "save overwrites nothing of the user's, and keeps a scenario with its modules"
 mkdir elsewhere
 types 2 '^save: held.lua: the file exists' 'save held.lua'

@@ -10,6 +10,7 @@ struct campaign_story_place {
     uint64_t time_ns;
     uint64_t event_count;
     uint32_t step_count;
+    uint32_t silent_fault_count; /* The faults since the last event, which have caused none. */
 };
 
 /* For a run whose verdict is unknown or "held". Set `until_ns` to its end before taking the rows. */

@@ -123,18 +123,21 @@ static unsigned char complete(EditLine *line, int key)
     (void)key;
     const LineInfo *info = el_line(line);
     char word[WORD_BYTES];
-    char object[WORD_BYTES] = "";
     const char *start = word_before(info->buffer, info->cursor, word);
-    char separator = 0;
-    if (start > info->buffer && (start[-1] == '.' || start[-1] == ':')) {
-        separator = start[-1];
-        (void)word_before(info->buffer, start - 1, object);
-    }
+    char *before = campaign_alloc((size_t)(start - info->buffer) + 1);
+    memcpy(before, info->buffer, (size_t)(start - info->buffer));
 
     struct matches matches = {.start = word};
     const struct cmd_completer completer = editor_of(line)->completer;
-    completer.complete(completer.context, object, separator, add_match, &matches);
-    unsigned char result = offer(line, &matches);
+    completer.complete(completer.context, before, word[0] != '\0', add_match, &matches);
+    free(before);
+
+    unsigned char result = CC_REFRESH;
+    if (matches.count == 0 && word[0] == '\0') { /* The tab indents, as in pasted code. */
+        (void)el_insertstr(line, "  ");
+    } else {
+        result = offer(line, &matches);
+    }
 
     for (uint32_t slot = 0; slot < matches.count; slot++) {
         free(matches.names[slot]);
@@ -213,15 +216,16 @@ const char *cmd_editor_read(struct cmd_editor *editor, const char *prompt)
     const char *text = el_gets(editor->line, &count);
     int cause = count < 0 ? errno : 0;
 
-    if (text && text[strspn(text, " \t\n")] != '\0') {
-        HistEvent event;
-        char *entry = campaign_text_copy(text);
-        entry[strcspn(entry, "\n")] = '\0';
-        (void)history(editor->history, &event, H_ENTER, entry);
-        free(entry);
-    }
     (void)fflush(editor->out);
     (void)uselocale(before);
     errno = cause;
     return text;
+}
+
+void cmd_editor_remember(struct cmd_editor *editor, const char *statement)
+{
+    HistEvent event;
+    locale_t before = enter_locale(editor);
+    (void)history(editor->history, &event, H_ENTER, statement);
+    (void)uselocale(before);
 }

@@ -111,6 +111,9 @@ char *cmd_input_read(struct cmd_input *input, uint64_t time_ns, bool (*is_comman
             text = NULL;
         } else if (is_command(text) || strlen(text) > CMD_STATEMENT_BYTES_MAX ||
                    !script_prompt_is_incomplete(text)) {
+            if (input->editor) {
+                cmd_editor_remember(input->editor, text);
+            }
             return text;
         }
     }

@@ -22,3 +22,9 @@ const char *cmd_editor_read(struct cmd_editor *editor, const char *prompt)
     assert(editor);
     return NULL;
 }
+
+void cmd_editor_remember(struct cmd_editor *editor, const char *statement)
+{
+    (void)statement;
+    assert(editor);
+}

@@ -13,6 +13,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/assembly.h"
 #include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/script/print.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
@@ -95,9 +96,7 @@ static void pass_effects(struct prompt *prompt, const struct script_turn *turn, 
         campaign_events_free(rows, count);
     }
 
-    prompt->shown = (struct campaign_story_place){.time_ns = turn->time_ns,
-                                                  .event_count = prompt->story.event_count,
-                                                  .step_count = account->step_count};
+    prompt->shown = campaign_items_end(&prompt->story, turn->time_ns);
     campaign_story_forget_rows(&prompt->story);
     prompt->story.account = NULL;
     free(account);
@@ -223,16 +222,17 @@ static void read_statement(struct prompt *prompt, uint64_t time_ns)
     }
 }
 
-static void complete(void *context, const char *object, char separator,
+static void complete(void *context, const char *before, bool has_begun_name,
                      void (*add)(void *list, const char *name), void *list)
 {
     static const char *const commands[] = {"help", "quit", "save", "undo", "local", "function", NULL};
     const struct prompt *prompt = context;
-    for (const char *const *command = commands; *command && separator == 0; command++) {
+    before += strspn(before, " ");
+    for (const char *const *command = commands; *command && has_begun_name && before[0] == '\0'; command++) {
         add(list, *command);
     }
-    if (prompt->run) {
-        script_prompt_complete(prompt->run, object, separator, add, list);
+    if (prompt->run && !argument_of(before, "save")) {
+        script_prompt_complete(prompt->run, before, has_begun_name, add, list);
     }
 }
 

@@ -106,7 +106,26 @@ static void put_statements(const struct cmd_transcript *transcript, int indent, 
     }
 }
 
-static char *scenario_text(const struct cmd_transcript *transcript, const char *name)
+static void put_comments(const struct cmd_transcript *transcript, int indent, FILE *out)
+{
+    put_statement("-- Typed after the failure, with locals that no longer exist here:", indent, out);
+    for (uint32_t slot = 0; slot < transcript->count; slot++) {
+        const char *line = transcript->statements[slot].source;
+        while (*line != '\0') {
+            size_t length = strcspn(line, "\r\n");
+            fprintf(out, "%*s-- %.*s\n", indent, "", (int)length, line);
+            line += length + strspn(line + length, "\r\n");
+        }
+    }
+}
+
+/* Where a scenario's text has the typed statements. */
+struct typed_range {
+    size_t from, to;
+};
+
+static char *text_with(const struct cmd_transcript *transcript, const char *name,
+                       void (*put)(const struct cmd_transcript *, int, FILE *), struct typed_range *range)
 {
     struct script_text own;
     (void)script_text_of(transcript->file, 0, &own);
@@ -129,11 +148,25 @@ static char *scenario_text(const struct cmd_transcript *transcript, const char *
     }
     (void)fwrite(text + start, 1, end - start, out);
     fputs(begins_line ? "" : "\n", out);
-    put_statements(transcript, text[transcript->offset] == 'e' ? indent + INDENT : indent, out);
+    range->from = (size_t)ftell(out);
+    put(transcript, text[transcript->offset] == 'e' ? indent + INDENT : indent, out);
+    range->to = (size_t)ftell(out);
 
     size_t rest = begins_line ? end : transcript->offset;
     (void)fwrite(text + rest, 1, own.bytes.size - rest, out);
     return campaign_text_close(&stream);
+}
+
+/* After a failure in a loop or an inner function, the prompt has locals that the end of `run` lacks. */
+static char *scenario_text(const struct cmd_transcript *transcript, const char *name)
+{
+    struct typed_range range;
+    char *text = text_with(transcript, name, put_statements, &range);
+    if (transcript->has_failed && script_prompt_lacks_local(text, range.from, range.to)) {
+        free(text);
+        text = text_with(transcript, name, put_comments, &range);
+    }
+    return text;
 }
 
 /* --- the file --- */

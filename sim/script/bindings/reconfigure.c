@@ -6,6 +6,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/stopping.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/faults/counts.h"
@@ -237,6 +238,7 @@ int script_reconfigure_machine(lua_State *lua)
     if (member == 0) {
         script_error(lua, "%s: the cluster already has the maximum of %d members", call, SIM_MEMBERS_MAX);
     }
+    script_line_log_member(run->lines, member);
     script_push_member(lua, member);
     return 1;
 }

@@ -48,4 +48,14 @@ struct script_lines {
     uint32_t step_count, statement_count, text_bytes;
 };
 
+/* Is the statement that caller, or in a function that the caller has called? */
+static inline bool script_lines_is_within(const struct script_lines *lines, uint32_t statement,
+                                          uint32_t caller)
+{
+    while (statement != 0 && statement != caller) {
+        statement = lines->statements[statement - 1].caller;
+    }
+    return statement == caller;
+}
+
 #endif

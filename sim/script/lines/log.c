@@ -350,7 +350,7 @@ void script_line_log_fail(struct script_line_log *log)
 static void add_started(struct script_line_log *log, const char *name)
 {
     struct script_step *step = act_in_statement(log);
-    if (!step || !locate(log).is_direct) {
+    if (!step) {
         return;
     }
 
@@ -369,8 +369,20 @@ static void add_started(struct script_line_log *log, const char *name)
 void script_line_log_client(struct script_line_log *log, sim_machine_number client)
 {
     if (log) {
+        (void)act(log);
+    }
+    if (log && log->has_steps && locate(log).is_direct) {
         char name[SCRIPT_TASK_NAME_BYTES];
         (void)snprintf(name, sizeof name, "c%" PRIu32, sim_client_number(client));
+        add_started(log, name);
+    }
+}
+
+void script_line_log_member(struct script_line_log *log, sim_machine_number member)
+{
+    if (log) {
+        char name[SCRIPT_TASK_NAME_BYTES];
+        (void)snprintf(name, sizeof name, "m%" PRIu32, member);
         add_started(log, name);
     }
 }

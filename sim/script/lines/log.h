@@ -24,6 +24,7 @@ void script_line_log_free(struct script_line_log *log);
 void script_line_log_act(struct script_line_log *log);
 void script_line_log_fail(struct script_line_log *log);
 void script_line_log_client(struct script_line_log *log, sim_machine_number client);
+void script_line_log_member(struct script_line_log *log, sim_machine_number member);
 /* The client will make requests for the statement by itself, as for a lock. */
 void script_line_log_lend(struct script_line_log *log, sim_machine_number client);
 void script_line_log_load(struct script_line_log *log, const struct sim_load *load);

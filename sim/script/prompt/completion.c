@@ -2,11 +2,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/prompt/prompt.h"
 
+#include "sim/base/affixes.h"
 #include "sim/script/object.h"
 #include "sim/script/prompt/scope.h"
 #include "sim/script/run/run.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <string.h>
+
+enum { NAME_BYTES = 64 };
 
 struct receiver {
     void (*add)(void *context, const char *name);
@@ -63,7 +68,72 @@ static void add_of_object(lua_State *lua, const char *object, char separator, st
     }
 }
 
-void script_prompt_complete(const struct script_run *run, const char *object, char separator,
+/* Copies the name that ends at `end`, which may be empty. */
+static void name_before(const char *text, size_t end, char out[NAME_BYTES])
+{
+    size_t start = end;
+    while (start > 0 && (isalnum((unsigned char)text[start - 1]) || text[start - 1] == '_')) {
+        start--;
+    }
+    (void)snprintf(out, NAME_BYTES, "%.*s", (int)(end - start), text + start);
+}
+
+static size_t without_spaces(const char *text, size_t end)
+{
+    while (end > 0 && text[end - 1] == ' ') {
+        end--;
+    }
+    return end;
+}
+
+/* The length of the text up to and including the innermost bracket that is open at `end`, or 0. */
+static size_t open_bracket(const char *text, size_t end)
+{
+    for (int depth = 0; end > 0; end--) {
+        if (strchr(")}]", text[end - 1])) {
+            depth++;
+        } else if (strchr("({[", text[end - 1]) && depth-- == 0) {
+            break;
+        }
+    }
+    return end;
+}
+
+/* Returns false unless a key of a table may follow the text. The table is an argument of the function `out`. */
+static bool find_callee(const char *text, char out[NAME_BYTES])
+{
+    size_t end = without_spaces(text, strlen(text));
+    size_t table = open_bracket(text, end);
+    if (table == 0 || text[table - 1] != '{' || !strchr("{,", text[end - 1])) {
+        return false;
+    }
+
+    end = without_spaces(text, table - 1);
+    size_t call = open_bracket(text, end);
+    if (call > 0 && text[call - 1] == '(' && strchr("(,", text[end - 1])) {
+        end = without_spaces(text, call - 1);
+    }
+    name_before(text, end, out);
+    return out[0] != '\0';
+}
+
+/* Returns false if the function has no options. */
+static bool add_options(const char *function, struct receiver receiver)
+{
+    uint32_t count = 0;
+    bool has_any = false;
+    const struct script_api_line *options = script_api_options(&count);
+    for (const struct script_api_line *option = options; option < options + count; option++) {
+        const char *method = sim_after_prefix(option->of, "member_");
+        if (strcmp(option->of, function) == 0 || (method && strcmp(method, function) == 0)) {
+            receiver.add(receiver.context, option->name);
+            has_any = true;
+        }
+    }
+    return has_any;
+}
+
+void script_prompt_complete(const struct script_run *run, const char *before, bool has_begun_name,
                             void (*add)(void *context, const char *name), void *context)
 {
     const struct receiver receiver = {add, context};
@@ -73,13 +143,17 @@ void script_prompt_complete(const struct script_run *run, const char *object, ch
         return;
     }
 
-    if (separator == 0) {
+    char name[NAME_BYTES];
+    size_t length = strlen(before);
+    bool is_concatenation = sim_ends_with(before, "..");
+    if (length > 0 && strchr(".:", before[length - 1]) && !is_concatenation) {
+        name_before(before, length - 1, name);
+        add_of_object(lua, name, before[length - 1], receiver);
+    } else if (!(find_callee(before, name) && add_options(name, receiver)) && has_begun_name) {
         script_scope_push_names(lua);
         add_keys(lua, receiver);
         lua_pushglobaltable(lua);
         add_keys(lua, receiver);
-    } else {
-        add_of_object(lua, object, separator, receiver);
     }
     lua_settop(lua, top);
 }

@@ -59,9 +59,12 @@ bool script_prompt_is_incomplete(const char *text);
 /* Returns false with Lua's error. */
 bool script_prompt_compiles(const char *text, const char *path, char error[SCRIPT_TEXT_MAX]);
 
-/* Calls `add` with each name that can follow `object` and `separator`, which is '.' or ':'. With a separator of 0, those
- * are the variables. `object` may be empty if the text before the separator is no name. */
-void script_prompt_complete(const struct script_run *run, const char *object, char separator,
+/* Does the text between these offsets use a global with the name of a local that the file declares elsewhere? */
+bool script_prompt_lacks_local(const char *text, size_t from, size_t to);
+
+/* Calls `add` with each name that can follow the text `before`: a method, a field, an option or a variable. Variables are
+ * too many to list, so they count only once the user has begun a name. */
+void script_prompt_complete(const struct script_run *run, const char *before, bool has_begun_name,
                             void (*add)(void *context, const char *name), void *context);
 
 #endif

@@ -103,6 +103,38 @@ bool script_prompt_compiles(const char *text, const char *path, char error[SCRIP
     return is_good;
 }
 
+static bool declares_local(const struct script_tree *tree, struct base_bytes name)
+{
+    for (const struct script_node *node = tree->root; node; node = script_node_after(node, tree->root)) {
+        bool is_local = node->kind == SCRIPT_NODE_NAME && node->symbol && !node->symbol->is_global;
+        if (is_local && base_bytes_equal(node->token, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool script_prompt_lacks_local(const char *text, size_t from, size_t to)
+{
+    size_t head = sim_encoding_mark_size(text, strlen(text));
+    if (text[head] == '#') {
+        head += strcspn(text + head, "\n");
+    }
+    struct script_tree *tree = script_tree_new(base_bytes_of(text), head);
+    if (!tree) {
+        return false;
+    }
+
+    bool lacks_local = false;
+    for (const struct script_symbol *global = tree->globals; global; global = global->next_global) {
+        for (const struct script_node *use = global->uses; use && !lacks_local; use = use->next_use) {
+            lacks_local = use->start >= from && use->start < to && declares_local(tree, global->name);
+        }
+    }
+    script_tree_free(tree);
+    return lacks_local;
+}
+
 /* These change nothing, unless they wait. */
 static bool is_query(const struct script_node *call)
 {

@@ -253,12 +253,33 @@ static bool began_since(const struct sim_fault_span *period, struct campaign_sto
     return period->event > start.event_count && period->from_ns >= start.time_ns;
 }
 
+static bool is_silent_at(const struct sim_fault_span *period, struct campaign_story_place place)
+{
+    return period->event == place.event_count + 1 && period->from_ns == place.time_ns;
+}
+
+struct campaign_story_place campaign_items_end(const struct campaign_story *timeline, uint64_t time_ns)
+{
+    struct campaign_story_place end = {.time_ns = time_ns,
+                                       .event_count = timeline->event_count,
+                                       .step_count = timeline->account->step_count};
+    for (uint32_t slot = 0; slot < timeline->account->period_count; slot++) {
+        end.silent_fault_count += is_silent_at(&timeline->account->periods[slot], end);
+    }
+    return end;
+}
+
 static void add_periods(struct campaign_items *items, const struct campaign_story *timeline,
                         struct campaign_story_place start)
 {
+    uint32_t silent_count = 0;
     for (uint32_t slot = 0; slot < timeline->account->period_count; slot++) {
         const struct sim_fault_span *period = &timeline->account->periods[slot];
         bool is_new = began_since(period, start) && period->from_ns <= timeline->until_ns;
+        if (is_silent_at(period, start) && ++silent_count <= start.silent_fault_count) {
+            is_new = false;
+        }
+
         if (!campaign_period_is_of_links(period)) {
             if (is_new && !is_request(period) && !has_event(timeline, period)) {
                 (void)add_period(items, period, NULL);
@@ -367,10 +388,23 @@ static void sort(struct campaign_items *items)
     }
 }
 
+/* Has the failing statement sent the request, by itself or in a function that it calls? */
 static bool is_of_failing_step(const struct campaign_story *timeline, const struct campaign_kept *kept)
 {
+    if (kept->cause.step == 0) {
+        return false;
+    }
+
     const struct script_lines lines = script_account_lines(timeline->account);
-    return kept->cause.step != 0 && lines.steps[kept->cause.step - 1].has_failed;
+    const struct script_step *sender = &lines.steps[kept->cause.step - 1];
+    for (const struct script_step *step = sender; step < lines.steps + lines.step_count; step++) {
+        if (step->has_failed && step->task == sender->task && step->kind == SCRIPT_STEP_STATEMENT) {
+            bool is_caller = step->statement != sender->statement &&
+                             script_lines_is_within(&lines, sender->statement, step->statement);
+            return step == sender || is_caller;
+        }
+    }
+    return false;
 }
 
 /* The reply that a failed assertion has seen: its own last, or else the latest in its variables. May be NULL. */

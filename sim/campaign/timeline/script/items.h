@@ -59,6 +59,8 @@ static inline uint64_t campaign_order_of_step(const struct script_step *step)
 /* Is the row an effect that the script's view shows, whatever the failure? */
 bool campaign_is_effect(const struct campaign_kept *row);
 
+/* The place from which a later collection goes on. */
+struct campaign_story_place campaign_items_end(const struct campaign_story *timeline, uint64_t time_ns);
 /* Collects what has happened since `start`. The timeline must have an account with all faults. */
 void campaign_items_collect(struct campaign_items *items, const struct campaign_story *timeline,
                             struct campaign_story_place start);

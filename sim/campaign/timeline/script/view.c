@@ -125,14 +125,6 @@ static void note_effects(struct view *view)
 
 /* --- statements --- */
 
-static bool is_within(const struct view *view, uint32_t statement, uint32_t caller)
-{
-    while (statement != 0 && statement != caller) {
-        statement = statement_at(view, statement)->caller;
-    }
-    return statement == caller;
-}
-
 static void add_statement_row(struct view *view, const struct script_step *step, uint32_t number)
 {
     const struct script_statement *statement = statement_at(view, number);
@@ -162,7 +154,7 @@ static void add_statement(struct view *view, const struct script_step *step)
     uint32_t chain[SCRIPT_CALLERS_MAX] = {step->statement};
     uint32_t count = 1;
     for (uint32_t caller = statement_at(view, step->statement)->caller;
-         caller != 0 && !is_within(view, view->last_shown[step->task], caller);
+         caller != 0 && !script_lines_is_within(view->lines, view->last_shown[step->task], caller);
          caller = statement_at(view, caller)->caller) {
         assert(count < SCRIPT_CALLERS_MAX);
         chain[count++] = caller;
