@@ -59,6 +59,8 @@ at("role:leader", { member = { b, pivot } }, function() has_fired = true end)
 a:crash() sleep(6 * E) expect(not has_fired)'
 on silent 1 'expected not has_fired' run case.lua
 has 'm. leads term 2$'
+on 'silent scrambled' 1 'expected not has_fired' run case.lua
+has 'm.  *accepts a read$'
 
 test_case "an idle election shows two leaders in one term, with or without a declared pattern"
 [ -x /usr/bin/python3 ] || skip "needs /usr/bin/python3"

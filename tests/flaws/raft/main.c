@@ -125,6 +125,17 @@ static struct connection *adopt(int fd)
     return NULL;
 }
 
+/* Scrambling twice restores the bytes. */
+static void maybe_scramble(const struct connection *connection, char *bytes, size_t size)
+{
+    if (connection->is_client || !has("scrambled")) {
+        return;
+    }
+    for (size_t slot = 0; slot < size; slot++) {
+        bytes[slot] = (char)~bytes[slot];
+    }
+}
+
 static void flush(struct connection *connection)
 {
     struct text *out = &connection->out;
@@ -132,7 +143,9 @@ static void flush(struct connection *connection)
         return;
     }
 
+    maybe_scramble(connection, out->data, out->size);
     ssize_t sent = send(connection->fd, out->data, out->size, MSG_NOSIGNAL);
+    maybe_scramble(connection, out->data, out->size);
     if (sent > 0) {
         out->size -= (size_t)sent;
         memmove(out->data, out->data + sent, out->size);
@@ -232,6 +245,7 @@ static void receive(struct connection *connection)
         return;
     }
 
+    maybe_scramble(connection, in->data + in->size, (size_t)size);
     in->size += (size_t)size;
     connection->has_received = true;
     pauses[connection->peer] = 0;
