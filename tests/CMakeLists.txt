@@ -125,7 +125,7 @@ faultline_test_program(raft_random core SOURCES core/raft/cluster_host.c core/ra
 faultline_test_program(raft_conformance core SOURCES conformance/changer.c conformance/cluster.c
     conformance/interact.c conformance/main.c conformance/quorum.c conformance/script.c conformance/store.c
     ARGUMENTS ${test_data}/conformance)
-set_property(TARGET raft_conformance PROPERTY LINK_LIBRARIES faultline_flags faultline_core) # It has names of sim/script.
+set_property(TARGET raft_conformance PROPERTY LINK_LIBRARIES faultline_flags faultline_core) # The test has names of sim/script.
 faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create.c test_damage.c test_failure.c test_snapshot.c
     test_wal.c)
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)

@@ -8,7 +8,7 @@
 /* The kinds of rows. The system under test has read the files of the first three. */
 #define REPORT_FILE_OWN "own"
 #define REPORT_FILE_INSTALLED                                                                                \
-    "installed"                   /* It belongs to a package of the host, so shards may differ in it. */
+    "installed"                   /* The file belongs to a package of the host, so shards may differ in it. */
 #define REPORT_FILE_LINK "link"   /* The path by which an own file was opened, through a link to a folder. */
 #define REPORT_FILE_PATCH "patch" /* The changes to Faultline's source. */
 #define REPORT_FILE_CHANGED "changed" /* A file of that source which the patch changes. */

@@ -56,7 +56,7 @@ struct report_page {
     uint64_t outline; /* Seen so far. */
     uint64_t number;  /* Of the event written last, */
     uint64_t time_ns; /* and its time. */
-    uint32_t line;    /* Of the script, for the events from here on. */
+    uint32_t line;    /* The script's line for the events from here on. */
     uint8_t bytes[BYTES];
     size_t size;
 };

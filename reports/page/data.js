@@ -41,7 +41,7 @@ function readEvents() {
   const onTrail = new Uint8Array(room);
   const sentAt = new Map(); /* The slots of sends: by event number, or by a transfer's id, which is greater. */
   const place = new Uint32Array(room);
-  const line = new Uint32Array(room); /* Of the statement that caused the event or was waiting; 0 if unknown. */
+  const line = new Uint32Array(room); /* The line of the statement that caused the event or was waiting; 0 if unknown. */
   let at = 0;
   let count = 0;
   let now = 0;

@@ -206,7 +206,7 @@ static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
     char *line = NULL;
     for (size_t slot = 0; slot < tally_count; slot++) {
         if (kind == CHECK_EVIDENCE_IDLE_ASSERTION && tallies[slot].unused) {
-            continue; /* Its verdict has a reason of its own. */
+            continue; /* The scenario's verdict has a reason of its own. */
         }
 
         const struct check_evidence *idle = NULL;

@@ -374,7 +374,7 @@ bool campaign_plan_open(struct campaign_plan *plan, const struct campaign_plan_o
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", sim_guard_conflict());
         is_good = false;
     }
-    if (is_good && !options->filter && !options->scenario) { /* Those may still select an added scenario. */
+    if (is_good && !options->filter && !options->scenario) { /* A filter may select an added scenario. */
         is_good = campaign_plan_has_units(plan, options, error);
     }
     if (is_good && options->first_boot) {

@@ -25,7 +25,7 @@ struct check_clocks {
 
     uint64_t has_led;                        /* Members that may have led, as bits, */
     uint64_t is_leader;                      /* and those that were last seen as leaders. */
-    uint64_t led_since_ns[RAFT_MEMBERS_MAX]; /* Its last time as leader. */
+    uint64_t led_since_ns[RAFT_MEMBERS_MAX]; /* Each member's last time as leader. */
     uint64_t led_until_ns[RAFT_MEMBERS_MAX];
 };
 
@@ -248,7 +248,7 @@ struct check_countdown check_leaders_countdown(const struct check *check, uint64
     return countdown;
 }
 
-/* Those that were seen as leaders at that time. */
+/* The members that were seen as leaders at that time. */
 static uint64_t leaders_at(const struct check_clocks *clocks, uint64_t time_ns)
 {
     uint64_t leaders = 0;

@@ -28,7 +28,7 @@ struct check_countdown {
     uint64_t from_ns;     /* True time. */
     uint64_t duration_ns; /* On their clocks. */
     uint64_t members;     /* As bits, from member 1. */
-    uint64_t deposed;     /* Those of them that have stepped down, and count only until then. */
+    uint64_t deposed;     /* The members that have stepped down, and count only until then. */
     uint64_t overstay_ns; /* A deposed leader went on for this much longer, because its clock was slow. */
 };
 

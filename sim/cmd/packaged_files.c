@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 struct cmd_packaged_files {
-    struct check_table hashes; /* Of the paths. */
+    struct check_table hashes; /* The hashes of the paths. */
 };
 
 /* /lib is a link to /usr/lib, and a package may name either. */

@@ -377,13 +377,13 @@ static bool has_violation(const struct script_outcome *outcome)
     return outcome->verdict == SCRIPT_VIOLATED || (outcome->verdict == SCRIPT_UNJUDGED && outcome->finding);
 }
 
-/* The run once more, for what led to its end. */
-/* Where such a run ends depends on the machine, so it has no timeline. */
+/* The machine's speed decides where a run uses up its CPU time, so that run has no timeline. */
 static bool has_used_up_time(const struct script_outcome *outcome)
 {
     return check_evidence_is_in(outcome->limits, outcome->limit_count, CHECK_EVIDENCE_GAVE_UP_BUDGET, NULL);
 }
 
+/* The run once more, for what led to its end. */
 static void look_at_failure(struct replay *replay, const struct campaign_unit *unit,
                             struct campaign_failure *failure)
 {

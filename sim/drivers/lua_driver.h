@@ -109,7 +109,7 @@ struct driver_refusal {
 struct driver_last_reply {
     char text[160]; /* Empty without one. */
     uint64_t time_ns;
-    uint64_t unanswered_count; /* Of the requests since. */
+    uint64_t unanswered_count; /* The later requests. */
 };
 
 struct driver_membership {
@@ -177,7 +177,7 @@ struct driver_run {
     uint64_t unrecognised_ns;
     struct server_arguments
         doubts; /* Pairs of a key and the unlearned reply that counted as a success for it. */
-    struct driver_recording *recording; /* Of a boot from which the dialect of Raft is learned. */
+    struct driver_recording *recording; /* The traffic of a boot from which the dialect of Raft is learned. */
     struct driver_observer *observer;   /* In any later run of a recognised server. */
     bool has_other_cause; /* A broken rule explains the violation, and is no design for stale reads. */
 };

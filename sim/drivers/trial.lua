@@ -27,7 +27,7 @@ local trial = {}
 
 local PATIENCE, STOP_PATIENCE, SETTLING = 60, 15, 2
 local ELECTION_TURNS, WRITES_PER_TURN = 5, 3
-local ATTEMPTS_MAX = 5 -- Of one step.
+local ATTEMPTS_MAX = 5 -- The attempts at one step.
 -- No size is near 64 KiB: a server with datagrams would take one such value, but could send no two together.
 local VALUE_SIZES = { 110, 900, 7000, 250000 }
 -- Only lines with such a word are candidates. Who has printed them, and when, decides.
@@ -38,7 +38,7 @@ local lines = {}
 ---@type table<integer, driver.answer> the last one to each member before any was stored
 local early_writes = {}
 local has_lost_member, has_announcement = false, false
-local repetition_count = 0 -- Of steps. Each may stand for an election.
+local repetition_count = 0 -- Each repeated step may stand for an election.
 
 ---@type fun(scope: driver.scope, line: string)
 function trial.see_line(scope, line)

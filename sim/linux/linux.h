@@ -174,7 +174,8 @@ struct linux_host {
     uint64_t (*find_go_function)(void *context, const char *host_path, const char *name);
     /* What a process has written to stream 1 or 2, before it is split into lines. May be NULL. */
     void (*wrote)(void *context, int stream, struct base_bytes bytes);
-    void (*tap_state)(void *context, const struct linux_tap *tap); /* Of emulated TCP streams. May be NULL. */
+    void (*tap_state)(void *context,
+                      const struct linux_tap *tap); /* The state of emulated TCP streams. May be NULL. */
 };
 
 struct linux_options {

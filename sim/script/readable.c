@@ -120,7 +120,7 @@ static void add_fields(struct printer *printer, int table, lua_Integer length)
     const char *fields[VALUES_MAX];
     int text = lua_gettop(lua);
     int slot = 0;
-    lua_createtable(lua, count, 0); /* It keeps the texts alive. */
+    lua_createtable(lua, count, 0); /* The table keeps the texts alive. */
     for (lua_pushnil(lua); lua_next(lua, table) != 0; lua_pop(lua, 1)) {
         if (!is_in_list(lua, -2, length) && slot < count) {
             push_field(printer, printer->values_left / count);

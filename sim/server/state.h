@@ -124,8 +124,8 @@ struct server_node {
         last_sent_ns; /* With a Lua driver: when the member last sent bytes; 0 until it has sent a peer any. */
     bool is_silent;   /* After a lack of progress: it has long left requests unanswered, and sent nothing. */
     uint32_t outside_change_count; /* Wipes, and changes of a member's files by the scenario's programs. */
-    bool has_sdk;                  /* Its outputs are installed. */
-    bool has_programs;             /* Those of applications are mounted. */
+    bool has_sdk;                  /* The SDK's outputs are installed. */
+    bool has_programs;             /* The applications' programs are mounted. */
 
     struct server_container *container; /* NULL unless it is both a member and a service. */
 

@@ -119,7 +119,7 @@ enum sim_cause_kind {
 struct sim_cause {
     enum sim_cause_kind kind;
     uint32_t step; /* See sim/script/lines/lines.h; 0 if unknown. */
-    uint32_t line; /* That of the step, or else the line in which the script is waiting; 0 if unknown. */
+    uint32_t line; /* The line of the step, or else the line in which the script is waiting; 0 if unknown. */
 };
 
 struct sim_recorder {

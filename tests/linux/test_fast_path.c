@@ -10,7 +10,7 @@
 struct outcome {
     uint64_t digest;
     char output[128];
-    struct linux_usage usage; /* Of m1. */
+    struct linux_usage usage; /* The usage of m1. */
 };
 
 static struct sim_random faults;

@@ -16,7 +16,7 @@ struct received {
     uint64_t ends[SAMPLES_MAX];
     uint32_t count;
     uint32_t unreadable_count;
-    struct base_buffer content; /* Of the last message. */
+    struct base_buffer content; /* The content of the last message. */
 };
 
 static struct sim_random generator;

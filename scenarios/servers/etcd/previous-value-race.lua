@@ -5,7 +5,7 @@ scenario "a key changes while a watch is created" {
   run = function(c)
     local writer, watcher = c:client(), c:client()
     local revision = assert(writer:put("k", "old"))
-    watcher:watch("first") -- It opens the stream.
+    watcher:watch("first") -- The first watch opens the stream.
     c[1]:lock_sites()
     watcher:watch("second") -- A rehearsal, since the lines differ between versions.
 

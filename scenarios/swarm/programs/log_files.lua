@@ -1,7 +1,7 @@
 -- Follows the files to which a server's ordinary writes add, and tells whether they have lost entries. Only that shows
 -- a compaction on a disk. Any other file may be a counter, an index or a backup.
 
-local FILES_MAX = 16 -- Of one member. A compaction removes the oldest first.
+local FILES_MAX = 16 -- A compaction removes a member's oldest files first.
 local SHRUNK_SHARE, SHRUNK_BYTES_MIN = 3 / 4, 32 -- An election cuts off less, and so does a shorter number.
 
 ---@alias swarm.file_stat { size: integer, inode: integer }

@@ -85,7 +85,7 @@ enum campaign_row_kind {
     CAMPAIGN_ROW_FAULT,
     CAMPAIGN_ROW_LEADER,   /* A member begins to lead. */
     CAMPAIGN_ROW_STATE,    /* The last row, which is no event. It repeats the number of the row before. */
-    CAMPAIGN_ROW_STATEMENT /* Of the script, and so no event either. It has the number of the next one. */
+    CAMPAIGN_ROW_STATEMENT /* A statement is no event either, and has the number of the next one. */
 };
 
 /* A row of the table a failure is shown with. */
@@ -99,9 +99,9 @@ struct campaign_event {
     uint8_t rank; /* Deprecated: always 0. */
     uint32_t
         line; /* In the script's view: of the statement, or of the one that has caused the event; else 0. */
-    uint8_t depth;    /* Of a statement: how many others have called it. */
-    bool is_marked;   /* It is part of the witness, or the failing statement. */
-    bool is_restated; /* Its statement's row says all of it. */
+    uint8_t depth;    /* How many statements have called this one. */
+    bool is_marked;   /* The row is part of the witness, or the failing statement. */
+    bool is_restated; /* The statement's row says the same. */
 };
 
 enum campaign_failure_kind {

@@ -144,7 +144,7 @@ static bool is_evidence(const struct campaign_story *timeline, const struct camp
         return !is_message || (!is_of_clients && timeline->judge != CHECK_EXPECT);
     }
 
-    if (kept->event.kind == SIM_EVENT_RETURN && kept->suspicion != 0) { /* It must not be folded. */
+    if (kept->event.kind == SIM_EVENT_RETURN && kept->suspicion != 0) { /* The reply must not be folded. */
         return true;
     }
     if (campaign_is_effect(kept)) {

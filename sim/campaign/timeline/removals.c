@@ -13,7 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ENTRIES_MAX = 1 << 18 }; /* Of keys, leases, removals and reads together. Later ones are not kept. */
+enum {
+    ENTRIES_MAX = 1 << 18
+}; /* This counts keys, leases, removals and reads together. Later ones are not kept. */
 
 struct removal {
     uint64_t time_ns, number;

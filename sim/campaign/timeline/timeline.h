@@ -41,7 +41,7 @@ struct campaign_kept {
     bool is_landmark; /* It is evidence, however much has happened since. */
     enum campaign_bearing bearing;
     struct sim_cause cause;
-    uint64_t sent_ns;               /* Of a call; */
+    uint64_t sent_ns;               /* The start of a call; */
     uint64_t shape, content, found; /* see script/items.h. */
 };
 

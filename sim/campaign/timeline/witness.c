@@ -385,7 +385,7 @@ size_t campaign_witness_merge(const struct campaign_witness *witness, struct cam
         }
         put_entry(text, entry);
         if (entry->call_count != 1 && has_row(rows, total, &row, text)) {
-            continue; /* It is a note, or one of several calls that ended together, and is shown already. */
+            continue; /* The entry is a note, or one of several calls that ended together, and is shown already. */
         }
         total = insert_row(rows, total, row, text);
     }

@@ -13,13 +13,13 @@ struct check;
 struct check_cluster;
 struct check_member;
 
-/* A call under way. */
 /* The reply that first had the newest revision. */
 struct check_telling {
     uint32_t client;
     uint64_t sent_ns, returned_ns;
 };
 
+/* A call under way. */
 struct check_call {
     uint64_t number;
     uint64_t invoke_ns;

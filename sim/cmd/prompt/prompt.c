@@ -49,7 +49,7 @@ struct prompt {
     const struct script_run *run; /* NULL outside it. */
     struct campaign_story story;
     struct campaign_story_place shown; /* Up to here, effects have been printed or skipped. */
-    uint32_t repeated_count;           /* Of the kept statements. */
+    uint32_t repeated_count;           /* The kept statements that this run has executed. */
     char *pending;                     /* The new statement that is running, or NULL. */
     bool is_pending_sent;
     enum ending ending;

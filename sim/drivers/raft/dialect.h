@@ -32,7 +32,7 @@ struct dialect_kinds {
 struct dialect_condition {
     struct server_path path;
     uint64_t identity;
-    bool is_decisive; /* Of a reply: with another value, it is a refusal. */
+    bool is_decisive; /* With another value, a reply is a refusal. */
 };
 
 struct dialect_conditions {
@@ -58,7 +58,7 @@ struct dialect_append {
     uint64_t kind;
     char name[DIALECT_NAME_BYTES];
     struct dialect_entries entries;
-    struct server_path entry_term; /* Its first step is the offset of a word, and 0 in a list. */
+    struct server_path entry_term; /* The path's first step is the offset of a word, and 0 in a list. */
     struct server_path term, previous, previous_term, commit;
     bool has_commit;
     int64_t previous_offset; /* The field minus this is the index. */
@@ -108,7 +108,7 @@ struct driver_dialect {
     uint64_t pre_vote_reply_kind;     /* 0 if unknown. */
     struct dialect_kind_set refusals; /* Kinds that only ever reject an append. */
     struct dialect_kind_set
-        refusals_with_term;          /* Those of them that have their term where a success has it. */
+        refusals_with_term;          /* The refusals that have their term where a success has it. */
     struct dialect_kind_set routine; /* Other kinds that are known to bring no state. */
     bool shares_channel;             /* A reply belongs to the call or the connection of its request. */
     bool knows_rejection;    /* The boot has shown how a follower says that it lacks the previous entry. */

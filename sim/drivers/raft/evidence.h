@@ -20,9 +20,9 @@ struct learn_sample {
     struct server_peer_message message;
     uint64_t sent_ns;
     uint64_t arrived_ns;
-    uint32_t sent_step;    /* Its place in `steps`, */
+    uint32_t sent_step;    /* The sample's place in `steps`, */
     uint32_t arrived_step; /* and that of its first arrival; 0 if it has none. */
-    bool has_value;        /* Of a client. */
+    bool has_value;        /* The message has a client's value. */
     bool has_several_values;
     /* The rest belongs to one hypothesis. */
     uint64_t kind;
@@ -42,7 +42,7 @@ struct learn_step {
 
 /* One leader's term. */
 struct learn_reign {
-    const struct learn_sample *first; /* Its first append. */
+    const struct learn_sample *first; /* The leader's first append. */
 };
 
 /* The steps come in this order, so a later one says more about why a server was declined. */
@@ -57,7 +57,7 @@ enum learn_stage {
 };
 
 struct learn_evidence {
-    struct base_arena arena;       /* Of the samples. */
+    struct base_arena arena;       /* The samples' memory. */
     struct learn_sample **samples; /* In the order of sending. */
     uint32_t sample_count, sample_capacity;
     struct learn_step *steps; /* From slot 1. */
@@ -69,7 +69,7 @@ struct learn_evidence {
     uint32_t reign_count, reign_capacity;
     int64_t base_index; /* The one before the first entry. */
 
-    enum learn_stage stage;             /* Of the hypothesis that got furthest, */
+    enum learn_stage stage;             /* The stage of the hypothesis that got furthest, */
     struct driver_refusal_to_learn why; /* and its end. */
 };
 

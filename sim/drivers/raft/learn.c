@@ -35,7 +35,7 @@ struct driver_recording {
     size_t size;
     struct timed_piece *pieces;
     uint32_t piece_count, piece_capacity;
-    uint32_t unbroken_count; /* Of the pieces before a member first ended; 0 if none has. */
+    uint32_t unbroken_count; /* The pieces before a member first ended; 0 if none has. */
     struct server_pattern *values;
     uint32_t value_count, value_capacity;
     uint32_t member_count;
@@ -200,7 +200,7 @@ static bool decode(const struct driver_recording *recording, struct server_text_
 /* --- where the values travel --- */
 
 struct carrier {
-    struct server_path path; /* Of a structure, or of depth 0 for a line's own words. */
+    struct server_path path; /* The path of a structure, or of depth 0 for a line's own words. */
     const struct learn_sample *example;
 };
 

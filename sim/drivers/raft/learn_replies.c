@@ -33,7 +33,7 @@ struct inquiry {
     const struct driver_dialect *dialect;
     struct dialect_reply *form;
     struct pairs all;
-    struct pairs successes; /* Of the reply's kind. */
+    struct pairs successes; /* The successes of the reply's kind. */
     struct learn_paths paths;
     struct learn_paths request_paths;
     bool is_taken[LEARN_PATHS_MAX];
@@ -311,7 +311,7 @@ struct field_use {
     uint32_t usual_count;
     uint64_t usual_senders;
     bool is_boolean;
-    bool is_binary;       /* It is only ever 0 or 1, */
+    bool is_binary;       /* The field is only ever 0 or 1, */
     bool has_other_value; /* and not always the usual one. */
     bool differs_in_refusal;
 };

@@ -15,7 +15,7 @@ enum { CLASSES_MAX = 4, TEXT_FLAG_VALUES_MAX = 2 };
 struct class
 {
     struct dialect_vote form;
-    uint32_t win_count;  /* Of the reigns whose term it asked for, */
+    uint32_t win_count;  /* The reigns whose term it asked for, */
     uint32_t last_count; /* and of those in which no other class began later. */
     bool is_tied;        /* Other fields have behaved like those of its form. */
 };

@@ -26,7 +26,7 @@ struct open_request {
     bool is_candidate; /* For the reply that is being read. */
 };
 
-/* Those of one sender at one receiver, oldest first. */
+/* The open requests of one sender at one receiver, oldest first. */
 struct inbox {
     struct open_request *items;
     uint32_t count, capacity;
@@ -370,7 +370,7 @@ static void pair(const struct pairing *pairing, struct check_shown_message *out)
     if (out->own.outcome == CHECK_SHOWN_ACCEPTED && !pairing->is_of_election) {
         out->own.last = out->request.last;
         if (pairing->form->has_match && answer->match < out->request.last.index) {
-            out->own.last = (struct rules_place){0}; /* It has taken only a part. */
+            out->own.last = (struct rules_place){0}; /* The follower has taken only a part. */
         }
     }
     settle(pairing, only);
@@ -409,7 +409,7 @@ static enum driver_reading read_append(struct driver_reader *reader, const struc
     const struct driver_dialect *dialect = reader->dialect;
     struct check_sighting append = out->message.own;
     if (dialect_has_new_field(&dialect->append.fields, &dialect->append.term, body, true)) {
-        return DRIVER_READ_AS_UNKNOWN; /* That may be a snapshot. */
+        return DRIVER_READ_AS_UNKNOWN; /* The message may be a snapshot. */
     }
     if (!dialect_read_append(dialect, body, &append) || !read_entries(reader, body, &append, entries)) {
         return DRIVER_UNREADABLE;
@@ -458,7 +458,7 @@ static void read_election_reply(const struct driver_dialect *dialect, struct pai
         remove_answered(inbox);
         out->own.kind = CHECK_SHOWN_PRE_VOTE_REPLY;
 
-        /* Its fields are not learned. Names or a call's type make it likely that they are those of a vote. */
+        /* The reply's fields are not learned. Names or a call's type make it likely that they are those of a vote. */
         if (dialect->vote_reply.terms[0].name[0] != '\0' || dialect->framing == SERVER_FRAMING_GRPC) {
             struct dialect_answer answer = dialect_read_reply(dialect, &dialect->vote_reply, body);
             out->own.outcome = answer.outcome;

@@ -15,13 +15,14 @@ struct driver_note {
     uint64_t connection;
     uint64_t channel;
     uint64_t echo;
-    bool is_ignored; /* It says nothing, like the empty reply to a call that carries a message one way. */
+    bool
+        is_ignored; /* The message says nothing, like the empty reply to a call that carries a message one way. */
 };
 
 enum driver_reading {
     DRIVER_READ,
-    DRIVER_READ_AS_UNKNOWN, /* It may still be a snapshot or a forwarded request. */
-    DRIVER_UNREADABLE       /* It may have been one of Raft's messages, which is then missing. */
+    DRIVER_READ_AS_UNKNOWN, /* The message may still be a snapshot or a forwarded request. */
+    DRIVER_UNREADABLE       /* The message may have been one of Raft's messages, which is then missing. */
 };
 
 struct driver_reader;

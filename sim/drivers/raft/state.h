@@ -18,9 +18,9 @@ struct driver_answer {
 };
 
 struct driver_observed_member {
-    uint32_t started_moment; /* Of this incarnation; 0 before the first. */
+    uint32_t started_moment; /* The start of this incarnation; 0 before the first. */
     uint64_t started_ns;
-    uint32_t outside_change_count; /* Of its node, at that start. */
+    uint32_t outside_change_count; /* The node's count at that start. */
     bool has_lost_power;           /* At its last end, */
     bool has_lost_unsynced;        /* and whether it had unsynced data then. */
     uint32_t snapshot_count;
@@ -36,7 +36,7 @@ struct driver_observer {
     struct server_traffic *traffic;
     struct driver_reader *reader;
     struct driver_calls *calls;
-    struct base_buffer content; /* Of one entry. */
+    struct base_buffer content; /* The bytes of one entry. */
     char *label;                /* Where the current piece's messages are put into words; may be NULL. */
     bool has_entry_label;
     struct driver_observed_member members[SIM_MEMBERS_MAX + 1];
@@ -64,7 +64,7 @@ struct driver_write {
     struct check_shown_write shown;
     uint64_t key_hash;
     uint64_t value_hash;
-    uint8_t value[SERVER_PATTERN_VALUE_BYTES]; /* Its start, as it is sent. */
+    uint8_t value[SERVER_PATTERN_VALUE_BYTES]; /* The value's start, as it is sent. */
     uint32_t value_size;
     uint64_t value_pairs; /* See `pairs_of` in writes.c. */
 };
@@ -104,7 +104,7 @@ struct driver_attempt {
     uint32_t client;
     bool is_read;
     bool has_succeeded;
-    bool is_checked; /* It is certain which member has answered. */
+    bool is_checked; /* The answering member is known for certain. */
 };
 
 struct driver_calls {

@@ -25,7 +25,7 @@ enum {
 struct searched_write {
     struct driver_write *write; /* NULL once it has left. */
     uint32_t form_count;
-    uint64_t form_pairs[SERVER_PATTERN_FORMS_MAX]; /* Of each form of its value. */
+    uint64_t form_pairs[SERVER_PATTERN_FORMS_MAX]; /* One for each form of the value. */
 };
 
 struct seen_entry {
@@ -41,7 +41,8 @@ struct driver_writes {
     struct base_map by_operands;
     struct base_map entries;
     struct searched_write searched[SEARCHED_MAX]; /* A ring. */
-    struct server_pattern patterns[SEARCHED_MAX]; /* Of those, and apart from them, since they are large. */
+    struct server_pattern
+        patterns[SEARCHED_MAX]; /* The writes' patterns stand apart, since they are large. */
     uint32_t searched_count;
 };
 

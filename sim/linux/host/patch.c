@@ -26,8 +26,8 @@ enum { ANY_CALL = -1, ANY = -1, END = -2 };
 struct pattern {
     int call;
     uint8_t size;
-    uint8_t operand_at; /* Of a distance from %rip, or 0. */
-    uint8_t branch_at;  /* Of a short branch's distance, or 0. */
+    uint8_t operand_at; /* The offset of a distance from %rip, or 0. */
+    uint8_t branch_at;  /* The offset of a short branch's distance, or 0. */
     int16_t code[CODE_BYTES];
 };
 

@@ -21,7 +21,7 @@ enum { CALL_STACK_BYTES = 512, SAVED_BYTES_MAX = 512, SAVED_REGISTER_COUNT = 14 
 struct linux_parked {
     struct linux_parked *next;
     struct linux_go_parking code; /* Addresses in the process. */
-    uint64_t address;             /* Of the breakpoint. */
+    uint64_t address;             /* The breakpoint's address. */
     uint64_t until_ns;            /* Monotonic. */
     bool is_leaving;
     struct linux_context context; /* At the first stop there. */

@@ -15,7 +15,7 @@ struct linux_passer {
 
 struct linux_waiter {
     uint64_t id;
-    const void *description; /* Of the site; or the name of a function. */
+    const void *description; /* The site, or the name of a function. */
     uint64_t until_ns;       /* Monotonic. */
 };
 

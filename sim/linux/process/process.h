@@ -96,7 +96,7 @@ struct linux_streak {
     uint64_t last_ns; /* When it made the last one, or ended the pause after it. */
     uint64_t paused_ns;
     uint64_t due_ns;      /* The pause that follows its current call. */
-    uint64_t clock_count; /* Of `length`, the calls that read the clock. */
+    uint64_t clock_count; /* The calls among `length` that read the clock. */
     uint64_t lost_ns;     /* In all its streaks; see linux_kernel_lost_ns. */
 };
 
@@ -150,7 +150,7 @@ struct linux_thread {
     bool has_polled;       /* It has taken three short sleeps in a row. */
     bool has_blocked;
     bool is_go_monitor;
-    bool has_parked_goroutine; /* It was last descheduled by go_parking.c. */
+    bool has_parked_goroutine; /* The thread was last descheduled by go_parking.c. */
     bool is_relieved;          /* Go's monitor has dealt with it since it last ran. */
     uint64_t clear_tid;
     char name[16];

@@ -126,7 +126,7 @@ static uint32_t count_runnable(struct linux_kernel *kernel)
 }
 
 struct slice {
-    uint64_t place; /* Of its thread, among the runnable ones. */
+    uint64_t place; /* The thread's place among the runnable ones. */
     uint64_t calls;
     bool is_delay_due;
 };

@@ -19,7 +19,7 @@
 
 /* One pattern of an a:on. Its user values are the pattern and the callback. */
 struct rule {
-    bool is_alternative; /* It follows another pattern of its list. */
+    bool is_alternative; /* The pattern follows another pattern of its list. */
     struct script_place place;
     struct script_pattern *pattern;
 };

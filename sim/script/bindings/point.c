@@ -41,7 +41,7 @@ struct script_trigger {
     struct script_place place;
     const struct script_trigger_identity *identity;
     uint32_t serial; /* Among the run's triggers of this verb, from 1. */
-    bool has_ended;  /* It was canceled, or it can match no more. */
+    bool has_ended;  /* The trigger was canceled, or it can match no more. */
     bool has_fired;
     bool has_fired_late; /* Since the final write began, which in a strict run does not count. */
     uint64_t earlier_expects;

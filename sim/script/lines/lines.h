@@ -15,10 +15,10 @@ enum { SCRIPT_MAIN_TASK = 1, SCRIPT_CALLERS_MAX = 8 };
 /* Statements and steps are numbered from 1, and 0 stands for none. A text is an offset in `texts`; 0 is "". */
 
 struct script_statement {
-    uint32_t line;   /* Its first. */
+    uint32_t line;   /* The statement's first line. */
     uint32_t caller; /* The statement that called its function. */
     uint32_t text;
-    bool has_variables; /* Its text does not show the values of all its arguments. */
+    bool has_variables; /* The text does not show the values of all its arguments. */
 };
 
 enum script_step_kind {

@@ -42,7 +42,7 @@ struct script_line_log {
     bool has_steps;
     struct script_step *steps;
     uint32_t step_count, step_capacity;
-    uint32_t main_statement; /* That of the main task's latest step. */
+    uint32_t main_statement; /* The statement of the main task's latest step. */
 
     struct task *tasks; /* By number. */
     uint32_t task_count, task_capacity;
@@ -53,7 +53,7 @@ struct script_line_log {
     uint32_t call_count, call_capacity;
 
     struct sim_cause lenders[SIM_NUMBER_MAX + 1]; /* For whom each client makes its own requests. */
-    uint64_t last_error_ns;                       /* Of the script's requests. */
+    uint64_t last_error_ns;                       /* The last error of the script's requests. */
     struct sim_reply_source last_received;        /* By any client. */
 };
 

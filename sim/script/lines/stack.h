@@ -20,7 +20,7 @@ struct script_statements {
 /* Where a coroutine stands. */
 struct script_position {
     uint32_t statement; /* The innermost; 0 if no function of the scenario's own file is running. */
-    bool is_direct; /* That statement has called the running C function itself, and not through other Lua. */
+    bool is_direct;   /* The statement has called the running C function itself, and not through other Lua. */
     bool is_built_in; /* Faultline's own Lua has called it. */
 };
 

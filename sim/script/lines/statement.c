@@ -209,7 +209,7 @@ void script_statement_at(const struct script_tree *tree, uint32_t function_line,
     struct excerpt excerpt = {0};
     if (statement) {
         excerpt = excerpt_of(tree, statement, line);
-    } else { /* Such as the `end` that closes a variable. */
+    } else { /* An example is the `end` that closes a variable. */
         excerpt = excerpt_of_line(tree, tree->root, line);
     }
 

@@ -15,8 +15,8 @@ struct script_run;
 enum script_turn_kind {
     SCRIPT_TURN_FIRST,   /* No statement has run yet. */
     SCRIPT_TURN_DONE,    /* The statement has run. */
-    SCRIPT_TURN_MISTAKE, /* It has an error, and has changed nothing. */
-    SCRIPT_TURN_SPOILT   /* It has an error or was interrupted, and the run cannot be continued exactly. */
+    SCRIPT_TURN_MISTAKE, /* The statement has an error, and has changed nothing. */
+    SCRIPT_TURN_SPOILT /* The statement has an error or was interrupted, and the run cannot be continued exactly. */
 };
 
 /* What has become of the last statement. It is valid during the call of `next`. */
@@ -25,9 +25,9 @@ struct script_turn {
     const struct script_run *run;
     uint64_t time_ns;
     uint32_t line;      /* The statement's first, in the timeline. */
-    const char *values; /* Of an expression; else NULL. */
+    const char *values; /* The values of an expression; else NULL. */
     const char *source; /* The statement as a scenario has it. NULL if a scenario does not need it. */
-    const char *error;  /* Of a mistake, or of the scenario itself in the first turn; else NULL. */
+    const char *error;  /* The error of a mistake, or of the scenario itself in the first turn; else NULL. */
     const char
         *failure; /* If a checker or an assertion has failed meanwhile, its name and sentence; else NULL. */
     /* In the first turn: where the scenario's text can take further statements, or 0. */

@@ -10,7 +10,7 @@
 
 enum { NAME_BYTES_MAX = 60 }; /* An insertion is short. */
 
-static const char scope_key; /* Of a table from names to closures. */
+static const char scope_key; /* The registry key of a table from names to closures. */
 
 void script_scope_push_names(lua_State *lua)
 {

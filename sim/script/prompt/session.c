@@ -43,7 +43,7 @@ struct script_session {
     const char *text; /* The statement that is running, or NULL. */
     struct script_typed typed;
     struct footprint before;
-    bool has_called_own; /* Its error was raised inside another function of the user's. */
+    bool has_called_own; /* The statement's error was raised inside another function of the user's. */
     char error[SCRIPT_TEXT_MAX];
     char failure[2 * SCRIPT_TEXT_MAX];
     char *saved;
@@ -468,7 +468,7 @@ static bool explain_stop(struct script_run *run, const struct script_stop *stop)
     } else if (session->has_begun || run->until_ns == 0) {
         return false;
     }
-    run->until_ns = 0; /* That of --until has brought the script here. */
+    run->until_ns = 0; /* The limit of --until has brought the script here. */
     if (session->text) {
         keep_statement(run);
     }

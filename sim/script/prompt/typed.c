@@ -20,7 +20,7 @@
 #include <string.h>
 
 static const char chunk_name[] = "@" SCRIPT_TYPED_PATH;
-static const char expression_lead[] = "_ = "; /* It makes an expression a statement, for the parser. */
+static const char expression_lead[] = "_ = "; /* The lead makes an expression a statement, for the parser. */
 
 static void append(struct base_buffer *buffer, const char *text)
 {

@@ -61,7 +61,7 @@ struct script_account {
     struct script_lapse lapses[SCRIPT_LAPSES_MAX];
     uint32_t lapse_count;
     bool has_all_faults;                              /* False if the run had more than its record holds. */
-    uint32_t step_count, statement_count, text_bytes; /* Of the arrays that follow the periods. */
+    uint32_t step_count, statement_count, text_bytes; /* The sizes of the arrays that follow the periods. */
     uint32_t period_count;
     struct sim_fault_span periods[]; /* See sim_fault_periods. */
 };

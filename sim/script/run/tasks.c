@@ -417,7 +417,7 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         end_task(run, task);
         return may_continue;
     }
-    if (!script_session_has_task(run, task)) { /* Its statement has left the stack. */
+    if (!script_session_has_task(run, task)) { /* The prompt's statement has left the stack. */
         script_line_log_fail(run->lines);
     }
     script_error_text(task->thread, &task->place, run->failure);

@@ -24,14 +24,14 @@ enum { ACCEPTOR, INITIATOR };
 struct direction {
     struct base_buffer rest; /* Not decoded yet. With HTTP, of the body alone. */
     uint64_t end;            /* The offset after those bytes. */
-    size_t searched_size;    /* Of `rest`, without a newline. */
+    size_t searched_size;    /* The start of `rest` that has no newline. */
     struct server_json_scanner json;
     struct server_gob *gob;
     bool awaits_handshake;
     struct server_http_parser http;
-    uint64_t http_count; /* Of heads. */
+    uint64_t http_count; /* The heads so far. */
     bool has_reported_body;
-    uint64_t frame_end; /* Of HTTP/2's current frame. */
+    uint64_t frame_end; /* The end of HTTP/2's current frame. */
 };
 
 struct route {

@@ -61,7 +61,7 @@ static const struct type meta_types[] = {STRUCT_OF(WIRE_TYPE, wire_fields),
                                          STRUCT_OF(MARSHALER_TYPE, marshaler_fields)};
 
 struct server_gob {
-    struct base_arena arena; /* Of the fields and their names. */
+    struct base_arena arena; /* The memory of the fields and their names. */
     struct type *types;
     uint32_t type_count, type_capacity;
 };

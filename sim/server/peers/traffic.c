@@ -101,8 +101,8 @@ static void see_message(void *context, const struct server_decoded *decoded)
                                           .connection = piece->connection,
                                           .channel = base_hash_u64(base_hash_u64(0, piece->connection),
                                                                    decoded->call)};
-    if (traffic->stream &&
-        decoded->is_from_initiator != piece->is_from_initiator) { /* It had to wait for this piece. */
+    if (traffic->stream && decoded->is_from_initiator !=
+                               piece->is_from_initiator) { /* The message had to wait for this piece. */
         message.from = piece->to;
         message.to = piece->from;
     }

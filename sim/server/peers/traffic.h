@@ -11,7 +11,7 @@ enum server_carrier { SERVER_BY_TCP, SERVER_BY_UDP, SERVER_BY_MAELSTROM };
 
 enum server_piece_kind {
     SERVER_PIECE_SENT,
-    SERVER_PIECE_ARRIVED, /* Of TCP, only the size counts. */
+    SERVER_PIECE_ARRIVED, /* For TCP, only the size counts. */
     SERVER_PIECE_CLOSED   /* One end of a connection is gone. */
 };
 
@@ -21,7 +21,7 @@ struct server_piece {
     enum server_carrier carrier;
     uint32_t from;
     uint32_t to;
-    uint64_t serial;     /* Of a datagram or a line; equal at both ends. */
+    uint64_t serial;     /* The number of a datagram or a line; equal at both ends. */
     uint64_t connection; /* This and the next two are 0 without TCP. */
     bool is_from_initiator;
     uint16_t port;   /* On which the connection was accepted. */

@@ -16,7 +16,7 @@ enum {
 enum server_value_kind {
     SERVER_VALUE_NULL,
     SERVER_VALUE_NUMBER, /* An integer. */
-    SERVER_VALUE_FLAG,   /* Its number is 0 or 1. */
+    SERVER_VALUE_FLAG,   /* The number is 0 or 1. */
     SERVER_VALUE_TEXT,
     SERVER_VALUE_LIST,
     SERVER_VALUE_OBJECT,
@@ -29,9 +29,10 @@ struct server_value {
     struct server_value *last;
     uint64_t key; /* Unique among its siblings: a position, a field's number, or the hash of a name. */
     struct base_bytes name; /* Empty if the encoding has none. */
-    struct base_bytes text; /* Of a text, and of anything else that was read from bytes of unknown meaning. */
+    struct base_bytes
+        text; /* The bytes of a text, and of anything else that was read from bytes of unknown meaning. */
     int64_t number;
-    uint32_t count; /* Of its children. */
+    uint32_t count; /* The number of children. */
     enum server_value_kind kind;
 };
 
@@ -73,7 +74,7 @@ void server_value_flatten(const struct server_value *value, struct base_buffer *
 struct server_path {
     uint64_t keys[SERVER_PATH_STEPS_MAX];
     uint32_t depth;
-    char name[SERVER_FIELD_NAME_BYTES]; /* Of the last step, in lower case; may be empty. */
+    char name[SERVER_FIELD_NAME_BYTES]; /* The name of the last step, in lower case; may be empty. */
 };
 
 /* Returns NULL if the tree has no such value. */

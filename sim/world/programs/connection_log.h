@@ -28,7 +28,7 @@ struct sim_logged_peer {
     uint32_t peer;
     uint64_t closed_count;
     uint64_t answered_count;           /* The closed connections that had received data. */
-    struct sim_logged_connection last; /* Of those, the one that received data last. */
+    struct sim_logged_connection last; /* The closed connection that received data last. */
 };
 
 struct sim_connection_log {

@@ -118,7 +118,7 @@ const char *sim_holds_release(struct sim_world *world, sim_machine_number member
 struct sim_hold_end {
     uint64_t planned_ns;
     uint64_t latest_ns; /* The end of the machine's last hold, without the rest of this one. */
-    bool is_fault;      /* It began with sim_lock_hold_begin. */
+    bool is_fault;      /* The hold began with sim_lock_hold_begin. */
     const char *text;   /* For the trace; NULL if the process has ended. */
 };
 

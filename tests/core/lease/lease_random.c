@@ -28,7 +28,7 @@ struct twin_lease {
     bool is_expiring;
     bool has_checkpoint_out;
     uint64_t checkpoint_ns;
-    uint64_t held_ns; /* Of the checkpoint that a renewal has suspended; 0 none. */
+    uint64_t held_ns; /* The time of the checkpoint that a renewal has suspended; 0 none. */
 };
 
 struct world {

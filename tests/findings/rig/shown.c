@@ -8,7 +8,7 @@
 
 struct flight {
     struct check_shown_message message;
-    uint32_t arrival_moment; /* Of its first arrival. */
+    uint32_t arrival_moment; /* The message's first arrival. */
 };
 
 struct request {

@@ -134,7 +134,7 @@ end
 ---@param run table
 ---@return boolean may_be a stream's queue has 128 places, and its messages have reached the client since
 local function may_have_been_full(run)
-  local MESSAGES_MIN = 100 -- Those of a canceled watch are dropped.
+  local MESSAGES_MIN = 100 -- The messages of a canceled watch are dropped.
   local finding, count = run.finding, 0
   if finding.proxied or not finding.client:find "^c%d" then return true end -- The run does not show their streams.
   for _, message in ipairs(run:select("receive stream", "receives Watch", finding.client)) do

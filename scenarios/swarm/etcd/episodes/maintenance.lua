@@ -7,7 +7,7 @@ local setup = require "sequences.setup"
 
 local CONNECTED_TIME = 5*s -- etcd refuses a change of membership until its peers have been connected for so long.
 local CHANGE_TIME = 3*s
-local MACHINES_MAX = 16 -- Of a run, including the removed ones.
+local MACHINES_MAX = 16 -- Removed machines count too.
 
 ---@type table<string, episodes.operation>
 local all = {}

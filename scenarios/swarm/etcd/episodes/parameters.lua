@@ -5,7 +5,7 @@ local operations = require "etcd.episodes.operations"
 local parameters = {}
 
 local OF_EPISODES = { "operation", "meanwhile", "interruption", "episodes" }
--- Those of servers.lua that episodes lack.
+-- The parameters of servers.lua that episodes lack.
 local OF_SERVERS = {
   "administration", "audit", "bootstrap_faults", "chains", "discovery", "downgrade", "duration", "ending", "faults",
   "features", "handovers", "holds", "lasting_holds", "learners", "length", "lock_holds", "objects", "revoke_leases",

@@ -43,7 +43,7 @@ local function restore_members(state)
     if not state.clients[m] and listed[m.member_id] then
       administration.remove(c, m)
       sleep(2*s)
-      if m.alive then m:crash() end -- It may not have finished its start, and then cannot learn of its removal.
+      if m.alive then m:crash() end -- A member that is still starting cannot learn of its removal.
     end
   end
 

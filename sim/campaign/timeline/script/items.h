@@ -8,7 +8,7 @@
 
 enum campaign_item_class {
     CAMPAIGN_ITEM_FAULT,   /* Or a repair. It is never folded. */
-    CAMPAIGN_ITEM_CHANGE,  /* Of a leader, or an exit. */
+    CAMPAIGN_ITEM_CHANGE,  /* A change of a leader, or an exit. */
     CAMPAIGN_ITEM_REPEATS, /* A request, a note or the end of a lease, of which a loop makes many. */
     CAMPAIGN_ITEM_FIXED    /* Evidence, or the summary of a load. */
 };
@@ -17,12 +17,12 @@ enum campaign_item_class {
 enum campaign_item_remainder {
     CAMPAIGN_REMAINS_ALL,
     CAMPAIGN_REMAINS_NOTHING,
-    CAMPAIGN_REMAINS_MACHINES, /* Its `machines`. */
-    CAMPAIGN_REMAINS_VALUES    /* Its text, unless the statement's arguments are constants. */
+    CAMPAIGN_REMAINS_MACHINES, /* The item's `machines`. */
+    CAMPAIGN_REMAINS_VALUES    /* The item's text, unless the statement's arguments are constants. */
 };
 
 struct campaign_item {
-    struct campaign_event row; /* It owns its text. */
+    struct campaign_event row; /* The item owns its text. */
     uint64_t order;            /* Among those of one instant: see campaign_order_of_event. */
     struct sim_cause cause;
     enum sim_event_kind kind; /* SIM_EVENT_COUNT if it is no event. */
@@ -35,7 +35,7 @@ struct campaign_item {
 
     /* The results of folding. */
     bool is_hidden;
-    uint32_t folded_count; /* Of the hidden items that it stands for. */
+    uint32_t folded_count; /* The hidden items that it stands for. */
     uint64_t folded_since_ns;
     bool are_folded_equal;
 };

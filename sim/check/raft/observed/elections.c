@@ -137,7 +137,7 @@ void rules_see_leader(struct check_rules *rules, struct rules_member *member, st
     term->leader = member->identity->id;
     struct rules_peer *own = rules_peer(rules, term, term->leader);
     if (rules->check->options.is_lossy || rules->shown) {
-        own->stored = UINT64_MAX; /* Such a scenario demands no syncs, and without a WAL none is seen. */
+        own->stored = UINT64_MAX; /* A lossy scenario demands no syncs, and without a WAL none is seen. */
     }
     struct rules_place log = member->written.last;
     term->floor = own->is_candidate ? own->floor : floor_of_candidate(member);

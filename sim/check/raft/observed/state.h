@@ -267,7 +267,7 @@ uint32_t rules_roles(const struct rules_configuration *configuration, raft_id id
 enum rules_support {
     RULES_VOTED,
     RULES_STORED,
-    RULES_COPIED, /* It has stored the entry, whether or not the leader knows that. */
+    RULES_COPIED, /* The member has stored the entry, whether or not the leader knows that. */
     RULES_CONFIRMED,
     RULES_HEARD
 };

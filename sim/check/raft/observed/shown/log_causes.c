@@ -14,7 +14,7 @@ struct circumstances {
     const struct shown_image *image;
     bool has_restarted; /* And has not shown the entries since. */
     bool has_lost_writes;
-    bool ends_with_shorter;               /* Its log ends exactly where `shorter` does. */
+    bool ends_with_shorter;               /* The member's log ends exactly where `shorter` does. */
     const struct shown_exchange *shorter; /* Each of these is NULL unless it fits. */
     const struct shown_exchange *repeated;
     const struct shown_replacement *replacement;

@@ -18,7 +18,7 @@ enum {
     CHECK_SHOWN_NUMBERS_MAX = 16
 };
 
-/* Those whose rules this mode checks. */
+/* The checkers whose rules this mode checks. */
 #define CHECK_SHOWN_CHECKERS                                                                                 \
     (CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(PERSISTED) | CHECK_BIT(APPEND_ONLY) |                 \
      CHECK_BIT(LOG_MATCHING) | CHECK_BIT(COMMIT))
@@ -37,7 +37,7 @@ struct check_rules *check_shown_at(struct check *check, uint64_t now, uint64_t e
 
 struct check_shown_start {
     uint64_t cluster_id;    /* A restore or a forced restart begins another. */
-    uint64_t voters;        /* Of that cluster, with bit n - 1 for member n, */
+    uint64_t voters;        /* The voters of that cluster, with bit n - 1 for member n, */
     uint64_t unsure_voters; /* and the members that may or may not vote in it. */
     uint64_t clock_ns;
     bool has_lost_state;    /* A wipe or damage explains whatever it has forgotten. */
@@ -59,7 +59,7 @@ void check_shown_membership_changed(struct check_rules *rules, uint64_t cluster_
 
 enum check_shown_kind {
     CHECK_SHOWN_OTHER,   /* A routine message that is none of Raft's, such as a forwarded request. */
-    CHECK_SHOWN_UNKNOWN, /* It may have any effect that its sender can cause. */
+    CHECK_SHOWN_UNKNOWN, /* The message may have any effect that its sender can cause. */
     CHECK_SHOWN_SNAPSHOT,
     CHECK_SHOWN_PRE_VOTE,
     CHECK_SHOWN_VOTE,
@@ -88,7 +88,7 @@ struct check_sighting {
     uint32_t to;
     struct check_stamp sent;
     raft_term term;              /* 0 if a reply has none. */
-    struct rules_place previous; /* Of an append. */
+    struct rules_place previous; /* The place before the entries of an append. */
     /* The end of an append, of a candidate's log or of a snapshot. In a reply, what it acknowledges at least. */
     struct rules_place last;
     raft_index commit;
@@ -100,7 +100,7 @@ struct check_shown_message {
     /* A reply may fit several requests of one term. The first is the one that proves least; it is unset without any. */
     struct check_sighting request;
     bool is_exact;                 /* They have the same content. */
-    uint32_t first_arrival_moment; /* Of those requests, as are the next two. */
+    uint32_t first_arrival_moment; /* This field and the next two describe those requests. */
     uint32_t last_sent_moment;
     raft_index highest_index;
     raft_index stated_index; /* What the reply itself says that it has; or 0. */
@@ -128,7 +128,7 @@ void check_shown_sent(struct check_rules *rules, struct check_shown_message *mes
 void check_shown_arrived(struct check_rules *rules, const struct check_shown_message *message,
                          struct check_stamp arrival);
 
-/* Those of an unknown message, outermost first. */
+/* The numbers of an unknown message, outermost first. */
 struct check_shown_numbers {
     int64_t items[CHECK_SHOWN_NUMBERS_MAX];
     uint32_t count;
@@ -150,7 +150,8 @@ struct check_shown_status {
     uint32_t leader;
     int64_t last_index;
     int64_t commit;
-    struct check_sighting latest; /* Its last message of Raft in this incarnation; unset without one. */
+    struct check_sighting
+        latest; /* The member's last message of Raft in this incarnation; unset without one. */
 };
 
 struct check_shown_status check_shown_status_of(const struct check_rules *rules, uint32_t member);
@@ -181,7 +182,7 @@ struct check_shown_call {
     char key[CHECK_QUOTE_BYTES];
     struct check_stamp began;    /* Before the request was sent. */
     struct check_stamp answered; /* At or after the reply was sent. */
-    bool may_be_stale;           /* It is a read that any member may answer from its own copy. */
+    bool may_be_stale;           /* The call is a read that any member may answer from its own copy. */
 };
 
 /* Fills in `first_moment` and `log_before`. */
@@ -206,10 +207,11 @@ struct check_breach {
     uint64_t alternatives; /* A bit for each other rule whose breach would give the same messages. */
     uint32_t member;
     struct check_stamp at;
-    raft_term term;     /* The latest that it concerns. */
-    uint64_t call;      /* The id of the client's attempt that it concerns, */
-    uint64_t write;     /* and of the write; else 0. */
-    raft_index index;   /* Of that write's entry, or the commit index of the leader that has read; else 0. */
+    raft_term term; /* The latest that it concerns. */
+    uint64_t call;  /* The id of the client's attempt that it concerns, */
+    uint64_t write; /* and of the write; else 0. */
+    raft_index
+        index; /* The index of that write's entry, or the commit index of the leader that has read; else 0. */
     bool is_certain;    /* Otherwise a correct server might look the same, so it only explains a failure. */
     bool concerns_disk; /* A restart has lost entries. */
     char cause[CHECK_CAUSE_BYTES];
@@ -234,7 +236,7 @@ struct check_shown_failure {
     uint64_t calm_ns;
     uint64_t election_ns;
     uint64_t unhindered;                  /* The members that run, and that no fault slows down. */
-    uint64_t peers[RAFT_MEMBERS_MAX + 1]; /* Those that each member can reach, and that can reach it. */
+    uint64_t peers[RAFT_MEMBERS_MAX + 1]; /* The peers that each member can reach, and that can reach it. */
     uint64_t reconnecting;                /* The members that may be waiting for a connection. */
     uint64_t clocks_ns[RAFT_MEMBERS_MAX + 1];
 };

@@ -50,15 +50,15 @@ struct shown_exchange {
 
 /* One member in one term. */
 struct shown_peer {
-    struct check_sighting campaign; /* Its first request for votes. */
-    struct check_sighting ballot;   /* Its first grant. */
+    struct check_sighting campaign; /* The peer's first request for votes. */
+    struct check_sighting ballot;   /* The peer's first grant. */
     uint32_t ballot_epoch;
     uint64_t asked_by;                           /* The candidates whose requests have reached it. */
     struct check_sighting grant;                 /* The last that has arrived. */
-    struct check_sighting refusal;               /* Its last refusal of a vote that has arrived. */
-    uint32_t grant_count;                        /* Of its grants that have arrived. */
+    struct check_sighting refusal;               /* The peer's last refusal of a vote that has arrived. */
+    uint32_t grant_count;                        /* The peer's grants that have arrived. */
     uint64_t granted_to;                         /* The candidates that they have reached. */
-    struct shown_range offers[SHOWN_RANGES_MAX]; /* Of this term's entries, from any leader. */
+    struct shown_range offers[SHOWN_RANGES_MAX]; /* The offers of this term's entries, from any leader. */
     uint32_t offer_count;
     raft_index reach;              /* The highest end of this leader's appends that have arrived. */
     struct shown_exchange matched; /* What has last raised `match`. */
@@ -68,12 +68,12 @@ struct shown_peer {
 };
 
 struct shown_term {
-    struct check_sighting first; /* Of its leader's appends. */
+    struct check_sighting first; /* The first of the leader's appends. */
     struct check_sighting latest;
     struct check_sighting first_entry; /* The message that has first shown where its entries begin. */
-    uint32_t epoch;                    /* Of its leader. */
+    uint32_t epoch;                    /* The leader's epoch. */
     raft_index commit;                 /* The highest that its leader has announced. */
-    bool is_contested;                 /* It has had two leaders, so its counts mean nothing. */
+    bool is_contested;                 /* The term has had two leaders, so its counts mean nothing. */
     uint32_t reply_moment;             /* When a reply to an append has last arrived. */
     struct shown_exchange
         old_reply; /* The last acknowledgement of an older term that has arrived in this one. */
@@ -82,20 +82,20 @@ struct shown_term {
     struct check_sighting
         completing; /* The acknowledgement that first gave a majority to an entry beyond `commit`, */
     struct check_stamp completed;    /* and when it arrived. */
-    uint32_t objection_count;        /* Of such refusals that have come promptly. */
+    uint32_t objection_count;        /* The refusals that have come promptly. */
     struct check_sighting challenge; /* Likewise, the first request for votes in a higher term. */
     struct check_stamp challenged;
-    bool was_silent; /* That candidate had answered the leader's last messages. */
+    bool was_silent; /* The candidate had answered the leader's last messages. */
 };
 
 struct shown_cluster {
     bool has_leader;          /* Ever. */
     const char *logs_doubt;   /* Why logs are no longer compared, or NULL. */
     raft_term forgotten_term; /* A member has lost its votes up to this term, so each may be won again. */
-    raft_index highest_index; /* Of all entries. */
+    raft_index highest_index; /* The highest of all entries. */
     uint32_t
         unknown_moment; /* When a leader has last sent an unknown message, which may have carried entries. */
-    uint64_t unsure_voters;                          /* Those of them that a request for a vote can settle, */
+    uint64_t unsure_voters;                          /* The voters that a request for a vote can settle, */
     raft_index change_indexes[RAFT_MEMBERS_MAX + 1]; /* if the candidate's log is longer than this. */
     struct rules_term *newest;                       /* The highest term with a leader. */
 };
@@ -105,7 +105,7 @@ struct shown_replacement {
     struct rules_place log;
     raft_index first_index;
     struct shown_exchange exchange;
-    struct check_sighting misleading; /* Its `misleading` at that time. */
+    struct check_sighting misleading; /* The member's `misleading` at that time. */
     bool was_rejected;
     bool follows_restart;           /* The member had restarted with the old log. */
     uint32_t confirmed_incarnation; /* The last in which it has shown that the old entries are gone; or 0. */
@@ -155,7 +155,7 @@ struct shown_member {
     /* The remaining fields describe this incarnation. */
     struct check_shown_status status;
     uint32_t unelected_moment;            /* Since which it cannot have led; 0 if it may lead. */
-    struct check_sighting old_term_reply; /* Its last reply with a lower term than it had shown. */
+    struct check_sighting old_term_reply; /* The member's last reply with a lower term than it had shown. */
     uint64_t queried; /* The members that an unknown message of it has reached since it last began to lead, */
     uint64_t may_have_voted; /* and those of them that have sent it one, or an uncertain vote, since. */
     uint32_t asking_moment;  /* When it has last sent anything but a reply of Raft or a request for a vote. */
@@ -167,7 +167,7 @@ struct shown_member {
     struct rules_place claimed;      /* In its last request for votes, */
     uint32_t claim_moment;           /* and when. */
     struct check_stamp timer;        /* The last reason to restart its election timer. */
-    uint32_t refusal_count;          /* Of votes, since then. */
+    uint32_t refusal_count;          /* The votes refused since then. */
     struct shown_exchange refusal;
     struct shown_exchange withheld; /* The last vote that it has refused without a visible reason, */
     uint32_t withheld_count;        /* and the number of terms in a row with one. */
@@ -191,15 +191,15 @@ struct shown_run {
 
     struct check_breach **breaches; /* In order of time. */
     uint32_t breach_count, breach_capacity;
-    struct check_breach discarded;   /* Takes the words of a breach that is excused. */
-    uint64_t confirmed_read_count;   /* Of leaders that a majority had confirmed since the request, */
+    struct check_breach discarded; /* Takes the words of a breach that is excused. */
+    uint64_t confirmed_read_count; /* The reads of leaders that a majority had confirmed since the request, */
     uint64_t unconfirmed_read_count; /* and of the newest leader without that. */
     uint32_t rule_counts[CHECK_RULE_COUNT];
     const char *excuse; /* The first that has relaxed a rule, or NULL. */
     bool has_stopped;
-    uint64_t committed_reply_count;  /* Of writes that were committed when their clients had the replies, */
+    uint64_t committed_reply_count;  /* The writes that were committed when their clients had the replies, */
     uint64_t early_reply_count;      /* and of the others. */
-    uint64_t prompted_reply_count;   /* Of a leader's writes during which a follower's reply arrived, */
+    uint64_t prompted_reply_count;   /* A leader's writes during which a follower's reply arrived, */
     uint64_t unprompted_reply_count; /* and of its others. */
     bool has_repeated_election;      /* A candidate has gone on to the next term. */
 };
