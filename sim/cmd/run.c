@@ -587,7 +587,7 @@ int cmd_run_finish(struct run *run, struct cmd_line *arguments, bool is_read)
         }
         if (open_target(run)) {
             if (run->printer.volume != CAMPAIGN_QUIET) {
-                cmd_print_trial(run->plan.options.target, stderr);
+                cmd_print_first_boot(run->plan.options.target, stderr);
             }
             if (command->derive && !run->resumes) {
                 command->derive(run);

@@ -209,9 +209,9 @@ static void print_summary(const struct suite *suite)
     }
 }
 
-void cmd_print_trial(const struct sim_target *target, FILE *out)
+void cmd_print_first_boot(const struct sim_target *target, FILE *out)
 {
-    const char *report = driver_trial_report(target);
+    const char *report = driver_first_boot_report(target);
     if (report && report[0] != '\0') {
         fputs("learned in the first boot:\n", out);
         sim_console_print_page(out, report);
@@ -295,7 +295,7 @@ int cmd_server_checks_run(struct cmd_plan *plan)
     char names[CAMPAIGN_CHECKERS_TEXT_MAX];
     printf("%s; checkers: %s\n", plan->target.name,
            campaign_checkers_names(sim_target_checkers(&plan->target).running, names));
-    cmd_print_trial(&plan->target, stdout);
+    cmd_print_first_boot(&plan->target, stdout);
 
     struct suite suite = {.plan = &plan->options};
     int status = run_file(&suite, cmd_find_scenarios("servers/checks.lua"), plan->seed_ns);

@@ -15,7 +15,7 @@ bool cmd_plan_add_suspect_boot(struct cmd_plan *plan, const char *command);
 /* Runs a seed twice more, then prints where the runs diverge and what may cause it. Removes the
  * target's observer. */
 void cmd_server_explain_divergence(const struct script_file *file, uint32_t number, uint64_t seed);
-/* Prints what a driver's trial boot has learned, if anything. */
-void cmd_print_trial(const struct sim_target *target, FILE *out);
+/* Prints what a driver's first boot has learned, if anything. */
+void cmd_print_first_boot(const struct sim_target *target, FILE *out);
 
 #endif

@@ -30,5 +30,5 @@ target_sources(faultline_server PRIVATE
     sandbox.c
     secrets.c
     terms.c
-    trial.c
+    first_boot.c
 )

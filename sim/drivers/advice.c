@@ -115,7 +115,7 @@ void driver_advise(const struct driver_run *run)
         return;
     }
 
-    const struct driver_trial *trial = &run->file->trial;
+    const struct driver_first_boot *first_boot = &run->file->first_boot;
     const char *path = run->file->sources.items[0].path;
     const char *action = finding->witness_count > 0 ? finding->witness[0].action : NULL;
     bool is_wrong_read = finding->checker == CHECK_HISTORY && action && strcmp(action, "get") == 0;
@@ -127,16 +127,16 @@ void driver_advise(const struct driver_run *run)
         sim_world_halt(run->world, SIM_HALT_UNJUDGED,
                        "%s: the failure depends on a reply that differs from a success only in numbers: %s",
                        path, doubt);
-    } else if (trial->has_stranger && finding->checker != CHECK_ASSERTION) {
+    } else if (first_boot->has_stranger && finding->checker != CHECK_ASSERTION) {
         check_suggest_cause(
             check, path,
             "in the first boot, a member never showed another's write; check the list of peers in `start`");
-    } else if (trial->loses_state && has_restarted(run->world)) {
+    } else if (first_boot->loses_state && has_restarted(run->world)) {
         check_suggest_cause(
             check, path,
             "a member restarted, and in the first boot a restart lost the server's state. If it is "
             "meant to be in memory, add: tolerates = { crash = false }");
-    } else if (trial->has_stale_reads && is_wrong_read && !run->has_other_cause) {
+    } else if (first_boot->has_stale_reads && is_wrong_read && !run->has_other_cause) {
         check_suggest_cause(
             check, path,
             "a stale read, as in the first boot, unless the write was lost. If stale reads are intended, "

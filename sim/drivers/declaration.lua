@@ -48,7 +48,7 @@ local MEMBERS_MAX = 16
 
 local place_of, at = check.place_of, check.at
 
--- What runs need to know beyond the file. The trial boot adds to it.
+-- What runs need to know beyond the file. The first boot adds to it.
 shared.learned = {
   paths = {}, stored = {}, found = {}, absent = {}, own_found = {}, own_absent = {}, deleted = {}, missing = {},
   refused = {},
@@ -331,9 +331,9 @@ local function recognise(arguments, variables, read_file)
   return found
 end
 
----A driver of functions has a trial boot only to find its leader, or how its members stop.
+---A driver of functions has a first boot only to find its leader, or how its members stop.
 ---@param members integer
-local function plan_trial(members)
+local function plan_first_boot(members)
   local has_templates = shared.template_client ~= nil
   if native.has_services() and (has_templates or shared.is_maelstrom) then
     error(at("put") .. ": a deployment learns no replies, so its driver needs `put` and `get` as functions", 0)
@@ -348,7 +348,7 @@ local function plan_trial(members)
   local is_scalable = shared.is_maelstrom
     or shared.is_template.start and require("drivers.template_start").depends_on_size()
   if shared.is_raft then native.declare_raft(is_plain and not native.has_services()) end
-  native.plan_trial(native.json_encode(shared.learned), {
+  native.plan_first_boot(native.json_encode(shared.learned), {
     is_wanted = is_wanted, is_short_form = shared.is_short, has_templates = has_templates,
     has_join = driver.join ~= nil,
     has_open_size = is_wanted and is_plain and is_scalable and not (driver.cluster or {}).members,
@@ -385,5 +385,5 @@ for _, name in ipairs(from_user) do add_program(name) end
 local unusable = native.place_programs()
 if unusable then error(at("programs") .. ": " .. unusable, 0) end
 local output = driver.version and native.probe(check.command(at("version"), driver.version)) or ""
-plan_trial(members)
+plan_first_boot(members)
 native.finish(output:match("%d+%.[%d.]*%d") or "", members, election, is_ordered)

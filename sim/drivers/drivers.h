@@ -8,11 +8,11 @@
 /* For server_open: etcd, the shipped drivers and users' own. */
 extern const struct server_products driver_products;
 
-/* Sets the function that each trial boot calls at every simulated second, and at its end. */
+/* Sets the function that each first boot calls at every simulated second, and at its end. */
 void driver_watch_boots(void (*progress)(uint64_t simulated_s, bool has_ended));
 
-/* What a driver's trial boot has learned, as lines for people; NULL if it had none. */
-const char *driver_trial_report(const struct sim_target *target);
+/* What a driver's first boot has learned, as lines for people; NULL if it had none. */
+const char *driver_first_boot_report(const struct sim_target *target);
 /* Whether the server may have misbehaved in that boot, in a way that this target's runs do not repeat. */
 bool driver_has_suspect_boot(const struct sim_target *target);
 

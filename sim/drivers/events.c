@@ -193,8 +193,9 @@ static void end_member(struct server_node *node)
 /* In a first boot, m1 has served before such a member starts, whether or not a poll has found m1 ready yet. */
 static bool is_in_first_join(const struct server_node *node)
 {
-    const struct driver_trial *trial = &run_of(node)->file->trial;
-    return trial->is_running && trial->has_join && node->machine->number > 1 && node->served_hash == 0;
+    const struct driver_first_boot *first_boot = &run_of(node)->file->first_boot;
+    return first_boot->is_running && first_boot->has_join && node->machine->number > 1 &&
+           node->served_hash == 0;
 }
 
 /* A shell or a runtime turns a fatal signal into a status above 128. */
@@ -262,7 +263,7 @@ static void complete_tool(struct server_node *node, struct server_command *comma
 static void conclude(struct sim_world *world)
 {
     const struct driver_run *run = ((const struct server_run *)world->target_state)->driver_state;
-    if (run && run->trial_client) {
+    if (run && run->first_boot_client) {
         driver_conclude_first_boot(run);
     }
     if (run) {

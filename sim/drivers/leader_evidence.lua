@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Finds the leader of a server whose driver has neither `leader` nor `status`. The trial boot has chosen the evidence:
+-- Finds the leader of a server whose driver has neither `leader` nor `status`. The first boot has chosen the evidence:
 --
 --     replies  Followers refuse a request, so the member that performs one for a client leads.
 --     log      The member that last printed certain words leads.

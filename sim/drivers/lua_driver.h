@@ -7,8 +7,8 @@
 #include "sim/server/state.h"
 #include "sim/target/hooks.h"
 
-/* What the trial boot is for, and what it has learned. Each list has one item at most. */
-struct driver_trial {
+/* What the first boot is for, and what it has learned. Each list has one item at most. */
+struct driver_first_boot {
     bool is_wanted;
     bool is_short_form;
     bool has_templates; /* For requests, which are useless without the shapes of their replies. */
@@ -67,7 +67,7 @@ struct driver_file {
     struct server_arguments claims;
     struct server_arguments places; /* "FILE:LINE", by enum driver_place. */
     struct sim_hooks hooks;
-    struct driver_trial trial;
+    struct driver_first_boot first_boot;
     struct driver_raft raft;
 };
 
@@ -168,8 +168,8 @@ struct driver_run {
     uint32_t cluster_count, cluster_capacity;
     struct driver_hook_call *calls;
     struct driver_search search;
-    struct driver_scope *trial_client;    /* While this run repeats the trial boot. */
-    bool asks_once[SIM_MACHINES_MAX + 1]; /* By client. */
+    struct driver_scope *first_boot_client; /* While this run repeats the first boot. */
+    bool asks_once[SIM_MACHINES_MAX + 1];   /* By client. */
     bool has_terms;
     bool has_commits;
     char unrecognised
@@ -277,28 +277,28 @@ int driver_describe_search(lua_State *lua);
 /* native.reaches_majority(member) */
 int driver_reaches_majority(lua_State *lua);
 
-/* trial.c */
-/* native.plan_trial(what is known, as JSON; { is_wanted, is_short_form, has_templates, has_open_size }) */
-int driver_plan_trial(lua_State *lua);
+/* first_boot.c */
+/* native.plan_first_boot(what is known, as JSON; { is_wanted, is_short_form, has_templates, has_open_size }) */
+int driver_plan_first_boot(lua_State *lua);
 bool driver_learn(struct server *server, char *error);
 /* Boots a cluster, on which the event `question` of runtime.lua starts a task. Returns its answer. */
 uint32_t driver_ask_further_boot(struct server *server, const char *question, uint32_t member_count);
 uint32_t driver_largest_value(const struct sim_target *target);
 bool driver_boots_with(const struct sim_target *target, uint32_t member_count);
-/* native.save_trial(what is known, as JSON; the report; the further fields of struct driver_trial) */
-int driver_save_trial(lua_State *lua);
-/* native.end_trial(why the driver cannot be used, or nil) */
-int driver_end_trial(lua_State *lua);
+/* native.save_first_boot(what is known, as JSON; the report; the further fields of struct driver_first_boot) */
+int driver_save_first_boot(lua_State *lua);
+/* native.end_first_boot(why the driver cannot be used, or nil) */
+int driver_end_first_boot(lua_State *lua);
 /* native.mark_healthy(): so far the cluster has done as it should. */
 int driver_mark_healthy(lua_State *lua);
-/* native.note_operand(a key or value that the trial sends) */
+/* native.note_operand(a key or value that the first boot sends) */
 int driver_note_operand(lua_State *lua);
 /* native.report_flaw(rule, detail, member, checker, rows): a finding, if a run repeats the boot. */
 int driver_report_flaw(lua_State *lua);
 /* For a run that has repeated the boot. */
 void driver_conclude_first_boot(const struct driver_run *run);
-/* native.answer_trial(what a further boot has found so far, as a number) */
-int driver_answer_trial(lua_State *lua);
+/* native.answer_first_boot(what a further boot has found so far, as a number) */
+int driver_answer_first_boot(lua_State *lua);
 /* native.isolate(member, or 0 to heal) */
 int driver_isolate(lua_State *lua);
 int driver_stop_all(lua_State *lua);

@@ -292,9 +292,9 @@ static void free_file(struct server *server)
     server_arguments_release(&file->claims);
     server_arguments_release(&file->places);
     server_arguments_release(&file->roles);
-    server_arguments_release(&file->trial.learned);
-    server_arguments_release(&file->trial.result);
-    server_arguments_release(&file->trial.report);
+    server_arguments_release(&file->first_boot.learned);
+    server_arguments_release(&file->first_boot.result);
+    server_arguments_release(&file->first_boot.report);
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         server_arguments_release(&file->exit_messages[kind]);
     }
@@ -324,7 +324,7 @@ bool driver_open_file(struct server *server, char error[SERVER_ERROR_MAX])
                                        {"add_code", driver_add_code},
                                        {"is_file", driver_is_file},
                                        {"host_path", host_path},
-                                       {"plan_trial", driver_plan_trial},
+                                       {"plan_first_boot", driver_plan_first_boot},
                                        {"use_messages", driver_use_messages},
                                        {"declare_raft", driver_declare_raft},
                                        {"has_services", has_services},

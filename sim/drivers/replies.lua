@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Compares a reply with the shapes that the driver declares and that the trial boot has learned, and reports the forms
+-- Compares a reply with the shapes that the driver declares and that the first boot has learned, and reports the forms
 -- that neither has.
 local require = ...
 local native = require "native"
@@ -52,7 +52,7 @@ local function find_declared(kind, reply)
   return find_closest(list, { status = reply.status, is_json = reply.is_json, text = text, reread = reply.reread })
 end
 
----Returns nil unless the reply may be of that kind. The trial boot takes only what it has learned.
+---Returns nil unless the reply may be of that kind. The first boot takes only what it has learned.
 ---@type fun(kind: string, reply: driver.reply): driver.match?
 function replies.match(kind, reply)
   assert(learned[kind], "each kind of reply has a list of shapes")
@@ -61,7 +61,7 @@ function replies.match(kind, reply)
   local refusal = match and match.has_defaults and find_closest(learned.refused, reply)
   if refusal and not refusal.has_defaults then return nil end
   if not match or match.distance == shapes.SAME then return match end
-  if shared.is_trial or match.distance == shapes.OPPOSITE or shapes.differs_like(match, learned.refused) then
+  if shared.is_first_boot or match.distance == shapes.OPPOSITE or shapes.differs_like(match, learned.refused) then
     return nil
   end
   return match
@@ -84,8 +84,8 @@ function replies.is_refusal(reply)
   if reply.is_redirect or shapes.http_status(reply) >= 500 or find_declared("refused", reply) then return true end
   if find_closest(learned.refused, reply) then return true end
 
-  -- The trial boot may yet learn that a shorter form means an absent key.
-  if shared.is_trial then return false end
+  -- The first boot may yet learn that a shorter form means an absent key.
+  if shared.is_first_boot then return false end
   for _, shape in ipairs(learned.refused) do
     if find_closest(shape.shorter or {}, reply) then return true end
   end
@@ -127,7 +127,7 @@ function replies.note_unlearned(name, kind, reply, key, values)
       :format(effect, field, field, as_lua(form))
   end
 
-  if not is_noted[text] and note_count < NOTES_MAX and not shared.is_trial then
+  if not is_noted[text] and note_count < NOTES_MAX and not shared.is_first_boot then
     is_noted[text], note_count = true, note_count + 1
     native.note_unlearned(text)
   end

@@ -115,7 +115,7 @@ end
 ---@type fun(name: string, reply: driver.reply, key: string): boolean
 function meaning.is_whole(name, reply, key)
   if not learned.reply_end then return false end
-  if reply.is_json or shared.is_trial then return true end
+  if reply.is_json or shared.is_first_boot then return true end
 
   for _, kind in ipairs(meaning.KINDS[name]) do
     local match = replies.match(kind, reply)

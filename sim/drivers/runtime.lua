@@ -29,7 +29,7 @@ shared.members = members
 local scopes, running = {}, {}
 shared.running, shared.POLL = running, POLL
 local has_role_function = driver.leader or driver.status
-local evidence = has_evidence and not (shared.is_trial or has_role_function) and require("drivers.leader_evidence")
+local evidence = has_evidence and not (shared.is_first_boot or has_role_function) and require("drivers.leader_evidence")
 ---@type table<integer, { value: any, ttl: integer }>
 local leases = {}
 ---@type string[] those that clients have tried to write, in that order
@@ -127,7 +127,7 @@ function shared.ask(task, id, timeout, name, key, value)
   for field in ("sent received reply reply_end is_unsupported is_malformed is_grpc has_tls"):gmatch("%S+") do
     answer[field] = task[field]
   end
-  if shared.is_trial then require("drivers.trial_requests").see_answer(answer) end
+  if shared.is_first_boot then require("drivers.first_boot_requests").see_answer(answer) end
   return answer
 end
 
@@ -144,7 +144,7 @@ end
 local function start(task, m)
   -- The first member must have founded the cluster.
   while driver.join and require("drivers.template_start").is_joining(m) do
-    local is_stored, write, read = require("drivers.trial").try_member(1, POLL)
+    local is_stored, write, read = require("drivers.first_boot").try_member(1, POLL)
     task.scope.join_attempt = not is_stored and { write = write, read = read } or nil
     if is_stored then break end
     tasks.sleep(POLL)
@@ -345,7 +345,7 @@ local function run_member(task)
   until not scope.problem
   scope.is_ready = true
   describe_membership(m)
-  if learned.has_redirects == false and not shared.is_trial then
+  if learned.has_redirects == false and not shared.is_first_boot then
     native.note(("redirects lead nowhere: a follower answered a write with %s. Faultline's clients go to the leader "
       .. "instead, but yours would fail"):format(learned.dead_redirect))
   end
@@ -713,7 +713,7 @@ end
 -- A line feeds the checkers and m.commit. Who leads stays a matter of the polls, which also show that a member serves.
 function events.line(scope, _, line)
   local name = "log_status"
-  if shared.is_trial then require("drivers.trial").see_line(scope, line) end
+  if shared.is_first_boot then require("drivers.first_boot").see_line(scope, line) end
   if evidence then evidence.see_line(scope, line) end
   local result = driver.log_status and driver.log_status(members[scope.member], line)
   if not result then return end
@@ -733,12 +733,12 @@ function events.message(scope, is_for_client, line)
 end
 
 for event, name in pairs {
-  trial = "run", trial_of_size = "try_size", trial_of_values = "try_values", trial_of_raft = "try_elections",
+  first_boot = "run", boot_for_size = "try_size", boot_for_values = "try_values", boot_for_raft = "try_elections",
 } do
   events[event] = function(scope)
     update_members()
     scope.is_session = true
-    tasks.spawn(scope, require("drivers.trial")[name])
+    tasks.spawn(scope, require("drivers.first_boot")[name])
   end
 end
 
@@ -804,7 +804,7 @@ end
 
 events["end"] = function(scope)
   scopes[scope.id], scope.has_ended = nil, true
-  if shared.trial then shared.trial.see_end(scope) end
+  if shared.first_boot then shared.first_boot.see_end(scope) end
   if setting_up == scope then setting_up = nil end
   if running[scope.member] == scope then running[scope.member] = nil end
   if evidence then evidence.see_end(scope) end

@@ -105,17 +105,17 @@ static void push_module(lua_State *lua, int require, const char *name)
     lua_call(lua, 1, 1);
 }
 
-static void share_trial(lua_State *lua, int shared, const struct driver_trial *trial)
+static void share_first_boot(lua_State *lua, int shared, const struct driver_first_boot *first_boot)
 {
-    lua_pushboolean(lua, trial->is_running || trial->is_repeated);
-    lua_setfield(lua, shared, "is_trial");
-    if (trial->first_victim != 0) {
-        lua_pushinteger(lua, trial->first_victim);
+    lua_pushboolean(lua, first_boot->is_running || first_boot->is_repeated);
+    lua_setfield(lua, shared, "is_first_boot");
+    if (first_boot->first_victim != 0) {
+        lua_pushinteger(lua, first_boot->first_victim);
         lua_setfield(lua, shared, "first_victim");
     }
-    if (trial->learned.count > 0) {
+    if (first_boot->learned.count > 0) {
         lua_pushcfunction(lua, script_json_decode);
-        (void)lua_pushstring(lua, trial->learned.items[0]);
+        (void)lua_pushstring(lua, first_boot->learned.items[0]);
         lua_call(lua, 1, 1);
         lua_setfield(lua, shared, "learned");
     }
@@ -180,7 +180,7 @@ static int load(lua_State *lua)
     lua_setfield(lua, shared, "path");
     driver_push_bytes(lua, base_buffer_view(&source->text));
     lua_setfield(lua, shared, "text");
-    share_trial(lua, shared, &loading->file->trial);
+    share_first_boot(lua, shared, &loading->file->first_boot);
 
     luaL_newlib(lua, common);
     lua_pushlightuserdata(lua, loading->file);

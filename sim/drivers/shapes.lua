@@ -2,7 +2,7 @@
 -- The shapes of a server's replies: what stays the same when keys, values and counters change. Nothing here does I/O,
 -- or knows what a word means.
 --
--- The trial boot's keys and values are words that no server uses, so they become slots. So do numbers, and a shape
+-- The first boot's keys and values are words that no server uses, so they become slots. So do numbers, and a shape
 -- remembers which of them never changed: such a number may be all that tells a success from an error.
 local require = ...
 local native = require "native"

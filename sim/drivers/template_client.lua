@@ -100,7 +100,7 @@ local function perform(name, m, key, value) return shared.driver[name](shared.co
 ---@type fun(name: string, reply: driver.reply, key: string): string
 local function describe_failure(name, reply, key)
   local task, label = tasks.current(name), "refusal"
-  if shared.is_trial then
+  if shared.is_first_boot then
     label = "reply"
   elseif not (reply.is_retrieved or replies.is_refusal(reply)) then
     label = "unlearned reply"

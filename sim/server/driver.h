@@ -122,7 +122,7 @@ struct server_driver {
     /* A server_recogniser of members/members.h, if it can run during a run and without a context. */
     bool (*recognise)(void *context, struct server_node *node, const struct linux_execution *execution,
                       struct server_settings *out);
-    /* Completes the target by a trial boot, as the last step of opening it. `error` has SERVER_ERROR_MAX bytes. */
+    /* Completes the target by a first boot, as the last step of opening it. `error` has SERVER_ERROR_MAX bytes. */
     bool (*learn)(struct server *server, char *error);
     bool has_secrets; /* Its members may get values from the environment, so their output is filtered. */
     /* For a server that exchanges messages on its standard streams. The first takes a line of its standard output, which

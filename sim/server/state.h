@@ -33,11 +33,11 @@ struct server {
     struct server_programs *programs; /* Of applications. */
     struct server_project *project;   /* NULL without a Compose file. */
     struct server_members *members;   /* NULL unless services of that file are the members. */
-    struct server_survey *survey;     /* NULL except in the trial boot that finds them. */
+    struct server_survey *survey;     /* NULL except in the first boot that finds them. */
     void *driver_state;
     struct server_options options;
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
-    struct server_arguments learned_calls; /* Further ones, despite which members served in the trial boot. */
+    struct server_arguments learned_calls; /* Further ones, despite which members served in the first boot. */
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;
     struct server_functions *functions;   /* NULL until needed. */

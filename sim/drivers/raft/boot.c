@@ -69,13 +69,13 @@ static void add_to_report(struct driver_file *file)
         (void)snprintf(text, sizeof text, "not recognised: %s", file->raft.refusal);
     }
 
-    struct server_arguments before = file->trial.report;
+    struct server_arguments before = file->first_boot.report;
     const char *rows = "";
     if (before.count > 0) {
         rows = before.items[0];
     }
-    file->trial.report = (struct server_arguments){0};
-    server_arguments_add(&file->trial.report, "%s  %-9s %s\n", rows, "raft", text);
+    file->first_boot.report = (struct server_arguments){0};
+    server_arguments_add(&file->first_boot.report, "%s  %-9s %s\n", rows, "raft", text);
     server_arguments_release(&before);
 }
 
@@ -91,16 +91,16 @@ bool driver_raft_learn(struct server *server, char *error)
     }
 
     bool is_good = driver_learn(server, error);
-    raft->needs_evidence |= raft->can_boot && !file->trial.is_wanted;
+    raft->needs_evidence |= raft->can_boot && !file->first_boot.is_wanted;
 
     /* Another seed may give another first leader, whose id is then not its term. */
     for (uint64_t seed = 2;
          seed < 2 + FURTHER_BOOTS_MAX && is_good && raft->is_learning && raft->needs_evidence; seed++) {
         raft->needs_evidence = false;
-        file->trial.seed = seed;
-        (void)driver_ask_further_boot(server, "trial_of_raft", server->target.default_members);
+        file->first_boot.seed = seed;
+        (void)driver_ask_further_boot(server, "boot_for_raft", server->target.default_members);
     }
-    file->trial.seed = 1;
+    file->first_boot.seed = 1;
     raft->is_learning = false;
 
     if (raft->dialect || raft->is_declared) {

@@ -244,7 +244,7 @@ static uint64_t find_unsure_voters(const struct driver_run *run, uint32_t member
     if (run->file->raft.dialect->has_unasked_member) {
         return voters;
     }
-    if (run->file->trial.has_join) {
+    if (run->file->first_boot.has_join) {
         return voters & ~driver_bit(1);
     }
     return 0;
@@ -254,7 +254,7 @@ void driver_raft_see_start(struct driver_run *run, const struct server_node *nod
 {
     struct sim_world *world = run->world;
     const struct sim_machine *machine = node->machine;
-    bool is_unchecked_boot = run->file->trial.is_running && !run->file->trial.is_repeated;
+    bool is_unchecked_boot = run->file->first_boot.is_running && !run->file->first_boot.is_repeated;
     if (!run->file->raft.dialect || is_unchecked_boot || sim_world_can(world, SIM_CAN_NATIVE)) {
         return;
     }

@@ -1,4 +1,4 @@
-/* Finds the members by a trial boot, in which every service is an application and nothing is checked.
+/* Finds the members by a first boot, in which every service is an application and nothing is checked.
  *
  * No scenario exists yet, since its cluster depends on the result. This file therefore does the little of Compose that
  * a first start needs: dependencies, the health checks that they await, and restarts. The boot ends as soon as every

@@ -100,7 +100,7 @@ law.each("a confirmation needs each of its three requests", { { 2, 3, 4 }, { "re
 
 law.each("the first boot takes only learned replies, and reports none", { PROTOCOLS }, function(protocol)
   local store, host = new_store(protocol)
-  store.twists, host.is_trial = { twist "other_id" }, true
+  store.twists, host.is_first_boot = { twist "other_id" }, true
   is({ "failed", {} }, { host.ask("put", "k", "v"), host.unlearned })
   is("=v", host.ask("get", "k"))
 end)

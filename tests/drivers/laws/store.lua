@@ -64,7 +64,7 @@ end
 -- One sample in three of a write is an error, although the write took effect.
 local function learn(store, host)
   local shapes, samples = host.shapes, {}
-  host.is_trial = true
+  host.is_first_boot = true
   for round, suffix in ipairs { "az", "bxz", "cxxz" } do
     local key, value = shapes.KEY_PREFIX .. suffix, shapes.VALUE_PREFIX .. suffix
     local function sample(kind, name, meaning)
@@ -82,7 +82,7 @@ local function learn(store, host)
   end
 
   for kind, list in pairs(samples) do shapes.add_usual(host.learned[kind], list) end
-  host.learned.own_found, host.learned.own_absent, host.is_trial = host.learned.found, host.learned.absent, false
+  host.learned.own_found, host.learned.own_absent, host.is_first_boot = host.learned.found, host.learned.absent, false
 end
 
 -- Returns the store, and a host that has learned its replies.

@@ -30,7 +30,7 @@ end)
 
 law.each("the first boot waits long until it knows how replies end", { BOTH }, function(is_known)
   local host = on_lines(is_known and "silence" or nil)
-  host.is_trial = true
+  host.is_first_boot = true
   host.script { pieces = { { 0, "what" } } }
   host.ask("get", "k")
   is({ not is_known, "silence" }, { host.time > 1, host.task.reply_end })

@@ -6,7 +6,7 @@ set -eu
 . "$(dirname "$0")/common.sh"
 "$2" -o store "$here/store.c"
 
-test_case "the trial boot learns the status of an orderly stop, but not that of a panic"
+test_case "the first boot learns the status of an orderly stop, but not that of a panic"
 stop='cli:put("k", "v"); cli:get("none"); c[1]:stop(); sleep(1)'
 store status1
 plays 0 'stop  *status 1 after SIGTERM' "$stop"
@@ -18,7 +18,7 @@ test_case "a declared status overrides it, and an error from before the stop is 
 store status1 'exits = { stop = 0 }'
 plays 1 'exited unexpectedly: exit status 1 after: bye' "$stop"
 
-test_case "an unsupported call is optional only if the server served after it in the trial boot"
+test_case "an unsupported call is optional only if the server served after it in the first boot"
 loss='cli:put("msgget", "v"); cli:put("lost", "v"); cli:get("lost")'
 store msgget
 plays 1 'calls  *it served despite the unsupported msgget' "$loss"

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The trial boot, which learns what a driver leaves out. It runs once per command, with the same seed, as a client.
+-- The first boot, which learns what a driver leaves out. It runs once per command, with the same seed, as a client.
 --
 --     1. Find a member that stores a value and returns it.
 --     2. Learn the shapes of that member's replies, and then what the others do with requests.
@@ -10,20 +10,20 @@
 -- A driver of functions that needs no evidence of its leader has only the first step and the stop.
 --
 -- No guarantee depends on the result. A server may break in steps 3 and 4, so what is known is saved after each step.
--- A broken guarantee becomes a finding when a run repeats this boot; trial.c says when one does.
+-- A broken guarantee becomes a finding when a run repeats this boot; first_boot.c says when one does.
 local require = ...
 local native = require "native"
 local network = require "drivers.network"
 local replies = require "drivers.replies"
 local shapes = require "drivers.shapes"
 local tasks = require "drivers.tasks"
-local report = require "drivers.trial_report"
-local requests = require "drivers.trial_requests"
+local report = require "drivers.first_boot_report"
+local requests = require "drivers.first_boot_requests"
 local shared = native.shared
 local driver = shared.driver
 local learned, members = shared.learned, shared.members
 local get, put, await_value = requests.get, requests.put, requests.await_value
-local trial = {}
+local first_boot = {}
 
 local PATIENCE, STOP_PATIENCE, SETTLING = 60, 15, 2
 local ELECTION_TURNS, WRITES_PER_TURN = 5, 3
@@ -41,7 +41,7 @@ local has_lost_member, has_announcement = false, false
 local repetition_count = 0 -- Each repeated step may stand for an election.
 
 ---@type fun(scope: driver.scope, line: string)
-function trial.see_line(scope, line)
+function first_boot.see_line(scope, line)
   if require("drivers.leader_evidence").find_declared(scope, line) then has_announcement = true end
   for _, keyword in ipairs(LEADER_WORDS) do
     if line:lower():find(keyword, 1, true) then
@@ -51,7 +51,7 @@ function trial.see_line(scope, line)
 end
 
 ---@param scope driver.scope
-function trial.see_end(scope) has_lost_member = has_lost_member or not scope.is_session end
+function first_boot.see_end(scope) has_lost_member = has_lost_member or not scope.is_session end
 
 ---@return integer seconds after which a wait for the cluster ends; a driver may declare slow elections
 local function patience() return math.max(PATIENCE, math.ceil(10 * members[1].election)) end
@@ -87,7 +87,7 @@ end
 ---@return boolean is_stored
 ---@return driver.answer write
 ---@return driver.answer? read
-function trial.try_member(id, within)
+function first_boot.try_member(id, within)
   local write = put(id, nil, math.min(1 + 4 * within, requests.TIMEOUT))
   if not requests.may_have_stored(write) then return false, write end
   local is_seen, read = await_value(id, write, within)
@@ -107,7 +107,7 @@ end
 
 ---@return driver.answer? write that was stored
 ---@return string? problem
----@return trial.attempt[]? attempts the last one on each member
+---@return first_boot.attempt[]? attempts the last one on each member
 local function find_writer()
   local began, problem = native.now(), await_ready()
   if problem then return nil, problem end
@@ -116,7 +116,7 @@ local function find_writer()
   while true do
     local attempts, pause = {}, math.max(0.1, (native.now() - began) / 10)
     for id in ipairs(members) do
-      local is_stored, write, read = trial.try_member(id, pause)
+      local is_stored, write, read = first_boot.try_member(id, pause)
       if is_stored then return write end
       attempts[id], early_writes[id] = { write = write, read = read }, write
     end
@@ -139,7 +139,7 @@ local function follow_leader(write, step)
     if not (has_failed or has_doubts) or has_lost_member or attempt == ATTEMPTS_MAX then return write, problem end
 
     -- A member may also have lost and regained its lead, so one failure earns one repetition.
-    local still_stores, successor = trial.try_member(write.member, 1)
+    local still_stores, successor = first_boot.try_member(write.member, 1)
     if still_stores and not (has_failed and attempt == 1) then return write, problem end
     if not still_stores then successor = find_writer() end
     if not successor then return nil, problem end
@@ -445,7 +445,7 @@ end
 
 ---A member that waits for the rest of a wrong request still talks to its peers. One that has fallen silent towards
 ---everyone, while another answers the same request, hangs.
----@type fun(attempts: trial.attempt[]?): boolean
+---@type fun(attempts: first_boot.attempt[]?): boolean
 local function has_hanging_member(attempts)
   local silent, has_answer
   for id, attempt in ipairs(attempts or {}) do
@@ -458,8 +458,8 @@ local function has_hanging_member(attempts)
   return true
 end
 
----Ends with native.end_trial, whose problem keeps the driver from being used.
-function trial.run()
+---Ends with native.end_first_boot, whose problem keeps the driver from being used.
+function first_boot.run()
   local write, problem, attempts = find_writer()
   learned.boot = native.now()
   local latest
@@ -467,19 +467,19 @@ function trial.run()
     native.mark_healthy()
     latest, problem = follow_leader(write, learn_own_replies)
   end
-  if problem and shared.first_victim then return native.end_trial() end -- The earlier attempt's result stays.
+  if problem and shared.first_victim then return native.end_first_boot() end -- The earlier attempt's result stays.
   if problem then
-    -- Functions can do without the trial, and their runs will meet the same problem.
+    -- Functions can do without the first boot, and their runs will meet the same problem.
     learned.has_failed = shared.template_client
       and (write and not latest and report_stop(write) or has_lost_member or has_hanging_member(attempts))
     report.save()
-    return native.end_trial((learned.is_other_workload or shared.template_client) and problem or nil)
+    return native.end_first_boot((learned.is_other_workload or shared.template_client) and problem or nil)
   end
 
   native.mark_healthy()
   learned.has_served, learned.optional_calls = true, native.learn_optional_calls()
   if not learned.is_brief then problem = learn_cluster(latest or write) end
-  if problem then return native.end_trial(problem) end
+  if problem then return native.end_first_boot(problem) end
 
   local is_healthy = not (learned.stall or has_lost_member)
   learn_stop()
@@ -490,21 +490,21 @@ function trial.run()
     check_step()
   end
   report.save()
-  native.end_trial()
+  native.end_first_boot()
 end
 
 -- --- further boots ---
 
 ---Answers 1 if all members of a cluster of another size run, and the learned replies apply.
-function trial.try_size()
+function first_boot.try_size()
   local write = learned.has_served and find_writer()
   local serves = write and write.is_ok
   tasks.sleep(SETTLING)
   for id in ipairs(learned.refuses_reads and {} or members) do
     serves = serves and await_value(id, write, requests.LAG_MAX)
   end
-  if serves and not has_lost_member then native.answer_trial(1) end
-  native.end_trial()
+  if serves and not has_lost_member then native.answer_first_boot(1) end
+  native.end_first_boot()
 end
 
 ---@type fun(earlier: driver.answer, size: integer): string?
@@ -517,21 +517,21 @@ end
 
 ---Reports the size of the largest value that a client can read back. No driver says what a server takes, so a refusal,
 ---a value that is cut short, a crash and an error of the driver all just end this boot.
-function trial.try_values()
+function first_boot.try_values()
   local first = find_writer()
   for _, size in ipairs(VALUE_SIZES) do
     if not first then break end
     local problem
     first, problem = follow_leader(first, function(write) return try_value(write, size) end)
     if problem or has_lost_member then break end
-    native.answer_trial(size)
+    native.answer_first_boot(size)
   end
-  native.end_trial()
+  native.end_first_boot()
 end
 
 ---Gives the learner of Raft's messages what a first boot may lack: elections after some writes, and a rejection. Each
 ---member is cut off in turn, so the leader is among them, and its successor meets a member that has missed entries.
-function trial.try_elections()
+function first_boot.try_elections()
   local write = find_writer()
   local first = write and write.member
   for turn = 0, math.min(#members, ELECTION_TURNS) - 1 do
@@ -549,8 +549,8 @@ function trial.try_elections()
   end
   native.isolate(0)
   tasks.sleep(SETTLING)
-  native.end_trial()
+  native.end_first_boot()
 end
 
-shared.trial = trial -- From now on, runtime.lua calls see_end.
-return trial
+shared.first_boot = first_boot -- From now on, runtime.lua calls see_end.
+return first_boot

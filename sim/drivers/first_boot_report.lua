@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Draws the conclusions of a trial boot from its observations, and words them.
+-- Draws the conclusions of a first boot from its observations, and words them.
 local require = ...
 local native = require "native"
 local check = require "drivers.check"
@@ -80,10 +80,10 @@ function report.rows(answers)
   return rows
 end
 
----@alias trial.attempt { write: driver.answer, read: driver.answer? }
+---@alias first_boot.attempt { write: driver.answer, read: driver.answer? }
 
 ---Followers refuse alike, so a reply that differs from the others says most.
----@type fun(attempts: trial.attempt[]): trial.attempt, boolean
+---@type fun(attempts: first_boot.attempt[]): first_boot.attempt, boolean
 local function most_telling(attempts)
   local best, best_score, counts = nil, -math.huge, {}
   local function gist(write) return ((write.received or ""):gsub("faultline%l+", ""):gsub("%d+", "")) end
@@ -131,7 +131,7 @@ local function hint_for(answer, name, is_unanimous)
 end
 
 ---Returns the members that left the write unanswered, unless all did.
----@type fun(attempts: trial.attempt[]): string?
+---@type fun(attempts: first_boot.attempt[]): string?
 local function list_unanswered(attempts)
   local names = {}
   for _, attempt in ipairs(attempts) do
@@ -143,7 +143,7 @@ local function list_unanswered(attempts)
   return table.concat(names, " and ")
 end
 
----@type fun(attempts: trial.attempt[], unanswered: string): string
+---@type fun(attempts: first_boot.attempt[], unanswered: string): string
 local function no_answer(attempts, unanswered)
   local text = ("%s: in the first boot, no member accepted a write"):format(check.at("put"))
   for slot = 1, math.min(#attempts, EXCHANGES_MAX) do text = text .. exchange(attempts[slot].write) end
@@ -151,7 +151,7 @@ local function no_answer(attempts, unanswered)
     .. "Otherwise the server is stuck, or waits for more than `put` sends"):format(text, unanswered)
 end
 
----@type fun(attempts: trial.attempt[]): string
+---@type fun(attempts: first_boot.attempt[]): string
 function report.no_writer(attempts)
   local attempt, is_unanimous = most_telling(attempts)
   if not attempt.read and list_unanswered(attempts) then return no_answer(attempts, list_unanswered(attempts)) end
@@ -205,7 +205,7 @@ local function conclude_leader()
   return 'unknown, so reports show no roles; set leader = "a pattern that only a new leader prints"'
 end
 
----@return number? election nil unless the trial decides it
+---@return number? election nil unless the first boot decides it
 ---@return string
 local function conclude_election()
   local seen = learned.stall and report.stall() or "none seen"
@@ -268,7 +268,7 @@ function report.save()
   end
   -- Allowing stale reads would not help a member that never shows a write.
   facts.has_stale_reads, facts.loses_state = learned.has_stale_reads and not learned.stranger, learned.loses_state
-  native.save_trial(native.json_encode(learned), table.concat(rows), facts)
+  native.save_first_boot(native.json_encode(learned), table.concat(rows), facts)
 end
 
 return report

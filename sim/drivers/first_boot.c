@@ -1,4 +1,4 @@
-/* The simulation of a driver's trial boot, in which trial.lua is the only client.
+/* The simulation of a driver's first boot, in which first_boot.lua is the only client.
  *
  * The command learns from a boot in which nothing is checked. An ordinary run can then repeat that boot with its checkers
  * and sinks: if the user asks for it, if the server has failed before anything could be learned, or if the server has
@@ -36,54 +36,54 @@ static bool flag_at(lua_State *lua, int table, const char *name)
     return lua_toboolean(lua, -1) != 0;
 }
 
-int driver_plan_trial(lua_State *lua)
+int driver_plan_first_boot(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
-    replace_text(&file->trial.learned, luaL_checkstring(lua, 1));
-    file->trial.is_wanted = flag_at(lua, 2, "is_wanted");
-    file->trial.is_short_form = flag_at(lua, 2, "is_short_form");
-    file->trial.has_templates = flag_at(lua, 2, "has_templates");
-    file->trial.has_join = flag_at(lua, 2, "has_join");
+    replace_text(&file->first_boot.learned, luaL_checkstring(lua, 1));
+    file->first_boot.is_wanted = flag_at(lua, 2, "is_wanted");
+    file->first_boot.is_short_form = flag_at(lua, 2, "is_short_form");
+    file->first_boot.has_templates = flag_at(lua, 2, "has_templates");
+    file->first_boot.has_join = flag_at(lua, 2, "has_join");
     file->hooks.has_open_size = flag_at(lua, 2, "has_open_size");
     return 0;
 }
 
-int driver_save_trial(lua_State *lua)
+int driver_save_first_boot(lua_State *lua)
 {
-    struct driver_trial *trial = &((struct driver_run *)driver_context(lua))->file->trial;
-    assert(trial->is_running);
-    if (trial->is_repeated) {
+    struct driver_first_boot *first_boot = &((struct driver_run *)driver_context(lua))->file->first_boot;
+    assert(first_boot->is_running);
+    if (first_boot->is_repeated) {
         return 0;
     }
 
-    replace_text(&trial->result, luaL_checkstring(lua, 1));
-    replace_text(&trial->report, luaL_checkstring(lua, 2));
-    trial->has_leader = flag_at(lua, 3, "has_leader");
-    trial->has_leader_reads = flag_at(lua, 3, "has_leader_reads");
-    trial->reads_log = flag_at(lua, 3, "reads_log");
-    trial->has_stale_reads = flag_at(lua, 3, "has_stale_reads");
-    trial->loses_state = flag_at(lua, 3, "loses_state");
-    trial->has_stranger = flag_at(lua, 3, "has_stranger");
-    trial->has_failed = flag_at(lua, 3, "has_failed");
-    trial->is_suspect = flag_at(lua, 3, "is_suspect");
-    trial->stalled_at_first_cut = flag_at(lua, 3, "stalled_at_first_cut");
+    replace_text(&first_boot->result, luaL_checkstring(lua, 1));
+    replace_text(&first_boot->report, luaL_checkstring(lua, 2));
+    first_boot->has_leader = flag_at(lua, 3, "has_leader");
+    first_boot->has_leader_reads = flag_at(lua, 3, "has_leader_reads");
+    first_boot->reads_log = flag_at(lua, 3, "reads_log");
+    first_boot->has_stale_reads = flag_at(lua, 3, "has_stale_reads");
+    first_boot->loses_state = flag_at(lua, 3, "loses_state");
+    first_boot->has_stranger = flag_at(lua, 3, "has_stranger");
+    first_boot->has_failed = flag_at(lua, 3, "has_failed");
+    first_boot->is_suspect = flag_at(lua, 3, "is_suspect");
+    first_boot->stalled_at_first_cut = flag_at(lua, 3, "stalled_at_first_cut");
 
     (void)lua_getfield(lua, 3, "stalled_victim");
-    trial->stalled_victim = (uint32_t)lua_tointeger(lua, -1);
+    first_boot->stalled_victim = (uint32_t)lua_tointeger(lua, -1);
 
     (void)lua_getfield(lua, 3, "election");
-    trial->election_ns = (uint64_t)(lua_tonumber(lua, -1) * 1e3 + 0.5) * SERVER_MS;
+    first_boot->election_ns = (uint64_t)(lua_tonumber(lua, -1) * 1e3 + 0.5) * SERVER_MS;
     return 0;
 }
 
-int driver_end_trial(lua_State *lua)
+int driver_end_first_boot(lua_State *lua)
 {
     const struct driver_run *run = driver_context(lua);
-    struct driver_trial *trial = &run->file->trial;
+    struct driver_first_boot *first_boot = &run->file->first_boot;
     const char *problem = lua_tostring(lua, 1);
-    trial->is_running = false;
-    if (!trial->is_repeated) {
-        if (problem && !trial->has_failed) {
+    first_boot->is_running = false;
+    if (!first_boot->is_repeated) {
+        if (problem && !first_boot->has_failed) {
             sim_world_halt(run->world, SIM_HALT_USAGE, "%s", problem);
         }
         return 0;
@@ -136,7 +136,7 @@ int driver_report_flaw(lua_State *lua)
     static const enum check_judge checkers[] = {CHECK_PROGRESS, CHECK_HISTORY, CHECK_DURABILITY};
     const struct driver_run *run = driver_context(lua);
     uint32_t member = (uint32_t)luaL_checkinteger(lua, 3);
-    if (run->file->trial.is_repeated) {
+    if (run->file->first_boot.is_repeated) {
         struct check_finding *finding =
             check_finding_new(checkers[luaL_checkoption(lua, 4, NULL, names)], run->world->now_ns, member,
                               luaL_checkstring(lua, 1));
@@ -148,9 +148,9 @@ int driver_report_flaw(lua_State *lua)
     return 0;
 }
 
-int driver_answer_trial(lua_State *lua)
+int driver_answer_first_boot(lua_State *lua)
 {
-    ((struct driver_run *)driver_context(lua))->file->trial.answer = (uint32_t)luaL_checkinteger(lua, 1);
+    ((struct driver_run *)driver_context(lua))->file->first_boot.answer = (uint32_t)luaL_checkinteger(lua, 1);
     return 0;
 }
 
@@ -158,7 +158,7 @@ int driver_isolate(lua_State *lua)
 {
     const struct driver_run *run = driver_context(lua);
     sim_machine_number member = (sim_machine_number)luaL_checkinteger(lua, 1);
-    assert(run->file->trial.is_running);
+    assert(run->file->first_boot.is_running);
     if (member == 0) {
         sim_heal(run->world);
     } else {
@@ -170,12 +170,12 @@ int driver_isolate(lua_State *lua)
 int driver_stop_all(lua_State *lua)
 {
     const struct driver_run *run = driver_context(lua);
-    struct driver_trial *trial = &run->file->trial;
-    assert(trial->is_running);
-    trial->stopped = 0;
+    struct driver_first_boot *first_boot = &run->file->first_boot;
+    assert(first_boot->is_running);
+    first_boot->stopped = 0;
     for (uint32_t member = 1; member <= run->world->member_count; member++) {
         if (sim_machine_at(run->world, member)->is_alive) {
-            trial->stopped |= driver_bit(member);
+            first_boot->stopped |= driver_bit(member);
             (void)sim_member_stop(run->world, member);
         }
     }
@@ -194,15 +194,15 @@ static bool has_own_stop_status(const struct server_node *node)
 int driver_learn_stop_statuses(lua_State *lua)
 {
     const struct driver_run *run = driver_context(lua);
-    struct driver_trial *trial = &run->file->trial;
+    struct driver_first_boot *first_boot = &run->file->first_boot;
     bool is_listed[SIM_EXIT_STATUS_MAX + 1] = {false};
     lua_newtable(lua);
     for (uint32_t member = 1; member <= run->world->member_count; member++) {
         const struct server_node *node = server_node_of(sim_machine_at(run->world, member));
-        if ((trial->stopped & driver_bit(member)) && has_own_stop_status(node) &&
+        if ((first_boot->stopped & driver_bit(member)) && has_own_stop_status(node) &&
             !is_listed[node->exit_status]) {
             is_listed[node->exit_status] = true;
-            trial->has_stop_status = true;
+            first_boot->has_stop_status = true;
             run->file->table.exits.is_stop_status[node->exit_status] = true;
             lua_pushinteger(lua, node->exit_status);
             lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
@@ -233,7 +233,7 @@ int driver_learn_optional_calls(lua_State *lua)
 int driver_restart_all(lua_State *lua)
 {
     const struct driver_run *run = driver_context(lua);
-    assert(run->file->trial.is_running);
+    assert(run->file->first_boot.is_running);
     for (uint32_t member = 1; member <= run->world->member_count; member++) {
         (void)sim_member_crash(run->world, member);
         (void)sim_member_restart(run->world, member);
@@ -253,7 +253,7 @@ static void keep_line(struct server_node *node, const char *line)
     }
 
     struct driver_file *file = ((struct server *)node->world->options.target->context)->driver_state;
-    struct server_arguments *log = &file->trial.logs[node->machine->number];
+    struct server_arguments *log = &file->first_boot.logs[node->machine->number];
     if (log->count == LOG_LINES) {
         free(log->items[FIRST_LINES]);
         log->count--;
@@ -269,17 +269,17 @@ static void keep_line(struct server_node *node, const char *line)
 }
 
 /* Appends the lines of a member that has exited, or else those of the first. */
-static void append_log(const struct driver_trial *trial, const struct sim_world *world,
+static void append_log(const struct driver_first_boot *first_boot, const struct sim_world *world,
                        char error[SERVER_ERROR_MAX])
 {
     uint32_t shown = 1;
     for (uint32_t member = world->member_count; member >= 1; member--) {
-        if (!sim_machine_at(world, member)->is_alive && trial->logs[member].count > 0) {
+        if (!sim_machine_at(world, member)->is_alive && first_boot->logs[member].count > 0) {
             shown = member;
         }
     }
 
-    const struct server_arguments *log = &trial->logs[shown];
+    const struct server_arguments *log = &first_boot->logs[shown];
     char heading[64];
     size_t size =
         strlen(error) + (size_t)snprintf(heading, sizeof heading, "\n  first and last output of m%u:", shown);
@@ -310,7 +310,7 @@ void driver_watch_boots(void (*progress)(uint64_t simulated_s, bool has_ended))
     show_progress = progress;
 }
 
-static void step_to_end(const struct driver_trial *trial, struct sim_world *world)
+static void step_to_end(const struct driver_first_boot *first_boot, struct sim_world *world)
 {
     uint64_t shown_s = UINT64_MAX;
     do {
@@ -318,39 +318,39 @@ static void step_to_end(const struct driver_trial *trial, struct sim_world *worl
             shown_s = world->now_ns / SERVER_SECOND;
             show_progress(shown_s, false);
         }
-    } while (trial->is_running && sim_world_step(world));
+    } while (first_boot->is_running && sim_world_step(world));
 
     if (show_progress) {
         show_progress(shown_s, true);
     }
 }
 
-/* A driver of functions needs no trial, and its runs will meet the same mistake. */
-static bool boot(struct driver_trial *trial, const char *question, const struct sim_options *options,
-                 char error[SERVER_ERROR_MAX])
+/* A driver of functions needs no first boot, and its runs will meet the same mistake. */
+static bool boot(struct driver_first_boot *first_boot, const char *question,
+                 const struct sim_options *options, char error[SERVER_ERROR_MAX])
 {
-    struct sim_world *world = sim_world_new(options, trial->seed);
-    trial->is_running = true;
+    struct sim_world *world = sim_world_new(options, first_boot->seed);
+    first_boot->is_running = true;
     (void)sim_world_boot(world);
     struct driver_scope *client =
         driver_open_scope(server_node_of(server_operator_or(world, 0)), question, 0);
-    step_to_end(trial, world);
-    trial->is_running = false;
+    step_to_end(first_boot, world);
+    first_boot->is_running = false;
 
     const char *reason = "";
-    bool is_wrong = sim_world_halted(world, &reason) == SIM_HALT_USAGE && trial->is_short_form;
-    bool lacks_shapes = trial->has_templates && trial->result.count == 0;
+    bool is_wrong = sim_world_halted(world, &reason) == SIM_HALT_USAGE && first_boot->is_short_form;
+    bool lacks_shapes = first_boot->has_templates && first_boot->result.count == 0;
     (void)snprintf(error, SERVER_ERROR_MAX, "%s%s", is_wrong ? "" : "the first boot failed: ", reason);
     sim_text_append(
         error, SERVER_ERROR_MAX,
         "\n  to see the whole boot, add this command's --server options to: faultline replay " FIRST_BOOT);
-    append_log(trial, world, error);
+    append_log(first_boot, world, error);
     server_baseline_end(world);
 
     driver_close_scope(client);
     sim_world_free(world);
     for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
-        server_arguments_release(&trial->logs[member]);
+        server_arguments_release(&first_boot->logs[member]);
     }
     return !is_wrong && !lacks_shapes;
 }
@@ -372,17 +372,17 @@ static bool boot_members(struct server *server, const char *question, uint32_t m
     sim_budget_begin();
     do { /* See sim/base/preemption.h. */
         server->preemption.must_repeat = false;
-        if (strcmp(question, "trial") == 0) {
+        if (strcmp(question, "first_boot") == 0) {
             server_baseline_begin(server);
         }
-        is_good = boot(&file->trial, question, options, error);
+        is_good = boot(&file->first_boot, question, options, error);
     } while (server->preemption.must_repeat);
     server->preemption = (struct sim_preemption){0};
     server->cpu_ns = 0;
     free(options);
 
     file->table.line = NULL;
-    if (read_log || file->trial.reads_log) {
+    if (read_log || file->first_boot.reads_log) {
         file->table.line = driver_post_line;
     }
     return is_good;
@@ -391,59 +391,61 @@ static bool boot_members(struct server *server, const char *question, uint32_t m
 /* A script asks while it loads, and the boot must not count towards the time limit of that. */
 uint32_t driver_ask_further_boot(struct server *server, const char *question, uint32_t member_count)
 {
-    struct driver_trial *trial = &((struct driver_file *)server->driver_state)->trial;
-    if (trial->is_repeated) {
+    struct driver_first_boot *first_boot = &((struct driver_file *)server->driver_state)->first_boot;
+    if (first_boot->is_repeated) {
         return 0;
     }
 
     char error[SERVER_ERROR_MAX];
     struct itimerval load_timer;
     (void)setitimer(ITIMER_VIRTUAL, &(struct itimerval){0}, &load_timer);
-    trial->answer = 0;
+    first_boot->answer = 0;
     (void)boot_members(server, question, member_count, error);
     (void)setitimer(ITIMER_VIRTUAL, &load_timer, NULL);
-    return trial->answer;
+    return first_boot->answer;
 }
 
 bool driver_boots_with(const struct sim_target *target, uint32_t member_count)
 {
     struct server *server = target->context;
-    struct driver_trial *trial = &((struct driver_file *)server->driver_state)->trial;
+    struct driver_first_boot *first_boot = &((struct driver_file *)server->driver_state)->first_boot;
     assert(target->hooks->has_open_size);
-    if (!(trial->tried_sizes & driver_bit(member_count))) {
-        trial->tried_sizes |= driver_bit(member_count);
-        if (driver_ask_further_boot(server, "trial_of_size", member_count) != 0) {
-            trial->served_sizes |= driver_bit(member_count);
+    if (!(first_boot->tried_sizes & driver_bit(member_count))) {
+        first_boot->tried_sizes |= driver_bit(member_count);
+        if (driver_ask_further_boot(server, "boot_for_size", member_count) != 0) {
+            first_boot->served_sizes |= driver_bit(member_count);
         }
     }
-    return (trial->served_sizes & driver_bit(member_count)) != 0;
+    return (first_boot->served_sizes & driver_bit(member_count)) != 0;
 }
 
 uint32_t driver_largest_value(const struct sim_target *target)
 {
     struct server *server = target->context;
-    struct driver_trial *trial = &((struct driver_file *)server->driver_state)->trial;
-    if (!trial->has_tried_values && !target->deployment) {
-        trial->has_tried_values = true;
-        trial->largest_value = driver_ask_further_boot(server, "trial_of_values", target->default_members);
+    struct driver_first_boot *first_boot = &((struct driver_file *)server->driver_state)->first_boot;
+    if (!first_boot->has_tried_values && !target->deployment) {
+        first_boot->has_tried_values = true;
+        first_boot->largest_value =
+            driver_ask_further_boot(server, "boot_for_values", target->default_members);
     }
-    return trial->largest_value;
+    return first_boot->largest_value;
 }
 
 static bool continue_first_boot(struct sim_world *world)
 {
     struct driver_run *run = driver_run_of(world);
-    if (!run->trial_client) {
-        run->file->trial.is_running = true;
-        run->trial_client = driver_open_scope(server_node_of(server_operator_or(world, 0)), "trial", 0);
+    if (!run->first_boot_client) {
+        run->file->first_boot.is_running = true;
+        run->first_boot_client =
+            driver_open_scope(server_node_of(server_operator_or(world, 0)), "first_boot", 0);
     }
-    return run->file->trial.is_running;
+    return run->file->first_boot.is_running;
 }
 
 void driver_conclude_first_boot(const struct driver_run *run)
 {
     const struct check *check = run->world->check;
-    driver_close_scope(run->trial_client);
+    driver_close_scope(run->first_boot_client);
 
     bool would_pass = !check_first(check) || check_has_only_known(check);
     if (would_pass && !run->file->server->options.repeats_first_boot && !sim_world_halted(run->world, NULL)) {
@@ -457,21 +459,22 @@ void driver_conclude_first_boot(const struct driver_run *run)
  * thus the same leader, begins with the cut that stalled. If that was the first one, only another seed can differ. */
 static void retry_failover(struct server *server)
 {
-    struct driver_trial *trial = &((struct driver_file *)server->driver_state)->trial;
+    struct driver_first_boot *first_boot = &((struct driver_file *)server->driver_state)->first_boot;
     char error[SERVER_ERROR_MAX];
     for (uint32_t count = 1;
-         count < server->target.default_members && trial->stalled_victim != 0 && trial->seed == 1; count++) {
-        trial->first_victim = trial->stalled_victim;
-        trial->seed += trial->stalled_at_first_cut;
-        (void)boot_members(server, "trial", server->target.default_members, error);
+         count < server->target.default_members && first_boot->stalled_victim != 0 && first_boot->seed == 1;
+         count++) {
+        first_boot->first_victim = first_boot->stalled_victim;
+        first_boot->seed += first_boot->stalled_at_first_cut;
+        (void)boot_members(server, "first_boot", server->target.default_members, error);
     }
-    trial->first_victim = 0;
-    trial->seed = 1;
+    first_boot->first_victim = 0;
+    first_boot->seed = 1;
 }
 
 static void repeat_in_each_run(struct driver_file *file)
 {
-    file->trial.is_repeated = true;
+    file->first_boot.is_repeated = true;
     file->table.line = driver_post_line;
     file->hooks.continue_first_boot = continue_first_boot;
 }
@@ -479,14 +482,14 @@ static void repeat_in_each_run(struct driver_file *file)
 bool driver_learn(struct server *server, char *error)
 {
     struct driver_file *file = server->driver_state;
-    struct driver_trial *trial = &file->trial;
-    trial->seed = 1;
-    if (!trial->is_wanted) {
+    struct driver_first_boot *first_boot = &file->first_boot;
+    first_boot->seed = 1;
+    if (!first_boot->is_wanted) {
         return true;
     }
 
-    bool is_good = boot_members(server, "trial", server->target.default_members, error);
-    if (server->options.repeats_first_boot || (is_good && trial->has_failed)) {
+    bool is_good = boot_members(server, "first_boot", server->target.default_members, error);
+    if (server->options.repeats_first_boot || (is_good && first_boot->has_failed)) {
         repeat_in_each_run(file);
         return true;
     }
@@ -497,16 +500,16 @@ bool driver_learn(struct server *server, char *error)
     if (server->baseline->healthy_ns == 0) {
         server_baseline_free(server);
     }
-    if (trial->result.count > 0) {
-        replace_text(&trial->learned, trial->result.items[0]);
+    if (first_boot->result.count > 0) {
+        replace_text(&first_boot->learned, first_boot->result.items[0]);
     }
 
-    ((struct driver_file *)server->driver_state)->hooks.has_leader_reads = trial->has_leader_reads;
-    if (trial->has_leader) {
+    ((struct driver_file *)server->driver_state)->hooks.has_leader_reads = first_boot->has_leader_reads;
+    if (first_boot->has_leader) {
         server->target.capabilities |= SIM_CAN(LEADER);
     }
-    if (trial->election_ns != 0) {
-        server->target.default_election_ns = trial->election_ns;
+    if (first_boot->election_ns != 0) {
+        server->target.default_election_ns = first_boot->election_ns;
     }
     return is_good;
 }
@@ -517,17 +520,18 @@ bool driver_has_suspect_boot(const struct sim_target *target)
         return false;
     }
     const struct driver_file *file = ((const struct server *)target->context)->driver_state;
-    return file->trial.is_suspect && !file->trial.is_repeated;
+    return file->first_boot.is_suspect && !file->first_boot.is_repeated;
 }
 
-const char *driver_trial_report(const struct sim_target *target)
+const char *driver_first_boot_report(const struct sim_target *target)
 {
     if (!target->hooks) {
         return NULL;
     }
     const struct driver_file *file = ((const struct server *)target->context)->driver_state;
-    bool has_effect = file->trial.is_short_form || file->trial.has_leader || file->trial.has_stop_status ||
-                      file->trial.is_suspect || file->trial.stalled_victim != 0 ||
-                      file->server->learned_calls.count > 0 || file->raft.dialect || file->raft.is_declared;
-    return has_effect && file->trial.report.count > 0 ? file->trial.report.items[0] : NULL;
+    bool has_effect = file->first_boot.is_short_form || file->first_boot.has_leader ||
+                      file->first_boot.has_stop_status || file->first_boot.is_suspect ||
+                      file->first_boot.stalled_victim != 0 || file->server->learned_calls.count > 0 ||
+                      file->raft.dialect || file->raft.is_declared;
+    return has_effect && file->first_boot.report.count > 0 ? file->first_boot.report.items[0] : NULL;
 }

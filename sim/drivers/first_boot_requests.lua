@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The requests of the trial boot, and what it learns from their replies.
+-- The requests of the first boot, and what it learns from their replies.
 --
 -- A reply has the meaning that later reads show: it is a success if its write could be read back. A write may also take
 -- effect after an error, so a form counts only if most of several samples have it.
@@ -9,7 +9,7 @@ local network = require "drivers.network"
 local replies = require "drivers.replies"
 local shapes = require "drivers.shapes"
 local tasks = require "drivers.tasks"
-local report = require "drivers.trial_report"
+local report = require "drivers.first_boot_report"
 local shared = native.shared
 local learned, is_template = shared.learned, shared.is_template
 local requests = { TIMEOUT = 5, LAG_MAX = 3 }
@@ -157,10 +157,10 @@ function requests.learn_refusal(answer)
   mark_ambiguous_shapes()
 end
 
----@alias trial.sampler fun(case: string, answer: driver.answer, is_verified: boolean, value: string?)
+---@alias first_boot.sampler fun(case: string, answer: driver.answer, is_verified: boolean, value: string?)
 
 ---Repeats a round of requests, unless all its replies are known. Then learns the usual reply in each case.
----@param round fun(sample: trial.sampler)
+---@param round fun(sample: first_boot.sampler)
 ---@return table<string, driver.answer> failures the last answer of each case that has no known form
 local function learn_from(round)
   local samples, last, is_all_known, reply_end = {}, {}, true, "line"
