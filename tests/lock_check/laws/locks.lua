@@ -32,10 +32,10 @@ law.rows("a known finding comes last, and hides no other", {
 }, function(traits, known, wanted)
   local world = new_world("lock", program(traits))
   world.known[known], world.known["no failover"] = true, known == "no failover" or traits == "blind constant"
-  is({ wanted, wanted == known }, { world.check(CUT), #world.run.trials > 1 })
+  is({ wanted, wanted == known }, { world.check(CUT), #world.run.attempts > 1 })
 end)
 
-law.rows("real Linux allows no trial and no reset", {
+law.rows("real Linux allows no attempt and no reset", {
   { "", CUT, "held" }, { "blind", CUT, "loss not noticed" }, { "", PAUSED, "skipped" },
   { "eternal", WAITERS, "no failover" }, { "eternal", DIES, "not reset" },
 }, function(traits, row, wanted)

@@ -49,9 +49,9 @@ local function finds_loss(next_pause, is_lost)
   return is_low and share.is_significant(sample, healthy, 1), length
 end
 
-local function count_findings(pace, trials, is_lost)
+local function count_findings(pace, programs, is_lost)
   local count = 0
-  for _ = 1, trials do
+  for _ = 1, programs do
     if finds_loss(PACES[pace](), is_lost) then count = count + 1 end
     sleep(1*us) -- A scenario has a limit on its instructions between two waits.
   end
@@ -61,7 +61,7 @@ end
 local function never() return false end
 
 law.each("chance is hardly ever a finding", { { "regular", "poisson", "pausing", "bursts", "heavy_tail" } },
-  function(pace) that(count_findings(pace, param("trials", 100), never) <= 1, "at most one is found") end)
+  function(pace) that(count_findings(pace, param("programs", 100), never) <= 1, "at most one is found") end)
 
 law.times("a regular program needs one window", 20, function()
   local is_found, length = finds_loss(PACES.regular(), never)

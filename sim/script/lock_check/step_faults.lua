@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Tries one fault at each chosen step of a tenure. A trial has five parts:
+-- Tries one fault at each chosen step of a tenure. An attempt has five parts:
 --
 --   1. All copies are killed, and the lock becomes free.
 --   2. The victim starts alone, so that its steps repeat. Its rivals start at its grant, or just after the fault.
@@ -17,7 +17,7 @@ local steps = require "lock_check.steps"
 local at, note, now, random, shuffle, sleep, spawn = at, note, now, random, shuffle, sleep, spawn
 local assert = native.assert
 local max, min = math.max, math.min
-local trials = {}
+local step_faults = {}
 
 local RECORDED_PERIODS, FAULT_PERIODS = 3, 1.25
 local MARGIN = 1.25
@@ -27,7 +27,7 @@ local SHORTEST_GRACE, SHORTEST_TRIP, LONGEST_TRIP, SHORTEST_FAILOVER = 10, 0.05,
 ---@field run lock.run
 ---@field victim faultline.application
 ---@field rivals faultline.application[]
----@field trial lock.trial the current one
+---@field attempt lock.attempt the current one
 ---@field counts table<string, integer> its steps so far, by class
 ---@field granted? number when the victim got the lock in it
 ---@field on_step? fun(step: lock.step)
@@ -60,14 +60,14 @@ local function taking_down(kind)
 end
 
 ---@type lock.injection
-trials.DEATH = { verb = "lost power", strike = taking_down "power_off", is_fatal = true }
+step_faults.DEATH = { verb = "lost power", strike = taking_down "power_off", is_fatal = true }
 
 ---@type lock.injection
-trials.CUT = { verb = "was cut off", strike = taking_down "isolate" }
+step_faults.CUT = { verb = "was cut off", strike = taking_down "isolate" }
 
 ---A pause at a request also delays its reply.
 ---@type lock.injection
-trials.PAUSE = { verb = "was paused", strike = function(run, victim, step)
+step_faults.PAUSE = { verb = "was paused", strike = function(run, victim, step)
   local began, resume = now(), programs.take_down(run, "pause", victim)
   local function repair()
     if step.class ~= "action" then copies.note_delay(run, victim, began, now() - began) end
@@ -77,7 +77,7 @@ trials.PAUSE = { verb = "was paused", strike = function(run, victim, step)
 end }
 
 ---@type lock.injection
-trials.STOP = { verb = "got SIGTERM", is_fatal = true, strike = function(run, victim)
+step_faults.STOP = { verb = "got SIGTERM", is_fatal = true, strike = function(run, victim)
   return function() -- A signal cannot be sent inside a system call.
     local total, repair = native.fault_total(), programs.take_down(run, "stop", victim)
     if victim.alive and native.fault_total() == total then return repair end
@@ -91,7 +91,7 @@ end }
 
 ---The reset keeps TCP from sending the reply again.
 ---@type lock.injection
-trials.LOST_REPLY = { verb = "lost a reply", needs_request = true, is_brief = true, strike = function(run, victim)
+step_faults.LOST_REPLY = { verb = "lost a reply", needs_request = true, is_brief = true, strike = function(run, victim)
   local cut = run.c:inject("cut", { on = run.store, to = victim })
   return function()
     sleep(round_trip(run))
@@ -102,7 +102,7 @@ end }
 
 ---The store never sees the request, but the victim cannot tell that from a lost reply.
 ---@type lock.injection
-trials.LOST_REQUEST = { verb = "lost a request", needs_request = true, is_brief = true, strike = function(run, victim)
+step_faults.LOST_REQUEST = { verb = "lost a request", needs_request = true, is_brief = true, strike = function(run, victim)
   local cut = run.c:inject("cut", { on = victim, to = run.store })
   return function()
     run.c:reset(victim)
@@ -113,7 +113,7 @@ end }
 
 ---The late reply is the victim's last, so a deadline that counts from it outlasts the lease.
 ---@type fun(share: number): lock.injection
-function trials.late_reply(share)
+function step_faults.late_reply(share)
   return { verb = "got a late reply and was cut off", needs_request = true, strike = function(run, victim)
     local began, held = now(), run.c:inject("delay", { on = run.store, to = victim })
     return function()
@@ -161,9 +161,9 @@ local function begin_tenure(stage, on_step, is_contended)
   if run.needs_reset then copies.reset_connections(run, stage.victim) end
   sleep(expiry(run))
 
-  note("a new trial begins; all copies were killed for it")
-  stage.trial = { from = now() }
-  run.trials[#run.trials + 1] = stage.trial
+  note("a new attempt begins; all copies were killed for it")
+  stage.attempt = { from = now() }
+  run.attempts[#run.attempts + 1] = stage.attempt
   if is_contended then
     programs.start(run, stage.rivals)
     if not copies.await_grant(run, stage.rivals, now(), "all copies had been killed") then verdict.abandon(run) end
@@ -175,7 +175,7 @@ end
 
 ---@type fun(stage: lock.stage): lock.tenure
 local function await_first_term(stage)
-  local tenure = copies.await_grant(stage.run, { stage.victim }, stage.trial.from, "all copies had been killed")
+  local tenure = copies.await_grant(stage.run, { stage.victim }, stage.attempt.from, "all copies had been killed")
   return tenure or verdict.abandon(stage.run)
 end
 
@@ -199,7 +199,7 @@ local function record_tenure(stage, limit)
   return chosen
 end
 
--- --- one trial ---
+-- --- one attempt ---
 
 ---Watches the victim until it would have made its next action, and for as long as it makes stale ones. No stale action
 ---is excused after a period.
@@ -215,20 +215,20 @@ end
 
 ---@type fun(stage: lock.stage, step: lock.step, injection: lock.injection)
 local function await_successor(stage, step, injection)
-  local run, trial = stage.run, stage.trial
-  if not step.is_contended and not copies.await_grant(run, stage.rivals, trial.from, trial.text) then return end
+  local run, attempt = stage.run, stage.attempt
+  if not step.is_contended and not copies.await_grant(run, stage.rivals, attempt.from, attempt.text) then return end
 
   if stage.victim.alive and not stage.victim.paused then watch_victim(stage) end
-  if not injection.is_fatal then sleep(max(0, trial.began + FAULT_PERIODS * expiry(run) - now())) end
-  copies.await_work(run, trial.text, stage.rivals)
+  if not injection.is_fatal then sleep(max(0, attempt.began + FAULT_PERIODS * expiry(run) - now())) end
+  copies.await_work(run, attempt.text, stage.rivals)
 end
 
 ---@type fun(stage: lock.stage)
 local function serve_next_term(stage)
   local run = stage.run
-  if copies.holder(run) ~= stage.victim or verdict.has_stale_step(run, stage.victim, stage.trial.from) then
+  if copies.holder(run) ~= stage.victim or verdict.has_stale_step(run, stage.victim, stage.attempt.from) then
     programs.kill(run, stage.rivals)
-    copies.await_work(run, stage.trial.text .. ", and its rivals were killed", { stage.victim })
+    copies.await_work(run, stage.attempt.text .. ", and its rivals were killed", { stage.victim })
   end
 
   programs.start(run, stage.rivals)
@@ -238,7 +238,7 @@ end
 
 ---@type fun(stage: lock.stage, injection: lock.injection, repair: function, is_free: boolean)
 local function bring_back(stage, injection, repair, is_free)
-  local run, trial = stage.run, stage.trial
+  local run, attempt = stage.run, stage.attempt
   if is_free then
     verdict.end_fault(run)
     programs.kill(run, stage.rivals)
@@ -246,12 +246,12 @@ local function bring_back(stage, injection, repair, is_free)
   end
 
   repair()
-  trial.repaired = now()
+  attempt.repaired = now()
   watch_victim(stage)
-  local is_working = copies.await_work(run, trial.text .. ", and returned")
+  local is_working = copies.await_work(run, attempt.text .. ", and returned")
   verdict.end_fault(run)
 
-  -- A victim that has restarted serves its next term in the next trial.
+  -- A victim that has restarted serves its next term in the next attempt.
   if is_working and not injection.is_fatal then serve_next_term(stage) end
 end
 
@@ -261,24 +261,24 @@ local function try(stage, step, injection, is_free)
   local run, repair, total = stage.run, nil, nil
   begin_tenure(stage, function(passed)
     if passed.class ~= step.class or passed.number ~= step.number then return end
-    local trial, name = stage.trial, stage.victim.name
+    local attempt, name = stage.attempt, stage.victim.name
     stage.on_step, total = nil, native.fault_total()
-    trial.victim, trial.began = name, now()
-    trial.text = ("%s %s at its %s"):format(name, injection.verb, steps.describe(step))
+    attempt.victim, attempt.began = name, now()
+    attempt.text = ("%s %s at its %s"):format(name, injection.verb, steps.describe(step))
     verdict.begin_fault(run)
 
     local complete = injection.strike(run, stage.victim, step)
     spawn(function() repair = complete() end)
   end, step.is_contended)
 
-  local trial = stage.trial
-  local function is_decided() return trial.began or (stage.granted and step.class == "acquire") end
-  if not step.is_contended and not programs.wait(run, function() return trial.began or stage.granted end) then
+  local attempt = stage.attempt
+  local function is_decided() return attempt.began or (stage.granted and step.class == "acquire") end
+  if not step.is_contended and not programs.wait(run, function() return attempt.began or stage.granted end) then
     await_first_term(stage)
   end
   programs.wait(run, is_decided, (RECORDED_PERIODS + 1) * run.period + stage.interval)
   stage.on_step = nil
-  if not trial.began then return false end
+  if not attempt.began then return false end
 
   sleep(round_trip(run)) -- The victim's request must reach the store before those of its rivals.
   programs.start(run, stage.rivals)
@@ -302,7 +302,7 @@ local function try_or_replace(stage, step, injection, is_free)
 end
 
 ---@type fun(run: lock.run, injections: lock.injection[])
-function trials.play(run, injections)
+function step_faults.play(run, injections)
   local limit = run.options.steps
   if injections[1].needs_request then
     if #run.store == 0 then native.skip("needs a store: a --server, or an application of setup") end
@@ -324,7 +324,7 @@ function trials.play(run, injections)
     end
   end
 
-  if injections[1].is_fatal and stage.trial.began then serve_next_term(stage) end
+  if injections[1].is_fatal and stage.attempt.began then serve_next_term(stage) end
 end
 
-return trials
+return step_faults

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# trials.sh PROGRAM COMPILER: flaws that need a fault at a certain step, what is accepted, and known findings.
+# step_faults.sh PROGRAM COMPILER: flaws that need a fault at a certain step, what is accepted, and known findings.
 set -eu
 # shellcheck source=tests/lock_check/common.sh
 . "$(dirname "$0")/common.sh"

@@ -7,7 +7,7 @@ local phases = require "lock_check.client_phases"
 local programs = require "lock_check.programs"
 local verdict = require "lock_check.client_verdict"
 local at, max, offers, sleep = at, math.max, offers, sleep
-local trials = {}
+local attempts = {}
 
 local IN_FLIGHT, LATE_REPLIES_MAX, BURST_LENGTH = 0.5, 8, 3
 
@@ -53,7 +53,7 @@ local function play_round(run, round)
 end
 
 ---@type fun(run: client.run)
-function trials.change_in_rounds(run)
+function attempts.change_in_rounds(run)
   if not run.sign.delete then native.note_limit("the watched key was never deleted; the option deletes does that") end
   for _, round in ipairs(ROUNDS) do
     local is_possible = (run.sign.delete or round.change ~= delete_and_write) and not (round.resets and offers "native")
@@ -66,7 +66,7 @@ end
 ---Calls `interrupt`, after which a watcher must fetch the value, once for each request that may be its read. The key
 ---changes while the reply is late, so a watch that does not continue from that read misses the change.
 ---@type fun(run: client.run, occasion: string, interrupt: fun(run: client.run))
-function trials.change_during_reads(run, occasion, interrupt)
+function attempts.change_during_reads(run, occasion, interrupt)
   if offers "native" then return native.note_limit("a native run changes no key between a read and a watch") end
 
   local is_store = {}
@@ -79,20 +79,20 @@ function trials.change_during_reads(run, occasion, interrupt)
   end)
 
   ---@param number integer? of the request whose reply is late
-  local function begin_trial(number)
+  local function begin_attempt(number)
     count = nil
     phases.begin_fault(run)
     interrupt(run)
     count, chosen, delay = 0, number, nil
   end
 
-  begin_trial(nil)
+  begin_attempt(nil)
   if not verdict.require_health(run, "no recovery", "a forced " .. occasion) then return end
 
   run.note = "a watch must begin at the revision of the program's read, or before that read"
   if count > LATE_REPLIES_MAX then native.note_limit("the key changed at only the last requests of a " .. occasion) end
   for number = count, max(1, count - LATE_REPLIES_MAX + 1), -1 do
-    begin_trial(number)
+    begin_attempt(number)
     programs.wait(run, function() return delay or run.sign.has_shown() end)
     chosen = nil
 
@@ -111,11 +111,11 @@ end
 
 ---The watcher loses its connections and misses a change, from which its watch cannot resume.
 ---@type fun(run: client.run)
-function trials.force_reconnection(run)
+function attempts.force_reconnection(run)
   local cut = run.c:inject("isolate", { on = run.app })
   run.c:reset(run.app)
   phases.change_and_compact(run)
   cut:undo()
 end
 
-return trials
+return attempts

@@ -1,4 +1,4 @@
--- The five parts of a trial (scenarios/manual/application-reference.md), as the model's machines have seen them.
+-- The five parts of an attempt (scenarios/manual/application-reference.md), as the model's machines have seen them.
 local law, new_world, program = require "law", require "host", require "lock_program"
 local is, has, that, BOTH = law.is, law.has, law.that, law.BOTH
 local CUT, LOST, STOP = "the holder is cut off", "a reply is lost", "the holder gets SIGTERM"
@@ -11,42 +11,42 @@ local function count_of_rivals(world, kind, from, to)
   return #world.find(kind, nil, from, to) - #world.find(kind, "a1", from, to)
 end
 
-local function check_step(world, trial, fault)
-  local action = trial.text:match "action (%d+)"
-  local calls = action and "working" or trial.text:find "holder" and "renew release acquire" or "acquire"
+local function check_step(world, attempt, fault)
+  local action = attempt.text:match "action (%d+)"
+  local calls = action and "working" or attempt.text:find "holder" and "renew release acquire" or "acquire"
   if fault.kind ~= "stop" then has(fault.call:match "%a+", calls) end
-  if action then is(action - 1, #world.find("working", "a1", trial.from, trial.began - INSTANT)) end
-  is(calls == "acquire" and not trial.text:find "taken", count_of_rivals(world, "start", trial.from, trial.began) == 0)
+  if action then is(action - 1, #world.find("working", "a1", attempt.from, attempt.began - INSTANT)) end
+  is(calls == "acquire" and not attempt.text:find "taken", count_of_rivals(world, "start", attempt.from, attempt.began) == 0)
 end
 
-law.each("each trial has its five parts", { ROWS, { "chatty", "brief" } }, function(row, trait)
+law.each("each attempt has its five parts", { ROWS, { "chatty", "brief" } }, function(row, trait)
   local world = new_world("lock", program("fenced " .. trait))
   is({ "held", {} }, { world.check(row[1], { steps = 6 }), world.limits })
-  local trials, period, returns = world.run.trials, world.run.period, {}
+  local attempts, period, returns = world.run.attempts, world.run.period, {}
   that(world.faults[1].time < 3, "the first fault follows the first actions")
 
-  for place = 2, #trials do
-    local trial = law.given(trials[place])
-    local ended = trials[place + 1] and trials[place + 1].from - period - INSTANT or world.time
-    check_step(world, trial, world.find(row[2], nil, trial.from)[1])
-    is(0, #world.find("working", nil, trial.from - period + INSTANT, trial.from))
-    that(row[2] ~= "cut" and row[2] ~= "delay" or not trial.text:find "action", "only a request has a reply")
+  for place = 2, #attempts do
+    local attempt = law.given(attempts[place])
+    local ended = attempts[place + 1] and attempts[place + 1].from - period - INSTANT or world.time
+    check_step(world, attempt, world.find(row[2], nil, attempt.from)[1])
+    is(0, #world.find("working", nil, attempt.from - period + INSTANT, attempt.from))
+    that(row[2] ~= "cut" and row[2] ~= "delay" or not attempt.text:find "action", "only a request has a reply")
 
-    local length = trial.repaired - trial.began
-    local is_free = count_of_rivals(world, "kill", trial.began, trial.repaired) > 0
+    local length = attempt.repaired - attempt.began
+    local is_free = count_of_rivals(world, "kill", attempt.began, attempt.repaired) > 0
     returns[is_free and "free" or "taken"] = true
     if row.is_brief then
       that(length < 1, "the victim may keep the lock")
     else
-      that(count_of_rivals(world, "working", trial.began, trial.repaired) > 0, "a rival works during the fault")
+      that(count_of_rivals(world, "working", attempt.began, attempt.repaired) > 0, "a rival works during the fault")
       that(row.is_fatal or length > period, "the victim's lease ends")
       that(not row.is_fatal or length < world.lease + 1.5, "a dead victim is not watched")
     end
 
-    if row.is_fatal and trials[place + 1] then
-      is(0, count_of_rivals(world, "kill", trial.repaired, ended))
+    if row.is_fatal and attempts[place + 1] then
+      is(0, count_of_rivals(world, "kill", attempt.repaired, ended))
     else
-      that(#world.find("working", "a1", trial.repaired, ended) > 0, "the victim works again")
+      that(#world.find("working", "a1", attempt.repaired, ended) > 0, "the victim works again")
     end
   end
   is({ taken = true, free = not (row.is_fatal or row.is_brief) or nil }, returns)
@@ -69,14 +69,14 @@ end)
 law.times("a victim that has kept the lock keeps its rivals", 1, function()
   local world = new_world("lock", program "")
   is("held", world.check(LOST))
-  local trial = world.run.trials[#world.run.trials]
-  is({ "a1 lost a request at its request 1 as holder", 0 }, { trial.text, #world.find("kill", nil, trial.began) })
+  local attempt = world.run.attempts[#world.run.attempts]
+  is({ "a1 lost a request at its request 1 as holder", 0 }, { attempt.text, #world.find("kill", nil, attempt.began) })
 end)
 
--- The recorded tenure has `recorded` requests before its grant, and each later one `later(number of the trial)`.
+-- The recorded tenure has `recorded` requests before its grant, and each later one `later(number of the attempt)`.
 local function with_requests(recorded, later)
   return new_world("lock", function(p)
-    local number = #p.world.run.trials
+    local number = #p.world.run.attempts
     local count = p.name ~= "a1" and 1 or number <= 1 and recorded or later(number)
     local call = p.call
     if count == 0 then p.call = function(point, event) return event.line == "acquire" or call(point, event) end end
@@ -88,20 +88,20 @@ end
 law.rows("the last request stands in for one that does not come again", {
   { function() return 3 end, 3, "request 3" }, { function() return 2 end, 4, "request 2" },
   { function() return 0 end, 3 }, { function(number) return 5 - number end, 4 },
-}, function(later, trial_count, wanted)
+}, function(later, attempt_count, wanted)
   local world = with_requests(3, later)
   is("held", world.check("the holder dies", { steps = 2 }))
-  local trials = world.run.trials
-  is({ trial_count, wanted }, { #trials, (trials[#trials].text or ""):match "request %d" })
+  local attempts = world.run.attempts
+  is({ attempt_count, wanted }, { #attempts, (attempts[#attempts].text or ""):match "request %d" })
   is(wanted == nil, #world.limits == 1)
-  if trial_count == 4 then that(trials[4].from < trials[3].from + world.run.period + 1, "a grant ends the wait") end
+  if attempt_count == 4 then that(attempts[4].from < attempts[3].from + world.run.period + 1, "a grant ends the wait") end
 end)
 
 law.each("a grant begins at its line, or else at the first action", { BOTH }, function(says_so)
   local world = new_world("lock", function(p)
     local print = p.print
     function p.print(line)
-      if line ~= "became leader" or says_so or #p.world.run.trials == 0 then print(line) end
+      if line ~= "became leader" or says_so or #p.world.run.attempts == 0 then print(line) end
       if line == "became leader" then p.request("load", function() return true end) end
     end
     program ""(p)
