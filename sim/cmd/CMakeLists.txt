@@ -69,7 +69,7 @@ target_sources(faultline PRIVATE
     sweep_files.c
     target.c
     trace.c
-    trial.c
+    dry_run.c
     until_sure.c
     usage.c
     verify.c

@@ -5,9 +5,9 @@
 #include "sim/base/environment.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
+#include "sim/cmd/dry_run.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
-#include "sim/cmd/trial.h"
 #include "sim/deployment/kubernetes/kubernetes.h"
 #include "sim/script/deployment/compose.h"
 
@@ -91,17 +91,17 @@ static bool choose_file(struct campaign_plan_options *options, const char *path,
 static bool ask_scenarios(struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
     struct campaign_plan_options without_faults = *options;
-    struct cmd_trial trial;
+    struct cmd_dry_run dry_run;
     without_faults.faults = "none";
-    cmd_trial_run(&without_faults, &trial);
-    if (trial.compose[0][0] == '\0') {
-        memcpy(error, trial.error, sizeof trial.error);
+    cmd_make_dry_run(&without_faults, &dry_run);
+    if (dry_run.compose[0][0] == '\0') {
+        memcpy(error, dry_run.error, sizeof dry_run.error);
         return error[0] == '\0';
     }
-    if (!choose_file(options, trial.compose[0], error)) {
+    if (!choose_file(options, dry_run.compose[0], error)) {
         return false;
     }
-    return trial.compose[1][0] == '\0' || choose_file(options, trial.compose[1], error);
+    return dry_run.compose[1][0] == '\0' || choose_file(options, dry_run.compose[1], error);
 }
 
 /* The copy lasts as long as the process. */

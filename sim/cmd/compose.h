@@ -16,7 +16,7 @@ bool cmd_has_applications(const struct campaign_plan_options *options);
 /* Will the run have real processes? Unlike `server`, this is known before the Compose file has been found. */
 bool cmd_runs_processes(const struct campaign_plan_options *options);
 bool cmd_is_same_file(const char *a, const char *b);
-/* Sets --compose if a path is a Compose file or a trial run asks for one, and --server none if applications have no
+/* Sets --compose if a path is a Compose file or a dry run asks for one, and --server none if applications have no
  * other. A Compose file among the paths becomes the shipped fuzzer. Returns false with the cause in `error`. */
 bool cmd_compose_resolve(struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX]);
 /* The same, but returns false after a message on standard error if the options do not fit. */

@@ -125,7 +125,7 @@ static void print_scenario(const struct script_scenario *scenario)
 }
 
 /* How long to run each scenario; 0 is to its end. Running many on a server would take hours. */
-static uint64_t trial_ns(const struct sim_target *target, size_t scenario_count)
+static uint64_t dry_run_ns(const struct sim_target *target, size_t scenario_count)
 {
     if (!sim_target_can(target, SIM_CAN_PROCESSES)) {
         return 0;
@@ -178,7 +178,7 @@ static int list_scenarios(struct list *list)
         }
         print_scenario(plan.units[i].scenario);
         if (list->plan.options.core || list->plan.options.server) {
-            print_fit(list, &plan.units[i], trial_ns(list->plan.options.target, plan.unit_count), &worlds);
+            print_fit(list, &plan.units[i], dry_run_ns(list->plan.options.target, plan.unit_count), &worlds);
         }
     }
     script_worlds_free(worlds);

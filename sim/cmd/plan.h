@@ -47,7 +47,7 @@ bool cmd_plan_set(struct cmd_plan *plan, enum campaign_option_id id, const char 
 /* Say to standard error what in the files of a plan may not be meant. */
 void cmd_plan_doubt(const struct campaign_plan *plan);
 
-/* Turns --faults on, unless it was given, if a trial run of these paths starts an application. */
+/* Turns --faults on, unless it was given, if a dry run of these paths starts an application. */
 void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count);
 /* Resolves --server to "etcd" or a driver file. Returns NULL for an unknown name. */
 const char *cmd_find_driver(const char *server);

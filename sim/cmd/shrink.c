@@ -96,7 +96,8 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
 static void print_lost(const char *prefix, uint64_t count, FILE *out)
 {
     if (count > 0) {
-        fprintf(out, "%s%" PRIu64 " trial%s lost to a crash or timeout, so the result may not be minimal.\n",
+        fprintf(out,
+                "%s%" PRIu64 " candidate%s lost to a crash or timeout, so the result may not be minimal.\n",
                 prefix, count, count == 1 ? " was" : "s were");
     }
 }

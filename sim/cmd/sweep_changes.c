@@ -1,10 +1,10 @@
-/* Which changes to try together depends on the results of the single ones, but a campaign has one fixed plan. Two trial
+/* Which changes to try together depends on the results of the single ones, but a campaign has one fixed plan. Two pilot
  * campaigns therefore come first, and are not reported:
  *
  *   1. the cluster as described, on all seeds unless the first few miss; if it meets its objectives, the sweep has only the timeouts;
  *   2. each single change, on one seed for each kind of failure.
  *
- * The reported campaign then runs the single changes and the chosen combinations on all seeds. The trials are
+ * The reported campaign then runs the single changes and the chosen combinations on all seeds. The pilots are
  * deterministic, so a resumed sweep and each shard arrive at the same plan. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/sweep_changes.h"
@@ -34,7 +34,7 @@ static void show_progress(void *context, const struct campaign *campaign)
 }
 
 /* Each campaign counts its own runs. */
-static bool run_trial(struct run *run, struct campaign *campaign, struct campaign_options *options)
+static bool run_pilot(struct run *run, struct campaign *campaign, struct campaign_options *options)
 {
     char error[SCRIPT_TEXT_MAX];
     struct campaign_progress progress = run->progress;
@@ -47,7 +47,7 @@ static bool run_trial(struct run *run, struct campaign *campaign, struct campaig
 }
 
 /* The parameter stands just beyond those of the reported campaign, until that takes it over. */
-static struct campaign_options trial_options(struct run *run, const char *changes)
+static struct campaign_options pilot_options(struct run *run, const char *changes)
 {
     struct campaign_options options = {.plan = run->campaign.plan, .jobs = run->campaign.jobs};
     run->plan.params[options.plan.param_count++] = (struct script_param){.name = PARAMETER, .value = changes};
@@ -65,15 +65,15 @@ static void keep_first_seeds(struct campaign_plan_options *plan)
     plan->has_seeds = true;
 }
 
-/* An error ends a trial silently, since the reported campaign meets it too. */
+/* An error ends a pilot silently, since the reported campaign meets it too. */
 static bool misses_objective(struct run *run, bool is_quick)
 {
     struct campaign campaign;
-    struct campaign_options options = trial_options(run, "described");
+    struct campaign_options options = pilot_options(run, "described");
     if (is_quick) {
         keep_first_seeds(&options.plan);
     }
-    if (!run_trial(run, &campaign, &options)) {
+    if (!run_pilot(run, &campaign, &options)) {
         return false;
     }
 
@@ -86,11 +86,11 @@ static bool misses_objective(struct run *run, bool is_quick)
 static void find_combinations(struct run *run, char *changes, size_t size)
 {
     struct campaign campaign;
-    struct campaign_options options = trial_options(run, "single");
+    struct campaign_options options = pilot_options(run, "single");
     keep_first_seeds(&options.plan);
 
     (void)snprintf(changes, size, "single");
-    if (run_trial(run, &campaign, &options)) {
+    if (run_pilot(run, &campaign, &options)) {
         char *combinations = campaign_combine_changes(&campaign);
         (void)snprintf(changes, size, "single%s", combinations);
         free(combinations);
@@ -112,7 +112,7 @@ void cmd_sweep_choose_changes(struct run *run)
         fputs("an objective is missed, so the sweep also tries other changes than the timeouts\n", stderr);
     }
     find_combinations(run, changes, sizeof changes);
-    run->campaign.plan.param_count = trial_options(run, changes).plan.param_count;
+    run->campaign.plan.param_count = pilot_options(run, changes).plan.param_count;
     run->campaign.plan.params = run->plan.params;
     run->plan.options.param_count = run->campaign.plan.param_count;
     run->plan.options.params = run->plan.params;

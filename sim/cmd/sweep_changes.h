@@ -5,7 +5,7 @@
 
 #include "sim/cmd/run.h"
 
-/* Makes trial runs of servers/claims/timeouts.lua, and adds its parameter `changes` to the plan if an objective is missed. */
+/* Makes pilot runs of servers/claims/timeouts.lua, and adds its parameter `changes` to the plan if an objective is missed. */
 void cmd_sweep_choose_changes(struct run *run);
 
 #endif

@@ -13,10 +13,10 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
+#include "sim/cmd/dry_run.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/guesses.h"
 #include "sim/cmd/native.h"
-#include "sim/cmd/trial.h"
 #include "sim/drivers/drivers.h"
 #include "sim/etcd/config/core.h"
 #include "sim/etcd/log_line.h"
@@ -45,9 +45,9 @@ void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, ui
         !cmd_compose_resolve(&options, ignored)) {
         return;
     }
-    struct cmd_trial trial;
-    cmd_trial_run(&options, &trial);
-    if (trial.wants_faults) {
+    struct cmd_dry_run dry_run;
+    cmd_make_dry_run(&options, &dry_run);
+    if (dry_run.wants_faults) {
         plan->options.faults = "all";
     }
 }

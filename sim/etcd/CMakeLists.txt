@@ -19,7 +19,7 @@ target_sources(faultline_server PRIVATE
     config/distribution.c
     config/document.c
     config/file.c
-    config/trial.c
+    config/probe.c
     config/unit.c
     config/yaml.c
     discovery.c

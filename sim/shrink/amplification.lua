@@ -5,7 +5,7 @@ local host = require "native"
 local plans = require "shrink.plan"
 local roles = require "shrink.roles"
 local selection = require "shrink.selection"
-local trials = require "shrink.trials"
+local candidate_runs = require "shrink.candidate_runs"
 local with, with_field, MS, SECOND = plans.with, plans.with_field, plans.MS, plans.SECOND
 
 local amplification = {}
@@ -76,23 +76,23 @@ local function try_each_step(edits_of, stop)
   local steps = selection.best.plan.steps
   for i = #steps, 1, -1 do
     for _, changes in ipairs(edits_of(steps[i], selection.best.plan)) do
-      if trials.spent >= stop or is_reliable() then return end
+      if candidate_runs.spent >= stop or is_reliable() then return end
       try(plans.with_step(selection.best.plan, steps[i].id, changes))
     end
   end
 end
 
 function amplification.edit_steps()
-  local stop = trials.spent + BUDGET
+  local stop = candidate_runs.spent + BUDGET
   repeat
     local before = selection.best
     for _, style in ipairs(roles.STYLES) do
-      if trials.spent < stop then try(roles.rewrite(selection.best.plan, selection.best.failing[1], style)) end
+      if candidate_runs.spent < stop then try(roles.rewrite(selection.best.plan, selection.best.failing[1], style)) end
     end
 
     try(with(selection.best.plan, { tail = plans.round_up(2 * selection.best.plan.tail + SECOND, 1) }))
     for _, edits_of in ipairs { targets, longer_waits, other_timing } do try_each_step(edits_of, stop) end
-  until selection.best == before or is_reliable() or trials.spent >= stop
+  until selection.best == before or is_reliable() or candidate_runs.spent >= stop
 end
 
 ---A race that no timing makes likely gets several chances in each run.

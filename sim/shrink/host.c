@@ -32,7 +32,7 @@ struct batch {
 };
 
 /* One script, which may hold a family of consecutive tasks. */
-struct trial {
+struct candidate {
     const struct campaign_shrink_host *host;
     struct base_bytes text;
     uint64_t seed;
@@ -88,10 +88,10 @@ static bool shares_prefixes(const struct campaign_shrink_host *host)
 
 static void look_at_leader(void *context, struct sim_world *world)
 {
-    struct trial *trial = context;
-    if (sim_world_next_ns(world) >= trial->next_look_ns || sim_world_now(world) == 0) {
-        trial->next_look_ns = sim_world_now(world) + LEADER_INTERVAL_NS;
-        script_marks_see_leader(&trial->tape, world);
+    struct candidate *candidate = context;
+    if (sim_world_next_ns(world) >= candidate->next_look_ns || sim_world_now(world) == 0) {
+        candidate->next_look_ns = sim_world_now(world) + LEADER_INTERVAL_NS;
+        script_marks_see_leader(&candidate->tape, world);
     }
 }
 
@@ -104,35 +104,37 @@ static void ignore_end(void *context, struct sim_world *world, const struct scri
 
 static uint64_t choose_task(void *context, uint64_t *until_ns)
 {
-    const struct trial *trial = context;
-    uint64_t slot = campaign_sharing_fork(trial->host->target, trial->task_count) - trial->first_task;
-    *until_ns = trial->limits_ns[slot];
+    const struct candidate *candidate = context;
+    uint64_t slot =
+        campaign_sharing_fork(candidate->host->target, candidate->task_count) - candidate->first_task;
+    *until_ns = candidate->limits_ns[slot];
     return slot;
 }
 
 /* The caller releases the tape and the outcome. */
-static void run_trial(struct trial *trial, enum script_tape_content content, struct script_outcome *outcome)
+static void run_candidate(struct candidate *candidate, enum script_tape_content content,
+                          struct script_outcome *outcome)
 {
     static struct script_worlds *worlds; /* The worker reuses them. */
-    const struct script_observer observer = {trial, look_at_leader, ignore_end};
+    const struct script_observer observer = {candidate, look_at_leader, ignore_end};
 
     /* While the search chooses a step's name, a run that misses it must not count. With a log, it tries no other step. */
     struct sim_step_log log = {0};
-    bool names_step = script_file_target(trial->host->options->file)->trial != NULL;
-    const struct script_run_options options = {.seed = trial->seed,
+    bool names_step = script_file_target(candidate->host->options->file)->trial != NULL;
+    const struct script_run_options options = {.seed = candidate->seed,
                                                .step_log = names_step ? &log : NULL,
-                                               .until_ns = trial->limits_ns[0],
-                                               .tape = &trial->tape,
+                                               .until_ns = candidate->limits_ns[0],
+                                               .tape = &candidate->tape,
                                                .observer = &observer,
                                                .steps = &campaign_worker_steps,
                                                .at_branch_point = choose_task,
-                                               .context = trial};
-    script_tape_init(&trial->tape);
-    trial->tape.content = content;
+                                               .context = candidate};
+    script_tape_init(&candidate->tape);
+    candidate->tape.content = content;
     *outcome = (struct script_outcome){.verdict = SCRIPT_WRONG};
 
     struct script_file *file =
-        script_open_text_for(trial->host->target, "shrunk.lua", trial->text, outcome->error);
+        script_open_text_for(candidate->host->target, "shrunk.lua", candidate->text, outcome->error);
     if (file) {
         script_run(file, 0, &options, &worlds, outcome);
         script_close(file);
@@ -226,16 +228,16 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
         return;
     }
 
-    struct trial trial = {.host = batch->host, .first_task = task};
+    struct candidate candidate = {.host = batch->host, .first_task = task};
     (void)lua_getfield(lua, request, "text");
-    trial.text = bytes_at(lua, -1);
+    candidate.text = bytes_at(lua, -1);
     (void)lua_getfield(lua, request, "seed");
-    trial.seed = (uint64_t)lua_tointeger(lua, -1);
+    candidate.seed = (uint64_t)lua_tointeger(lua, -1);
     (void)lua_getfield(lua, request, "limits");
-    trial.task_count = lua_rawlen(lua, -1);
-    assert(trial.task_count <= FAMILY_MAX);
-    for (size_t slot = 0; slot < trial.task_count; slot++) {
-        trial.limits_ns[slot] = item_at(lua, -1, slot);
+    candidate.task_count = lua_rawlen(lua, -1);
+    assert(candidate.task_count <= FAMILY_MAX);
+    for (size_t slot = 0; slot < candidate.task_count; slot++) {
+        candidate.limits_ns[slot] = item_at(lua, -1, slot);
     }
 
     struct script_outcome outcome;
@@ -244,13 +246,14 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
                                            [SCRIPT_TAPE_MARKS_AND_LOADS] = "loads",
                                            NULL};
     (void)lua_getfield(lua, request, "tape");
-    run_trial(&trial, (enum script_tape_content)luaL_checkoption(lua, -1, "marks", contents), &outcome);
-    add_outcome(&trial.tape.events, batch->host, &outcome);
+    run_candidate(&candidate, (enum script_tape_content)luaL_checkoption(lua, -1, "marks", contents),
+                  &outcome);
+    add_outcome(&candidate.tape.events, batch->host, &outcome);
     base_put_u8(result, is_lost(&outcome));
-    memcpy(base_buffer_extend(result, trial.tape.events.size), trial.tape.events.data,
-           trial.tape.events.size);
+    memcpy(base_buffer_extend(result, candidate.tape.events.size), candidate.tape.events.data,
+           candidate.tape.events.size);
     script_outcome_release(&outcome);
-    script_tape_release(&trial.tape);
+    script_tape_release(&candidate.tape);
 }
 
 static void count_run(const struct campaign_shrink_host *host)
@@ -345,18 +348,18 @@ static void run_seed(void *context, void *text_index, uint32_t number, uint32_t 
                      struct campaign_rerun *out)
 {
     const struct batch *batch = context;
-    struct trial trial = {.host = batch->host,
-                          .text = bytes_at(batch->lua, *(const int *)text_index),
-                          .seed = item_at(batch->lua, SEEDS, number)};
+    struct candidate candidate = {.host = batch->host,
+                                  .text = bytes_at(batch->lua, *(const int *)text_index),
+                                  .seed = item_at(batch->lua, SEEDS, number)};
     struct script_outcome outcome;
     assert(count == 1);
 
-    run_trial(&trial, SCRIPT_TAPE_MARKS, &outcome);
+    run_candidate(&candidate, SCRIPT_TAPE_MARKS, &outcome);
     out->recurrence =
         campaign_recurrence_of(outcome.verdict,
                                campaign_is_same_failure(batch->host->shrink->finding, &outcome));
     script_outcome_release(&outcome);
-    script_tape_release(&trial.tape);
+    script_tape_release(&candidate.tape);
 }
 
 static void count_seed(void *context, void *text_index, uint32_t number, struct campaign_rerun rerun)

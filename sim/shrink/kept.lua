@@ -7,7 +7,7 @@ local require = ...
 local host = require "native"
 local plans = require "shrink.plan"
 local recording = require "shrink.recording"
-local trials = require "shrink.trials"
+local candidate_runs = require "shrink.candidate_runs"
 local lua_text = require "tape.lua_text"
 local concat, literal, with = table.concat, lua_text.value, plans.with
 
@@ -116,7 +116,7 @@ end
 ---@type fun(pins: shrink.pins, seeds: integer[], time_max: integer?): table<"failing"|"broken"|"time", integer>
 local function score(pins, seeds, time_max)
   local found = { failing = 0, broken = 0, time = 0 }
-  trials.run_text(text_of(pins), seeds, function(run, number)
+  candidate_runs.run_text(text_of(pins), seeds, function(run, number)
     if run.is_broken or run.is_lost then found.broken = found.broken + 1 end
     if number == 1 and not (run.fails and run.time <= (time_max or run.time)) then return true end
     if number == 1 then found.time = run.time end
@@ -182,12 +182,12 @@ end
 ---@type fun(report: table, plan: shrink.plan, events: table[])
 function kept.write(report, plan, events)
   host.allow_time(0.7)
-  local pins, changes = choose_pins(recording.inputs(events), trials.affordable_seeds(events[#events].cost, 4))
-  local run, calls = trials.confirm(text_of(pins))
+  local pins, changes = choose_pins(recording.inputs(events), candidate_runs.affordable_seeds(events[#events].cost, 4))
+  local run, calls = candidate_runs.confirm(text_of(pins))
   if not run then return end
 
   host.allow_time(1)
-  local seeds, per_boot = trials.unused_seeds(plan, run.cost)
+  local seeds, per_boot = candidate_runs.unused_seeds(plan, run.cost)
   report.seeds = per_boot * host.measure(seeds, text_of(pins))
   if report.seeds > 0 then pins.seeds = report.seeds end
 

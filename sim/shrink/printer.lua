@@ -1,8 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Prints a plan as a scenario, in one of two forms that make the same calls.
 --
--- A *trial* marks when each step begins and ends, and survives a step that is refused. The *result* is for people, and
--- guards only the steps that needed it in a trial.
+-- A *candidate* marks when each step begins and ends, and survives a step that is refused. The *result* is for people, and
+-- guards only the steps that needed it in a candidate.
 local require = ...
 local plans = require "shrink.plan"
 local lua_text = require "tape.lua_text"
@@ -17,7 +17,7 @@ local TAKES_DATA = plans.set_of "app exec http invoke"
 local REPORTS_DEADLINE = plans.set_of "lock elect add_member remove_member change_members"
 local NOUNS = { put = "revision", delete = "revision", get = "value", leases = "ids" }
 
-local TRIAL_PRELUDE = [[local function try(step, fn)
+local CANDIDATE_PRELUDE = [[local function try(step, fn)
       mark__("began", step)
       local ok, result = pcall(fn)
       mark__(not ok and "refused" or result == false and "failed" or "ended", step)
@@ -44,7 +44,7 @@ local RECOVERY = {
 
 ---@class shrink.page
 ---@field plan shrink.plan
----@field guards? shrink.guards nil for a trial
+---@field guards? shrink.guards nil for a candidate
 ---@field variables table<string|integer, shrink.variable> by key, and in order
 ---@field members table<integer, shrink.variable> what each is called at this point
 ---@field lines string[]
@@ -333,7 +333,7 @@ function Page:body()
   local has_late_point = not self.guards
     or plans.ids_where(plan, function(step) return self.guards.late[step.id] end)[1]
   if has_late_point then self:add("local is_over = false") end
-  if not self.guards then self:add("%s", TRIAL_PRELUDE) end
+  if not self.guards then self:add("%s", CANDIDATE_PRELUDE) end
   for id = 1, plan.members do
     self.members[id] = self:variable("m" .. id, "m" .. id)
     if self.members[id].is_used then self:add("%s%s = c[%d]", self.scope, self.members[id].name, id) end
@@ -348,7 +348,7 @@ function Page:body()
 end
 
 ---@param plan shrink.plan
----@param guards? shrink.guards nil for a trial
+---@param guards? shrink.guards nil for a candidate
 ---@return string[] lines of the function `run`
 function printer.lines(plan, guards)
   local page = setmetatable({ plan = plan, guards = guards, variables = {}, by_id = {}, slots = {} }, Page)

@@ -71,7 +71,7 @@ end
 ---@type fun(step: shrink.step): boolean
 local function is_independent(step) return not (step.leader or step.repairs or plans.is_passive(step)) end
 
----Each method in turn, the most frequent first. A load counts as many calls, since it makes every trial expensive.
+---Each method in turn, the most frequent first. A load counts as many calls, since it makes every candidate expensive.
 function removals.kinds()
   local methods, counts = {}, {}
   for _, step in ipairs(selection.best.plan.steps) do

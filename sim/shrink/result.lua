@@ -5,7 +5,7 @@ local host = require "native"
 local plans = require "shrink.plan"
 local printer = require "shrink.printer"
 local selection = require "shrink.selection"
-local trials = require "shrink.trials"
+local candidate_runs = require "shrink.candidate_runs"
 
 local result = {}
 
@@ -50,7 +50,7 @@ end
 ---@type fun(plan: shrink.plan): shrink.plan
 local function with_enough_time(plan)
   local limit = plans.field(plan.options, "limit")
-  local needed = plans.round_up(2 * trials.time_limit(plan), 1) // plans.SECOND
+  local needed = plans.round_up(2 * candidate_runs.time_limit(plan), 1) // plans.SECOND
   if type(limit) ~= "number" or limit >= needed then return plan end
   return plans.with(plan, { options = plans.with_field(plan.options, "limit", needed) })
 end
@@ -75,7 +75,7 @@ local function regain_seed(plan)
   -- Without that seed, much of the search is lost. So a few attempts may exceed the time limit.
   for _, count in ipairs { math.min(#candidates, SURE_ATTEMPTS), #candidates } do
     host.ignore_time(count <= SURE_ATTEMPTS)
-    trials.run(count, function(number) return candidates[number], host.seed end, function(run, number)
+    candidate_runs.run(count, function(number) return candidates[number], host.seed end, function(run, number)
       found = run.fails and candidates[number] or nil
       return run.fails
     end)
@@ -89,13 +89,13 @@ local function confirm(plan)
   if not plan then return nil end
   host.ignore_time(true)
   learn_guards(plan, { host.seed })
-  return (trials.confirm(text_of(plan)))
+  return (candidate_runs.confirm(text_of(plan)))
 end
 
 ---Guards change no run that could do without them, so the seeds that reveal the need for one still count as unused.
 ---@type fun(plan: shrink.plan, cost: integer): integer
 local function measure(plan, cost)
-  local seeds, per_boot = trials.unused_seeds(plan, cost)
+  local seeds, per_boot = candidate_runs.unused_seeds(plan, cost)
   local count, text = #seeds, text_of(plan)
   local function is_fault(step) return step.is_fault end
   local without = plans.ids_where(plan, is_fault)[1] and plans.remove(plan, is_fault)

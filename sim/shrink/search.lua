@@ -12,7 +12,7 @@ local result = require "shrink.result"
 local roles = require "shrink.roles"
 local selection = require "shrink.selection"
 local simplifications = require "shrink.simplifications"
-local trials = require "shrink.trials"
+local candidate_runs = require "shrink.candidate_runs"
 local lua_text = require "tape.lua_text"
 local run_pass, with, SECOND = selection.run_pass, plans.with, plans.SECOND
 
@@ -49,7 +49,7 @@ local function generalize(style_count)
   if score then selection.adopt(score) end
 end
 
----Most of a fuzzer's run precedes the cause. With roles, its end can run alone, which makes all later trials cheap.
+---Most of a fuzzer's run precedes the cause. With roles, its end can run alone, which makes all later candidates cheap.
 local function skip_beginning()
   local run = selection.best.runs[1]
   local whole, seeds = roles.rewrite(selection.best.plan, run, {}), selection.affordable_seeds()
@@ -109,7 +109,7 @@ end
 
 local function remove_coarsely()
   local passes = { removals.unrelated }
-  -- On a server, one trial of the whole run can cost more than all trials of its end.
+  -- On a server, one candidate of the whole run can cost more than all candidates of its end.
   table.insert(passes, host.is_costly and 1 or 2, skip_beginning)
   for _, pass in ipairs(passes) do
     if action_count() > LONG_PLAN then pass() end
@@ -140,7 +140,7 @@ end
 local function expand_loads()
   local loaded, fallback, wanted = selection.best, selection.fallback, selection.failures_wanted()
   if not plans.ids_where(loaded.plan, function(step) return step.noun == "load" end)[1] then return end
-  local run = trials.run_with_requests(loaded.plan, loaded.seeds[1])
+  local run = candidate_runs.run_with_requests(loaded.plan, loaded.seeds[1])
   if not (run and run.fails) then return end
 
   local candidates = {}
@@ -199,7 +199,7 @@ return function(events)
   local summary = events[#events]
   local plan = recording.read(events, summary)
   local report = { recorded = #plan.steps }
-  trials.slack = summary.slack + 2 * math.max(0, summary.time - summary.end_time)
+  candidate_runs.slack = summary.slack + 2 * math.max(0, summary.time - summary.end_time)
 
   host.allow_time(1 / 3) -- The rest is for keeping the script instead.
   local may_rewrite = not (summary.is_expectation or host.script.trial)

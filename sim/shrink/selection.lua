@@ -6,7 +6,7 @@
 local require = ...
 local host = require "native"
 local plans = require "shrink.plan"
-local trials = require "shrink.trials"
+local candidate_runs = require "shrink.candidate_runs"
 
 ---@class shrink.score
 ---@field plan shrink.plan
@@ -28,14 +28,14 @@ local SHORT_PLAN = 12
 ---@type fun(): integer[]
 function selection.affordable_seeds()
   local is_long = plans.action_count(selection.best.plan) > 5 * SHORT_PLAN
-  return trials.affordable_seeds(selection.best.runs[1].cost, is_long and 2 or 4)
+  return candidate_runs.affordable_seeds(selection.best.runs[1].cost, is_long and 2 or 4)
 end
 
 ---Gives up once `wanted` failures are out of reach.
 ---@type fun(plan: shrink.plan, seeds: integer[], wanted: integer): shrink.score
 function selection.score(plan, seeds, wanted)
   local score, has_failed = { plan = plan, runs = {}, failing = {}, broken = 0, seeds = {} }, {}
-  trials.run(#seeds, function(number) return plan, seeds[number] end, function(run, number)
+  candidate_runs.run(#seeds, function(number) return plan, seeds[number] end, function(run, number)
     table.insert(score.runs, run)
     if run.fails then
       table.insert(score.failing, run)
@@ -93,7 +93,7 @@ function selection.adopt(score)
   end
   if #score.failing > 0 and not score.plan.rounds then
     score.plan = without_idle_steps(score.plan, score.failing)
-    trials.inherit(score.plan, score.failing)
+    candidate_runs.inherit(score.plan, score.failing)
   end
   selection.best = score
   host.progress(plans.action_count(score.plan))
@@ -103,7 +103,7 @@ end
 ---@type fun(count: integer)
 function selection.widen(count)
   if count <= #selection.best.seeds then return end
-  local score = selection.score(selection.best.plan, trials.first_seeds(count), 0)
+  local score = selection.score(selection.best.plan, candidate_runs.first_seeds(count), 0)
   if #score.runs == count and #score.failing > 0 then selection.adopt(score) end
 end
 
@@ -137,7 +137,7 @@ function selection.first(count, make)
   local tried = 0
   while tried < count do
     local found
-    trials.run((count - tried) * chances, function(number)
+    candidate_runs.run((count - tried) * chances, function(number)
       local candidate = tried + (number - 1) // chances + 1
       if made[candidate] == nil then made[candidate] = make(candidate) or false end
       return made[candidate], seeds[(number - 1) % chances + 1]

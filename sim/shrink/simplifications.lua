@@ -162,7 +162,7 @@ local function change_delays(change, parts_max)
   end, parts_max)
 end
 
----Long waits make every trial expensive.
+---Long waits make every candidate expensive.
 function simplifications.long_waits()
   for _, most in ipairs { 2 * plans.SECOND, 10 * plans.SECOND } do
     change_delays(function(delay) return delay > 2 * most and most or delay end, 4)

@@ -13,5 +13,5 @@ target_sources(faultline PRIVATE
     rerun.c
     survey.c
     test.c
-    trial.c
+    variant.c
 )

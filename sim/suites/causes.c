@@ -78,8 +78,8 @@ static struct test_search search_for(const struct inquiry *inquiry, const struct
                                  .signature = cause->finding->signature,
                                  .best = campaign_alloc(sizeof *search.best),
                                  .stop_ns = inquiry->stop_ns};
-    search.best->trial =
-        (struct test_trial){.unit = inquiry->result->unit, .seed = cause->finding->first_seed};
+    search.best->variant =
+        (struct test_variant){.unit = inquiry->result->unit, .seed = cause->finding->first_seed};
     for (size_t slot = 0; slot < inquiry->causes.count; slot++) {
         search.open_count += !inquiry->causes.items[slot].reduction;
     }
@@ -95,7 +95,7 @@ static bool try_earlier_causes(const struct test_causes *causes, struct test_sea
             continue;
         }
         tried_count++;
-        if (test_search_try(search, search->best->trial.seed, &earlier->run.delays)) {
+        if (test_search_try(search, search->best->variant.seed, &earlier->run.delays)) {
             return true;
         }
     }
@@ -104,7 +104,7 @@ static bool try_earlier_causes(const struct test_causes *causes, struct test_sea
 
 static bool try_own_delays(struct test_search *search)
 {
-    test_run_init(&search->best->run, search->test, &search->best->trial);
+    test_run_init(&search->best->run, search->test, &search->best->variant);
     return test_run_has_failure(&search->best->run, search->signature);
 }
 
@@ -147,7 +147,7 @@ static void examine_alone(struct inquiry *inquiry, struct test_cause *cause)
     struct test_reduction *best = search.best;
     best->command = test_filter_command(test, cause->finding->record);
     if (best->command.count > 0 && !test_search_is_late(&search)) {
-        best->trial.narrowed = test_join_words(test, "", test->simulated_program, &best->command);
+        best->variant.narrowed = test_join_words(test, "", test->simulated_program, &best->command);
         best->repeats =
             try_earlier_causes(&inquiry->causes, &search) || try_own_delays(&search) || try_variants(&search);
     }
@@ -169,7 +169,7 @@ static void examine_alone(struct inquiry *inquiry, struct test_cause *cause)
 static void examine_in_suite(struct inquiry *inquiry, struct test_cause *cause)
 {
     struct test_search search = search_for(inquiry, cause);
-    search.best->trial.marks = cause->stored ? cause->stored->marks : NULL;
+    search.best->variant.marks = cause->stored ? cause->stored->marks : NULL;
     search.best->repeats =
         (!is_undisturbed(search.test, cause) && try_earlier_causes(&inquiry->causes, &search)) ||
         try_own_delays(&search);

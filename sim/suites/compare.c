@@ -40,19 +40,19 @@ static void run_seed(void *context, void *subject, uint32_t number, uint32_t cou
     const struct test_search *search = context;
     const struct sample *sample = subject;
     char *hold = test_delays_text(&sample->delays);
-    struct test_trial trial = search->best->trial;
-    trial.hold = hold;
+    struct test_variant variant = search->best->variant;
+    variant.hold = hold;
     assert(count == 1);
 
     struct script_param params[TEST_PARAMS_MAX];
-    const struct campaign_plan_options plan = test_plan_with(search->test, &trial, params);
+    const struct campaign_plan_options plan = test_plan_with(search->test, &variant, params);
     const struct script_run_options options = {.seed = sample->first_seed + number,
                                                .params = plan.params,
                                                .param_count = plan.param_count,
                                                .steps = &campaign_worker_steps};
     struct script_worlds *worlds = NULL;
     struct test_run run = {0};
-    script_run(trial.unit->file, trial.unit->scenario->number, &options, &worlds, &run.outcome);
+    script_run(variant.unit->file, variant.unit->scenario->number, &options, &worlds, &run.outcome);
 
     out->recurrence =
         campaign_recurrence_of(run.outcome.verdict, test_run_has_failure(&run, search->signature));

@@ -90,11 +90,11 @@ static void print_step(FILE *out, const char *purpose, const struct campaign_ste
     }
 }
 
-void test_print_next_steps(FILE *out, const struct test_result *result, const struct test_trial *trial,
+void test_print_next_steps(FILE *out, const struct test_result *result, const struct test_variant *variant,
                            const struct campaign_failure *failure)
 {
     struct script_param params[TEST_PARAMS_MAX];
-    const struct campaign_plan_options plan = test_plan_with(result->test, trial, params);
+    const struct campaign_plan_options plan = test_plan_with(result->test, variant, params);
     bool is_stored = cmd_last_remember(&(struct cmd_failure){
         .plan = &plan, .tally = result->tally, .failure = failure, .top_folder = result->test->top_folder});
 
@@ -116,8 +116,9 @@ static void remember_reduced(const struct failure *failure)
     campaign_tally_init(&reduced, failure->result->unit);
     (void)campaign_tally_add(&reduced, failure->seed, &(struct campaign_result){.outcome = run->outcome});
     if (reduced.failure_count > 0) {
-        const struct test_trial trial = {.hold = run->hold, .narrowed = failure->reduction->trial.narrowed};
-        test_print_next_steps(failure->out, failure->result, &trial, &reduced.failures[0]);
+        const struct test_variant variant = {.hold = run->hold,
+                                             .narrowed = failure->reduction->variant.narrowed};
+        test_print_next_steps(failure->out, failure->result, &variant, &reduced.failures[0]);
     }
     campaign_tally_release(&reduced);
 }
@@ -403,7 +404,7 @@ static char *describe_group(const struct test_result *result, const struct test_
                 " did not fail again: %s\nIts files may have changed; --verify tests determinism.\n",
                 first.seed, first.finding->violation.sentence);
         if (first.is_first && causes->items[group].stored) {
-            test_print_next_steps(out, result, &(struct test_trial){0}, causes->items[group].stored);
+            test_print_next_steps(out, result, &(struct test_variant){0}, causes->items[group].stored);
         }
         return campaign_text_close(&stream);
     }

@@ -79,7 +79,7 @@ void test_go_deliver_profile(struct test *test, const struct campaign_unit *unit
 
     struct test_run run;
     test_run_init(&run, test,
-                  &(struct test_trial){.unit = unit, .seed = 1, .hold = "none", .file = SIMULATED_PROFILE});
+                  &(struct test_variant){.unit = unit, .seed = 1, .hold = "none", .file = SIMULATED_PROFILE});
     if (run.file.size > 0 && !server_cache_write(path, base_buffer_view(&run.file), 0644)) {
         fprintf(stderr, "faultline test: warning: cannot write the coverage profile %s: %s\n", path,
                 strerror(errno));

@@ -27,19 +27,20 @@ static bool try_delays(struct test_search *search, uint64_t seed, const struct t
     }
 
     char *hold = test_delays_text(delays);
-    struct test_trial wanted = best->trial;
+    struct test_variant wanted = best->variant;
     wanted.marks = seed == wanted.seed ? wanted.marks : NULL;
     wanted.seed = seed;
     wanted.hold = hold;
     wanted.cpu_ns = cpu_ns;
-    struct test_run trial;
-    test_run_init(&trial, search->test, &wanted);
+    struct test_run variant;
+    test_run_init(&variant, search->test, &wanted);
     free(hold);
 
-    bool is_better = test_run_has_failure(&trial, search->signature) && trial.delays.count <= delays->count;
-    test_run_release(is_better ? &best->run : &trial);
+    bool is_better =
+        test_run_has_failure(&variant, search->signature) && variant.delays.count <= delays->count;
+    test_run_release(is_better ? &best->run : &variant);
     if (is_better) {
-        best->run = trial;
+        best->run = variant;
     }
     return is_better;
 }
@@ -102,7 +103,7 @@ static bool make_pass(struct test_search *search, uint32_t chunk)
     bool has_removed = false;
     for (uint32_t end = delays->count; end > 0;) {
         uint32_t first = end > chunk ? end - chunk : 0;
-        bool is_all = first == 0 && end == delays->count; /* That was the first trial. */
+        bool is_all = first == 0 && end == delays->count; /* That was the first variant. */
         has_removed |= !is_all && try_without(search, first, end - first);
         end = first < delays->count ? first : delays->count;
     }

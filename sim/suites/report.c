@@ -226,7 +226,7 @@ void test_report(struct run *run, const struct campaign *campaign)
         print_doubt(&report, "not deterministic", tally->parted, diverged);
     }
     if (!violation && (unjudged || diverged)) {
-        test_print_next_steps(stderr, &report, &(struct test_trial){0}, unjudged ? unjudged : diverged);
+        test_print_next_steps(stderr, &report, &(struct test_variant){0}, unjudged ? unjudged : diverged);
     } else if (!violation) {
         print_without_failure(&report, campaign);
     }

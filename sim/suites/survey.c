@@ -52,7 +52,7 @@ void test_survey(struct test *test)
         struct test_run run;
         server_observe(test->run.plan.options.target, &test->capture.observer);
         const char *hold = draws_sites(test) ? "survey" : "none";
-        test_run_init(&run, test, &(struct test_trial){.unit = &plan.units[0], .seed = 1, .hold = hold});
+        test_run_init(&run, test, &(struct test_variant){.unit = &plan.units[0], .seed = 1, .hold = hold});
         test->survey = count_sites(&run.delays);
         test_probes_see_survey(test, &run.outcome);
         test_run_release(&run);

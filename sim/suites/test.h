@@ -36,7 +36,7 @@ struct test_capture {
 };
 
 /* What to run. */
-struct test_trial {
+struct test_variant {
     const struct campaign_unit *unit;
     uint64_t seed;
     const char *hold;     /* NULL: the campaign's own delays. */
@@ -59,7 +59,7 @@ struct test_run {
 };
 
 struct test_reduction {
-    struct test_trial trial;         /* The one from which it has started. */
+    struct test_variant variant;     /* The one from which it has started. */
     struct server_arguments command; /* With a filter for one test; empty for the whole command. */
     struct test_run run;             /* The smallest that fails alike. */
     bool repeats;                    /* If not, `run` is the seed's second run, and nothing was reduced. */
@@ -156,7 +156,7 @@ void test_capture_add_sites(struct base_bytes records, struct test_delays *delay
 /* Has a Go test ended itself at its -test.timeout? */
 bool test_capture_has_timeout(struct base_bytes records);
 
-/* --- trial.c --- */
+/* --- variant.c --- */
 
 void test_delays_add(struct test_delays *delays, const struct test_delay *delay);
 /* As --hold takes them, for free(). */
@@ -167,13 +167,13 @@ bool test_delays_have_site(const struct test_delays *delays);
 struct test_delays test_delays_without(const struct test_delays *delays, uint32_t first, uint32_t count);
 
 enum { TEST_PARAMS_MAX = CMD_PARAMS_MAX + 2 };
-/* The campaign's options with the trial's delays and command. */
-struct campaign_plan_options test_plan_with(const struct test *test, const struct test_trial *trial,
+/* The campaign's options with the variant's delays and command. */
+struct campaign_plan_options test_plan_with(const struct test *test, const struct test_variant *variant,
                                             struct script_param params[TEST_PARAMS_MAX]);
 /* The CPU time of this process and of the programs that it has run. */
 uint64_t test_used_cpu_ns(void);
 /* Makes the run in this process. */
-void test_run_init(struct test_run *run, struct test *test, const struct test_trial *trial);
+void test_run_init(struct test_run *run, struct test *test, const struct test_variant *variant);
 void test_run_release(struct test_run *run);
 bool test_run_has_failure(const struct test_run *run, const char *signature);
 
@@ -264,7 +264,7 @@ void test_causes_release(struct test_causes *causes);
 
 void test_print_share(FILE *out, uint64_t count, uint64_t runs);
 /* Remembers the failure as `last`, and says how to look at it. */
-void test_print_next_steps(FILE *out, const struct test_result *result, const struct test_trial *trial,
+void test_print_next_steps(FILE *out, const struct test_result *result, const struct test_variant *variant,
                            const struct campaign_failure *failure);
 /* All that are not known. */
 void test_print_failures(const struct test_result *result);

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #define WORK_MAX UINT64_C(200000000)
-#define TRIAL_EFFORT (CHECK_EFFORT / 1000)
+#define CANDIDATE_EFFORT (CHECK_EFFORT / 1000)
 
 enum role { ROLE_NONE, ROLE_SOURCE, ROLE_CHOSEN };
 
@@ -22,7 +22,7 @@ struct reduction {
     uint32_t culprit, cited;
     uint32_t *slots; /* The operations on the culprit's key. The next two have an enum role for each. */
     uint8_t *best;
-    uint8_t *trial;
+    uint8_t *candidate;
     uint32_t count;
     uint64_t work;
 };
@@ -51,7 +51,7 @@ static uint32_t horizon_of(const struct reduction *reduction, const struct check
     uint32_t horizon = 0;
     for (uint32_t at = 0; at < reduction->count; at++) {
         const struct check_operation *other = operation_at(reduction, at);
-        if (reduction->trial[at] == ROLE_CHOSEN && other->returned < observer->invoked &&
+        if (reduction->candidate[at] == ROLE_CHOSEN && other->returned < observer->invoked &&
             !other->is_refused && (is_writer(other) || !accepts(observer, other->value))) {
             horizon = other->invoked;
         }
@@ -61,8 +61,8 @@ static uint32_t horizon_of(const struct reduction *reduction, const struct check
 
 static void add_source(struct reduction *reduction, uint32_t at)
 {
-    if (reduction->trial[at] == ROLE_NONE) {
-        reduction->trial[at] = ROLE_SOURCE;
+    if (reduction->candidate[at] == ROLE_NONE) {
+        reduction->candidate[at] = ROLE_SOURCE;
     }
 }
 
@@ -86,7 +86,7 @@ static void add_sources(struct reduction *reduction, const struct check_operatio
     reduction->work += 2 * (uint64_t)reduction->count;
 }
 
-static bool is_trial_violated(struct reduction *reduction)
+static bool is_candidate_violated(struct reduction *reduction)
 {
     struct check_recording part =
         *reduction->whole; /* Only appends would change the values that it borrows. */
@@ -94,18 +94,18 @@ static bool is_trial_violated(struct reduction *reduction)
     part.count = part.capacity = 0;
     part.key_count = 1;
     for (uint32_t at = 0; at < reduction->count; at++) {
-        if (reduction->trial[at] == ROLE_NONE) {
+        if (reduction->candidate[at] == ROLE_NONE) {
             continue;
         }
         struct check_operation *operation = check_recording_add(&part);
         *operation = *operation_at(reduction, at);
         operation->key = 0;
-        if (reduction->trial[at] == ROLE_SOURCE) {
+        if (reduction->candidate[at] == ROLE_SOURCE) {
             operation->action = CHECK_WRITE;
         }
     }
-    bool is_violated = check_linear_within(&part, TRIAL_EFFORT).verdict == CHECK_NOT_LINEARIZABLE;
-    reduction->work += part.event_count + TRIAL_EFFORT;
+    bool is_violated = check_linear_within(&part, CANDIDATE_EFFORT).verdict == CHECK_NOT_LINEARIZABLE;
+    reduction->work += part.event_count + CANDIDATE_EFFORT;
     free(part.operations);
     return is_violated;
 }
@@ -119,18 +119,18 @@ static bool maybe_drop(struct reduction *reduction, uint32_t from, uint32_t to)
             reduction->slots[at] == reduction->culprit || reduction->slots[at] == reduction->cited;
         bool is_chosen = reduction->best[at] == ROLE_CHOSEN;
         bool is_dropped = is_chosen && at >= from && at < to && !is_required;
-        reduction->trial[at] = is_chosen && !is_dropped ? ROLE_CHOSEN : ROLE_NONE;
+        reduction->candidate[at] = is_chosen && !is_dropped ? ROLE_CHOSEN : ROLE_NONE;
         is_smaller |= is_dropped;
     }
     for (uint32_t at = 0; is_smaller && at < reduction->count && reduction->work < WORK_MAX; at++) {
-        if (reduction->trial[at] == ROLE_CHOSEN && operation_at(reduction, at)->action != CHECK_WRITE) {
+        if (reduction->candidate[at] == ROLE_CHOSEN && operation_at(reduction, at)->action != CHECK_WRITE) {
             add_sources(reduction, operation_at(reduction, at));
         }
     }
-    if (!is_smaller || reduction->work >= WORK_MAX || !is_trial_violated(reduction)) {
+    if (!is_smaller || reduction->work >= WORK_MAX || !is_candidate_violated(reduction)) {
         return false;
     }
-    memcpy(reduction->best, reduction->trial, reduction->count);
+    memcpy(reduction->best, reduction->candidate, reduction->count);
     return true;
 }
 
@@ -164,7 +164,7 @@ uint32_t *check_linear_witness(const struct check_recording *recording, uint32_t
                                   .cited = cited,
                                   .slots = check_resize(NULL, recording->count, sizeof(uint32_t)),
                                   .best = check_resize(NULL, recording->count, 1),
-                                  .trial = check_resize(NULL, recording->count, 1)};
+                                  .candidate = check_resize(NULL, recording->count, 1)};
     for (uint32_t slot = 0; slot < recording->count; slot++) {
         assert(recording->operations[slot].action != CHECK_APPEND);
         if (recording->operations[slot].key == recording->operations[culprit].key) {
@@ -180,6 +180,6 @@ uint32_t *check_linear_witness(const struct check_recording *recording, uint32_t
         }
     }
     free(reduction.best);
-    free(reduction.trial);
+    free(reduction.candidate);
     return reduction.slots;
 }

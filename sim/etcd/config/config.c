@@ -4,7 +4,7 @@
  * - It becomes the default of a cluster option if there is one, so that checkers and scenarios know its value.
  * - Otherwise it is passed on.
  *
- * Settings differ between versions, so the binary itself decides which it reads and what is valid (trial.h).
+ * Settings differ between versions, so the binary itself decides which it reads and what is valid (probe.h).
  *
  * A member's command is built from flags in any case. If the user gave a YAML file, the driver's flags are then written
  * into a copy of it, since etcd has other defaults with a file than without. */
@@ -18,7 +18,7 @@
 #include "sim/etcd/config/core.h"
 #include "sim/etcd/config/document.h"
 #include "sim/etcd/config/file.h"
-#include "sim/etcd/config/trial.h"
+#include "sim/etcd/config/probe.h"
 #include "sim/etcd/etcd.h"
 #include "sim/server/host/identity.h"
 
@@ -107,7 +107,7 @@ static bool is_ignored(const struct server_binary *binary, const struct etcd_set
     if (setting->is_key && is_replaced(setting)) {
         return is_for_tls(setting->name) && !setting->section;
     }
-    return etcd_trial_ignores(binary, setting);
+    return etcd_probe_ignores(binary, setting);
 }
 
 static enum fate decide(const struct server_binary *binary, struct etcd_setting *setting, json_t *options)
@@ -163,7 +163,7 @@ bool etcd_config_try(const struct server_binary *binary, struct etcd_file *file)
         setting->is_ignored = is_ignored(binary, setting);
         setting->is_incomplete = file->distribution && is_replaced(setting);
     }
-    return etcd_trial_start(binary, file);
+    return etcd_probe_start(binary, file);
 }
 
 bool etcd_config_is_simulated(const struct etcd_setting *setting)
@@ -241,7 +241,7 @@ static bool load(struct etcd_config *config, const struct server *server)
         return false;
     }
     decide_all(config, server->binaries.initial);
-    if (!etcd_trial_start(server->binaries.initial, &config->file)) {
+    if (!etcd_probe_start(server->binaries.initial, &config->file)) {
         return false;
     }
 

@@ -17,7 +17,7 @@ enum script_build { SCRIPT_BASE, SCRIPT_NEW, SCRIPT_BUILD_COUNT };
 struct script_comparison {
     const struct sim_target *targets[SCRIPT_BUILD_COUNT];
     uint64_t
-        shrink_ns; /* Real time for shortening a sequence. With 0, a fixed number of trials limits that instead. */
+        shrink_ns; /* Real time for shortening a sequence. With 0, a fixed number of candidates limits that instead. */
 
     /* What determines a run besides its target and its scenario. NULL turns the cache off. */
     const char *settings;

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <time.h>
 
-/* Each trial runs both builds. So many suffice to find one needed step among a hundred. */
-enum { CAMPAIGN_TRIALS_MAX = 14 };
+/* Each candidate runs both builds. So many suffice to find one needed step among a hundred. */
+enum { CAMPAIGN_CANDIDATES_MAX = 14 };
 
 static void sign(const struct script_difference *difference, char out[CHECK_SIGNATURE_MAX])
 {
@@ -57,9 +57,9 @@ static uint64_t real_ns(void)
 }
 
 /* Only `shrink` looks at the clock. A campaign's result must depend on the seed alone. */
-static bool may_try(const struct script_comparison *comparison, uint32_t trial_count, uint64_t began_ns)
+static bool may_try(const struct script_comparison *comparison, uint32_t candidate_count, uint64_t began_ns)
 {
-    return trial_count < CAMPAIGN_TRIALS_MAX ||
+    return candidate_count < CAMPAIGN_CANDIDATES_MAX ||
            (comparison->shrink_ns > 0 && real_ns() - began_ns < comparison->shrink_ns);
 }
 
@@ -68,23 +68,24 @@ json_t *script_shorten(struct script_session *session, const struct script_diffe
 {
     assert(json_array_size(steps) > 0);
     json_t *kept = json_incref(steps);
-    uint32_t trial_count = 0;
+    uint32_t candidate_count = 0;
     uint64_t began_ns = real_ns();
 
     for (size_t size = json_array_size(kept) - 1; size > 0; size = size == 1 ? 0 : (size + 1) / 2) {
         for (size_t first = 0;
-             first < json_array_size(kept) - 1 && may_try(session->comparison, trial_count, began_ns);) {
+             first < json_array_size(kept) - 1 && may_try(session->comparison, candidate_count, began_ns);) {
             size_t last = json_array_size(kept) - 1;
-            json_t *trial = without(kept, first, first + size < last ? first + size : last);
+            json_t *candidate = without(kept, first, first + size < last ? first + size : last);
 
-            /* The first trial has shown that the difference needs some earlier step. */
-            bool is_repeated = json_array_size(trial) == 1 && json_array_size(kept) < json_array_size(steps);
-            trial_count += !is_repeated;
-            if (!is_repeated && still_differs(session, difference, trial)) {
+            /* The first candidate has shown that the difference needs some earlier step. */
+            bool is_repeated =
+                json_array_size(candidate) == 1 && json_array_size(kept) < json_array_size(steps);
+            candidate_count += !is_repeated;
+            if (!is_repeated && still_differs(session, difference, candidate)) {
                 json_decref(kept);
-                kept = trial;
+                kept = candidate;
             } else {
-                json_decref(trial);
+                json_decref(candidate);
                 first += size;
             }
         }

@@ -44,7 +44,7 @@ void script_input_wanted(lua_State *lua, enum check_evidence_kind count, const c
 {
     if (script_target(lua)->is_trial) {
         check_evidence_count(sim_world_check(script_state_of(lua)->run->world), count, name, 1);
-        script_doom(lua, SCRIPT_INAPPLICABLE, "the trial run is over");
+        script_doom(lua, SCRIPT_INAPPLICABLE, "the dry run is over");
     }
 }
 

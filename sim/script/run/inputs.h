@@ -4,7 +4,7 @@
  * (evidence.def) for each input that was given, which is 0 if it was not used. sim/campaign/inputs.h adds them up.
  *
  * Two inputs may come from the scenario instead: its Compose file, and faults for its applications. The target needs
- * both before it is opened, so a command makes a trial run (sim/cmd/trial.h), which ends where it asks for one. */
+ * both before it is opened, so a command makes a dry run (sim/cmd/dry_run.h), which ends where it asks for one. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_RUN_INPUTS_H
 #define SIM_SCRIPT_RUN_INPUTS_H
@@ -20,7 +20,7 @@ void script_evidence_add(const struct script_run *run, struct check_evidence evi
 /* The same for an input with at most a subject. */
 void script_input_count(const struct script_run *run, enum check_evidence_kind input, const char *subject,
                         bool is_used);
-/* Ends a trial run with that count. Does nothing in any other run. */
+/* Ends a dry run with that count. Does nothing in any other run. */
 void script_input_wanted(struct lua_State *lua, enum check_evidence_kind count, const char *name);
 /* A fuzzer makes its choices at random, and counts on only some of them having an effect. */
 bool script_is_fuzzer(const struct script_run *run);

@@ -89,10 +89,10 @@ static void add_other_delays(const struct script_outcome *outcome, struct test_d
 
 /* --- one run --- */
 
-struct campaign_plan_options test_plan_with(const struct test *test, const struct test_trial *trial,
+struct campaign_plan_options test_plan_with(const struct test *test, const struct test_variant *variant,
                                             struct script_param params[TEST_PARAMS_MAX])
 {
-    const char *hold = trial->hold;
+    const char *hold = variant->hold;
     struct campaign_plan_options plan = test->run.plan.options;
     uint32_t count = 0;
     for (uint32_t i = 0; i < plan.param_count; i++) {
@@ -105,8 +105,8 @@ struct campaign_plan_options test_plan_with(const struct test *test, const struc
     if (hold) {
         params[count++] = (struct script_param){"hold", hold};
     }
-    if (trial->narrowed) {
-        params[count++] = (struct script_param){"narrowed", trial->narrowed};
+    if (variant->narrowed) {
+        params[count++] = (struct script_param){"narrowed", variant->narrowed};
     }
     plan.params = params;
     plan.param_count = count;
@@ -152,28 +152,28 @@ static void look_at_end(void *context, struct sim_world *world, const struct scr
     }
 }
 
-void test_run_init(struct test_run *run, struct test *test, const struct test_trial *trial)
+void test_run_init(struct test_run *run, struct test *test, const struct test_variant *variant)
 {
-    const struct campaign_unit *unit = trial->unit;
-    const char *hold = trial->hold;
+    const struct campaign_unit *unit = variant->unit;
+    const char *hold = variant->hold;
     struct script_param params[TEST_PARAMS_MAX];
-    const struct campaign_plan_options plan = test_plan_with(test, trial, params);
-    struct watched_run watched = {run, trial->file};
+    const struct campaign_plan_options plan = test_plan_with(test, variant, params);
+    struct watched_run watched = {run, variant->file};
     const struct script_observer observer = {&watched, skip_step, look_at_end};
-    const struct script_run_options options = {.seed = trial->seed,
+    const struct script_run_options options = {.seed = variant->seed,
                                                .params = plan.params,
                                                .param_count = plan.param_count,
                                                .steps = &campaign_worker_steps,
                                                .observer = &observer,
-                                               .marks = trial->marks};
-    uint64_t seed_ns = trial->cpu_ns > 0 ? trial->cpu_ns : test->run.campaign.seed_ns;
+                                               .marks = variant->marks};
+    uint64_t seed_ns = variant->cpu_ns > 0 ? variant->cpu_ns : test->run.campaign.seed_ns;
     uint64_t began_ns = test_used_cpu_ns();
     struct script_worlds *worlds = NULL;
-    *run = (struct test_run){.seed = trial->seed,
+    *run = (struct test_run){.seed = variant->seed,
                              .capture.allocator = &campaign_memory,
                              .file.allocator = &campaign_memory,
                              .hold = hold ? campaign_text_copy(hold) : NULL};
-    test->capture.seed = trial->seed;
+    test->capture.seed = variant->seed;
 
     campaign_watch_init(
         &(struct campaign_watch){.run_ns = seed_ns > 0 ? seed_ns : campaign_seed_ns(plan.target),

@@ -19,9 +19,9 @@ local printer = require "shrink.printer"
 ---@field leader {time: integer, member: integer}[] changes; likewise the events `request`, `witness` and `operand`
 ---@field over? integer when the script ended
 
----@alias shrink.trial fun(number: integer): shrink.plan?, integer? returns a plan and a seed
+---@alias shrink.candidate fun(number: integer): shrink.plan?, integer? returns a plan and a seed
 
-local trials = { spent = 0, slack = 0 }
+local candidate_runs = { spent = 0, slack = 0 }
 
 local FAMILY_MAX, REMEMBERED_STEPS_MAX = 8, 100
 local printed = setmetatable({}, { __mode = "k" })
@@ -45,9 +45,9 @@ local function time_limit(plan)
   for _, step in ipairs(plan.steps) do
     time = time + step.delay + (step.blocks and 2 * (plan.took[step.id] or plans.SECOND) or 0)
   end
-  return (time + trials.slack) * (plan.rounds or 1)
+  return (time + candidate_runs.slack) * (plan.rounds or 1)
 end
-trials.time_limit = time_limit
+candidate_runs.time_limit = time_limit
 
 ---@type fun(plan: shrink.plan, run: shrink.run): boolean
 local function hangs(plan, run)
@@ -84,7 +84,7 @@ local function read_run(plan, seed, events)
 
   run.seed = seed
   if not run.fails and hangs(plan, run) then run.is_broken = true end
-  trials.spent = trials.spent + run.cost
+  candidate_runs.spent = candidate_runs.spent + run.cost
   return run
 end
 
@@ -97,19 +97,19 @@ local function shared_count(a, b, most)
   return count
 end
 
----Trials that begin alike become one script. A server then runs their common part once, and copies finish them.
----@type fun(trial: shrink.trial, first: integer, most: integer): string, integer[]
-local function family_script(trial, first, most)
-  local plan, seed = trial(first)
+---Candidates that begin alike become one script. A server then runs their common part once, and copies finish them.
+---@type fun(candidate: shrink.candidate, first: integer, most: integer): string, integer[]
+local function family_script(candidate, first, most)
+  local plan, seed = candidate(first)
   local lines = script_of(plan).lines
   local family, limits, shared = { lines }, { time_limit(plan) }, #lines
   local preamble = 2 + plan.members
 
   while #family < math.min(most, FAMILY_MAX) do
-    local other, other_seed = trial(first + #family)
+    local other, other_seed = candidate(first + #family)
     if not other or other_seed ~= seed or other.options ~= plan.options or other.rounds or plan.rounds then break end
 
-    -- Each trial but one saves the common part. The newcomer must add to that sum.
+    -- Each candidate but one saves the common part. The newcomer must add to that sum.
     local count = shared_count(lines, script_of(other).lines, shared)
     if (count - preamble) * #family <= (shared - preamble) * (#family - 1) then break end
     family[#family + 1], limits[#limits + 1], shared = script_of(other).lines, time_limit(other), count
@@ -117,9 +117,9 @@ local function family_script(trial, first, most)
   if #family == 1 then return script_of(plan).text, limits end
 
   local joined = table.move(lines, 1, shared, 1, {})
-  table.insert(joined, "local trial__ = branch_point()")
+  table.insert(joined, "local candidate__ = branch_point()")
   for i, own in ipairs(family) do
-    table.insert(joined, ("if trial__ == %d then"):format(i - 1))
+    table.insert(joined, ("if candidate__ == %d then"):format(i - 1))
     table.move(own, shared + 1, #own, #joined + 1, joined)
     table.insert(joined, "end")
   end
@@ -128,14 +128,14 @@ end
 
 -- --- in the parent ---
 
----Runs trials 1 to `count`, until `take` returns true or the time is up.
+---Runs candidates 1 to `count`, until `take` returns true or the time is up.
 ---@param count integer
----@param trial shrink.trial
+---@param candidate shrink.candidate
 ---@param take fun(run: shrink.run, number: integer): boolean?
-function trials.run(count, trial, take)
+function candidate_runs.run(count, candidate, take)
   local first = 1
   while first <= count do -- These need no worker.
-    local plan, seed = trial(first)
+    local plan, seed = candidate(first)
     local run = plan and script_of(plan).runs[seed]
     if plan and not run then break end
     if run and take(run, first) then return end
@@ -143,12 +143,12 @@ function trials.run(count, trial, take)
   end
 
   host.run(count - first + 1, function(task, tasks_left)
-    local plan, seed = trial(first + task)
+    local plan, seed = candidate(first + task)
     if not plan or script_of(plan).runs[seed] then return nil end
-    local text, limits = family_script(trial, first + task, tasks_left)
+    local text, limits = family_script(candidate, first + task, tasks_left)
     return { text = text, seed = seed, limits = limits }
   end, function(task, events)
-    local plan, seed = trial(first + task)
+    local plan, seed = candidate(first + task)
     if not plan then return false end
     local runs = script_of(plan).runs
     runs[seed] = runs[seed] or read_run(plan, seed, events)
@@ -158,21 +158,21 @@ end
 
 ---Returns nil if the time is up.
 ---@type fun(plan: shrink.plan, seed: integer): shrink.run?
-function trials.run_with_requests(plan, seed)
+function candidate_runs.run_with_requests(plan, seed)
   local request, run = { text = script_of(plan).text, seed = seed, limits = { time_limit(plan) }, tape = "loads" }, nil
   host.run(1, function() return request end, function(_, events) run = read_run(plan, seed, events) end)
   return run
 end
 
 ---@type fun(text: string, seeds: integer[], take: fun(run: shrink.run, number: integer): boolean?)
-function trials.run_text(text, seeds, take)
+function candidate_runs.run_text(text, seeds, take)
   host.run(#seeds, function(task) return { text = text, seed = seeds[task + 1], limits = { 0 } } end,
     function(task, events) return take(events[#events] or { is_lost = true }, task + 1) end)
 end
 
 ---Runs the original seed, even if the time is up. If it has the failure, returns the run and its tape.
 ---@type fun(text: string): shrink.run?, table[]?
-function trials.confirm(text)
+function candidate_runs.confirm(text)
   local request, tape = { text = text, seed = host.seed, limits = { 0 }, tape = "calls" }, {}
   host.ignore_time(true)
   host.run(1, function() return request end, function(_, events) tape = events end)
@@ -182,7 +182,7 @@ end
 
 ---Lets a plan use the runs of one that differs only in steps that those runs never performed.
 ---@type fun(plan: shrink.plan, runs: shrink.run[])
-function trials.inherit(plan, runs)
+function candidate_runs.inherit(plan, runs)
   local own = script_of(plan).runs
   for _, run in ipairs(runs) do own[run.seed] = own[run.seed] or run end
 end
@@ -191,7 +191,7 @@ end
 
 ---The original seed, and the first ones of a plain run.
 ---@type fun(count: integer): integer[]
-function trials.first_seeds(count)
+function candidate_runs.first_seeds(count)
   local seeds = { host.seed }
   for seed = 1, count do
     if #seeds < count and seed ~= host.seed then table.insert(seeds, seed) end
@@ -200,15 +200,15 @@ function trials.first_seeds(count)
 end
 
 ---@type fun(cost: integer, count_on_server: integer): integer[]
-function trials.affordable_seeds(cost, count_on_server)
-  if host.is_costly then return trials.first_seeds(count_on_server) end
-  if cost > 40000 then return trials.first_seeds(4) end
-  return trials.first_seeds(cost > 8000 and 10 or 24)
+function candidate_runs.affordable_seeds(cost, count_on_server)
+  if host.is_costly then return candidate_runs.first_seeds(count_on_server) end
+  if cost > 40000 then return candidate_runs.first_seeds(4) end
+  return candidate_runs.first_seeds(cost > 8000 and 10 or 24)
 end
 
 ---Returns seeds far beyond the original one, each of another boot, and how many seeds share a boot.
 ---@type fun(plan: shrink.plan, cost: integer): integer[], integer
-function trials.unused_seeds(plan, cost)
+function candidate_runs.unused_seeds(plan, cost)
   local seeds, per_boot = {}, plans.field(plan.options, "seeds_per_boot") or 1
   local count = cost > 20000 and 20 or 100
   if host.is_costly then count = 10 end
@@ -216,4 +216,4 @@ function trials.unused_seeds(plan, cost)
   return seeds, per_boot
 end
 
-return trials
+return candidate_runs

@@ -1,4 +1,4 @@
-/* The trial keeps the file's own name, member list and listeners, so that etcd checks them against each other. It only
+/* The probe keeps the file's own name, member list and listeners, so that etcd checks them against each other. It only
  * stands in for the user's host:
  *
  *     its addresses and DNS names    other addresses, equal where the originals are
@@ -7,7 +7,7 @@
  *     a running cluster, discovery   a new cluster */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
-#include "sim/etcd/config/trial.h"
+#include "sim/etcd/config/probe.h"
 
 #include "sim/base/memory.h"
 #include "sim/etcd/config/config.h"
@@ -21,7 +21,7 @@
 
 enum { HOST_MAX = 256, URLS_MAX = 4 * ETCD_VALUE_MAX, CAUSE_MAX = 400 };
 
-struct trial {
+struct probe {
     const struct etcd_file *file;
     uint32_t skipped_first; /* The settings in [skipped_first, skipped_end) are left out. */
     uint32_t skipped_end;
@@ -30,18 +30,18 @@ struct trial {
     json_t *hosts;    /* From a host to the number of its stand-in. */
 };
 
-static bool is_skipped(const struct trial *trial, const struct etcd_setting *setting)
+static bool is_skipped(const struct probe *probe, const struct etcd_setting *setting)
 {
-    const struct etcd_setting *all = trial->file->settings;
+    const struct etcd_setting *all = probe->file->settings;
     return setting->is_incomplete ||
-           (setting >= all + trial->skipped_first && setting < all + trial->skipped_end);
+           (setting >= all + probe->skipped_first && setting < all + probe->skipped_end);
 }
 
 /* Returns NULL if the setting is absent or empty. */
-static const char *value_of(const struct trial *trial, const char *name)
+static const char *value_of(const struct probe *probe, const char *name)
 {
-    const struct etcd_setting *setting = etcd_file_find(trial->file, name);
-    return setting->value[0] != '\0' && !is_skipped(trial, setting) ? setting->value : NULL;
+    const struct etcd_setting *setting = etcd_file_find(probe->file, name);
+    return setting->value[0] != '\0' && !is_skipped(probe, setting) ? setting->value : NULL;
 }
 
 /* --- addresses --- */
@@ -75,36 +75,36 @@ static bool is_everywhere(const char *host)
            strcmp(host, "127.0.0.1") == 0;
 }
 
-static json_int_t number_of(struct trial *trial, const char *host)
+static json_int_t number_of(struct probe *probe, const char *host)
 {
-    if (!json_object_get(trial->hosts, host)) {
-        (void)json_object_set_new_nocheck(trial->hosts, host,
-                                          json_integer((json_int_t)json_object_size(trial->hosts) % 250 + 1));
+    if (!json_object_get(probe->hosts, host)) {
+        (void)json_object_set_new_nocheck(probe->hosts, host,
+                                          json_integer((json_int_t)json_object_size(probe->hosts) % 250 + 1));
     }
-    return json_integer_value(json_object_get(trial->hosts, host));
+    return json_integer_value(json_object_get(probe->hosts, host));
 }
 
 /* etcd compares its own entry in the member list with its advertised URL after resolving both. Only the user's DNS
  * knows whether a name and another host are the same, so they count as the same. */
-static void join_own_hosts(struct trial *trial)
+static void join_own_hosts(struct probe *probe)
 {
     char own[ETCD_VALUE_MAX + 2];
     char members[ETCD_VALUE_MAX + 1];
     char listed[HOST_MAX];
     char advertised[HOST_MAX];
-    const char *name = value_of(trial, "name");
-    const char *list = value_of(trial, "initial-cluster");
+    const char *name = value_of(probe, "name");
+    const char *list = value_of(probe, "initial-cluster");
     (void)snprintf(own, sizeof own, ",%s=", name ? name : "default");
     (void)snprintf(members, sizeof members, ",%s", list ? list : "");
     if (find_host(strstr(members, own), listed) &&
-        find_host(value_of(trial, "initial-advertise-peer-urls"), advertised) && !is_everywhere(listed) &&
+        find_host(value_of(probe, "initial-advertise-peer-urls"), advertised) && !is_everywhere(listed) &&
         !is_everywhere(advertised) && !(is_address(listed) && is_address(advertised))) {
-        (void)json_object_set_new_nocheck(trial->hosts, advertised, json_integer(number_of(trial, listed)));
+        (void)json_object_set_new_nocheck(probe->hosts, advertised, json_integer(number_of(probe, listed)));
     }
 }
 
 /* A listener needs a local address, and etcd refuses a name there. A peer's name must resolve. */
-static void replace_hosts(struct trial *trial, const char *urls, bool is_listener, char out[URLS_MAX])
+static void replace_hosts(struct probe *probe, const char *urls, bool is_listener, char out[URLS_MAX])
 {
     char host[HOST_MAX];
     size_t used = 0;
@@ -115,7 +115,7 @@ static void replace_hosts(struct trial *trial, const char *urls, bool is_listene
             used += (size_t)sprintf(out + used, "%s", host);
         } else {
             used += (size_t)sprintf(out + used, "%s.%d", is_listener ? "127.0.2" : "192.0.2",
-                                    (int)number_of(trial, host));
+                                    (int)number_of(probe, host));
         }
     }
     (void)snprintf(out + used, URLS_MAX - used, "%s", urls);
@@ -123,43 +123,43 @@ static void replace_hosts(struct trial *trial, const char *urls, bool is_listene
 
 /* --- settings --- */
 
-static void add_flag(struct trial *trial, const char *name, const char *value)
+static void add_flag(struct probe *probe, const char *name, const char *value)
 {
     char flag[ETCD_NAME_MAX + URLS_MAX + 4];
     (void)snprintf(flag, sizeof flag, "--%s=%s", name, value);
-    if (trial->document) {
-        etcd_document_set_flag(trial->document, flag);
+    if (probe->document) {
+        etcd_document_set_flag(probe->document, flag);
     } else {
-        server_arguments_add(&trial->command.arguments, "%s", flag);
+        server_arguments_add(&probe->command.arguments, "%s", flag);
     }
 }
 
-static bool has_key_pair(const struct trial *trial, const char *name)
+static bool has_key_pair(const struct probe *probe, const char *name)
 {
     bool is_peer = strncmp(name, "peer-", strlen("peer-")) == 0;
-    return value_of(trial, is_peer ? "peer-cert-file" : "cert-file") &&
-           value_of(trial, is_peer ? "peer-key-file" : "key-file");
+    return value_of(probe, is_peer ? "peer-cert-file" : "cert-file") &&
+           value_of(probe, is_peer ? "peer-key-file" : "key-file");
 }
 
 /* etcd refuses discovery together with a member list. */
-static bool uses_discovery(const struct trial *trial)
+static bool uses_discovery(const struct probe *probe)
 {
-    return !value_of(trial, "initial-cluster") &&
-           (value_of(trial, "discovery") || value_of(trial, "discovery-srv") ||
-            value_of(trial, "discovery-token") || value_of(trial, "discovery-config"));
+    return !value_of(probe, "initial-cluster") &&
+           (value_of(probe, "discovery") || value_of(probe, "discovery-srv") ||
+            value_of(probe, "discovery-token") || value_of(probe, "discovery-config"));
 }
 
 /* "default" is valid only on its own, on any host. */
-static bool logs_elsewhere(const struct trial *trial)
+static bool logs_elsewhere(const struct probe *probe)
 {
     static const char *const streams[] = {"default", "default,*", "*,default", "stderr", "stdout", NULL};
-    const char *outputs = value_of(trial, "log-outputs");
+    const char *outputs = value_of(probe, "log-outputs");
     return outputs && !etcd_name_matches(outputs, streams) &&
-           (!trial->document || etcd_file_find(trial->file, "log-outputs")->is_list);
+           (!probe->document || etcd_file_find(probe->file, "log-outputs")->is_list);
 }
 
 /* A value of the wrong type is never dropped, since etcd refuses it on any host. */
-static bool is_dropped(const struct trial *trial, const struct etcd_setting *setting)
+static bool is_dropped(const struct probe *probe, const struct etcd_setting *setting)
 {
     static const char *const paths[] = {"data-dir",  "wal-dir",           "*trusted-ca-file",
                                         "*crl-file", "*client-cert-file", "*client-key-file",
@@ -168,57 +168,57 @@ static bool is_dropped(const struct trial *trial, const struct etcd_setting *set
     static const char *const logging[] = {"log-outputs", "enable-log-rotation", NULL};
     const char *name = setting->name;
     if (etcd_name_matches(name, logging)) {
-        return logs_elsewhere(trial) && setting->is_text == !trial->document;
+        return logs_elsewhere(probe) && setting->is_text == !probe->document;
     }
     if (strncmp(name, "discovery", strlen("discovery")) == 0) {
-        return uses_discovery(trial) && strcmp(name, "discovery-fallback") != 0;
+        return uses_discovery(probe) && strcmp(name, "discovery-fallback") != 0;
     }
     return setting->is_text &&
            (etcd_name_matches(name, paths) ||
-            (etcd_name_matches(name, key_pair) && has_key_pair(trial, name)) ||
+            (etcd_name_matches(name, key_pair) && has_key_pair(probe, name)) ||
             (strcmp(name, "auth-token") == 0 && strncmp(setting->value, "jwt,", strlen("jwt,")) == 0) ||
             (strcmp(name, "initial-cluster-state") == 0 && strcmp(setting->value, "existing") == 0));
 }
 
-static void add_setting(struct trial *trial, const struct etcd_setting *setting)
+static void add_setting(struct probe *probe, const struct etcd_setting *setting)
 {
     static const char *const with_urls[] = {"listen-*-urls", "initial-advertise-peer-urls", "initial-cluster",
                                             NULL};
     char value[URLS_MAX];
     bool has_urls = setting->is_text && etcd_name_matches(setting->name, with_urls);
     if (has_urls) {
-        replace_hosts(trial, setting->value, strncmp(setting->name, "listen-", strlen("listen-")) == 0,
+        replace_hosts(probe, setting->value, strncmp(setting->name, "listen-", strlen("listen-")) == 0,
                       value);
     } else {
         (void)snprintf(value, sizeof value, "%s", setting->value);
     }
-    if (trial->document) {
+    if (probe->document) {
         if (has_urls) {
-            etcd_document_replace(trial->document, setting, value);
+            etcd_document_replace(probe->document, setting, value);
         }
     } else if (setting->is_for_any_version) {
-        (void)etcd_add_spelled_flag(&trial->command, setting->name, value);
+        (void)etcd_add_spelled_flag(&probe->command, setting->name, value);
     } else if (setting->has_separate_value) {
-        server_arguments_add(&trial->command.arguments, "--%s", setting->name);
-        server_arguments_add(&trial->command.arguments, "%s", value);
+        server_arguments_add(&probe->command.arguments, "--%s", setting->name);
+        server_arguments_add(&probe->command.arguments, "%s", value);
     } else if (value[0] != '\0' || setting->is_flag) {
-        add_flag(trial, setting->name, value);
+        add_flag(probe, setting->name, value);
     }
 }
 
-static void add_stand_ins(struct trial *trial)
+static void add_stand_ins(struct probe *probe)
 {
-    if (!json_object_get(trial->document, "data-dir") || !value_of(trial, "data-dir")) {
-        add_flag(trial, "data-dir", "/tmp/trial");
+    if (!json_object_get(probe->document, "data-dir") || !value_of(probe, "data-dir")) {
+        add_flag(probe, "data-dir", "/tmp/probe");
     }
-    if (has_key_pair(trial, "")) {
-        add_flag(trial, "auto-tls", "true");
+    if (has_key_pair(probe, "")) {
+        add_flag(probe, "auto-tls", "true");
     }
-    if (has_key_pair(trial, "peer-")) {
-        add_flag(trial, "peer-auto-tls", "true");
+    if (has_key_pair(probe, "peer-")) {
+        add_flag(probe, "peer-auto-tls", "true");
     }
-    if (uses_discovery(trial) && !value_of(trial, "name")) {
-        add_flag(trial, "name", "trial"); /* etcd derives the member list only for a name that was set. */
+    if (uses_discovery(probe) && !value_of(probe, "name")) {
+        add_flag(probe, "name", "probe"); /* etcd derives the member list only for a name that was set. */
     }
 }
 
@@ -281,31 +281,31 @@ static const char *find_cause(char *output)
 static void try_settings(const struct server_binary *binary, const struct etcd_file *file,
                          uint32_t skipped_first, uint32_t skipped_end, char cause[CAUSE_MAX])
 {
-    struct trial trial = {.file = file,
+    struct probe probe = {.file = file,
                           .skipped_first = skipped_first,
                           .skipped_end = skipped_end,
                           .command = {.binary = binary},
                           .document = json_deep_copy(file->document),
                           .hosts = json_object()};
-    server_arguments_add(&trial.command.arguments, "etcd");
-    join_own_hosts(&trial);
+    server_arguments_add(&probe.command.arguments, "etcd");
+    join_own_hosts(&probe);
     for (uint32_t i = 0; i < file->count; i++) {
         const struct etcd_setting *setting = &file->settings[i];
         bool is_read = !setting->is_foreign && !setting->is_ignored;
-        if (is_skipped(&trial, setting) || (is_read && is_dropped(&trial, setting))) {
-            if (trial.document) {
-                etcd_document_remove(trial.document, setting);
+        if (is_skipped(&probe, setting) || (is_read && is_dropped(&probe, setting))) {
+            if (probe.document) {
+                etcd_document_remove(probe.document, setting);
             }
         } else if (is_read) {
-            add_setting(&trial, setting);
+            add_setting(&probe, setting);
         }
     }
-    add_stand_ins(&trial);
-    char *output = start(&trial.command, trial.document);
+    add_stand_ins(&probe);
+    char *output = start(&probe.command, probe.document);
     (void)snprintf(cause, CAUSE_MAX, "%s", output ? find_cause(output) : "");
     free(output);
-    json_decref(trial.document);
-    json_decref(trial.hosts);
+    json_decref(probe.document);
+    json_decref(probe.hosts);
 }
 
 /* Finds the last setting without which the error changes: first among those that the error names, and then by dropping
@@ -336,7 +336,7 @@ static const struct etcd_setting *find_culprit(const struct server_binary *binar
     return culprit;
 }
 
-bool etcd_trial_start(const struct server_binary *binary, struct etcd_file *file)
+bool etcd_probe_start(const struct server_binary *binary, struct etcd_file *file)
 {
     char cause[CAUSE_MAX];
     try_settings(binary, file, 0, 0, cause);
@@ -387,7 +387,7 @@ static bool knows_flag(const struct server_binary *binary, const char *name)
     return is_known;
 }
 
-bool etcd_trial_ignores(const struct server_binary *binary, const struct etcd_setting *setting)
+bool etcd_probe_ignores(const struct server_binary *binary, const struct etcd_setting *setting)
 {
     if (setting->is_key) {
         return !knows_key(binary, setting);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/trial.h"
+#include "sim/cmd/dry_run.h"
 
 #include "sim/campaign/campaign.h"
 #include "sim/check/evidence.h"
@@ -11,42 +11,42 @@
 #include <stdio.h>
 #include <string.h>
 
-static void add_compose_file(struct cmd_trial *trial, const char *scenario_file, const char *name)
+static void add_compose_file(struct cmd_dry_run *dry_run, const char *scenario_file, const char *name)
 {
     char path[SCRIPT_TEXT_MAX];
     const char *slash = strrchr(scenario_file, '/');
     int folder_size = slash ? (int)(slash - scenario_file) + 1 : 0;
     (void)snprintf(path, sizeof path, "%.*s%s", folder_size, scenario_file, name);
-    if (trial->compose[0][0] == '\0') {
-        memcpy(trial->compose[0], path, sizeof path);
-    } else if (trial->compose[1][0] == '\0' && !cmd_is_same_file(trial->compose[0], path)) {
-        memcpy(trial->compose[1], path, sizeof path);
+    if (dry_run->compose[0][0] == '\0') {
+        memcpy(dry_run->compose[0], path, sizeof path);
+    } else if (dry_run->compose[1][0] == '\0' && !cmd_is_same_file(dry_run->compose[0], path)) {
+        memcpy(dry_run->compose[1], path, sizeof path);
     }
 }
 
 static void on_run(void *context, const struct campaign_unit *unit, uint64_t seed,
                    const struct campaign_result *result)
 {
-    struct cmd_trial *trial = context;
+    struct cmd_dry_run *dry_run = context;
     const struct script_outcome *outcome = &result->outcome;
     (void)seed;
     struct check_evidence_reader reader = {.limits = outcome->limits, .limit_count = outcome->limit_count};
     while (check_evidence_next(&reader, CHECK_EVIDENCE_WANTS_COMPOSE)) {
-        add_compose_file(trial, unit->scenario->file, reader.evidence.subject);
+        add_compose_file(dry_run, unit->scenario->file, reader.evidence.subject);
     }
-    trial->wants_faults |=
+    dry_run->wants_faults |=
         check_evidence_is_in(outcome->limits, outcome->limit_count, CHECK_EVIDENCE_WANTS_FAULTS, NULL);
-    if (trial->error[0] == '\0' && outcome->verdict != SCRIPT_INAPPLICABLE) {
-        (void)snprintf(trial->error, sizeof trial->error, "%s",
+    if (dry_run->error[0] == '\0' && outcome->verdict != SCRIPT_INAPPLICABLE) {
+        (void)snprintf(dry_run->error, sizeof dry_run->error, "%s",
                        outcome->verdict == SCRIPT_VIOLATED ? outcome->violation.sentence : outcome->error);
     }
 }
 
-void cmd_trial_run(const struct campaign_plan_options *options, struct cmd_trial *out)
+void cmd_make_dry_run(const struct campaign_plan_options *options, struct cmd_dry_run *out)
 {
-    struct campaign_options trial = {.plan = *options, .jobs = 1, .context = out, .run_done = on_run};
-    struct campaign_plan_options *plan = &trial.plan;
-    *out = (struct cmd_trial){0};
+    struct campaign_options dry_run = {.plan = *options, .jobs = 1, .context = out, .run_done = on_run};
+    struct campaign_plan_options *plan = &dry_run.plan;
+    *out = (struct cmd_dry_run){0};
     if (!plan->server) {
         plan->server = SERVER_NONE;
     }
@@ -70,7 +70,7 @@ void cmd_trial_run(const struct campaign_plan_options *options, struct cmd_trial
     plan->target = target;
     struct campaign campaign;
     char error[SCRIPT_TEXT_MAX];
-    if (campaign_run(&campaign, &trial, error)) {
+    if (campaign_run(&campaign, &dry_run, error)) {
         campaign_release(&campaign);
     } else {
         memcpy(out->error, error, sizeof error);
