@@ -1,11 +1,11 @@
 #!/usr/bin/perl
 # SPDX-License-Identifier: Apache-2.0
-# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers, functions and types under INCLUDE that it lacks,
+# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers, functions, types, constants and variables under INCLUDE that it lacks,
 # and the fields of the documented headers and their includes.
 # declarations.pl unlisted LIST INCLUDE: print "NAME<tab>HEADER" for each function and type under INCLUDE that LIST lacks.
 # declarations.pl calls LIST FOLDER: write a C file for each listed header that calls its functions and reads its fields.
 #
-# LIST has each header once, and below it its functions, types and fields (as STRUCTURE.FIELD), indented. Each line ends with its first release.
+# LIST has each header once, and below it its functions, types, constants, variables and fields (as STRUCTURE.FIELD), indented. Each line ends with its first release.
 use strict;
 use warnings;
 use Cwd qw(abs_path);
@@ -55,6 +55,29 @@ sub types_of {
     return (@tags, @aliases);
 }
 
+# The macros, enumerators and variables that the header itself defines, also through a table that it includes.
+sub values_of {
+    my ($header, @flags) = @_;
+    my ($text, $is_own, %macros) = ('');
+    open(my $in, '-|', 'gcc', '-E', '-dD', '-I.', @flags, '-xc', $header) or die "gcc: $!\n";
+    while (<$in>) {
+        if (/^# \d+ "(.*?)"/) {
+            my $file = $1 =~ s{^(\./)+}{}r;
+            $is_own = $file eq $header if $file !~ /\.def$/;
+        } elsif ($is_own && /^#(define|undef) (\w+)/) {
+            $macros{$2} = $1 eq 'define';
+        } elsif ($is_own && !/^#/) {
+            $text .= $_;
+        }
+    }
+
+    my @variables = $text =~ /^extern [^;(]*?(\w+)(?:\[[^;]*\])?;/mg;
+    1 while $text =~ s/\([^()]*\)//g;
+    my @enumerators = map { /^\s*(\w+)/ } map { split(/,/) } $text =~ /\benum\s*\w*\s*\{([^}]*)\}/g;
+    my @names = (@enumerators, grep { $macros{$_} && !/_H$/ } keys %macros);
+    return ((map { "constant $_" } @names), map { "variable $_" } @variables);
+}
+
 sub lua_flags { return split(' ', `pkg-config --silence-errors --cflags lua5.4 || pkg-config --cflags lua`) }
 
 sub function_name { return $_[0] =~ /(\w+) \((?!\*)/ ? $1 : () }
@@ -95,7 +118,7 @@ sub record {
         next if $header =~ /\.def$/;
         # No program can have used a header that does not compile as installed.
         system('gcc', '-fsyntax-only', '-I.', @flags, '-aux-info', "$aux", '-xc', $header) == 0 or next;
-        $headers->{$header}{$_} //= $release for types_of($header);
+        $headers->{$header}{$_} //= $release for types_of($header), values_of($header, @flags);
         if ($keeps_fields{$header}) {
             $headers->{$header}{$_} //= $release for fields_of($header, @flags);
         }
@@ -115,10 +138,12 @@ sub record {
     close($out) or die "$path: $!\n";
 }
 
-# A use of the type, a function that reads the field, or one with the released signature that forwards its arguments and returns the result.
+# A use of the type, constant or variable, a function that reads the field, or one with the released signature that forwards its arguments and returns the result.
 sub call {
     my ($declaration, $number) = @_;
     return "typedef $1 type_$number;\n" if $declaration =~ /^typedef (\w+)$/;
+    return "#ifndef $1\ntypedef char constant_$number\[sizeof($1)];\n#endif\n" if $declaration =~ /^constant (\w+)$/;
+    return "const volatile void *variable_$number = &$1;\n" if $declaration =~ /^variable (\w+)$/;
     return "typedef char type_$number\[sizeof($declaration)];\n" if $declaration =~ /^(struct|union|enum) \w+$/;
     return "void read_$number(struct $1 *whole) { (void)whole->$2; }\n" if $declaration =~ /^(\w+)\.(\w+)$/;
     my ($result, $name, $list) = $declaration =~ /^(.*?)(\w+) \((.*)\)$/ or die "cannot parse: $declaration\n";

@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # released.sh BUILD CC: every header of each release is still installed, and a call of each of its
-# functions compiles and links, as does a use of each type and field. No header, function or type is installed by
-# accident. At a release, record its headers with declarations.pl.
+# functions compiles and links, as does a use of each type, constant, variable and field. No header, function or
+# type is installed by accident. At a release, record its headers with declarations.pl.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
@@ -48,12 +48,21 @@ is "the new names" 'enum new_enum,new_function,new_inline,struct new_struct,type
     "$(cut -f 1 "$work/out" | paste -sd ,)"
 mv "$work/disk.h" sim/disk/disk.h
 
-test_case "released declarations compile and link"
+test_case "released declarations compile"
 mkdir "$work/calls"
 cd "$work/calls"
 perl "$here/declarations.pl" calls "$here/releases.txt" .
 # shellcheck disable=SC2046 # The flags are separate words.
 "$2" -std=c17 -c -pipe -Wconversion -Werror -Wno-format-security -I../usr/include/faultline $(pkg-config --silence-errors --cflags lua5.4 || pkg-config --cflags lua) ./*.c
+
+test_case "a lost constant is noticed"
+mkdir lost
+printf 'core/base/hash.h # x\n\tconstant BASE_NO_SUCH_NAME # x\n' >lost/list
+perl "$here/declarations.pl" calls lost/list lost >/dev/null
+! "$2" -fsyntax-only -I../usr/include/faultline lost/*.c 2>"$work/out" || fail "the use compiles"
+has BASE_NO_SUCH_NAME "$work/out"
+
+test_case "released declarations link"
 cat >CMakeLists.txt <<END
 cmake_minimum_required(VERSION 3.22)
 project(user C CXX)

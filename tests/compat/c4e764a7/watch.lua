@@ -1,0 +1,2 @@
+-- watch.lua
+client_check { "watch.sh", watches = "/config", shows = '^"Value" : (.*)', within = 2*min }
