@@ -207,6 +207,15 @@ static bool has_skipped_rows(const struct campaign *campaign, enum campaign_chec
     return false;
 }
 
+static size_t count_violated_rows(const struct campaign *campaign, enum campaign_check check)
+{
+    size_t count = 0;
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        count += campaign_is_row_of(&campaign->tallies[slot], check) && campaign->tallies[slot].violated > 0;
+    }
+    return count;
+}
+
 struct campaign_lock_notes campaign_lock_notes_of(const struct campaign *campaign, enum campaign_check check)
 {
     static const char *const durations[] = {"within", "outage", "grace"};
@@ -238,6 +247,10 @@ struct campaign_lock_notes campaign_lock_notes_of(const struct campaign *campaig
     if (has_skipped_rows(campaign, check)) {
         sim_text_append(notes.lines[notes.count++], CAMPAIGN_LOCK_VERDICT_BYTES,
                         "the other rows were not run, because the program was unhealthy without a fault");
+    }
+    if (count_violated_rows(campaign, check) > 1) {
+        sim_text_append(notes.lines[notes.count++], CAMPAIGN_LOCK_VERDICT_BYTES,
+                        "rows can fail for different causes; --filter ROW shows the timeline of one");
     }
     return notes;
 }

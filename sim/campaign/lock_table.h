@@ -17,7 +17,7 @@ struct campaign_lock_row {
 
 /* The lines below a table. */
 struct campaign_lock_notes {
-    char lines[3][CAMPAIGN_LOCK_VERDICT_BYTES];
+    char lines[4][CAMPAIGN_LOCK_VERDICT_BYTES];
     size_t count;
 };
 

@@ -1,8 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Prints a plan as a scenario, in one of two forms that make the same calls.
 --
--- A *candidate* marks when each step begins and ends, and survives a step that is refused. The *result* is for people, and
--- guards only the steps that needed it in a candidate.
+-- A *candidate* marks when each step begins and ends, and survives a step that is refused. The *result* is for
+-- people, and guards only the steps that needed it in a candidate.
 local require = ...
 local plans = require "shrink.plan"
 local lua_text = require "tape.lua_text"

@@ -52,10 +52,11 @@ END
 cat >case.lua <<'END'
 client_check { "python3", "-IS", "/app/proxy.py", within = 20, working = function(c, app)
   local reply = c:http("GET", "http://" .. app.name .. "/")
-  return reply and reply.status == 200
+  return reply and reply.status == 200, reply and reply.status
 end }
 END
 checks 1 '^expect: partial failover: .* 40 of 120 probes failed' --filter "$follower"
+has 'fails the probe `working`: 502 ([0-9]* times'
 lacks 'never fired'
 
 test_case "a store that is down at the start is no error of the script"

@@ -150,7 +150,8 @@ end
 function verdict.qualify_sign(run)
   if not run.works_without_store then return end
 
-  local fact = "the sign `working` went on while the store was out of reach, so it does not measure the store"
+  local fact = "the sign `working` went on while the store had no quorum or was out of reach, "
+    .. "so it does not measure the store"
   if #run.store > 0 and not store_use.has_tried(run.app) then
     native.give_up_on_program(fact .. ", and the program never contacted another machine")
   elseif run.use_gap then

@@ -66,9 +66,9 @@ local function shape_of(text)
 end
 
 ---@type fun(run: check.run, text: string)
-function evidence.add_line(run, text)
+local function add_row(run, text)
   local record = run.evidence
-  if not record or not text:find "%S" then return end
+  if not record then return end
   if #text > LINE_BYTES then text = text:sub(1, LINE_BYTES // 2) .. " … " .. text:sub(-LINE_BYTES // 2) end
 
   local shape = shape_of(text)
@@ -85,6 +85,19 @@ function evidence.add_line(run, text)
   end
 end
 
+---@type fun(run: check.run, text: string)
+function evidence.add_line(run, text)
+  if text:find "%S" then add_row(run, "log: " .. text) end
+end
+
+---`detail` is the second result of the function `working`.
+---@type fun(run: check.run, detail: any)
+function evidence.add_failed_probe(run, detail)
+  local text = "fails the probe `working`"
+  if detail ~= nil then text = ("%s: %s"):format(text, tostring(detail)) end
+  add_row(run, text)
+end
+
 ---@type fun(record: check.evidence, add: fun(time: number, text: string))
 local function describe_lines(record, add)
   for place, line in ipairs(record.lines) do
@@ -92,7 +105,7 @@ local function describe_lines(record, add)
       add(line.time, ("%d more lines are not shown; replay -v has them"):format(record.dropped))
     end
 
-    local text = "log: " .. line.text
+    local text = line.text
     if line.count > 1 then text = ("%s (%d times, last at %.3fs)"):format(text, line.count, line.last) end
     add(line.time, text)
   end

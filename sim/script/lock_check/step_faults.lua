@@ -102,14 +102,15 @@ end }
 
 ---The store never sees the request, but the victim cannot tell that from a lost reply.
 ---@type lock.injection
-step_faults.LOST_REQUEST = { verb = "lost a request", needs_request = true, is_brief = true, strike = function(run, victim)
+step_faults.LOST_REQUEST = { verb = "lost a request", needs_request = true, is_brief = true }
+function step_faults.LOST_REQUEST.strike(run, victim)
   local cut = run.c:inject("cut", { on = victim, to = run.store })
   return function()
     run.c:reset(victim)
     sleep(round_trip(run))
     return cut.undo
   end
-end }
+end
 
 ---The late reply is the victim's last, so a deadline that counts from it outlasts the lease.
 ---@type fun(share: number): lock.injection

@@ -16,7 +16,8 @@ local function check_step(world, attempt, fault)
   local calls = action and "working" or attempt.text:find "holder" and "renew release acquire" or "acquire"
   if fault.kind ~= "stop" then has(fault.call:match "%a+", calls) end
   if action then is(action - 1, #world.find("working", "a1", attempt.from, attempt.began - INSTANT)) end
-  is(calls == "acquire" and not attempt.text:find "taken", count_of_rivals(world, "start", attempt.from, attempt.began) == 0)
+  is(calls == "acquire" and not attempt.text:find "taken",
+    count_of_rivals(world, "start", attempt.from, attempt.began) == 0)
 end
 
 law.each("each attempt has its five parts", { ROWS, { "chatty", "brief" } }, function(row, trait)
@@ -94,7 +95,9 @@ law.rows("the last request stands in for one that does not come again", {
   local attempts = world.run.attempts
   is({ attempt_count, wanted }, { #attempts, (attempts[#attempts].text or ""):match "request %d" })
   is(wanted == nil, #world.limits == 1)
-  if attempt_count == 4 then that(attempts[4].from < attempts[3].from + world.run.period + 1, "a grant ends the wait") end
+  if attempt_count == 4 then
+    that(attempts[4].from < attempts[3].from + world.run.period + 1, "a grant ends the wait")
+  end
 end)
 
 law.each("a grant begins at its line, or else at the first action", { BOTH }, function(says_so)

@@ -2,6 +2,7 @@
 -- The sign `working`: each success is a line of the program, or a probe of the scenario that has returned true.
 local require = ...
 local native = require "native"
+local evidence = require "lock_check.evidence"
 local patterns = require "lock_check.patterns"
 local programs = require "lock_check.programs"
 local share = require "lock_check.share"
@@ -19,8 +20,9 @@ local function probe(run, app, on_result)
   local open_count = 0
   local function ask()
     open_count = open_count + 1
-    local result = run.options.working(run.c, app)
+    local result, detail = run.options.working(run.c, app)
     open_count = open_count - 1
+    if not result then evidence.add_failed_probe(run, detail) end
     on_result(result ~= nil and result ~= false)
   end
 
