@@ -33,6 +33,8 @@ target_sources(faultline PRIVATE
     help.c
     help_api.c
     help_page.c
+    help_search.c
+    manual_pages.c
     init.c
     init_description.c
     init_examples.c

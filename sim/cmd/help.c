@@ -5,7 +5,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/help_api.h"
 #include "sim/cmd/help_page.h"
-#include "sim/cmd/init_examples.h"
+#include "sim/cmd/help_search.h"
 #include "sim/cmd/manual.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/define.h"
@@ -26,23 +26,22 @@ int cmd_version(struct cmd_line *line)
     return CMD_HELD;
 }
 
-static void print_questions(void)
+static void print_uses(void)
 {
-    const struct cmd_example *example = NULL;
-    for (size_t slot = 0; (example = cmd_example_at(slot)); slot++) {
-        if (example->question) {
-            printf("%s\n    faultline init --example %s\n    ", example->question, example->name);
-            cmd_example_print_command(stdout, example, "faultline");
-            putchar('\n');
-        }
-    }
-    putchar('\n');
+    sim_console_print_page(stdout, "Test a failure with a scenario (faultline help getting-started)\n"
+                                   "    faultline init --example failures\n"
+                                   "    faultline run leader.lua\n"
+                                   "Run your scenarios in CI (faultline help ci)\n"
+                                   "    faultline init\n"
+                                   "    faultline run scenarios --junit report.xml\n"
+                                   "Reproduce a paper (faultline help experiments)\n"
+                                   "    faultline sweep research/scale.lua -o figures\n\n");
 }
 
 static void print_overview(void)
 {
     printf("faultline: deterministic simulation testing for consensus systems\n\n");
-    print_questions();
+    print_uses();
     printf("usage: faultline COMMAND …\n");
     for (unsigned i = 0; i < cmd_count; i++) {
         if (cmd_all[i].task) {
@@ -50,15 +49,18 @@ static void print_overview(void)
         }
         (void)sim_console_print(stdout, 12, "  %-9s %s", cmd_all[i].name, cmd_all[i].summary);
     }
-    sim_console_print_page(stdout, "\n"
-           "faultline COMMAND -h           the usual options of a command; --help has all\n"
-           "faultline help manual|PAGE     the path of the manual, or of a page such as getting-started\n"
-           "faultline help PAGE#SECTION    that section, on a terminal\n"
-           "faultline help options         shared options, which help COMMAND --brief only names\n"
-           "faultline help api [NAME]      the scenario API, or on a terminal, one function\n"
-           "faultline help lua             type definitions for the Lua language server\n"
-           "faultline help man             the manual page\n"
-           "faultline help bash|zsh|fish   shell completion\n\n");
+    sim_console_print_page(
+        stdout,
+        "\n"
+        "faultline COMMAND -h           the usual options of a command; --help has all\n"
+        "faultline help WORD…           the functions and sections that match, as in help lease\n"
+        "faultline help manual|PAGE     the path of the manual, or of a page such as getting-started\n"
+        "faultline help PAGE#SECTION    that section\n"
+        "faultline help options         shared options, which help COMMAND --brief only names\n"
+        "faultline help api [NAME]      the scenario API, or on a terminal, one function\n"
+        "faultline help lua             type definitions for the Lua language server\n"
+        "faultline help man             the manual page\n"
+        "faultline help bash|zsh|fish   shell completion\n\n");
     sim_console_print_page(stdout,
         "A package has the README and a searchable manual, html/index.html, in PREFIX/share/doc/faultline.\n\n");
     printf("Exit status: 0 held; 1 violated; 2 invalid command line, file or script;\n");
@@ -72,10 +74,9 @@ int cmd_help(struct cmd_line *line)
         print_overview();
         return CMD_HELD;
     }
-    /* Scripts read the whole API and a page's path from a pipe. */
-    bool is_for_reader = isatty(STDOUT_FILENO);
     if (strcmp(topic, "api") == 0) {
-        if (is_for_reader && line->word_count > 1) {
+        /* Scripts read the whole API from a pipe. */
+        if (isatty(STDOUT_FILENO) && line->word_count > 1) {
             return cmd_help_print_api_entry(line->words[1]);
         }
         cmd_help_print_api();
@@ -115,15 +116,16 @@ int cmd_help(struct cmd_line *line)
     }
     const char *page = cmd_help_find_page(topic);
     const char *anchor = strchr(topic, '#');
-    if (page && anchor && is_for_reader) {
+    if (page && anchor) {
         return cmd_help_print_section(page, anchor + 1);
     }
-    if (page) {
+    if (page && line->word_count == 1) {
         puts(page);
         return CMD_HELD;
     }
-    fprintf(stderr,
-            "faultline help: found %s, expected a command, manual, a page of it, options, api, lua, reference, man, bash, zsh or fish\n",
-            topic);
-    return CMD_WRONG;
+    if (!page && strpbrk(topic, "#/")) {
+        fprintf(stderr, "faultline help: found %s, expected a page of the manual\n", topic);
+        return CMD_WRONG;
+    }
+    return cmd_help_search(line);
 }

@@ -1,33 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/help_page.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/console.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/manual_pages.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-enum { ANCHOR_BYTES_MAX = 160 };
-
-enum line_kind { LINE_BLANK, LINE_HIDDEN, LINE_HEADING, LINE_CODE, LINE_ROW, LINE_ITEM, LINE_PROSE };
-
-struct line {
-    enum line_kind kind;
-    const char *text;
-};
-
-struct page {
-    char *text;
-    struct line *lines;
-    size_t count;
-};
 
 /* Earlier releases had these pages, and their names still lead to the subject. */
 static const struct {
@@ -64,92 +48,23 @@ const char *cmd_help_find_page(const char *topic)
     return path;
 }
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
-static enum line_kind kind_of(const char *line, bool *is_in_code)
-{
-    const char *text = line + strspn(line, " ");
-    if (starts_with(text, "```")) {
-        *is_in_code = !*is_in_code;
-        return LINE_HIDDEN;
-    }
-    if (*is_in_code) {
-        return LINE_CODE;
-    }
-
-    if (text[0] == '\0') {
-        return LINE_BLANK;
-    }
-    if (starts_with(text, "<!--") || text[strspn(text, "|-: ")] == '\0') {
-        return LINE_HIDDEN;
-    }
-    if (line[0] == '#' && line[strspn(line, "#")] == ' ') {
-        return LINE_HEADING;
-    }
-    if (text[0] == '|') {
-        return LINE_ROW;
-    }
-    if (starts_with(text, "- ") || starts_with(text + strspn(text, "0123456789"), ". ")) {
-        return LINE_ITEM;
-    }
-    return LINE_PROSE;
-}
-
-static bool read_page(const char *path, struct page *page)
-{
-    size_t size = 0;
-    uint8_t *data = cmd_file_read(path, "", &size);
-    if (!data) {
-        return false;
-    }
-    *page = (struct page){.text = campaign_resize(data, size + 1),
-                          .lines = campaign_alloc((size + 1) * sizeof *page->lines)};
-    page->text[size] = '\0';
-
-    bool is_in_code = false;
-    for (char *line = page->text; line < page->text + size;) {
-        char *next = line + strcspn(line, "\n") + 1;
-        line[strcspn(line, "\r\n")] = '\0';
-        page->lines[page->count++] = (struct line){kind_of(line, &is_in_code), line};
-        line = next;
-    }
-    return true;
-}
-
-/* Follows GitHub's rule, as the manual's links do. */
-static void make_anchor(const char *title, char anchor[ANCHOR_BYTES_MAX])
-{
-    size_t size = 0;
-    for (title += strspn(title, "# "); *title != '\0' && size + 1 < ANCHOR_BYTES_MAX; title++) {
-        if (*title == ' ') {
-            anchor[size++] = '-';
-        } else if (isalnum((unsigned char)*title) || strchr("-_", *title)) {
-            anchor[size++] = (char)tolower((unsigned char)*title);
-        }
-    }
-    anchor[size] = '\0';
-}
-
 /* Returns the page's number of lines if there is no such heading. */
-static size_t find_heading(const struct page *page, const char *name)
+static size_t find_heading(const struct cmd_page *page, const char *name)
 {
-    char wanted[ANCHOR_BYTES_MAX];
-    make_anchor(name, wanted);
+    char wanted[CMD_ANCHOR_BYTES];
+    cmd_page_anchor(name, wanted);
 
     size_t first_partial = page->count;
     for (size_t slot = 0; slot < page->count; slot++) {
-        if (page->lines[slot].kind != LINE_HEADING) {
+        if (page->lines[slot].kind != CMD_PAGE_HEADING) {
             continue;
         }
-        char anchor[ANCHOR_BYTES_MAX];
-        make_anchor(page->lines[slot].text, anchor);
+        char anchor[CMD_ANCHOR_BYTES];
+        cmd_page_anchor(page->lines[slot].text, anchor);
         if (strcmp(anchor, wanted) == 0) {
             return slot;
         }
-        if (first_partial == page->count && starts_with(anchor, wanted)) {
+        if (first_partial == page->count && sim_starts_with(anchor, wanted)) {
             first_partial = slot;
         }
     }
@@ -157,19 +72,19 @@ static size_t find_heading(const struct page *page, const char *name)
 }
 
 /* The source's lines are wider than a terminal, so this joins those of a paragraph. Returns the slot of its last line. */
-static size_t print_paragraph(const struct page *page, size_t slot)
+static size_t print_paragraph(const struct cmd_page *page, size_t slot)
 {
-    const struct line *first = &page->lines[slot];
+    const struct cmd_page_line *first = &page->lines[slot];
     struct campaign_text_stream stream;
     FILE *out = campaign_text_open(&stream);
     (void)fputs(first->text, out);
-    while (slot + 1 < page->count && page->lines[slot + 1].kind == LINE_PROSE) {
+    while (slot + 1 < page->count && page->lines[slot + 1].kind == CMD_PAGE_PROSE) {
         const char *text = page->lines[++slot].text;
         fprintf(out, " %s", text + strspn(text, " "));
     }
 
     int indent = (int)strspn(first->text, " ");
-    if (first->kind != LINE_PROSE) {
+    if (first->kind != CMD_PAGE_PROSE) {
         indent += 2;
     }
     char *paragraph = campaign_text_close(&stream);
@@ -179,30 +94,30 @@ static size_t print_paragraph(const struct page *page, size_t slot)
 }
 
 /* A section includes its subsections. */
-static void print_section(const struct page *page, size_t heading)
+static void print_section(const struct cmd_page *page, size_t heading)
 {
-    assert(page->lines[heading].kind == LINE_HEADING);
+    assert(page->lines[heading].kind == CMD_PAGE_HEADING);
     size_t level = strspn(page->lines[heading].text, "#");
 
     for (size_t slot = heading; slot < page->count; slot++) {
-        const struct line *line = &page->lines[slot];
-        if (slot > heading && line->kind == LINE_HEADING && strspn(line->text, "#") <= level) {
+        const struct cmd_page_line *line = &page->lines[slot];
+        if (slot > heading && line->kind == CMD_PAGE_HEADING && strspn(line->text, "#") <= level) {
             return;
         }
 
         switch (line->kind) {
-        case LINE_HIDDEN:
+        case CMD_PAGE_HIDDEN:
             break;
-        case LINE_BLANK:
-        case LINE_HEADING:
+        case CMD_PAGE_BLANK:
+        case CMD_PAGE_HEADING:
             puts(line->text);
             break;
-        case LINE_CODE:
+        case CMD_PAGE_CODE:
             printf("    %s\n", line->text);
             break;
-        case LINE_ROW:
-        case LINE_ITEM:
-        case LINE_PROSE:
+        case CMD_PAGE_ROW:
+        case CMD_PAGE_ITEM:
+        case CMD_PAGE_PROSE:
             slot = print_paragraph(page, slot);
             break;
         }
@@ -210,37 +125,70 @@ static void print_section(const struct page *page, size_t heading)
     putchar('\n');
 }
 
-static void print_anchors(const struct page *page)
+static void print_anchors(const struct cmd_page *page)
 {
     for (size_t slot = 0; slot < page->count; slot++) {
-        if (page->lines[slot].kind == LINE_HEADING) {
-            char anchor[ANCHOR_BYTES_MAX];
-            make_anchor(page->lines[slot].text, anchor);
+        if (page->lines[slot].kind == CMD_PAGE_HEADING) {
+            char anchor[CMD_ANCHOR_BYTES];
+            cmd_page_anchor(page->lines[slot].text, anchor);
             fprintf(stderr, "  #%s\n", anchor);
         }
     }
 }
 
+struct moved_section {
+    const char *anchor;
+    const char *path; /* The first page that has it, or NULL. */
+};
+
+static void look_for_section(void *context, const char *name, const struct cmd_page *page)
+{
+    struct moved_section *section = context;
+    for (size_t slot = 0; slot < page->count && !section->path; slot++) {
+        char anchor[CMD_ANCHOR_BYTES] = "";
+        if (page->lines[slot].kind == CMD_PAGE_HEADING) {
+            cmd_page_anchor(page->lines[slot].text, anchor);
+        }
+        if (anchor[0] != '\0' && strcmp(anchor, section->anchor) == 0) {
+            section->path = cmd_help_find_page(name);
+        }
+    }
+}
+
+/* A message of an earlier release may name a section that has moved to another page. Returns NULL if none has it. */
+static const char *page_of_moved(const char *anchor)
+{
+    struct moved_section section = {.anchor = anchor};
+    (void)cmd_pages_visit(look_for_section, &section);
+    return section.path;
+}
+
 int cmd_help_print_section(const char *path, const char *anchor)
 {
-    struct page page;
-    if (!read_page(path, &page)) {
+    struct cmd_page page;
+    if (!cmd_page_read(path, &page)) {
         fprintf(stderr, "faultline help: cannot read %s\n", path);
         return CMD_WRONG;
     }
 
     int status = CMD_HELD;
     size_t heading = find_heading(&page, anchor);
+    const char *other_page = NULL;
+    if (heading == page.count) {
+        other_page = page_of_moved(anchor);
+    }
+
     if (heading < page.count) {
         print_section(&page, heading);
         printf("the whole page: %s\n", path);
+    } else if (other_page) {
+        status = cmd_help_print_section(other_page, anchor);
     } else {
         fprintf(stderr, "faultline help: found #%s, expected a section of %s:\n", anchor, path);
         print_anchors(&page);
         status = CMD_WRONG;
     }
 
-    free(page.lines);
-    free(page.text);
+    cmd_page_release(&page);
     return status;
 }

@@ -1,4 +1,4 @@
-/* The examples that `init --example` copies. Those with a question start Faultline's four jobs, and each has a flaw to find. */
+/* The examples that `init --example` copies. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_INIT_EXAMPLES_H
 #define SIM_CMD_INIT_EXAMPLES_H
@@ -10,7 +10,6 @@
 
 struct cmd_example {
     const char *name;
-    const char *question; /* That it answers, for the overview; or NULL. */
     const char *summary;
     const char *arguments; /* Of the command to run in its folder; NULL if `page` has the steps. */
     const char *page;      /* Of the manual. */

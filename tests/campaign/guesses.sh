@@ -58,11 +58,11 @@ gives 0 '^run injects only' run -h
 for option in --cluster --server --html; do has "^  $option "; done
 gives 0 '^  --no-checkpoints' run --help
 
-test_case "the help opens with the four jobs, and finds the manual"
+test_case "the help opens with the three uses, and finds the manual"
 ends 0 help
-is "questions" 4 "$(head -n 14 said | grep -c '?$')"
-has 'Getting started' "$("$faultline" help manual)"
-has '^# Getting started' "$("$faultline" help getting-started)"
+is "their pages" 'getting-started ci experiments' "$(head -n 12 said | sed -n 's/.*(faultline help \(.*\))$/\1/p' | paste -s -d ' ')"
+has 'Your first scenario' "$("$faultline" help manual)"
+has '^# Your first scenario' "$("$faultline" help getting-started)"
 for old_name in servers systems commands deployment assertions bug-reports; do
     has '^# ' "$("$faultline" help $old_name)"
 done

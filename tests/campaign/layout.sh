@@ -128,7 +128,7 @@ is "the last line" "not judged: no scenario applies to this target" "$(tail -n 1
 
 test_case "the manual has each remedy's section"
 sed -n '/^## The cluster did not serve/,/^## Nothing was checked/s/^## //p' \
-    "$("$faultline" help scenarios/manual/verdicts.md#two-runs-differ)" | tr 'A-Z ' 'a-z-' | sort >sections
+    "$("$faultline" help scenarios/manual/verdicts.md)" | tr 'A-Z ' 'a-z-' | sort >sections
 tr -d '\n' <"$root/sim/campaign/remedies.c" | grep -o '", *"[a-z]*-[-a-z]*"}' | cut -d '"' -f 3 | sort -u >named
 is "sections" "$(cat sections)" "$(cat named)"
 
@@ -140,7 +140,7 @@ sed -n 's/.*see faultline help \([a-z][a-z#-]*\).*/\1/p' pointers >topics
 has '^verdicts#' topics
 echo own-cluster >>topics
 while read -r topic; do
-    gives 0 '/manual/[a-z-]*\.md$' help "$topic"
+    gives 0 '/manual/[a-z-]*\.md$' help "${topic%#*}"
     case $topic in *#?*)
         sed -n 's/^##* //p' "$(cat out)" | tr 'A-Z ' 'a-z-' >sections
         has "^${topic#*#}\$" sections

@@ -43,8 +43,25 @@ command_gives 0 '^options of cluster$' on_terminal api cluster
 command_gives 0 '^    members = ' on_terminal api cluster.members
 command_gives 2 'did you mean isolate?' on_terminal api isolat
 
-test_case "a pipe gets the released output"
-is "a section" "$("$faultline" help verdicts)" "$("$faultline" help verdicts#nothing-was-checked)"
+test_case "a word lists functions, and sections that help can print"
+gives 0 '^  lease:' help lease
+has '^  faultline help [a-z-]*#[a-z-]*lease'
+sed -n 's/^  faultline help //p' out >sections
+while read -r section; do gives 0 '^#' help "$section"; done <sections
+gives 0 '^  c:partition' help partitions
+gives 0 '^  c:isolate' help isol
+gives 0 '^  m:crash' help kill
+gives 0 'help getting-started#set-up-your-editor$' help editor completion
+gives 0 'lease' help '"lease* OR (' NEAR
+gives 2 'found xyzzy, expected a command, a page, or a word' help xyzzy
+gives 2 'expected a page' help 'no-such-page#lease'
+
+test_case "a section that has moved is still found"
+gives 0 '^#* Nothing was checked' help 'campaigns#nothing-was-checked'
+
+test_case "a pipe gets a section's text, but a page's path and the whole API"
+gives 0 '^#* Nothing was checked' help verdicts#nothing-was-checked
+gives 0 '^[^ ]*/verdicts.md$' help verdicts
 is "a function" "$("$faultline" help api)" "$("$faultline" help api isolate)"
 
 "$faultline" help bash >completion

@@ -2,14 +2,7 @@
 // Ranks the manual's sections for a query. Lunr stems the words and scores them by BM25, so a section may lack some.
 "use strict";
 
-// Readers bring other words than the manual's. Each word of a group also finds the others, with less weight.
-const SYNONYMS = [
-    "member node replica", "limit maximum max largest", "change modify", "replay reproduce repeat rerun",
-    "shrink minimize minimise reduce", "accept ignore suppress", "parallel jobs workers", "skew drift",
-    "damage corrupt", "sync fsync", "crash kill", "pause freeze suspend", "loss drop", "latency delay",
-    "disable off", "message packet", "status code", "application app", "configuration config", "kubernetes k8s",
-    "partition split isolate", "site region zone datacenter", "tls ssl", "postgresql postgres", "plot graph chart", "speed fast faster performance",
-];
+// `synonyms` has the lines of synonyms.txt.
 const SYNONYM_WEIGHT = 0.4;
 const PREFIX_WEIGHT = 0.3;
 const PHRASE_FACTOR = 1.5;
@@ -56,7 +49,7 @@ function buildIndex(sections) {
 }
 
 function synonymsOf(stem) {
-    return SYNONYMS.map(words => wordsOf(words).map(stemOf)).find(words => words.includes(stem)) || [stem];
+    return synonyms.map(words => wordsOf(words).map(stemOf)).find(words => words.includes(stem)) || [stem];
 }
 
 // The largest number of the groups of stems that have a word in one short passage of the text.

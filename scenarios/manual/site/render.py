@@ -120,7 +120,10 @@ def build(work: Path) -> Path:
     sections = json.loads(index.read_text(encoding="utf-8"))["docs"]
     for section in sections:
         section["text"] = SPLIT_NAME.sub(r"\1", section["text"])
-    (site / INDEX_SCRIPT).write_text(f"var sections = {json.dumps(sections)};\n", encoding="utf-8")
+    lines = (ROOT / MANUAL / "synonyms.txt").read_text(encoding="utf-8").splitlines()
+    synonyms = [line for line in lines if not line.startswith("#")]
+    script = f"var sections = {json.dumps(sections)};\nvar synonyms = {json.dumps(synonyms)};\n"
+    (site / INDEX_SCRIPT).write_text(script, encoding="utf-8")
 
     # Of MkDocs' own search, only Lunr stays, since the rest needs a web server.
     for unused in (index, site / "search/main.js", site / "search/worker.js", *site.glob("sitemap.xml*")):

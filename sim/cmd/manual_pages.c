@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/cmd/manual_pages.h"
+
+#include "sim/base/affixes.h"
+#include "sim/campaign/memory.h"
+#include "sim/cmd/file.h"
+#include "sim/cmd/find.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static enum cmd_page_line_kind kind_of(const char *line, bool *is_in_code)
+{
+    const char *text = line + strspn(line, " ");
+    if (sim_starts_with(text, "```")) {
+        *is_in_code = !*is_in_code;
+        return CMD_PAGE_HIDDEN;
+    }
+    if (*is_in_code) {
+        return CMD_PAGE_CODE;
+    }
+
+    if (text[0] == '\0') {
+        return CMD_PAGE_BLANK;
+    }
+    if (sim_starts_with(text, "<!--") || text[strspn(text, "|-: ")] == '\0') {
+        return CMD_PAGE_HIDDEN;
+    }
+    if (line[0] == '#' && line[strspn(line, "#")] == ' ') {
+        return CMD_PAGE_HEADING;
+    }
+    if (text[0] == '|') {
+        return CMD_PAGE_ROW;
+    }
+    if (sim_starts_with(text, "- ") || sim_starts_with(text + strspn(text, "0123456789"), ". ")) {
+        return CMD_PAGE_ITEM;
+    }
+    return CMD_PAGE_PROSE;
+}
+
+bool cmd_page_read(const char *path, struct cmd_page *page)
+{
+    size_t size = 0;
+    uint8_t *data = cmd_file_read(path, "", &size);
+    if (!data) {
+        return false;
+    }
+    *page = (struct cmd_page){.text = campaign_resize(data, size + 1),
+                              .lines = campaign_alloc((size + 1) * sizeof *page->lines)};
+    page->text[size] = '\0';
+
+    bool is_in_code = false;
+    for (char *line = page->text; line < page->text + size;) {
+        char *next = line + strcspn(line, "\n") + 1;
+        line[strcspn(line, "\r\n")] = '\0';
+        page->lines[page->count++] = (struct cmd_page_line){kind_of(line, &is_in_code), line};
+        line = next;
+    }
+    return true;
+}
+
+void cmd_page_anchor(const char *title, char anchor[CMD_ANCHOR_BYTES])
+{
+    size_t size = 0;
+    for (title += strspn(title, "# "); *title != '\0' && size + 1 < CMD_ANCHOR_BYTES; title++) {
+        if (*title == ' ') {
+            anchor[size++] = '-';
+        } else if (isalnum((unsigned char)*title) || strchr("-_", *title)) {
+            anchor[size++] = (char)tolower((unsigned char)*title);
+        }
+    }
+    anchor[size] = '\0';
+}
+
+void cmd_page_release(struct cmd_page *page)
+{
+    free(page->lines);
+    free(page->text);
+}
+
+static int is_page(const struct dirent *entry)
+{
+    return islower((unsigned char)entry->d_name[0]) && sim_ends_with(entry->d_name, ".md");
+}
+
+bool cmd_pages_visit(void (*visit)(void *context, const char *name, const struct cmd_page *page),
+                     void *context)
+{
+    const char *folder = cmd_find_scenarios("manual");
+    struct dirent **entries = NULL;
+    int count = scandir(folder, &entries, is_page, alphasort);
+
+    for (int slot = 0; slot < count; slot++) {
+        char *name = entries[slot]->d_name;
+        char path[PATH_MAX];
+        struct cmd_page page;
+        (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+        if (cmd_page_read(path, &page)) {
+            name[strlen(name) - strlen(".md")] = '\0';
+            visit(context, name, &page);
+            cmd_page_release(&page);
+        }
+        free(entries[slot]);
+    }
+    free((void *)entries);
+    return count > 0;
+}
