@@ -15,6 +15,8 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/selection.h"
+#include "sim/campaign/tags.h"
 #include "sim/check/signature.h"
 #include "sim/script/lines/lines.h"
 
@@ -161,6 +163,17 @@ static const char *const *as_words(char **words)
     return (const char *const *)words;
 }
 
+/* Release 0.12.0 stored this scenario without the tags of its former scope. */
+static void add_former_scope(struct script_scenario *scenario)
+{
+    static const char *const tags[] = {"swarm", "late",
+                                       CAMPAIGN_FORMER_SCENARIO_TAG "swarm: server with a driver",
+                                       CAMPAIGN_FORMER_FILE_TAG "scenarios/swarm/drivers.lua", NULL};
+    if (strcmp(scenario->name, CAMPAIGN_SNAPSHOTS_NAME) == 0) {
+        scenario->tags = tags;
+    }
+}
+
 static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
 {
     static const char *const kinds[WORD_KINDS] = {"claim", "tag",          "shows",      "measures",
@@ -191,6 +204,7 @@ static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
                                                 .cluster_summary = loaded->words[WORD_CLUSTER][0],
                                                 .cluster_problems = as_words(loaded->words[WORD_PROBLEMS]),
                                                 .is_experiment = loaded->words[WORD_EXPERIMENT][0] != NULL};
+    add_former_scope(&loaded->scenario);
     loaded->scenario.has_time_figure = loaded->scenario.is_experiment && loaded->words[WORD_OVER_TIME][0];
     char **diagnosis = loaded->words[WORD_DIAGNOSIS];
     loaded->scenario.cluster_diagnosis =

@@ -72,7 +72,8 @@ local world = {
 }
 
 scenario "swarm: episodes" {
-  tags = { "swarm" }, seeds = 300, seeds_per_boot = param("seeds_per_boot", 4), limit = 30*min,
+  tags = { "swarm", "former-scenario:swarm: server processes", "former-file:scenarios/swarm/servers.lua" },
+  seeds = 300, seeds_per_boot = param("seeds_per_boot", 4), limit = 30*min,
   cluster = cluster, network = world.network, disk = world.disk,
   run = function(c)
     c:await_healthy()

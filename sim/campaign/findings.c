@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/findings.h"
 
+#include "sim/base/affixes.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/tags.h"
 #include "sim/campaign/text.h"
 #include "sim/check/finding/others.h"
 #include "sim/script/unconfirmed.h"
@@ -65,21 +67,12 @@ static struct check_subject subject_of(const struct campaign_tally *tally)
     return (struct check_subject){tally->scenario->name, tally->scenario->file, tally->system};
 }
 
-/* Each of these fuzzers was one scenario of one file in a release, and those scopes still cover all of it. */
-static const struct split_fuzzer {
-    const char *part;
-    const char *scenario, *file;
-} split_fuzzers[] = {
-    {"swarm: snapshots of a server", "swarm: server with a driver", "scenarios/swarm/drivers.lua"},
-    {"swarm: episodes", "swarm: server processes", "scenarios/swarm/servers.lua"},
-};
-
-/* Returns NULL if the scenario is no such part. */
-static const struct split_fuzzer *find_split_fuzzer(const struct campaign_tally *tally)
+/* Returns the rest of the scenario's tag with that prefix, or NULL. */
+static const char *tag_value(const struct script_scenario *scenario, const char *prefix)
 {
-    for (size_t i = 0; i < sizeof split_fuzzers / sizeof split_fuzzers[0]; i++) {
-        if (strcmp(tally->scenario->name, split_fuzzers[i].part) == 0) {
-            return &split_fuzzers[i];
+    for (const char *const *tag = scenario->tags; tag && *tag; tag++) {
+        if (sim_starts_with(*tag, prefix)) {
+            return *tag + strlen(prefix);
         }
     }
     return NULL;
@@ -90,14 +83,15 @@ static const struct split_fuzzer *find_split_fuzzer(const struct campaign_tally 
 static struct check_subject origin_of(const struct campaign_tally *tally)
 {
     struct check_subject subject = subject_of(tally);
-    const struct split_fuzzer *fuzzer = find_split_fuzzer(tally);
+    const char *former_scenario = tag_value(tally->scenario, CAMPAIGN_FORMER_SCENARIO_TAG);
+    const char *former_file = tag_value(tally->scenario, CAMPAIGN_FORMER_FILE_TAG);
     if (tally->scenario->exhaust && tally->scenario->exhaust->sampled_scenario) {
         subject.scenario = tally->scenario->exhaust->sampled_scenario;
     } else if (tally->experiment) {
         subject.scenario = tally->experiment;
-    } else if (fuzzer) {
-        subject.file = fuzzer->file;
-        subject.scenario = fuzzer->scenario;
+    } else if (former_scenario && former_file) {
+        subject.file = former_file;
+        subject.scenario = former_scenario;
     }
     return subject;
 }
@@ -277,7 +271,8 @@ static void print_entries(FILE *out, const struct campaign *campaign, const stru
             if (strcmp(origin_of(other).scenario, own.scenario) != 0) {
                 continue;
             }
-            bool is_one_fuzzer = find_split_fuzzer(tally) || find_split_fuzzer(other);
+            bool is_one_fuzzer = tag_value(tally->scenario, CAMPAIGN_FORMER_FILE_TAG) ||
+                                 tag_value(other->scenario, CAMPAIGN_FORMER_FILE_TAG);
             if (!is_one_fuzzer && strcmp(other->scenario->file, own.file) != 0) {
                 has_namesake = true;
             } else if (other < tally && has_finding(other, finding)) {

@@ -13,7 +13,9 @@
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/selection.h"
 #include "sim/campaign/short_layout.h"
+#include "sim/campaign/tags.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/turns.h"
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/cmd/cmd.h"
@@ -30,6 +32,7 @@
 #include "sim/cmd/server_checks.h"
 #include "sim/cmd/sweep_changes.h"
 #include "sim/cmd/sweep_files.h"
+#include "sim/drivers/drivers.h"
 #include "sim/script/diagnostics/run_warnings.h"
 
 #include <errno.h>
@@ -267,15 +270,33 @@ static bool runs_episodes(const struct run *run)
     return is_default && !plan->cluster && !plan->compose && !plan->plant && !plan->exhaust;
 }
 
+/* A file that cannot be read gets its error later. */
+static bool has_scenario_of_whole_server(const struct campaign_plan_options *options)
+{
+    struct campaign_plan plan;
+    char error[SCRIPT_TEXT_MAX];
+    if (!campaign_plan_open(&plan, options, error)) {
+        return false;
+    }
+
+    bool has_any = false;
+    for (size_t slot = 0; slot < plan.unit_count; slot++) {
+        has_any |= campaign_scenario_has_tag(plan.units[slot].scenario, CAMPAIGN_WHOLE_SERVER_TAG);
+    }
+    campaign_plan_release(&plan);
+    return has_any;
+}
+
 /* The status of a scenario or a fault that the user has chosen says nothing about a driver's first boot. */
 static bool tests_whole_server(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    bool runs_five_failures = plan->kind == CAMPAIGN_SCENARIOS && plan->path_count == 1 &&
-                              cmd_is_shipped(plan->paths[0], "servers/claims");
     bool has_selection = !campaign_selects_name(plan, CAMPAIGN_FIRST_BOOT_NAME) || plan->tag || plan->claim;
     bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
-    return (runs_default_server_fuzzer(run) || runs_five_failures) && !has_selection && is_ordinary;
+    if (has_selection || !is_ordinary) {
+        return false;
+    }
+    return runs_default_server_fuzzer(run) || has_scenario_of_whole_server(plan);
 }
 
 static void prepare(struct run *run)
@@ -397,10 +418,15 @@ static bool open_target(struct run *run)
 {
     const struct campaign_plan_options *options = &run->plan.options;
     const char *name = run->command->name;
-    return cmd_native_allows(options, name, run->campaign.verify ? "--verify" : NULL) &&
-           cmd_native_allows(options, name, run->coverage_path ? "--coverage" : NULL) &&
-           cmd_plan_use_core(&run->plan, name) && (!options->native || cmd_native_begin(&run->plan, name)) &&
-           (!tests_whole_server(run) || cmd_plan_add_suspect_boot(&run->plan, name));
+    bool is_open = cmd_native_allows(options, name, run->campaign.verify ? "--verify" : NULL) &&
+                   cmd_native_allows(options, name, run->coverage_path ? "--coverage" : NULL) &&
+                   cmd_plan_use_core(&run->plan, name) &&
+                   (!options->native || cmd_native_begin(&run->plan, name));
+
+    if (is_open && driver_has_suspect_boot(&run->plan.target) && tests_whole_server(run)) {
+        return cmd_plan_add_suspect_boot(&run->plan, name);
+    }
+    return is_open;
 }
 
 static bool sweeps_description(const struct run *run)

@@ -15,7 +15,8 @@ ROOT = Path(__file__).resolve().parents[2]
 TARGETS = ["builtin", "core", "etcd", "driver", "programs", "deployment", "native"]
 UNDERLYING = {"deployment": "etcd", "native": "programs"}
 WORDS = {"TAKES": "yes", "PASSES": "passed", "IF_READ": "passed", "ALWAYS": "always", "IGNORES": "ignored",
-         "UNJUDGED": "not judged", "REFUSES": "refused", "NEEDS": "yes or refused", "IF_ABLE": "yes or ignored", "SAME": ""}
+         "UNJUDGED": "not judged", "IF_STRICT": "not judged if strict",
+         "REFUSES": "refused", "NEEDS": "yes or refused", "IF_ABLE": "yes or ignored", "SAME": ""}
 
 VALUES = dict(item.split("=") for item in """
     members=2 learners=1 heartbeat=50*ms election=2*s tick=10*ms election_spread=3*s candidate_timeout=3*s backoff=2
@@ -131,7 +132,7 @@ def main(program, target, *arguments):
         VALUES["pre_vote"] = "true"  # The Compose file turns it off.
     command = [program, "sweep", *arguments]
     supports = {name: support_of(row, target) for name, row in table.items()}
-    ignored = [name for name in table if supports[name] in ("IGNORES", "UNJUDGED")]
+    ignored = [name for name in table if supports[name] in ("IGNORES", "UNJUDGED", "IF_STRICT")]
     strict = sweep(command, target, table, True)
     lenient = sweep(command, target, ["nothing", *ignored], False)
 
@@ -146,7 +147,7 @@ def main(program, target, *arguments):
 
     for name in ignored:
         found = outcome_of(lenient[name], name)
-        if found != ("held" if supports[name] == "IGNORES" or name == "compaction_batch" else "unused"):
+        if found != ("held" if supports[name] != "UNJUDGED" else "unused"):
             wrong.append(f"{name}: {supports[name]}, but a lenient experiment is {found}")
         if target != "native" and name not in SET_WAITS and lenient[name]["digest"] != lenient["nothing"]["digest"]:
             wrong.append(f"{name}: {supports[name]}, but it changes the run")

@@ -48,6 +48,7 @@ local function measure(mode, name, options)
   if is_alone and options.needs_peers then return end
   scenario(name) {
     failure_mode = mode,
+    tags = { "whole-server" },
     strict = mode == "none", -- That makes a mistake in the description's source an error.
     note = options.note,
     needs = common.needs(),
@@ -264,6 +265,7 @@ local can_bootstrap = not deployment() and (common.is_etcd or offers("bootstrap"
 
 scenario "one member starts long before the others" {
   failure_mode = "bootstrap",
+  tags = { "whole-server" },
   needs = common.needs(),
   seeds = seeds,
   -- A Compose file has already booted, so the scenario wipes it. That first cluster's terms and data are lost.

@@ -21,6 +21,7 @@
 #include "sim/etcd/config/probe.h"
 #include "sim/etcd/etcd.h"
 #include "sim/server/host/identity.h"
+#include "sim/world/option_support.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -309,6 +310,18 @@ static void list_setting(char *list, size_t size, const struct etcd_setting *set
     }
 }
 
+/* Returns whether there was such an option. */
+static bool drop_ignored_by_core(json_t *options)
+{
+    bool has_dropped = false;
+    for (const struct sim_option *option = sim_option_table; option->name; option++) {
+        if (option->on[SIM_ON_BUILTIN] != SIM_OPTION_TAKES) {
+            has_dropped |= json_object_del(options, option->name) == 0;
+        }
+    }
+    return has_dropped;
+}
+
 /* Returns whether the setting is known to be one of etcd's. */
 static bool take_for_core(const struct etcd_setting *setting, json_t *options, struct etcd_core_config *out)
 {
@@ -323,7 +336,7 @@ static bool take_for_core(const struct etcd_setting *setting, json_t *options, s
 
     bool is_option =
         !setting->is_ignored && etcd_option_from_flag(&any_version, setting->name, setting->value, options);
-    if (!is_option || json_object_del(options, "compaction_batch") == 0) {
+    if (!is_option || drop_ignored_by_core(options)) {
         list_setting(out->unapplied, sizeof out->unapplied, setting);
     }
     return is_option;
