@@ -1,5 +1,5 @@
 -- A scenario sets something up, breaks it, and says what must be true. Everything else
--- (one leader a term, nothing lost, a linearizable store …) is judged without asking.
+-- (one leader a term, nothing lost, a linearizable store …) is checked without asking.
 scenario "example: a failed leader is replaced" {
   strict = true,
   tags = { "example" }, seeds = 20,

@@ -323,6 +323,17 @@ local function has_serving_follower(victim, leader)
   return false
 end
 
+---A leader that waits for every follower is slow for as long as one is cut off, whereas an election delays only once.
+---@type fun(write: driver.answer, cut_at: number): boolean
+local function has_waited_for_election(write, cut_at)
+  local delay, usual = write.ended_at - cut_at, 0.1 + 3 * learned.latency
+  if delay <= usual or learned.refuses_writes then return delay > usual end
+
+  local began = native.now()
+  local next_write = put(write.member)
+  return not next_write.is_ok or delay > usual + next_write.ended_at - began
+end
+
 ---@param first driver.answer the leader has stored it
 ---@return boolean? has_doubts the cut contradicts what the followers have shown
 local function learn_election(first)
@@ -331,7 +342,7 @@ local function learn_election(first)
     local victim, began, earlier_count = (writer - 1 + turn) % #members + 1, native.now(), #lines
     native.isolate(victim)
     local write = write_without(victim)
-    local has_stalled = not write or write.ended_at - began > 0.1 + 3 * learned.latency
+    local has_stalled = not write or has_waited_for_election(write, began)
     if not write then
       learned.stall = { victim = victim, is_first_cut = turn == 0, seconds = patience() }
       if guarantees("failover") then

@@ -29,6 +29,26 @@ for count in $(seq $first $stride 72); do learns_as_usual "stream yields=$count"
 test_case "the first leader steps down before one of its entries"
 for index in $(seq $first $stride 24); do learns_as_usual "rpc resigns=$index"; done
 
+test_case "a leader that waits for a follower does not pass for an election"
+cat >any_member_driver.lua <<'END'
+local driver = { name = "raftkv", programs = { "./raftkv" }, ready = 7000,
+  guarantees = { "history", "progress", "failover" } }
+function driver.start(m) return { "raftkv", m.id, #m.members } end
+
+local function ask(m, request)
+  for _, peer in ipairs(m.members) do
+    local is_answered, reply = try(function() return tcp(peer, 7000, { timeout = 0.4 }):send(request, "\n"):read_line() end)
+    if is_answered and not reply:find "LEADER" then return reply end
+  end
+  fail("no leader")
+end
+function driver.put(m, key, value) return ask(m, ("PUT %s %s"):format(key, value)) == "OK" end
+function driver.get(m, key) return ask(m, "GET " .. key):match "^VALUE (.*)" end
+return driver
+END
+driver=any_member_driver.lua
+on 'stream waits resigns=3' 0 '^  election  *writes resumed 0\.[4-9]' run case.lua --jobs 1
+
 test_case "the fuzzer then holds"
 driver=
 for index in 3 6; do on "stream resigns=$index" 0 '1 held' fuzz --seeds 1 --jobs 1; done

@@ -594,9 +594,23 @@ static void apply_next(void)
     }
 }
 
+enum { WAIT_MS = 200 };
+
+/* With the option `waits`, the leader gives every follower some time before it commits. */
+static bool is_waiting_for_all(void)
+{
+    static long commit, since;
+    if (raft.commit != commit || raft.commit == raft.last) {
+        commit = raft.commit;
+        since = raft.now;
+    }
+    return count_with(match, raft.last) < raft.count && raft.now < since + WAIT_MS && has("waits");
+}
+
 void raft_advance(void)
 {
-    for (long index = raft.last; raft.role == LEADER && index > raft.commit; index--) {
+    bool is_waiting = is_waiting_for_all();
+    for (long index = raft.last; raft.role == LEADER && !is_waiting && index > raft.commit; index--) {
         int copies = count_with(match, index);
         bool has_quorum = is_majority(copies) || (copies >= 2 && has("minority_commits"));
         if (has_quorum && (term_at(index) == raft.term || has("figure8"))) {
