@@ -170,16 +170,22 @@ static bool behaves_like_term(const struct inquiry *inquiry, const struct server
 {
     const struct pairs *pairs = &inquiry->successes;
     uint32_t equal_count = 0;
+    int64_t equal_term = -1;
     for (uint32_t slot = 0; slot < pairs->count; slot++) {
         const struct pair *pair = &pairs->items[slot];
         int64_t number = number_of(pair->reply, path);
         bool is_last_of_term = slot + 1 == pairs->count || pair[1].request->term != pair->request->term;
         bool is_first_of_term =
             pair->request->receiver_term < pair->request->term && pair->request->role == LEARN_APPEND;
-        if (number != pair->request->term && is_last_of_term && !is_first_of_term) {
+        /* A member without connections can campaign unseen, and then answers the old leader with a later term. */
+        bool has_moved_on = number > pair->request->term && equal_term == pair->request->term;
+        if (number != pair->request->term && is_last_of_term && !is_first_of_term && !has_moved_on) {
             return false;
         }
-        equal_count += number == pair->request->term;
+        if (number == pair->request->term) {
+            equal_count++;
+            equal_term = number;
+        }
     }
 
     /* In the first term, a flag of success is 1 too. But a refusal has the request's term at least. */
