@@ -56,7 +56,7 @@ client_check { "python3", "-IS", "/app/proxy.py", within = 20, working = functio
 end }
 END
 checks 1 '^expect: partial failover: .* 40 of 120 probes failed' --filter "$follower"
-has 'fails the probe `working`: 502 ([0-9]* times'
+has 'fails the probe .working.: 502 ([0-9]* times'
 lacks 'never fired'
 
 test_case "a store that is down at the start is no error of the script"

@@ -5,7 +5,7 @@ set -eu
 # shellcheck source=tests/turns/common.sh
 . "$(dirname "$0")/common.sh"
 
-# With a compaction, these are the seeds of those cases. Without one, the seeds 1 to 4 have a case.
+# With a compaction, these are the seeds of those cases. Without one, the seeds 1 to 6 have a case.
 idle=3 large_snapshot=5 large_backlog=7 long_outage=9
 set -- fuzz swarm/snapshots.lua --jobs 1
 no_write='^progress: m. serves no write while a minority is cut off'
@@ -27,7 +27,8 @@ test_case "with small values, the report says how much the member has missed"
 on 'stream small_values snapshot=500' 0 'over 8 MiB not tested: a member missed only [0-9]* KiB' "$@" --seed $large_snapshot
 
 test_case "a pause between connections that exceeds the bound of progress, and one just within it"
-on 'stream prevote snapshot=50 backoff=120000' 1 "$no_write.*service resumed after [4-9][0-9]" "$@" --seed $long_outage
+on 'stream prevote snapshot=50 backoff=120000' 1 'serves no write in time .*service resumed after [4-9][0-9]' "$@" \
+    --seed $long_outage
 on 'stream prevote snapshot=50 backoff=25000' 0 '1 held' "$@" --seed $long_outage
 
 test_case "reads that stop after a compaction"

@@ -20,6 +20,8 @@ local setup = require "sequences.setup"
 local snapshot_cluster = require "programs.snapshot_cluster"
 local stage = require "programs.stage"
 
+-- A member that returns often forces an election, and the new leader may not be pausing between its connections.
+local OUTAGE_COUNT = 3
 local SEED_COUNT = 48
 local TAIL = 40 -- Uncommitted writes, which reach beyond the next snapshot.
 local DISK_STRIDE = 8 -- So many seeds interrupt a catch-up at its disk, and together they try each step.
@@ -276,11 +278,13 @@ end
 local function list_plain_cases(on)
   if not on.has_spare then return { "idle" } end
   local cases = { "idle", "large backlog" }
-  if long_absences.can_be_long(on.c) then table.insert(cases, "long outage") end
+  if long_absences.can_be_long(on.c) then
+    for _ = 1, OUTAGE_COUNT do table.insert(cases, "long outage") end
+  end
   return cases
 end
 
--- Each of the rare cases has one seed, early enough for a campaign of ten.
+-- Each kind of rare case has a seed that is early enough for a campaign of ten.
 ---@param on swarm.snapshot_cluster
 ---@param can_interrupt_compaction boolean
 ---@return string[] # one case for each seed of the boot
@@ -324,7 +328,9 @@ local function run(c, world, sizes)
 
   local case = choose_in_turn(list_cases(on, #interruptions_of_compaction > 0))
   if case == "none" then not_applicable("this seed's case needs a compaction whose steps are visible") end
-  if not on.interval then not_tested("snapshots", on.why_untested .. "; --param recovery=compaction demands a test") end
+  if not on.interval then
+    not_tested("snapshots", on.why_untested .. "; --param recovery=compaction demands a test; other cases ran")
+  end
 
   if case == "catch-up" then
     interrupt_catch_up(on)
