@@ -17,9 +17,8 @@
 static const struct {
     const char *old_name;
     const char *name;
-} renamed_pages[] = {{"assertions", "scenarios"},     {"bug-reports", "debugging"}, {"commands", "README"},
-                     {"deployment", "tls-and-users"}, {"servers", "etcd"},          {"systems", "campaigns"},
-                     {"own-cluster", "production"}};
+} renamed_pages[] = {{"assertions", "scenarios"}, {"commands", "README"},   {"deployment", "tls-and-users"},
+                     {"servers", "etcd"},         {"systems", "campaigns"}, {"own-cluster", "production"}};
 
 const char *cmd_help_find_page(const char *topic)
 {

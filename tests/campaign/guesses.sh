@@ -61,12 +61,19 @@ gives 0 '^  --no-checkpoints' run --help
 test_case "the help opens with the three uses, and finds the manual"
 ends 0 help
 is "their pages" 'getting-started ci experiments' "$(head -n 12 said | sed -n 's/.*(faultline help \(.*\))$/\1/p' | paste -s -d ' ')"
+sed -n 's/^    faultline //p' said | head -n 5 >commands
+mkdir uses
+while read -r command; do
+    case $command in sweep*) command="$command --seeds 2 --tables" ;; esac
+    # shellcheck disable=SC2086 # A command has several words.
+    (cd uses && ln -sfn "$root/scenarios/research" research && "$faultline" $command >../out 2>&1) || fail "$command has failed"
+done <commands
 has 'Your first scenario' "$("$faultline" help manual)"
 has '^# Your first scenario' "$("$faultline" help getting-started)"
 for old_name in servers systems commands deployment assertions bug-reports; do
     has '^# ' "$("$faultline" help $old_name)"
 done
-has '^## Report a bug' "$("$faultline" help bug-reports)"
+has '^# Report a bug' "$("$faultline" help bug-reports)"
 ends 2 help ../README
 
 test_case "one --cluster takes the pages that the shell expands, in their order"

@@ -184,26 +184,21 @@ def check_resumption():
 
 
 def check_examples():
-    """The overview's commands are for an installed program. Each one finds the flaw of its example."""
+    """The command that `init` suggests finds the flaw of its example."""
     cheaper = {"cluster": "--filter stalls", "app": "--seeds 20 --jobs 1", "server": "--faults power_off --jobs 1"}
     environment = environment_for("short")
     environment["PATH"] = f"{WORK / 'my tools'}:{environment['PATH']}"
-    examples = re.findall(r"^ +(faultline init --example (\w+))\n +(.*)$", shell("faultline help", WORK, environment)[1], re.M)
-    if len(examples) != 4:
-        fail("help", f"found the examples {examples}, expected four")
-
-    for init, name, command in examples:
-        for page in "README.md", "scenarios/manual/README.md":
-            if f"`{init}` | `{command}`" not in (ROOT / page).read_text():
-                fail(page, f"found no row with {init} and {command}")
+    for name, page in {"cluster": "production", "flaky": "flaky-tests", "app": "applications", "replicated": "drivers"}.items():
+        init = f"faultline init --example {name}"
+        folder = WORK / f"example-{name}"
+        folder.mkdir()
+        command = printed_commands(shell(init, folder, environment)[1])[-1]
+        if f"--example {name}" not in (ROOT / f"scenarios/manual/{page}.md").read_text():
+            fail(page, f"found no {init}")
         if command.startswith("go ") and not shutil.which("go"):
             print(f"skipped: {command}: found no Go")
             continue
 
-        folder = WORK / f"example-{name}"
-        folder.mkdir()
-        if printed_commands(shell(init, folder, environment)[1])[-1] != command:
-            fail(init, f"expected it to suggest {command}")
         status, output = shell(f"{command} {'' if IS_DEEP else cheaper.get(name, '')}", folder, environment)
         if status != 1 or not printed_commands(output):
             fail(init, f"{command}: found the status {status}, expected 1 and a next step", output)

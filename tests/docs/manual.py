@@ -28,6 +28,7 @@ and, for blocks that run:
 Quote values as in a shell. Other blocks are ignored. In shell blocks that do not run, the
 flags of faultline commands are still checked against --help. The index must link to every
 page. Readers cannot see a fence, so a saved block has its name in its first line, or in the paragraph before it.
+A page with the comment <!-- files of PAGE --> starts with the saved blocks of that page.
 REWRITE=1 updates `output` and `from` blocks; review the prose around them afterwards.
 """
 import difflib
@@ -63,9 +64,9 @@ def check_excerpt(excerpt: str, output: str, is_loose: bool) -> None:
 
 
 def list_tutorials(index: Path) -> list[Path]:
-    """The pages that the index names before its how-to guides. A link to a section names no page."""
-    text = index.read_text(encoding="utf-8")
-    return [MANUAL / name for name in re.findall(r"\]\(([a-z-]+\.md)\)", text[:text.index("## How-to guides")])]
+    """The first page of each item or row that the index has before its reference."""
+    text = index.read_text(encoding="utf-8").partition("## Reference")[0]
+    return [MANUAL / name for name in re.findall(r"^(?:\d+\.|\|).*?\]\(([a-z-]+\.md)\)", text, re.M)]
 
 
 def check_listing(page: Path, index: Path) -> list[str]:
@@ -189,6 +190,11 @@ class Session:
 
 def check_page(page: Path, session: Session) -> list[str]:
     text, errors = page.read_text(encoding="utf-8"), []
+
+    for name in re.findall(r"<!-- files of (\S+) -->", text):
+        for _, fence, body in BLOCK.findall((MANUAL / name).read_text(encoding="utf-8")):
+            if " file=" in fence:
+                session.evaluate(fence, body)
 
     def visit(block: re.Match[str]) -> str:
         indent, fence, body = block.groups()

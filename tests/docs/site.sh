@@ -26,12 +26,13 @@ test_case "each page lists the manual's pages, marks itself and leads to the nex
 page=site/scenarios/manual/getting-started.html
 sed -n '/<nav/,/<\/nav>/p' "$page" >list
 for source in "$root"/scenarios/manual/[a-z]*.md; do has "href=\"$(basename "$source" .md).html\"" list; done
-has 'aria-current="page">Getting started<' list
+has 'aria-current="page">Your first scenario<' list
 has 'rel="next" href="five-failures.html"' "$page"
 
-test_case "Installation is the first page under Start"
-grep -A 1 '<b>Start</b>' list >first
-has 'href="installation.html"' first
+test_case "only the eight pages are open, in reading order"
+is "the open pages" 'installation getting-started five-failures scenarios debugging etcd ci experiments' \
+    "$(sed -n '/<details open/,/<\/details/s/.*href="\([a-z-]*\).html.*/\1/p' list | paste -s -d ' ')"
+has '<details open><summary>Reference' site/scenarios/manual/faults.html
 
 test_case "Lua is highlighted, and its calls can still be searched for"
 has 'local new = c:await_leader' site/search/index.js
@@ -80,7 +81,7 @@ if chromium --version >/dev/null 2>&1; then
     best failed+bootstrap 3 >results
     has 'manual/five-failures.html' results
     best exit+code 3 >results
-    has 'manual/results.html' results
+    has 'manual/\(debugging\|verdicts\).html' results
 
     test_case "a question finds a section that lacks some of its words, and punctuation is no syntax"
     best 'what+is+the+maximum+number+of+nodes,+xyzzy%3F' 4 >results

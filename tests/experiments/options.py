@@ -75,7 +75,7 @@ def check_manual(table):
     lines = [f"| {', '.join(names)} | {cells} |\n" for cells, names in groups.items()]
     wanted = head + "|---" * 8 + "|\n" + "".join(lines)
 
-    page = ROOT / "scenarios/manual/experiments.md"
+    page = ROOT / "scenarios/manual/experiment-reference.md"
     found = re.search(re.escape(head) + r"(\|.*\n)*", page.read_text())[0]
     if os.environ.get("REWRITE"):
         page.write_text(page.read_text().replace(found, wanted))
