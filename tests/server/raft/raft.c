@@ -216,9 +216,10 @@ static void receive_has(struct message has)
     }
 }
 
+/* A late rejection must not raise the next index, or two of them can undo each other for ever. */
 static void receive_lacks(struct message lacks)
 {
-    if (lacks.index < raft.last) {
+    if (lacks.index < raft.last && lacks.index < raft.next[lacks.from]) {
         raft.next[lacks.from] = lacks.index + 1;
         raft.match[lacks.from] = 0;
         replicate(lacks.from);
