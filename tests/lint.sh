@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # lint.sh [JOBS [LINTER…]]: run format, tidy, lua, shell and python on the files added after the first
-# release. Files of that release stay exempt when they are moved or edited. clang-tidy and shellcheck are slow, so
-# without FAULTLINE_DEEP=1 they read only what has changed since the last release.
+# release. Files of that release stay exempt when they are moved or edited. Without FAULTLINE_DEEP=1, all linters
+# but mypy read only what has changed since the last release.
 # shellcheck disable=SC2317 # Linters are called by name.
 set -eu
 cd "$(dirname "$0")/.."
@@ -40,11 +40,22 @@ added_since() {
 }
 added_since $first_release >$logs/files
 
-# on EXTENSIONS COMMAND…
+changed_files $last_release >$logs/changed
+
+# files_for CONFIGURATION: all files if that has changed, and otherwise the changed ones.
+files_for() {
+    if [ "${FAULTLINE_DEEP:-}" = 1 ] || grep -q "$1\$" $logs/changed; then
+        cat $logs/files
+    else
+        grep -xFf $logs/changed $logs/files
+    fi
+}
+
+# on EXTENSIONS CONFIGURATION COMMAND…
 on() {
-    extensions=$1
-    shift
-    grep -E "\.($extensions)\$" $logs/files | xargs -r -P "$jobs" -n 8 "$@"
+    extensions=$1 configuration=$2
+    shift 2
+    files_for "$configuration" | grep -E "\.($extensions)\$" | xargs -r -P "$jobs" -n 8 "$@"
 }
 
 lint_format() {
@@ -53,12 +64,11 @@ lint_format() {
         echo "skipped: the formatting check needs clang-format 14; other versions break lines differently"
         return 77
     fi
-    on 'c|h|cpp' "$formatter" --dry-run --Werror
+    on 'c|h|cpp' clang-format "$formatter" --dry-run --Werror
 }
 
 # clang-tidy reads a header only through a source, so each changed header adds one source that includes it.
 changed_sources() {
-    changed_files $last_release >$logs/changed
     grep -E '\.(c|cpp)$' $logs/files >$logs/sources
     if [ "${FAULTLINE_DEEP:-}" = 1 ] || grep -q '\.clang-tidy$' $logs/changed; then
         cat $logs/sources
@@ -85,19 +95,10 @@ lint_tidy() {
         --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
 }
 
-lint_lua() { on lua luacheck -q --no-color --formatter plain; }
-
-changed_scripts() {
-    changed_files $last_release >$logs/changed
-    if [ "${FAULTLINE_DEEP:-}" = 1 ] || grep -q 'shellcheckrc$' $logs/changed; then
-        grep '\.sh$' $logs/files
-    else
-        grep '\.sh$' $logs/files | grep -xFf $logs/changed
-    fi
-}
+lint_lua() { on lua luacheckrc luacheck -q --no-color --formatter plain; }
 
 lint_shell() {
-    changed_scripts | xargs -r -P "$jobs" -n 8 shellcheck -x || return
+    on sh shellcheckrc shellcheck -x || return
     if added_since $one_dialect_since | grep '^tests/.*\.sh$' | xargs -r grep -HnE '^ *(ends|ends_saying|exits|says) ' | grep .; then
         echo "error: new tests use gives, command_gives, has and lacks"
         return 1

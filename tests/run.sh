@@ -149,15 +149,16 @@ profile_guided() {
 step_determinism() {
     release && step_clang || return
     set -- build-tests/faultline build-clang/faultline
-    seeds=1
+    selection="--seeds 1 --shard $((0x$(sample_key | cut -c 2) % 2 + 1))/2"
     if is_deep; then
         build build-debug faultline gcc -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS=-ftrivial-auto-var-init=pattern &&
             build build-clang-release all clang -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON &&
             check build-pgo profile_guided || return
         set -- "$@" build-debug/faultline build-clang-release/faultline build-pgo/faultline
-        seeds=20
+        selection="--seeds 20"
     fi
-    check determinism sh tests/determinism.sh "$@" -- scenarios/failures scenarios/hazards --seeds $seeds
+    # shellcheck disable=SC2086 # The options are separate words.
+    check determinism sh tests/determinism.sh "$@" -- scenarios/failures scenarios/hazards $selection
 }
 
 step_sanitizers() {
