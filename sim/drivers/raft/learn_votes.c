@@ -62,8 +62,12 @@ static bool goes_between_followers(const struct learn_evidence *evidence, uint64
 
 /* --- the end of the log --- */
 
+/* A sender's log is only estimated, since an append that has arrived may have been rejected. So each claim counts once,
+ * however often a candidate repeats it. */
 static uint32_t count_log_faults(const struct learn_evidence *evidence, const struct dialect_vote *form)
 {
+    struct learn_place last_claims[RAFT_MEMBERS_MAX + 1] = {{0}};
+    uint64_t claimers = 0;
     uint32_t fault_count = 0;
     uint32_t confirmed_count = 0;
     uint32_t contradicted_count = 0;
@@ -77,6 +81,15 @@ static uint32_t count_log_faults(const struct learn_evidence *evidence, const st
                                       number_of(sample, &form->last_term)};
         if (claimed.index < -1 || claimed.term < -1) {
             return UINT32_MAX;
+        }
+
+        uint32_t sender = sample->message.from;
+        bool is_repeated = (claimers >> (sender - 1) & 1) && last_claims[sender].index == claimed.index &&
+                           last_claims[sender].term == claimed.term;
+        claimers |= UINT64_C(1) << (sender - 1);
+        last_claims[sender] = claimed;
+        if (is_repeated) {
+            continue;
         }
 
         struct learn_place log = sample->sender_log;
