@@ -5,7 +5,7 @@ set -eu
 # shellcheck source=tests/turns/common.sh
 . "$(dirname "$0")/common.sh"
 
-# With a compaction, these are the seeds of those cases. Without one, the seeds 1 to 6 have a case.
+# With a compaction, these are the seeds of those cases. Without one, the seeds 1 to 4 have a case.
 idle=3 large_snapshot=5 large_backlog=7 long_outage=9
 set -- fuzz swarm/snapshots.lua --jobs 1
 no_write='^progress: m. serves no write while a minority is cut off'

@@ -137,11 +137,12 @@ function absences.stay_away(on)
   on:require_service(on.holders)
   if on.is_stuck then return nil end
 
-  on.c:turn(on.c:members(), { steps = 0 })
+  -- The others stay away from the start. Otherwise one of them may win an election, and it has no pause.
+  local members = on:catch_up_quorum(on:source())
+  on.c:turn(members, { steps = 0 })
   on:end_absences()
   sleep(math.max(5*s, 5 * E))
 
-  local members = on:catch_up_quorum(on:source())
   if not on.has_caught_up then on:allow_catch_up(members) end
   local context = ("%s had been down for %d s"):format(on.behind[1].name, outage // s)
   if not on.c:turn(members, { watch = WATCH, context = context }) then return nil end

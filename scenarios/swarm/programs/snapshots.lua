@@ -20,8 +20,6 @@ local setup = require "sequences.setup"
 local snapshot_cluster = require "programs.snapshot_cluster"
 local stage = require "programs.stage"
 
--- A member that returns often forces an election, and the new leader may not be pausing between its connections.
-local OUTAGE_COUNT = 3
 local SEED_COUNT = 48
 local TAIL = 40 -- Uncommitted writes, which reach beyond the next snapshot.
 local DISK_STRIDE = 8 -- So many seeds interrupt a catch-up at its disk, and together they try each step.
@@ -278,13 +276,11 @@ end
 local function list_plain_cases(on)
   if not on.has_spare then return { "idle" } end
   local cases = { "idle", "large backlog" }
-  if long_absences.can_be_long(on.c) then
-    for _ = 1, OUTAGE_COUNT do table.insert(cases, "long outage") end
-  end
+  if long_absences.can_be_long(on.c) then table.insert(cases, "long outage") end
   return cases
 end
 
--- Each kind of rare case has a seed that is early enough for a campaign of ten.
+-- Each of the rare cases has one seed, early enough for a campaign of ten.
 ---@param on swarm.snapshot_cluster
 ---@param can_interrupt_compaction boolean
 ---@return string[] # one case for each seed of the boot
