@@ -10,9 +10,9 @@ local elect, replicate, restart = shown.elect, shown.replicate, shown.restart
 local ELECTION_NS = 1000000
 local failure_count = 0
 
--- m1 leads term 1, and all members have its first entry. `expected` has a pattern for some parts of the explanation.
-local function case(name, expected, body)
-  shown.boot(3, "server") -- The checkers `progress` and `expect` need those observations.
+-- m1 leads term 1, and m2 and m3 have its first entry. `expected` has a pattern for some parts of the explanation.
+local function case(name, expected, body, member_count)
+  shown.boot(member_count or 3, "server") -- The checkers `progress` and `expect` need those observations.
   elect(1, 1, {}, { 2, 3 })
   replicate(1, 1, { 1 }, 0, { 2, 3 })
 
@@ -78,6 +78,18 @@ case("breaches of both rules settle nothing", { text = BOTH_RULES }, function()
   accept(ask(3, 2, 5, { 1 }))
   return conclude()
 end)
+
+-- A log that ends with one of the new entries shows that they have replaced the old ones.
+for _, log_case in ipairs { { claim = { 1, 2 }, rule = "^entries deleted$" },
+  { claim = { 1 }, rule = "^conflicting entry acknowledged$" } } do
+  case("a shorter log after a replacement", { rule = log_case.rule }, function()
+    replicate(1, 1, { 1, 1 }, 1, { 2 })
+    elect(3, 2, { 1 }, { 4, 5 })
+    replicate(3, 2, { 1, 2, 2 }, 1, { 2 })
+    ask(2, 1, 3, log_case.claim)
+    return conclude()
+  end, 5)
+end
 
 -- --- elections ---
 

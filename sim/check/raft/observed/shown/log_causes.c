@@ -241,6 +241,13 @@ void shown_explain_claim(struct check_rules *rules, const struct rules_member *m
     circumstances.ends_with_shorter =
         circumstances.shorter && circumstances.shorter->request.last.index == request->last.index;
 
+    /* A log that ends with one of the new entries has not kept the old ones. */
+    bool ends_with_new_entry = is_shorter && circumstances.replacement &&
+                               request->last.index >= circumstances.replacement->first_index;
+    if (ends_with_new_entry && !circumstances.has_restarted) {
+        circumstances.replacement = NULL;
+    }
+
     struct check_breach *breach =
         shown_breach(rules, member, rule_of_loss(&circumstances, is_shorter), request->term);
     say_acknowledgement(rules, breach, image);
