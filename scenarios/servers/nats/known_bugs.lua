@@ -33,6 +33,19 @@ local function bucket_writes(run)
   return writes
 end
 
+---@param run table
+---@return table[] writes of the finding's key
+local function key_writes(run)
+  local writes = bucket_writes(run)
+  if listed.key ~= run.finding.key or not listed.of_key then
+    listed.key, listed.of_key = run.finding.key, {}
+    for _, write in ipairs(writes) do
+      if write.key == listed.key then table.insert(listed.of_key, write) end
+    end
+  end
+  return listed.of_key
+end
+
 ---@param finding table of the log checker
 ---@return table operation the first one that involves a disputed message, which is usually its send
 local function first_operation(finding)
@@ -49,7 +62,7 @@ end
 ---@return boolean is_written the finding's key or message was written in that period
 local function is_written(run, from, to)
   local is_log = stream_of(run) == "logs"
-  for _, write in ipairs(is_log and { first_operation(run.finding) } or bucket_writes(run)) do
+  for _, write in ipairs(is_log and { first_operation(run.finding) } or key_writes(run)) do
     if write.key == run.finding.key and write.sent_at <= to and (write.returned_at or to) >= from then return true end
   end
   return false

@@ -64,6 +64,8 @@ pair 'does not stay the leader' reports 'v + now() // 2' 'v + math.min(now() // 
 pair 'members disagree' driven true 'now() < 4' \
     'function d.get_own(m, key) return m.id == 2 and X and "v" or old.get_own(m, key) end' "$(audit catch_up)"
 pair 'serves no write' refuses 'm.id == 2 and now() > 1' 'm.id == 2 and now() > 1 and now() < 4' put "$(audit serve)"
+pair 'serves no write in time' refuses 'now() > 1 and now() < 100' 'now() > 1 and now() < 4' put \
+    'sleep(1); expect(c:turn(c:members(), { watch = 120 }))'
 pair 'cannot become the leader' refuses true 'now() < 4' move_leader "$(audit lead)"
 pair 'commits nothing as the leader' refuses 'm.id == 2 and m.cluster.leader == m' 'm.id == 2 and m.cluster.leader ~= m' put \
     "$(audit lead)"
