@@ -239,7 +239,9 @@ static const struct script_node *first_assertion(const struct script_run *run,
 static void count_named_assertions(const struct script_run *run)
 {
     const struct script_evaluated *evaluated = run->evaluated;
-    struct script_named_functions functions = {.sources = run->state->sources};
+    struct script_named_functions functions = {.sources = run->state->sources,
+                                               .skips_callbacks =
+                                                   sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER)};
     add_by_span(&functions, evaluated->source, evaluated->functions[0]);
     for (uint32_t slot = 0; slot < evaluated->foreign_count; slot++) {
         add_by_span(&functions, evaluated->foreign[slot].source, evaluated->foreign[slot].span);

@@ -133,12 +133,12 @@ static void add_value(struct script_named_functions *functions, const struct scr
 }
 
 /* A name counts where it is called, or passed to a call such as `spawn`. */
-static bool may_be_called(const struct script_node *node)
+static bool may_be_called(const struct script_node *node, bool skips_callbacks)
 {
     const struct script_node *parent = node->parent;
     bool is_callee = parent->kind == SCRIPT_NODE_CALL && parent->first == node;
     bool is_argument = parent->kind == SCRIPT_NODE_LIST && script_node_is_call(parent->parent);
-    return is_callee || is_argument || node->kind == SCRIPT_NODE_METHOD;
+    return is_callee || (is_argument && !skips_callbacks) || node->kind == SCRIPT_NODE_METHOD;
 }
 
 void script_named_functions_follow(struct script_named_functions *functions, uint32_t slot)
@@ -147,7 +147,12 @@ void script_named_functions_follow(struct script_named_functions *functions, uin
     const struct script_named_function function = functions->items[slot];
     for (const struct script_node *node = function.node->first; node;
          node = script_node_after(node, function.node)) {
-        if (may_be_called(node)) {
+        bool is_in_callback = script_node_function(node) != function.node;
+        if (is_in_callback && functions->skips_callbacks) {
+            continue;
+        }
+
+        if (may_be_called(node, functions->skips_callbacks)) {
             add_value(functions, function.source, node, 0);
         }
     }

@@ -17,6 +17,7 @@ struct script_named_function {
 
 struct script_named_functions {
     const struct script_sources *sources;
+    bool skips_callbacks; /* Inner functions, and those that are passed to a call, are not followed. */
     struct script_named_function items[SCRIPT_NAMED_FUNCTIONS_MAX];
     uint32_t count;
 };
