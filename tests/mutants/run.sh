@@ -191,7 +191,7 @@ while read -r mutant <&3; do
         verdict="not caught (exit status $status) by faultline run $(get finds "$mutant")$extra"
     elif ! replays; then
         verdict="caught, but its replay line does not reproduce the violation: ${line:-none was printed}"
-    elif tells=$(get tells "$mutant") && [ -n "$tells" ] && ! grep -qE "^ .*($tells)" "$work/replay.log"; then
+    elif tells=$(get tells "$mutant") && [ -n "$tells" ] && ! grep -qE "^[ >].*($tells)" "$work/replay.log"; then
         verdict="caught, but no row of the failure timeline matches \"$tells\""
     else
         claim=$(surviving_claim "$mutant")
