@@ -103,7 +103,7 @@ static bool make_pass(struct test_search *search, uint32_t chunk)
     bool has_removed = false;
     for (uint32_t end = delays->count; end > 0;) {
         uint32_t first = end > chunk ? end - chunk : 0;
-        bool is_all = first == 0 && end == delays->count; /* That was the first variant. */
+        bool is_all = first == 0 && end == delays->count; /* test_reduce has already tried that. */
         has_removed |= !is_all && try_without(search, first, end - first);
         end = first < delays->count ? first : delays->count;
     }

@@ -43,6 +43,33 @@ for call in 'lib.direct(c)' 'lib.indirect(c)' 'lib:method(c)' 'lib.inner.alias(c
 done
 strictly 0 '1 held' 'lib.wait(c)' '' "$prelude"
 
+test_case "idle_trigger excuses the assertions behind an idle trigger, and no other"
+intent='intends = { "idle_trigger" },'
+helpers="$prelude
+local function top(c) expect(#c == 9) end
+local function later(f) return function(...) return f(...) end end"
+locals="c:await_leader()
+  local function inner() expect(#c == 9) end
+  local box = {}
+  function box.check() expect(#c == 9) end"
+for trigger in 'at("before:sync", { nth = 1000 },' 'when(function() return false end,'; do
+    for callback in top lib.direct 'later(top)' 'later(lib.direct)' 'function() expect(#c == 9) end' \
+        'function() lib.indirect(c) end' 'function() spawn(top, c) end'; do
+        idle="c:await_leader()
+          $trigger $callback)"
+        strictly 0 '1 held' "$idle" "$intent" "$helpers"
+        strictly 3 'any assertion' "$idle
+          spawn(function() if #c == 9 then expect(c:leader()) end end)" "$intent" "$helpers"
+        strictly 3 'any assertion' "$idle if #c == 9 then top(c) end" "$intent" "$helpers"
+        strictly 3 'any assertion' "if #c == 9 then $idle end c:await_leader()" "$intent" "$helpers"
+    done
+    strictly 0 '^note: assertions that no seed ran' "$locals
+      $trigger function() inner() box.check() end)" "$intent"
+done
+strictly 3 'any assertion' 'at("role:leader", function() if #c == 9 then expect(c:leader()) end end)
+  c:await_leader()' "$intent"
+
+test_case "a wrapper's assertion counts"
 echo 'scenario "s" { strict = true, seeds = 2, run = require("lib").wrap(function(c) expect(c:leader()) end) }' >s.lua
 gives 3 '(the first is at s.lua:1)' run s.lua
 gives 0 '1 held' run s.lua --param reach=true

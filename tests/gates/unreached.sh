@@ -28,6 +28,8 @@ with 3 "Lua's patterns have %d" 'app:on([[^ticket (\d+)]], function(_, number) e
 test_case "without strict, or with idle_trigger, it is a warning"
 with 0 '^warning: the pattern at case.lua:3' "$silent"
 with 0 '^warning: the pattern at case.lua:3' "$silent" "$strict intends = { 'idle_trigger' },"
+with 0 '^warning: the pattern at case.lua:4' 'local function check(_, n) expect(n == "1") end
+app:on("^x(.)", check)' "$strict intends = { 'idle_trigger' },"
 
 test_case "the assertion may be conditional, an error, or in a function that the handler calls"
 with 3 'handler at case.lua:3' 'app:on("^x(.)", function(_, n) if n == "1" then expect(false, "no first") end end)' "$strict"

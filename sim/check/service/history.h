@@ -19,7 +19,7 @@ struct check_telling {
     uint64_t sent_ns, returned_ns;
 };
 
-/* A call under way. */
+/* A call that has not returned. */
 struct check_call {
     uint64_t number;
     uint64_t invoke_ns;

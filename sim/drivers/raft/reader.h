@@ -15,8 +15,8 @@ struct driver_note {
     uint64_t connection;
     uint64_t channel;
     uint64_t echo;
-    bool
-        is_ignored; /* The message says nothing, like the empty reply to a call that carries a message one way. */
+    /* The message says nothing, like the empty reply to a call that carries a message one way. */
+    bool is_ignored;
 };
 
 enum driver_reading {

@@ -15,6 +15,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/triggers.h"
+#include "sim/script/strict/idle_callbacks.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/ending/convergence.h"
@@ -368,6 +369,7 @@ int script_call_at(lua_State *lua)
         }
     }
     trigger->identity = identify(lua, trigger);
+    script_callback_note(lua, 3, &trigger->has_fired);
     struct script_trigger **end = &run->triggers[match.verb];
     for (trigger->serial = 1; *end; trigger->serial++) {
         end = &(*end)->next;
@@ -432,6 +434,7 @@ int script_call_when(lua_State *lua)
         .variant_kind = CHECK_EVIDENCE_USED_POINT_VARIANT, .drawn_kind = CHECK_EVIDENCE_USED_DRAWN_POINT, .subject = "when"};
     script_trigger_key_add_function(&key, lua, 1);
     condition->identity = script_trigger_identify(lua, &key);
+    script_callback_note(lua, 2, &condition->has_fired);
     struct script_condition **end = &run->conditions;
     while (*end) {
         end = &(*end)->next;

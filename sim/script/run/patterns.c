@@ -9,6 +9,7 @@
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
 #include "sim/script/strict/handlers.h"
+#include "sim/script/strict/idle_callbacks.h"
 #include "sim/world/ending/evidence/intent.h"
 
 #include <ctype.h>
@@ -82,6 +83,7 @@ struct script_pattern *script_pattern_new(lua_State *lua, const struct script_pl
     lua_pushlightuserdata(lua, pattern);
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &patterns_key);
     find_handler(lua, pattern);
+    script_callback_note(lua, 3, &pattern->has_matched);
 
     size_t size = 0;
     const char *text = lua_tolstring(lua, 2, &size);

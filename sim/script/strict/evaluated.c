@@ -5,8 +5,8 @@
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/calls.h"
+#include "sim/script/strict/idle_callbacks.h"
 #include "sim/script/strict/named_functions.h"
-#include "sim/world/ending/evidence/intent.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -14,20 +14,15 @@
 
 enum { FUNCTIONS_MAX = 64, LINES_NAMED_MAX = 8, LINES_TEXT_MAX = 90 };
 
-/* Lua tells only a function's lines. */
-struct span {
-    uint32_t first_line, last_line;
-};
-
 struct foreign_function {
     const struct script_source *source;
-    struct span span;
+    struct script_line_span span;
 };
 
 /* In the run's arena. */
 struct script_evaluated {
     const struct script_source *source;
-    struct span functions[FUNCTIONS_MAX]; /* The first is `run`. */
+    struct script_line_span functions[FUNCTIONS_MAX]; /* The first is `run`. */
     uint32_t function_count;
     struct foreign_function
         foreign[FUNCTIONS_MAX]; /* The functions of other files that are their upvalues. */
@@ -44,7 +39,7 @@ static void add_function(lua_State *lua, struct script_evaluated *evaluated)
     lua_pushvalue(lua, -1);
     (void)lua_getinfo(lua, ">S", &function);
     const struct script_source *source = script_source_named(script_state_of(lua)->sources, function.source);
-    const struct span span = {(uint32_t)function.linedefined, (uint32_t)function.lastlinedefined};
+    const struct script_line_span span = {(uint32_t)function.linedefined, (uint32_t)function.lastlinedefined};
 
     bool is_of_file = source == evaluated->source;
     if (!is_of_file && source && source->tree && evaluated->foreign_count < FUNCTIONS_MAX) {
@@ -55,7 +50,7 @@ static void add_function(lua_State *lua, struct script_evaluated *evaluated)
     }
 
     for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
-        const struct span *known = &evaluated->functions[slot];
+        const struct script_line_span *known = &evaluated->functions[slot];
         if (known->first_line == span.first_line && known->last_line == span.last_line) {
             return;
         }
@@ -156,12 +151,6 @@ static bool may_jump_over(const struct script_node *assertion, const struct scri
     return false;
 }
 
-static bool has_span(const struct script_node *node, struct span span)
-{
-    return node->kind == SCRIPT_NODE_FUNCTION && node->first->line == span.first_line &&
-           node->last_line == span.last_line;
-}
-
 /* The outermost of the scenario's functions around the node, or NULL. */
 static const struct script_node *function_around(const struct script_evaluated *evaluated,
                                                  const struct script_node *node)
@@ -169,7 +158,7 @@ static const struct script_node *function_around(const struct script_evaluated *
     const struct script_node *function = NULL;
     for (; node; node = node->parent) {
         for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
-            if (has_span(node, evaluated->functions[slot])) {
+            if (script_is_function_at(node, evaluated->functions[slot])) {
                 function = node;
             }
         }
@@ -185,13 +174,6 @@ static bool is_meant_to_run(const struct script_node *node)
            !script_node_is(call.condition, SCRIPT_NODE_CONSTANT, "false");
 }
 
-/* An inner function may be the callback of a trigger that the scenario allows to stay idle. */
-static bool may_stay_idle(const struct script_run *run, const struct script_node *assertion,
-                          const struct script_node *function)
-{
-    return script_node_function(assertion) != function && sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
-}
-
 static void count_assertion(const struct script_run *run, const struct script_node *node,
                             const struct script_node *function)
 {
@@ -200,7 +182,8 @@ static void count_assertion(const struct script_run *run, const struct script_no
     const struct script_node *loop = loop_around(node, function);
     char text[CHECK_EVIDENCE_FIELD_MAX];
 
-    if (has_span(function, evaluated->functions[0]) && loop && !may_jump_over(node, loop, function)) {
+    if (script_is_function_at(function, evaluated->functions[0]) && loop &&
+        !may_jump_over(node, loop, function)) {
         (void)snprintf(text, sizeof text, "%u", (unsigned)node->line);
         script_input_count(run, CHECK_EVIDENCE_USED_ASSERTION, text, has_run);
         return;
@@ -212,58 +195,60 @@ static void count_assertion(const struct script_run *run, const struct script_no
                                                      .count = has_run});
 }
 
-static void add_by_span(struct script_named_functions *functions, const struct script_source *source,
-                        struct span span)
+struct found_assertion {
+    const struct script_source *source;
+    const struct script_node *node; /* NULL if there is none. */
+};
+
+/* Searches `run`, and the functions that it names. `idle` may be NULL. */
+static struct found_assertion first_assertion(const struct script_run *run,
+                                              const struct script_named_functions *idle)
 {
-    const struct script_node *root = source->tree->root;
-    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
-        if (has_span(node, span)) {
-            script_named_functions_add(functions, source, node);
-        }
+    const struct script_evaluated *evaluated = run->evaluated;
+    struct script_named_functions functions = {.sources = run->state->sources, .idle = idle};
+    script_named_functions_add_span(&functions, evaluated->source, evaluated->functions[0]);
+    for (uint32_t slot = 0; slot < evaluated->foreign_count; slot++) {
+        script_named_functions_add_span(&functions, evaluated->foreign[slot].source,
+                                        evaluated->foreign[slot].span);
     }
+
+    for (uint32_t slot = 0; slot < functions.count; slot++) {
+        const struct script_node *function = functions.items[slot].node;
+        for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
+            if (is_meant_to_run(node) && !script_named_functions_skip(&functions, node, function)) {
+                return (struct found_assertion){functions.items[slot].source, node};
+            }
+        }
+        script_named_functions_follow(&functions, slot);
+    }
+    return (struct found_assertion){0};
 }
 
-/* Returns NULL if the function has none. */
-static const struct script_node *first_assertion(const struct script_run *run,
-                                                 const struct script_node *function)
+/* Whether every assertion waits for a trigger that the scenario allows to stay idle, and that did. */
+static bool are_assertions_idle(const struct script_run *run)
 {
-    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
-        if (is_meant_to_run(node) && !may_stay_idle(run, node, function)) {
-            return node;
-        }
-    }
-    return NULL;
+    struct script_named_functions idle = {.sources = run->state->sources};
+    script_idle_callbacks_find(run, &idle);
+    return idle.count > 0 && !first_assertion(run, &idle).node;
 }
 
 /* A scenario without an assertion of its own may leave them to a module, or to a table of helpers. */
 static void count_named_assertions(const struct script_run *run)
 {
-    const struct script_evaluated *evaluated = run->evaluated;
-    struct script_named_functions functions = {.sources = run->state->sources,
-                                               .skips_callbacks =
-                                                   sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER)};
-    add_by_span(&functions, evaluated->source, evaluated->functions[0]);
-    for (uint32_t slot = 0; slot < evaluated->foreign_count; slot++) {
-        add_by_span(&functions, evaluated->foreign[slot].source, evaluated->foreign[slot].span);
-    }
-
-    for (uint32_t slot = 0; slot < functions.count; slot++) {
-        const struct script_node *assertion = first_assertion(run, functions.items[slot].node);
-        if (!assertion) {
-            script_named_functions_follow(&functions, slot);
-            continue;
-        }
-
-        /* Shards may find the file under different folders. */
-        const char *file = functions.items[slot].source->path;
-        if (strrchr(file, '/')) {
-            file = strrchr(file, '/') + 1;
-        }
-        char subject[LINES_TEXT_MAX];
-        (void)snprintf(subject, sizeof subject, "the first is at %.60s:%u", file, (unsigned)assertion->line);
-        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, evaluated->has_any);
+    const struct found_assertion first = first_assertion(run, NULL);
+    if (!first.node) {
         return;
     }
+
+    /* Shards may find the file under different folders. */
+    const char *file = first.source->path;
+    if (strrchr(file, '/')) {
+        file = strrchr(file, '/') + 1;
+    }
+    char subject[LINES_TEXT_MAX];
+    (void)snprintf(subject, sizeof subject, "the first is at %.60s:%u", file, (unsigned)first.node->line);
+    script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject,
+                       run->evaluated->has_any || are_assertions_idle(run));
 }
 
 void script_evaluated_count(const struct script_run *run)
@@ -283,7 +268,7 @@ void script_evaluated_count(const struct script_run *run)
         if (is_meant_to_run(node)) {
             function = function_around(evaluated, node);
         }
-        if (!function || may_stay_idle(run, node, function)) {
+        if (!function) {
             continue;
         }
 
@@ -299,7 +284,7 @@ void script_evaluated_count(const struct script_run *run)
         char subject[2 * LINES_TEXT_MAX];
         (void)snprintf(subject, sizeof subject, "line%s%s%s", line_count > 1 ? "s" : "", lines + 1,
                        line_count > LINES_NAMED_MAX ? ", …" : "");
-        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, has_any);
+        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, has_any || are_assertions_idle(run));
     } else {
         count_named_assertions(run);
     }

@@ -3,7 +3,7 @@
  *
  * Some run must evaluate at least one, and a note names those that none did. A loop over an empty list asserts nothing,
  * so an assertion in a `for` loop of `run` must run too, unless a condition or a jump shows that the author means to
- * skip it. */
+ * skip it. With `idle_trigger`, no assertion need run if all are in the callbacks of idle triggers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_STRICT_EVALUATED_H
 #define SIM_SCRIPT_STRICT_EVALUATED_H

@@ -8,18 +8,46 @@
 /* How many aliases a name may pass through. This also ends a cycle such as `a.f = a.f`. */
 enum { ALIASES_MAX = 4 };
 
-void script_named_functions_add(struct script_named_functions *functions, const struct script_source *source,
-                                const struct script_node *function)
+/* `functions` may be NULL. */
+static bool has_named_function(const struct script_named_functions *functions,
+                               const struct script_node *function)
 {
-    assert(function->kind == SCRIPT_NODE_FUNCTION);
-    for (uint32_t slot = 0; slot < functions->count; slot++) {
+    for (uint32_t slot = 0; functions && slot < functions->count; slot++) {
         if (functions->items[slot].node == function) {
-            return;
+            return true;
         }
     }
+    return false;
+}
 
-    if (functions->count < SCRIPT_NAMED_FUNCTIONS_MAX) {
+static void add_named_function(struct script_named_functions *functions, const struct script_source *source,
+                               const struct script_node *function)
+{
+    assert(function->kind == SCRIPT_NODE_FUNCTION);
+    if (functions->count < SCRIPT_NAMED_FUNCTIONS_MAX && !has_named_function(functions, function)) {
         functions->items[functions->count++] = (struct script_named_function){source, function};
+    }
+}
+
+bool script_is_function_at(const struct script_node *node, struct script_line_span span)
+{
+    return node->kind == SCRIPT_NODE_FUNCTION && node->first->line == span.first_line &&
+           node->last_line == span.last_line;
+}
+
+void script_named_functions_add_span(struct script_named_functions *functions,
+                                     const struct script_source *source, struct script_line_span span)
+{
+    const struct script_node *root = source->tree->root;
+    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+        if (!script_is_function_at(node, span)) {
+            continue;
+        }
+
+        /* A function in one line has the span of its callbacks, so the first item counts in any case. */
+        if (functions->count == 0 || !has_named_function(functions->idle, node)) {
+            add_named_function(functions, source, node);
+        }
     }
 }
 
@@ -119,7 +147,7 @@ static void add_value(struct script_named_functions *functions, const struct scr
     }
 
     if (value->kind == SCRIPT_NODE_FUNCTION) {
-        script_named_functions_add(functions, source, value);
+        add_named_function(functions, source, value);
     } else if (value->kind == SCRIPT_NODE_NAME && value->symbol) {
         add_variable(functions, source, value, alias_count);
     } else if (module) {
@@ -132,13 +160,29 @@ static void add_value(struct script_named_functions *functions, const struct scr
     }
 }
 
-/* A name counts where it is called, or passed to a call such as `spawn`. */
-static bool may_be_called(const struct script_node *node, bool skips_callbacks)
+bool script_named_functions_skip(const struct script_named_functions *functions,
+                                 const struct script_node *node, const struct script_node *function)
 {
-    const struct script_node *parent = node->parent;
-    bool is_callee = parent->kind == SCRIPT_NODE_CALL && parent->first == node;
-    bool is_argument = parent->kind == SCRIPT_NODE_LIST && script_node_is_call(parent->parent);
-    return is_callee || (is_argument && !skips_callbacks) || node->kind == SCRIPT_NODE_METHOD;
+    for (; functions->idle && node != function; node = node->parent) {
+        if (node->kind == SCRIPT_NODE_FUNCTION && has_named_function(functions->idle, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A call such as `spawn` runs its argument. */
+static void add_argument(struct script_named_functions *functions, const struct script_source *source,
+                         const struct script_node *argument)
+{
+    struct script_named_functions passed = {.sources = functions->sources};
+    add_value(&passed, source, argument, 0);
+
+    for (uint32_t slot = 0; slot < passed.count; slot++) {
+        if (!has_named_function(functions->idle, passed.items[slot].node)) {
+            add_named_function(functions, passed.items[slot].source, passed.items[slot].node);
+        }
+    }
 }
 
 void script_named_functions_follow(struct script_named_functions *functions, uint32_t slot)
@@ -147,13 +191,17 @@ void script_named_functions_follow(struct script_named_functions *functions, uin
     const struct script_named_function function = functions->items[slot];
     for (const struct script_node *node = function.node->first; node;
          node = script_node_after(node, function.node)) {
-        bool is_in_callback = script_node_function(node) != function.node;
-        if (is_in_callback && functions->skips_callbacks) {
+        if (script_named_functions_skip(functions, node, function.node)) {
             continue;
         }
 
-        if (may_be_called(node, functions->skips_callbacks)) {
+        const struct script_node *parent = node->parent;
+        bool is_callee = parent->kind == SCRIPT_NODE_CALL && parent->first == node;
+        bool is_argument = parent->kind == SCRIPT_NODE_LIST && script_node_is_call(parent->parent);
+        if (is_callee || node->kind == SCRIPT_NODE_METHOD) {
             add_value(functions, function.source, node, 0);
+        } else if (is_argument) {
+            add_argument(functions, function.source, node);
         }
     }
 }

@@ -10,6 +10,11 @@
 /* The search ignores further functions. */
 enum { SCRIPT_NAMED_FUNCTIONS_MAX = 128 };
 
+/* Lua tells only a function's lines. */
+struct script_line_span {
+    uint32_t first_line, last_line;
+};
+
 struct script_named_function {
     const struct script_source *source;
     const struct script_node *node;
@@ -17,13 +22,19 @@ struct script_named_function {
 
 struct script_named_functions {
     const struct script_sources *sources;
-    bool skips_callbacks; /* Inner functions, and those that are passed to a call, are not followed. */
+    /* The search enters these only where it sees a direct call. May be NULL. */
+    const struct script_named_functions *idle;
     struct script_named_function items[SCRIPT_NAMED_FUNCTIONS_MAX];
     uint32_t count;
 };
 
-void script_named_functions_add(struct script_named_functions *functions, const struct script_source *source,
-                                const struct script_node *function);
+bool script_is_function_at(const struct script_node *node, struct script_line_span span);
+/* Appends each function of the source that has these lines, unless it is idle. */
+void script_named_functions_add_span(struct script_named_functions *functions,
+                                     const struct script_source *source, struct script_line_span span);
+/* Whether the node lies in an idle function inside `function`. */
+bool script_named_functions_skip(const struct script_named_functions *functions,
+                                 const struct script_node *node, const struct script_node *function);
 /* Appends the functions that the item in this slot names. */
 void script_named_functions_follow(struct script_named_functions *functions, uint32_t slot);
 

@@ -150,8 +150,8 @@ struct check_shown_status {
     uint32_t leader;
     int64_t last_index;
     int64_t commit;
-    struct check_sighting
-        latest; /* The member's last message of Raft in this incarnation; unset without one. */
+    /* The member's last message of Raft in this incarnation; unset without one. */
+    struct check_sighting latest;
 };
 
 struct check_shown_status check_shown_status_of(const struct check_rules *rules, uint32_t member);
@@ -210,8 +210,8 @@ struct check_breach {
     raft_term term; /* The latest that it concerns. */
     uint64_t call;  /* The id of the client's attempt that it concerns, */
     uint64_t write; /* and of the write; else 0. */
-    raft_index
-        index; /* The index of that write's entry, or the commit index of the leader that has read; else 0. */
+    /* The index of that write's entry, or the commit index of the leader that has read; else 0. */
+    raft_index index;
     bool is_certain;    /* Otherwise a correct server might look the same, so it only explains a failure. */
     bool concerns_disk; /* A restart has lost entries. */
     char cause[CHECK_CAUSE_BYTES];
