@@ -34,6 +34,7 @@ local MESSAGES_PER_ENTRY_MAX = 40
 ---@field write_count integer
 ---@field interval? integer writes between two compactions; nil if none was seen
 ---@field compacted_at? integer the write count at the last one that the boot has seen
+---@field margin? integer the boot has ended so many writes before the next one
 ---@field sign? "step"|"log"|"count" what tells of the next one: a rare step, a log that loses entries, or nothing
 ---@field why_untested? string without an interval
 ---@field has_missed_interval? boolean with the sign "count", those who are behind need a snapshot already
@@ -44,7 +45,7 @@ local MESSAGES_PER_ENTRY_MAX = 40
 ---@field reader? faultline.client
 ---@field has_struck? boolean a fault has just interrupted the writes
 ---@field is_stuck? boolean the script must end, so that the final checks tell the cause
-local cluster = { BYTES_MAX = BYTES_MAX, FEW_WRITES = FEW_WRITES, TIMER_MAX = TIMER_MAX }
+local cluster = { BYTES_MAX = BYTES_MAX, FEW_WRITES = FEW_WRITES, MARGIN_MIN = MARGIN_MIN, TIMER_MAX = TIMER_MAX }
 cluster.__index = cluster
 
 -- --- writes ---
@@ -332,6 +333,7 @@ function cluster:approach_compaction()
   -- Without a file of its own, a compaction cannot be told from a side file that is saved shortly before it.
   local margin = MARGIN_MIN
   if self.sign == "step" then margin = math.max(MARGIN_MIN, math.min(self.interval // 4, MARGIN_MAX)) end
+  self.margin = margin
 
   local due = self.compacted_at + self.interval
   while due + self.interval <= self.write_count do due = due + self.interval end

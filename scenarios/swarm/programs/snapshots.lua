@@ -21,7 +21,7 @@ local snapshot_cluster = require "programs.snapshot_cluster"
 local stage = require "programs.stage"
 
 local SEED_COUNT = 48
-local TAIL = 40 -- Uncommitted writes, which reach beyond the next snapshot.
+local TAIL_EXCESS = 24 -- A tail of uncommitted writes reaches so far beyond the next snapshot.
 local DISK_STRIDE = 8 -- So many seeds interrupt a catch-up at its disk, and together they try each step.
 local OVERTAKING_WRITES = 30
 local CHEAP_INTERVAL = 200 -- With at most so many writes between compactions, a seed may wait for a second one.
@@ -218,7 +218,7 @@ local function depose_with_tail(on)
   on.holders = on.c:members()
   local leader = on:source()
   on:leave_behind({ leader, table.unpack(on:draw_minority(), 2) }, "isolate")
-  on.quorums:offer(leader, TAIL)
+  on.quorums:offer(leader, (on.margin or on.MARGIN_MIN) + TAIL_EXCESS)
   on:require_service(on.holders)
   on:change_old_keys(2)
 end
