@@ -25,6 +25,12 @@ test_case "a lower threshold is not advised if the compaction would stay invisib
 on 'in_place never' 0 'snapshots not tested: .*writes within its files' "$@" --seeds 1
 lacks 'lower the'
 
+test_case "in an unknown protocol, the size of a catch-up tells a snapshot from a large side file"
+driver=driver.lua
+on 'stream scrambled keeps_file snapshot=50 snapshot_not_loaded' 1 '^history: ' "$@" --seeds 2 --fail-fast
+lacks 'not tested'
+on 'stream scrambled snapshot=0 side_file side_bytes=70000' 0 'snapshots not tested: .*saved a large file' "$@" --seeds 1
+
 test_case "a snapshot on the wire shows a compaction in memory"
 driver=memory.lua
 on 'stream memory snapshot=50' 0 '1 held' "$@" --seeds 2

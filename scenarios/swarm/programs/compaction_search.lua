@@ -3,6 +3,9 @@
 -- Only two things are evidence of a compaction: a log that loses entries, and a snapshot on the wire. Any other rare
 -- change of the disk is an *episode*, after which the search goes on. A small one has saved a side file. A large one
 -- may be a snapshot whose entries stay in the log for a while, so it gives the steps once there is evidence.
+--
+-- If the protocol is not recognised, the wire shows a snapshot by its size: a member catches up with fewer bytes than
+-- the random values that it has missed.
 
 local stage = require "programs.stage"
 
@@ -10,6 +13,7 @@ local search = {}
 
 local WRITES_MAX = offers("crash") and 3000 or 1100 -- Without a disk, the writes only make the catch-up long.
 local LARGE_BYTES_MIN = 100
+local MEASURED_VALUE_BYTES_MIN = 900 -- Smaller values would vanish among the heartbeats.
 
 ---@class swarm.episode
 ---@field write_count integer when it began
@@ -96,14 +100,27 @@ local function find_loss_of_entries(self, last)
   end
 end
 
+-- Puts values into the log that no later snapshot has, and writes on until the server can have dropped them.
+---@param self swarm.search
+---@return integer missed_bytes the least that their entries need on the wire
+---@return swarm.episode? loss in which the log has lost entries
+local function bury_random_values(self)
+  local on = self.on
+  local missed_bytes = on:overwrite_one_key()
+  local count = math.min(2 * self.large[1].write_count, WRITES_MAX)
+  return missed_bytes, find_loss_of_entries(self, on.write_count + count)
+end
+
 -- Returns whether a snapshot has reached a member that was behind.
----@type fun(on: swarm.snapshot_cluster, may_have_compacted: boolean): boolean
-local function rehearse_catch_up(on, may_have_compacted)
+---@type fun(on: swarm.snapshot_cluster, may_have_compacted: boolean, missed_bytes: integer): boolean
+local function rehearse_catch_up(on, may_have_compacted, missed_bytes)
   local victim = on.behind[1]
   local count = victim.snapshots_received
   if may_have_compacted then on:forget_entries() end
   if on.is_stuck then return false end
   on.steps["catch-up"] = on:catch_up()
+
+  if on.has_caught_up and on.catch_up_bytes < missed_bytes then return true end
   return count ~= nil and victim.snapshots_received > count
 end
 
@@ -152,15 +169,22 @@ end
 function search.run(on)
   local self = { on = on, bytes_max = on:bytes_so_far() + on.BYTES_MAX, large = {}, look_count = 0, growth_count = 0 }
   local sees_wire = on.has_spare and on.holders[1].snapshots_received ~= nil
+  local can_measure_wire = on.has_spare and not sees_wire and on.value_size >= MEASURED_VALUE_BYTES_MIN
+  local is_minority_behind = false
   for _, last in ipairs { on.write_count + on.FEW_WRITES, WRITES_MAX } do
-    if sees_wire or last < WRITES_MAX then
+    if not is_minority_behind then
       on:leave_minority_behind()
+      is_minority_behind = true
       sleep(4 * E) -- A failure detector may write a file.
     end
 
-    local loss, has_sent = find_loss_of_entries(self, last), false
-    if on.has_spare and (loss or sees_wire or last == WRITES_MAX) then
-      has_sent = rehearse_catch_up(on, loss ~= nil or sees_wire)
+    local loss, missed_bytes = find_loss_of_entries(self, last), 0
+    if can_measure_wire and self.large[1] and not loss then missed_bytes, loss = bury_random_values(self) end
+
+    local may_have_compacted, has_sent = loss ~= nil or sees_wire or missed_bytes > 0, false
+    if on.has_spare and (may_have_compacted or last == WRITES_MAX) then
+      has_sent = rehearse_catch_up(on, may_have_compacted, missed_bytes)
+      is_minority_behind = false
     end
     if loss or has_sent then return conclude(self, loss) end
     if on.is_stuck then return end

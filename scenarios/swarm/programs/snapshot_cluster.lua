@@ -11,6 +11,7 @@ local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
 local LARGE_COUNT = 10 -- Their snapshot needs several chunks on most servers.
+local OVERWRITE_COUNT = 10 * LARGE_COUNT -- These values outweigh a few snapshots.
 local WAVE = 8 -- So many writes are in flight, each to a key of its own.
 -- The boot ends so many writes before the next compaction. Elections and probes add entries that it does not count.
 local MARGIN_MIN, MARGIN_MAX = 2 * WAVE, 12 * WAVE
@@ -41,6 +42,7 @@ local MESSAGES_PER_ENTRY_MAX = 40
 ---@field backlog? integer the most entries that a member lacks, if that is known
 ---@field absence? string what those who were behind have missed, for a finding
 ---@field has_caught_up? boolean those who were behind have served in the last catch-up
+---@field catch_up_bytes? integer all that the network has carried until then
 ---@field steps table<string, string[]> of a compaction and of a catch-up
 ---@field reader? faultline.client
 ---@field has_struck? boolean a fault has just interrupted the writes
@@ -125,6 +127,21 @@ function cluster:change_old_keys(generation)
   self:send("changed", new_value()):await()
   for number = 1, LARGE_COUNT, 3 do self:send("large" .. number, large_value(self.value_size)):await() end
   if offers("delete") then self:send("deleted" .. generation):await() end
+end
+
+-- Only the log keeps these values. A hexadecimal digit has half a byte that no compression can save.
+---@return integer random_bytes of the acknowledged values
+function cluster:overwrite_one_key()
+  local random_bytes = 0
+  for _ = 1, OVERWRITE_COUNT do
+    if self.is_stuck then break end
+    if self:send("filler1", large_value(self.value_size)):await() then
+      random_bytes = random_bytes + (self.value_size // 7 - 1) * 7 // 2
+    else
+      self:require_service(self.holders)
+    end
+  end
+  return random_bytes
 end
 
 ---@return integer
@@ -290,8 +307,10 @@ function cluster:catch_up()
   local members, victim = self:catch_up_quorum(self:source()), self.behind[1]
   self:wake()
   local list = self.compaction:watch({ victim })[victim]
+  local earlier_bytes = self.c:cost().bytes
   self.c:turn(members, { steps = 0, lose = true })
   self.has_caught_up, self.has_missed_interval = self:allow_catch_up(members), false
+  self.catch_up_bytes = self.c:cost().bytes - earlier_bytes
   self.compaction:stop()
 
   self.c:turn(self.c:members(), { steps = 0, lose = true })
