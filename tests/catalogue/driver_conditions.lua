@@ -215,6 +215,15 @@ condition("nats", "deposed-leader, in a log", { sent = 73, successor = "m3", str
       { leads_stream(4, "m1", f.stream), leads_stream(74, f.successor, f.stream), follows(78, "m1") }, 86)
   end)
 
+condition("nats", "deposed-leader, with a later message", { member = "m1", skipped = 90 },
+  { member = "m2", skipped = 95 }, function(f)
+    local witness = { operation(90, "m1"), operation(120, "m1") }
+    return run_of({ checker = "log", rule = "lost-write", witness = witness }, {
+      leads_stream(4, "m1", "logs"), leads_stream(74, "m2", "logs"), follows(78, "m1"),
+      log(f.skipped, f.member, "Apply stream entries for '$G > logs' skipping message with sequence 31 with last of 32"),
+    }, 120)
+  end)
+
 condition("nats", "deposed-leader, on a follower", { member = "m2", term = 1, sent = 96 },
   { member = "m3", term = 2, sent = 107 }, function(f)
     return run_of({ checker = "store", key = "k", member = "m1", other_member = "m2" }, {

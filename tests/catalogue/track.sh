@@ -54,6 +54,9 @@ lacks 'superseded-event'
 test_case "a single member replays a transaction that it has refused"
 is_known '#18667' 'history: revision without a write' replayed-transaction.lua
 
+test_case "a corruption check notices such a transaction before any client does"
+is_known '#18667' 'assertion: .*found data inconsistency with peers' diverged-at-start.lua
+
 test_case "a leader stops beside a silent peer"
 is_known stop-beside-silent-peer 'expect: .*eventually' stop-beside-dead-peer.lua
 sed 's/:power_off()/:crash()/; s/return not leader.alive/return false/' stop-beside-dead-peer.lua >crash.lua

@@ -108,7 +108,10 @@ local bugs = {
       "history: rejected write applied", "history: revision without a write",
       "history: write applied at another revision", "history: stale read",
     },
-    consequences = { "history: *", "monotone: *", "durability: *", "store: *", "watch: *" },
+    consequences = {
+      "history: *", "monotone: *", "durability: *", "store: *", "watch: *",
+      "assertion: *found data inconsistency with peers*", "expect: *healthy members raise no alarm*",
+    },
     cause = causes.diverging_transaction, reproductions = { "18667-diverging-txn.lua" },
     detection = "0.5 on 3.5.16",
   },

@@ -1,7 +1,7 @@
 -- The bugs of hashicorp/raft whose causes README.md explains. Antithesis published all five.
 local ISSUES = "https://github.com/hashicorp/raft/issues/"
 local BEHIND = { "progress: mN does not catch up*", "progress: * the members have not converged" }
-local STALLED = { "progress: mN serves no write while a minority is cut off" }
+local STALLED = { "progress: mN serves no write while a minority is cut off", "progress: mN serves no write" }
 local SIGNS_OF_LAG = { "failed to get .*log not found", "failed to open snapshot", "Installed remote snapshot" }
 local REPEATS_MIN, RECENT = 3, 45 -- A leader's backoff reaches 10 s.
 local DORMANT_MAX = 240 -- A lost write may show only in the final reads.
@@ -12,10 +12,10 @@ local function keeps_logging(run, pattern, machine)
   return #lines >= REPEATS_MIN and run.time - lines[#lines - REPEATS_MIN + 1].time <= RECENT
 end
 
----A quorum that stalls in a turn is reported at its leader, although a follower is the one that cannot catch up.
+---A quorum that stalls is reported at its leader, although a follower is the one that cannot catch up.
 ---@type fun(run: table): string
 local function lagging_member(run)
-  if run.finding.step ~= "turn" then return run.finding.member end
+  if run.finding.step ~= "turn" and run.finding.step ~= "serve" then return run.finding.member end
   local last
   for _, pattern in ipairs(SIGNS_OF_LAG) do
     for _, line in ipairs(run:select("log", pattern)) do

@@ -226,6 +226,15 @@ local function has_kept_conflict(run)
   return false
 end
 
+---The member skipped its successor's entry of the write, because its own uncommitted message had that sequence number.
+---@type fun(run: table, member: string, since: number): boolean
+local function has_skipped_write(run, member, since)
+  for _, line in ipairs(run:select("log", "'%$G > " .. stream_of(run) .. "' skipping message with sequence", member)) do
+    if line.time >= since and is_written(run, line.time, line.time) then return true end
+  end
+  return false
+end
+
 ---A member lost the stream's leadership, and the write came while its log could differ from its successor's. Either
 ---it is involved itself, or it has led again and passed its log on.
 ---@param run table
@@ -240,6 +249,7 @@ local function is_leader_deposed(run)
     if deposed ~= elections[i].machine and copied_at[deposed] >= time then
       if is_written(run, time - ELECTION_TIME, rejoined(run, deposed, time)) then return true end
       if stream_of(run) == "KV_main" and is_displaced(run, elections[i - 1].time, time) then return true end
+      if stream_of(run) == "logs" and has_skipped_write(run, deposed, time) then return true end
     end
   end
   return false

@@ -1,8 +1,9 @@
--- Conditions for bugs in which some members apply a write and others do not. That shows in two ways:
+-- Conditions for bugs in which some members apply a write and others do not. That shows in three ways:
 --
 --   contents   Replies disagree about a key that the write changed.
 --   numbering  One side is a revision ahead for each such write, so replies from the two sides disagree about any key.
 --              This is ruled out once each side has acknowledged a put after one of the other side.
+--   hashes     One of etcd's corruption checks compares the two sides.
 local evidence = require "causes.evidence"
 
 local last, started, covers, is_write = evidence.last, evidence.started, evidence.covers, evidence.is_write
@@ -140,6 +141,18 @@ local function was_replayed(run, call)
     and evidence.running_time(run, member, put.time, death.time) <= COMMIT_DELAY_MAX
 end
 
+-- Only these signatures of the checker `assertion` or `expect` reach this condition: a member refuses to start, or the
+-- cluster has a corruption alarm.
+---@param run table
+---@param call table a rejected transaction
+---@return boolean
+local function shows_in_hashes(run, call)
+  for _, pattern in ipairs { "found different hash values", "hashes must match", "hash %d+ != .*hash %d+" } do
+    if evidence.first(run:select("log", pattern), call.reply.time) then return true end
+  end
+  return false
+end
+
 ---@param run table
 ---@param call table a rejected transaction
 ---@param count integer of the requests that may have taken a revision on only some members
@@ -149,6 +162,8 @@ local function explains(run, call, count)
   local has_replayed = was_replayed(run, call)
   local has_peers = second_members_commit(run, call.time) ~= nil
   if not (has_peers or has_replayed) or evidence.is_tampered(run, nil, call.time) then return false end
+  if finding.checker == "assertion" or finding.checker == "expect" then return shows_in_hashes(run, call) end
+
   -- A single member sends no message that would show its commits.
   local has_applied = evidence.first(run:select("commit", nil, finding.member), call.time)
     or (has_replayed and finding.member == member)
