@@ -35,6 +35,12 @@ condition("nats", "kept-tail", { member = "m2", time = 99, term = 1, group = "kv
     return run_of({ member = "m2" }, { monitors(1, "m2"), log(f.time, f.member, refusal) }, 100)
   end)
 
+condition("nats", "kept-tail, in a turn", { absent = "m3", term = 1 }, { absent = "m1", term = 2 }, function(f)
+  local refusal = "RAFT [S-R3F-kv] AppendEntry detected pindex less than ours: 2:5 vs " .. f.term .. ":9"
+  return run_of({ member = "m2", step = "turn", absent = f.absent },
+    { event(0, "m1", "start"), monitors(1, "m1"), log(99, "m1", refusal) }, 100)
+end)
+
 condition("nats", "kept-tail, as 2.15 logs it", { term = 1 }, { term = 2 }, function(f)
   local refusal = "RAFT [S-R3F-kv] AppendEntry detected pindex less than/equal to ours: [2:5] vs [" .. f.term .. ":9]"
   return run_of({ member = "m2" }, { monitors(1, "m2"), log(99, "m2", refusal) }, 100)
@@ -220,7 +226,7 @@ condition("nats", "deposed-leader, with a later message", { member = "m1", skipp
     local witness = { operation(90, "m1"), operation(120, "m1") }
     return run_of({ checker = "log", rule = "lost-write", witness = witness }, {
       leads_stream(4, "m1", "logs"), leads_stream(74, "m2", "logs"), follows(78, "m1"),
-      log(f.skipped, f.member, "Apply stream entries for '$G > logs' skipping message with sequence 31 with last of 32"),
+      log(f.skipped, f.member, "Apply stream entries for '$G > logs' skipping message with sequence 31"),
     }, 120)
   end)
 

@@ -191,9 +191,10 @@ end
 
 ---The member still refuses its leader's entries, because its own log is longer and ends in an older term.
 ---@param run table
+---@param member string?
 ---@return boolean
-local function is_tail_kept(run)
-  local refusal = table.remove(raft_lines(run, run.machine, SHORTER_LOG))
+local function keeps_tail(run, member)
+  local refusal = table.remove(raft_lines(run, member, SHORTER_LOG))
   if not refusal or run.time - refusal.time > 5 or group_behind_member(run) then return false end
   local term, own_term = refusal.text:match(BOTH_TERMS)
   return tonumber(own_term) < tonumber(term)
@@ -589,6 +590,14 @@ local function still_logging(run, pattern)
   end
 end
 
+---A turn's stall is reported at its leader, although the follower is the one that refuses.
+---@type fun(run: table): boolean
+local function is_tail_kept(run)
+  if run.finding.step ~= "turn" then return keeps_tail(run, run.machine) end
+  local follower = still_logging(run, SHORTER_LOG)
+  return follower ~= nil and keeps_tail(run, follower)
+end
+
 ---Every member's election timer expired during a catch-up that has not ended since.
 ---@type fun(run: table): boolean
 local function are_all_catching_up(run)
@@ -764,6 +773,7 @@ return {
   {
     id = "kept-tail", title = "A replica with a longer log of an older term does not catch up",
     symptoms = { NOT_FOLLOWING, "expect: *c:await_healthy" },
+    consequences = { STALLED },
     cause = is_tail_kept,
   },
   {
