@@ -35,7 +35,7 @@ lacks 'PRI \*'
 
 test_case "a deposed leader's read, over HTTP"
 fails 'deposed leader' 'http local_reads' \
-    '^cause: m1 answered the read of "key" as leader of term 1, although no majority had accepted a heartbeat'
+    '^cause: m1 led term 1, and answered the read of "key", although no majority had accepted a heartbeat'
 has 'm2 has led term 2 since 2\.8'
 lacks 'stale_reads = true\|receives* "'
 

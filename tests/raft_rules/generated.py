@@ -154,6 +154,8 @@ class Node:
         self.role, self.votes = "pre-candidate" if is_pre_vote else "candidate", {ID}
         if not is_pre_vote:
             self.term, self.vote, self.leader = self.term + 1, ID, 0
+            if "repeats_entry" in MISTAKES and self.log[-1][0] > 0 and self.log[-1] != self.log[-2]:
+                self.log.append(self.log[-1])
             self.save()
         kind = "pre_vote" if is_pre_vote and STYLE["pre_vote"] == "kind" else "vote"
         for peer in PEERS:

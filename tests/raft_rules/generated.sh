@@ -15,6 +15,10 @@ for dialect in 20 46; do
 done
 gives 1 '^cause: m., leader of term .*acknowledged the write' run rivals.lua --server raft.lua --server-args "46 early_reply"
 
+test_case "a log that is too long in the first boot is not taken for another numbering"
+gives 1 'which no message had brought it' run rivals.lua --server raft.lua --server-args "46 repeats_entry"
+lacks '^cause: .*acknowledged entry'
+
 first=$((${FAULTLINE_LAW_SEED:-1} % 1000000 * 1000))
 count=2
 [ "${FAULTLINE_DEEP:-}" != 1 ] || count=100

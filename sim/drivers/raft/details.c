@@ -29,8 +29,11 @@ void driver_show_status(struct driver_observer *observer, uint32_t member)
         memcpy(event.fields, (uint64_t[]){status.role, status.term, status.leader}, 3 * sizeof *event.fields);
         sim_details_record(&world->recorder, event);
     }
-    if ((status.last_index != before->last_index || status.commit != before->commit) &&
-        status.last_index >= 0) {
+
+    /* The messages may show a member's commit index, but not where its log ends. */
+    bool is_end_known = status.last_index >= 0 && status.last_index >= status.commit;
+    bool has_new_log = status.last_index != before->last_index || status.commit != before->commit;
+    if (has_new_log && is_end_known) {
         event.kind = SIM_EVENT_SHOWN_LOG;
         event.fields[0] = (uint64_t)status.last_index;
         event.fields[1] = (uint64_t)(status.commit > 0) * (uint64_t)status.commit;

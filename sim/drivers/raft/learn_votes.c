@@ -62,6 +62,70 @@ static bool goes_between_followers(const struct learn_evidence *evidence, uint64
 
 /* --- the end of the log --- */
 
+static struct learn_place claim_of(const struct learn_sample *sample, const struct dialect_vote *form)
+{
+    return (struct learn_place){number_of(sample, &form->last_index), number_of(sample, &form->last_term)};
+}
+
+/* The leader's highest claim before its first append, unless entries have reached it since. The term is 0 without one. */
+static struct learn_place winning_claim(const struct learn_evidence *evidence,
+                                        const struct dialect_vote *form, const struct learn_sample *first)
+{
+    struct learn_place best = {0};
+    for (uint32_t slot = 0; evidence->samples[slot] != first; slot++) {
+        const struct learn_sample *sample = evidence->samples[slot];
+        bool is_own = sample->kind == form->kind && sample->message.from == first->message.from;
+        bool is_current = !learn_is_ahead(first->sender_offer, sample->sender_offer);
+        if (is_own && is_current && learn_is_ahead(claim_of(sample, form), best)) {
+            best = claim_of(sample, form);
+        }
+    }
+    return best;
+}
+
+/* A leader adds only entries of its own term, so its appends name no older entry beyond the log that it has claimed. This
+ * needs no estimate, and so also holds for a server whose followers store too much. */
+static bool is_refuted_by_appends(const struct learn_evidence *evidence, const struct dialect_vote *form)
+{
+    for (const struct learn_reign *reign = evidence->reigns; reign < evidence->reigns + evidence->reign_count;
+         reign++) {
+        const struct learn_sample *first = reign->first;
+        struct learn_place claimed = winning_claim(evidence, form, first);
+        if (claimed.term == 0 || claimed.term >= first->term) {
+            continue;
+        }
+
+        for (uint32_t slot = 0; slot < evidence->sample_count; slot++) {
+            const struct learn_sample *sample = evidence->samples[slot];
+            bool is_of_reign = sample->role == LEARN_APPEND && sample->term == first->term &&
+                               sample->message.from == first->message.from;
+            if (is_of_reign && sample->previous.term == claimed.term &&
+                sample->previous.index > claimed.index - form->last_offset) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Whether the candidate later leads, and appends after the entry that it has claimed. */
+static bool appends_after_claim(const struct learn_evidence *evidence, const struct dialect_vote *form,
+                                uint32_t claim_slot)
+{
+    const struct learn_sample *request = evidence->samples[claim_slot];
+    struct learn_place claimed = claim_of(request, form);
+    for (uint32_t slot = claim_slot + 1; slot < evidence->sample_count; slot++) {
+        const struct learn_sample *sample = evidence->samples[slot];
+        bool is_own_append = sample->role == LEARN_APPEND && sample->message.from == request->message.from;
+        if (is_own_append && claimed.term > 0 && claimed.term < sample->term &&
+            sample->previous.term == claimed.term &&
+            sample->previous.index == claimed.index - form->last_offset) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A sender's log is only estimated, since an append that has arrived may have been rejected. So each claim counts once,
  * however often a candidate repeats it. */
 static uint32_t count_log_faults(const struct learn_evidence *evidence, const struct dialect_vote *form)
@@ -77,8 +141,7 @@ static uint32_t count_log_faults(const struct learn_evidence *evidence, const st
             continue;
         }
 
-        struct learn_place claimed = {number_of(sample, &form->last_index),
-                                      number_of(sample, &form->last_term)};
+        struct learn_place claimed = claim_of(sample, form);
         if (claimed.index < -1 || claimed.term < -1) {
             return UINT32_MAX;
         }
@@ -99,7 +162,7 @@ static uint32_t count_log_faults(const struct learn_evidence *evidence, const st
         bool has_index = claimed.index - form->last_offset == log.index;
         if (log.term == 0) {
             fault_count += !has_index || claimed.term > 0;
-        } else if (has_index && claimed.term == log.term) {
+        } else if ((has_index && claimed.term == log.term) || appends_after_claim(evidence, form, slot)) {
             confirmed_count++;
         } else {
             fault_count++;
@@ -107,7 +170,8 @@ static uint32_t count_log_faults(const struct learn_evidence *evidence, const st
         }
     }
 
-    if (confirmed_count == 0 || contradicted_count > confirmed_count) {
+    if (confirmed_count == 0 || contradicted_count > confirmed_count ||
+        is_refuted_by_appends(evidence, form)) {
         return UINT32_MAX;
     }
     return fault_count;

@@ -343,10 +343,10 @@ static void explain_deposed_read(struct check_rules *rules, const struct rules_m
     struct check_breach *breach = shown_breach(rules, member, rule, term->number);
     breach->index = term->shown->commit;
     shown_say(breach,
-              "m%" PRIu32 " answered the read of %s as leader of term %" PRIu64
-              ", although no majority had accepted a "
+              "m%" PRIu32 " led term %" PRIu64
+              ", and answered the read of %s, although no majority had accepted a "
               "heartbeat that it sent after the request. m%" PRIu64 " has led term %" PRIu64 " since %s.",
-              member->number, call->key, term->number, newest->leader, newest->number,
+              member->number, term->number, call->key, newest->leader, newest->number,
               shown_time(newest->shown->first.sent.time_ns).text);
     shown_cite(breach, &newest->shown->first);
     if (was_told(term, call)) {
@@ -354,9 +354,14 @@ static void explain_deposed_read(struct check_rules *rules, const struct rules_m
                   objection->from, objection->term);
         shown_cite(breach, objection);
     }
+    if (has_ignored_term) { /* No message shows whether the member has stepped down. */
+        shown_say(breach, " Either it ignores that term, or it answers after it has stepped down.");
+        shown_add_alternative(breach, CHECK_RULE_FOLLOWER_READ);
+        return;
+    }
 
     const struct shown_exchange *last = find_last_confirmation(member->cluster, term);
-    if (has_ignored_term || !last || last->request.sent.time_ns > call->answered.time_ns) {
+    if (!last || last->request.sent.time_ns > call->answered.time_ns) {
         return;
     }
     shown_say(breach, " The last heartbeat that a majority accepted was %s old.",
