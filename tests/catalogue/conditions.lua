@@ -345,6 +345,9 @@ case("a rejected transaction explains a late difference only on a member that ha
   end
   expect(explains(event(4, "m2", "start"), event(5, "m2", "commit")))
   expect(not explains(event(5, "m2", "commit")))
+  local function change(time) return event(time, "c1", "invoke", { request_name = "MemberAdd" }) end
+  expect(explains(event(-20, "m2", "commit"), change(-15), change(-8), change(-1)), "no client reads meanwhile")
+  expect(not explains(event(-20, "m2", "commit"), change(-25), change(-8), change(-1)))
   expect(not explains(event(-19, "m2", "start"), event(-18, "m2", "commit")))
   expect(not explains(event(4, "m2", "start"), log(4.5, "m2", "applying snapshot"), event(5, "m2", "commit")))
 end)
@@ -604,6 +607,58 @@ case("a compaction overtakes a watch unnoticed only if its queue was full", func
   expect(matches(8, 128))
   expect(not matches(8, 4))
   expect(not matches(7, 128))
+end)
+
+case("a compaction overtakes a watch before it has finished, or while the stream's sender is held", function()
+  local function matches(message_count, ...)
+    return causes.compaction_overtakes_watch(run_of(missed_deletion(), with_watch_messages(message_count, { ... })))
+  end
+  local function compact(revision, status)
+    local reply = status and { unknown = 0, status_name = status }
+    return event(9, "c2", "invoke", { request_name = "Compact", compact_revision = revision, reply = reply })
+  end
+  expect(matches(128, compact(8)))
+  expect(not matches(128, compact(7)))
+  expect(not matches(128, compact(8, "future revision")))
+
+  local function hold(time, name) return event(time, "m1", "fault", { text = "a goroutine is held in " .. name }) end
+  expect(matches(60, compact(8), hold(9, "(*serverWatchStream).sendLoop")))
+  expect(not matches(60, compact(8), hold(9, "(*serverWatchStream).recvLoop")))
+  expect(not matches(60, compact(8), hold(7, "(*serverWatchStream).sendLoop")))
+  expect(not matches(4, compact(8), hold(9, "(*serverWatchStream).sendLoop")))
+end)
+
+case("a promotion is retried on a new leader only if that was elected during the call", function()
+  local function matches(elected_at)
+    return causes.retried_promotion(run_of({ listed_id = "ab" }, {
+      leads(elected_at, "m1", 3), event(8, "c2", "invoke", { request_name = "MemberPromote", target_id = "ab" }),
+      log(9.9, "m1", "error promoting member ab (membership: can only promote a learner member)"),
+    }))
+  end
+  expect(matches(9))
+  expect(not matches(7))
+end)
+
+case("a warning panics only without a logger", function()
+  local function matches(receiver)
+    local frame = log(10, "m1", ("go.uber.org/zap.(*Logger).check(%s, 0x1)"):format(receiver))
+    return causes.warning_without_logger(run_of({ member = "m1" }, { frame }))
+  end
+  expect(matches "0x0")
+  expect(not matches "0xc000112000")
+end)
+
+case("the periodic check of 3.4 fails falsely only while an empty store is compacted", function()
+  local function matches(...)
+    return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
+      log(0, "m1", "$ etcd "), log(0, "m2", "$ etcd "), log(5, "m2", "finished scheduled compaction at 3"),
+      log(6, "m1", "hash 1 at revision 4 from member ab, expected hash 2"),
+      event(9.9, "c2", "invoke", { request_name = "Alarm", reply = { time = 10 } }), ...
+    }))
+  end
+  expect(matches())
+  expect(not matches(call(1, "m1", "ok", op("put", ""))))
+  expect(not matches(log(5.1, "m1", "finished scheduled compaction at 3")))
 end)
 
 case("only the events that arrive with a watch's confirmation may lack their previous values", function()

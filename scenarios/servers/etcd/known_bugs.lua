@@ -440,6 +440,12 @@ local bugs = {
     reproductions = { "renewal-during-expiry.lua" },
   },
   {
+    id = "read-without-logger", title = "A read makes a member panic if Raft does not take it in time",
+    since = { "3.4.20" }, fixed = { "3.5.0" },
+    symptoms = { "assertion: *nil pointer dereference [at etcdserver.(*EtcdServer).sendReadIndex]" },
+    cause = causes.warning_without_logger,
+  },
+  {
     id = "request-after-close", title = "A request makes a member panic while it shuts down",
     link = report "request-after-close",
     symptoms = {

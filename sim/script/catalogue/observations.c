@@ -34,6 +34,7 @@ struct kept {
     int64_t span_ns;
     uint64_t lease_id;  /* That a request names, or a reply confirms; else 0. */
     uint64_t member_id; /* That a request names; else 0. */
+    int64_t compact_revision;
     struct wire_auth_change *permission;
 };
 
@@ -119,6 +120,8 @@ static void keep_request(struct script_evidence *evidence, struct kept *kept,
     kept->member_id = request->member.id;
     if (request->kind == WIRE_KV) {
         (void)keep_operations(evidence, &kept->operations, &request->op, "", 1);
+    } else if (request->kind == WIRE_COMPACT) {
+        kept->compact_revision = request->revision;
     } else if (wire_auth_read(request, &change) && change.action == WIRE_AUTH_GRANT_PERMISSION) {
         kept->permission = base_arena_alloc(&evidence->arena, sizeof change);
         *kept->permission = (struct wire_auth_change){.access = change.access};
@@ -299,6 +302,9 @@ static void push_event(lua_State *lua, const struct sim_recorder *recorder, cons
     }
     script_field_id(lua, "lease_id", kept->lease_id);
     script_field_id(lua, "target_id", kept->member_id);
+    if (kept->compact_revision != 0) {
+        script_field_integer(lua, "compact_revision", kept->compact_revision);
+    }
     if (kept->span_ns != 0) {
         script_field_seconds(lua, "span", kept->span_ns);
     }

@@ -654,6 +654,15 @@ Test(check_rules, promotion_of_an_empty_learner)
     breaks(CHECK_CONFIGURATION, "lagging learner promoted");
 }
 
+Test(check_rules, promotion_of_a_removed_id_changes_nothing)
+{
+    commit(change(5, 2, CHECK_CHANGE_ADD_LEARNER, 4));
+    commit(change(6, 2, CHECK_CHANGE_REMOVE, 4));
+    commit(change(7, 2, CHECK_CHANGE_ADD_LEARNER, 4));
+    commit(change(8, 2, CHECK_CHANGE_PROMOTE, 4));
+    holds();
+}
+
 Test(check_rules, snapshot_omits_a_learner)
 {
     add_fourth(CHECK_CHANGE_ADD_LEARNER);

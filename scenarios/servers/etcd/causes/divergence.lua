@@ -12,6 +12,7 @@ local causes = {}
 
 -- Faultline reads every member's store soon after a write, unless a fault delays that.
 local WINDOW = 15
+local CHANGE_TIME = 7 -- etcd refuses a change of members for 5 s after the last one, and no client reads meanwhile.
 local COMMIT_DELAY_MAX = 0.15 -- etcd commits its database every 100 ms.
 
 ---@param a string
@@ -147,7 +148,7 @@ end
 ---@param call table a rejected transaction
 ---@return boolean
 local function shows_in_hashes(run, call)
-  for _, pattern in ipairs { "found different hash values", "hashes must match", "hash %d+ != .*hash %d+" } do
+  for _, pattern in ipairs { "found different hash values", "hashes must match", "hash %d+.* hash %d+" } do
     if evidence.first(run:select("log", pattern), call.reply.time) then return true end
   end
   return false
@@ -197,13 +198,25 @@ local function count_later_deletions(run, rejected)
   return count
 end
 
+---@param run table
+---@param call table a rejected transaction
+---@return boolean
+local function is_recent_divergence(run, call)
+  local since, window = time_of_divergence(run, call), WINDOW
+  for _, change in ipairs(run:select("invoke")) do
+    local changes_members = change.request_name == "MemberAdd" or change.request_name == "MemberRemove"
+    if changes_members and change.time >= since then window = window + CHANGE_TIME end
+  end
+  return run.time - since <= window
+end
+
 -- The member that served the transaction rejected it, and the others applied its writes.
 function causes.diverging_transaction(run)
   local rejected = {}
   for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
     local status = call.reply and call.reply.status_name
     if (status == "compacted" or status == "future revision") and writes_beside_reads(call.operations or {})[1]
-      and run.time - time_of_divergence(run, call) <= WINDOW then
+      and is_recent_divergence(run, call) then
       rejected[#rejected + 1] = call
     end
   end

@@ -4,6 +4,7 @@ local evidence = require "causes.evidence"
 local COMPACTION = "finished scheduled compaction"
 -- A mismatch in the check that follows a compaction, by version.
 local AFTER_COMPACTION = { 'hash mismatch.*"leader%-revision":(%d+)', 'failed compaction hash check","revision":(%d+)' }
+local OLD_MISMATCH = "hash %d+ at revision (%d+) from member %x+, expected hash"
 local TRANSIT_MAX = 0.05 -- Seconds that a hash takes to reach the member that compares it.
 
 local causes = {}
@@ -117,6 +118,21 @@ local function fails_periodic_check(run, mismatch)
     and meets_stored_hash(run, revision, mismatch.time)
 end
 
+-- 3.4 stores no hash, and its line has the revision.
+---@param run table
+---@param mismatch table
+---@return boolean
+local function fails_old_periodic_check(run, mismatch)
+  local latest = evidence.last(run:select("log", COMPACTION), mismatch.time)
+  if not latest or had_key(run, tonumber(mismatch.text:match(OLD_MISMATCH))) then return false end
+
+  local compacted = latest.text:match(COMPACTION .. "%D*(%d+)")
+  for _, start in ipairs(run:select("log", "^%$ etcd ")) do
+    if not has_compacted(run, start.machine, compacted, mismatch.time) then return true end
+  end
+  return false
+end
+
 -- A hash leaves out what a compaction deletes, unless there is no key to keep. An expectation must have failed on a
 -- reply that shows the alarm.
 function causes.hash_of_empty_store(run)
@@ -132,6 +148,8 @@ function causes.hash_of_empty_store(run)
 
   local periodic = run:select("log", "hashes must match")[1]
   if periodic then return fails_periodic_check(run, periodic) end
+  periodic = run:select("log", OLD_MISMATCH)[1]
+  if periodic then return fails_old_periodic_check(run, periodic) end
 
   for _, pattern in ipairs(AFTER_COMPACTION) do
     local line = run:select("log", pattern)[1]

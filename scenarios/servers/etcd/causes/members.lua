@@ -42,10 +42,22 @@ function causes.promotion_without_token(run)
   return id and is_recent(run, last(run:select("log", "promot.*" .. id .. ".*auth: user name is empty")), 10)
 end
 
--- The leader gave up waiting for an earlier attempt, which it had already proposed.
+-- A leader had proposed an earlier attempt. It then gave up waiting, or it died and its successor committed the entry.
 function causes.retried_promotion(run)
-  local pattern = "failed to promote a member.*" .. run.finding.listed_id .. ".*request cancelled"
-  return is_recent(run, last(run:select("log", pattern)), 10)
+  local id = run.finding.listed_id
+  local pattern = "failed to promote a member.*" .. id .. ".*request cancelled"
+  if is_recent(run, last(run:select("log", pattern)), 10) then return true end
+
+  local call = last(run:select("invoke", { request_name = "MemberPromote", target_id = id }))
+  local election = call and evidence.first(run:select("role", { role_name = "leader" }), call.time)
+  local refusal = election and last(run:select("log", "promot.*" .. id .. ".*only promote a learner", election.machine))
+  return refusal and refusal.time >= election.time
+end
+
+-- 3.4 has no zap logger by default, and this warning uses it anyway.
+function causes.warning_without_logger(run)
+  local frame = logged(run, run.finding.member, "^go%.uber%.org/zap%.%(%*Logger%)%.check%(0x0,")
+  return is_recent(run, frame, 1)
 end
 
 -- The member rejected this very update, and applied it when it restarted. The request comes from the witness, because

@@ -140,7 +140,13 @@ local function may_have_been_full(run)
   for _, message in ipairs(run:select("receive stream", "receives Watch", finding.client)) do
     if message.time >= finding.sent_at then count = count + 1 end
   end
-  return count >= MESSAGES_MIN
+  if count >= MESSAGES_MIN then return true end
+
+  -- Nothing leaves the queue while its sender is held, and the client may cancel any number of watches meanwhile.
+  for _, hold in ipairs(run:select("fault", "%(%*serverWatchStream%)%.sendLoop", finding.member)) do
+    if hold.time >= finding.sent_at and count >= MESSAGES_MIN // 2 then return true end
+  end
+  return false
 end
 
 -- A compaction affects only a watch that reads from the database. A watch does so from its start, after its queue was
@@ -207,6 +213,14 @@ function causes.compaction_overtakes_watch(run)
     if has_overtaken and evidence.running_time(run, finding.member, since, run.time) <= evidence.DORMANT_MAX then
       return true
     end
+  end
+
+  -- A compaction counts from its entry on. Its work, its log line and its reply may wait behind an earlier one.
+  for _, call in ipairs(run:select("invoke", { request_name = "Compact" })) do
+    local status = call.reply and call.reply.unknown == 0 and call.reply.status_name
+    local is_refused = status and status ~= "ok" and status ~= "compacted"
+    local is_recent = evidence.running_time(run, finding.member, call.time, run.time) <= evidence.DORMANT_MAX
+    if (call.compact_revision or 0) > finding.revision and is_recent and not is_refused then return true end
   end
   return false
 end

@@ -13,6 +13,7 @@ local KEY, NAME = values.KEY, values.NAME
 local OBJECTS = { "key", "lease", "watch", "store", "member", "user", "role", "queue" }
 local OBJECTS_PER_RUN, ROUNDS, HOLDS_PER_ROUND = 3, 8, 4
 local ANSWER_TIME, WAITING_TIME = 30*s, 250*ms
+local NOT_FOUND = 404
 -- gRPC's codes that blame the server rather than the request: DeadlineExceeded, Internal and Unavailable.
 local IS_SERVER_FAILURE = { [4] = true, [13] = true, [14] = true }
 
@@ -33,6 +34,14 @@ local function calls_on(object)
   return found
 end
 
+-- A version that lacks an endpoint closes the connection without reading the body, and that reset can overtake its 404.
+-- A GET has no body, and an existing endpoint only refuses the method.
+---@type fun(c: faultline.cluster, url: string): boolean
+local function is_missing(c, url)
+  local reply = c:http("GET", url, { timeout = ANSWER_TIME })
+  return reply and reply.status == NOT_FOUND or false
+end
+
 ---@param on swarm.stage
 ---@param m faultline.member
 ---@param name string
@@ -43,12 +52,14 @@ local function send(on, m, name, focus, token)
   local body, leader = values.draw(call, focus), c:await_leader()
   local term = leader.term
   note(("%s on %s: %s"):format(name, m.name, body:gsub("\n", " "):sub(1, 400)))
-  local reply, err = c:http("POST", c:endpoints { m } .. "/v3/" .. call.path, {
+  local url = c:endpoints { m } .. "/v3/" .. call.path
+  local reply, err = c:http("POST", url, {
     body = body, headers = { Authorization = token }, timeout = call.may_wait and WAITING_TIME or ANSWER_TIME,
   })
   local result = reply and type(reply.json) == "table" and reply.json or {}
   if result.member then focus.learner = result.member.ID end
   if call.may_wait or (reply and not IS_SERVER_FAILURE[result.code]) then return end
+  if not reply and is_missing(c, url) then return end
 
   local has_elected = c:await_leader().term ~= term
   expect(has_elected, ("a healthy member answers %s (%s)"):format(name, reply and result.message or err.code))

@@ -104,6 +104,7 @@ static void change_seat(struct rules_seat *seat, const struct check_proposed_cha
     switch (change->kind) {
     case CHECK_CHANGE_REMOVE:
         seat->roles = RULES_ABSENT;
+        seat->was_removed = true;
         return;
     case CHECK_CHANGE_UPDATE:
         seat->was_updated = true;
@@ -126,8 +127,10 @@ static void change_seat(struct rules_seat *seat, const struct check_proposed_cha
 static void check_promotion(struct check_rules *rules, const struct rules_member *member,
                             const struct rules_seat *seat, struct rules_place place)
 {
+    /* etcd derives an id from the URLs and the second, and rejects the addition of one that it has removed. */
+    bool is_learner = (seat->roles & RULES_LEARNER) != 0 && !seat->was_removed;
     raft_index acknowledged = rules_identity(rules, member->cluster, seat->id)->acknowledged;
-    if ((seat->roles & RULES_LEARNER) != 0 && acknowledged < seat->added_index * 9 / 10) {
+    if (is_learner && acknowledged < seat->added_index * 9 / 10) {
         rules_report(rules, member, CHECK_CONFIGURATION, "lagging learner promoted", place,
                      "promotes member %" PRIx64 " in entry %" PRIu64 ", which has acknowledged only %" PRIu64
                      " entries",

@@ -46,6 +46,7 @@ struct rules_seat {
     uint32_t roles; /* Those that it may have: several if a change may have been rejected. */
     raft_index added_index;
     bool was_updated;
+    bool was_removed;
     struct check_urls urls; /* All that it may have had. */
 };
 
