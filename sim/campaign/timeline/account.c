@@ -377,7 +377,11 @@ static void put_leaders(const struct campaign_story *timeline, struct clauses *c
         count++;
     }
     if (count == 0 && timeline->has_roles) {
-        fputs(has_terms ? "there is no leader" : "no leader is seen", next_clause(clauses));
+        const char *clause = "no leader is seen";
+        if (has_terms && !timeline->has_inferred_roles) {
+            clause = "there is no leader";
+        }
+        fputs(clause, next_clause(clauses));
     }
 }
 

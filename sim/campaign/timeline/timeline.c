@@ -581,6 +581,7 @@ static void take(void *context, const struct sim_event *event)
         (void)add_row(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_SCRIPT, event,
                       campaign_names_whole_text(&timeline->names, NULL, event, TEXT_MAX));
     }
+    timeline->has_inferred_roles |= event->kind == SIM_EVENT_SHOWN_LOG;
     if (sim_event_is_detail(event->kind)) {
         return; /* The trail has the messages that matter. */
     }

@@ -85,6 +85,8 @@ struct campaign_story {
     uint64_t event_count;  /* As many as the run's trace has. */
     bool has_lost_effects; /* The script had more than can be kept. */
     bool has_held;
+    /* Raft's messages have given the roles, so a winner counts as a leader only from its first append on. */
+    bool has_inferred_roles;
 };
 
 /* `failure` is borrowed for the call. */
