@@ -590,6 +590,13 @@ case("a compaction hides a deletion only from a watch that goes on from its revi
   expect(matches(missed_deletion { requested_revision = 7 }, 7, 0))
   expect(matches(missed_deletion(), 7, 128))
   expect(not matches(missed_deletion(), 7, 4))
+
+  local function is_in_progress(revision)
+    local start = log(9, "m1", "store.index: compact " .. revision)
+    return causes.compacted_delete(run_of(missed_deletion { requested_revision = 7 }, { start }))
+  end
+  expect(is_in_progress(7))
+  expect(not is_in_progress(70))
   expect(not matches(missed_deletion(), 8, 128))
   expect(not matches(missed_deletion { event = "put" }, 7, 128))
 

@@ -164,7 +164,14 @@ local function compacted_start(run, step)
   if line and (is_first or may_have_been_full(run) or has_restored(run)) then return line end
 end
 
-function causes.compacted_delete(run) return run.finding.event == "delete" and compacted_start(run, COMPACTION) end
+-- A compaction deletes in batches, so the deletion can be gone long before the end.
+function causes.compacted_delete(run)
+  if run.finding.event ~= "delete" then return false end
+  for _, step in ipairs { COMPACTION, "store.index: compact", "compact tree index" } do
+    if compacted_start(run, step) then return true end
+  end
+  return false
+end
 
 function causes.compacted_delete_after_crash(run)
   return run.finding.event == "delete" and compacted_start(run, RESUMED)
