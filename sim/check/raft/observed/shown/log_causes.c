@@ -394,14 +394,16 @@ void shown_explain_other_entry(struct check_rules *rules, const struct rules_mem
         shown_say(breach, " than m%" PRIu32 " did at %s", original->from,
                   shown_time(original->sent.time_ns).text);
     }
-    shown_say(breach, ", so its log is not the one that it was sent or has written.");
+    shown_say(
+        breach,
+        ". Either its log is not the one that it was sent or has written, or the message misreports it.");
     shown_cite(breach, original);
 
     const struct shown_replacement *replacement = shown_find_replacement(own, entry.index);
     if (replacement && rule == CHECK_RULE_LOG_DIFFERS) {
         say_replacement(rules, breach, replacement);
         if (shown_cite_restart(breach, &replacement->exchange.reply)) {
-            shown_say(breach, " Either it kept the old entries, or a restart has brought them back.");
+            shown_say(breach, " It may have kept the old entries, or a restart may have brought them back.");
             shown_add_alternative(breach, CHECK_RULE_ENTRIES_FORGOTTEN);
         }
     }
