@@ -122,7 +122,8 @@ function loads.expand(plan, run, count)
   ---@type fun(request: table): tape.node
   local function client_of(request)
     local client = clients[request.client]
-    local load, member = owners[client.step], request.witness and request.witness.member or client.member
+    local load, member = owners[client.step], client.member
+    if request.witness and request.witness.member ~= 0 then member = request.witness.member end
     local endpoints = member ~= 0 and plans.member(member) or plans.field(load.args[1], "endpoints")
     local options = with_field(with_field(nil, "endpoints", endpoints), "timeout", plans.field(load.args[1], "timeout"))
     local key = request.client .. " " .. member

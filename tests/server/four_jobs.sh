@@ -31,7 +31,7 @@ follow() {
 
 fits() { [ "$(fold -w 100 out | wc -l)" -le "$1" ] || fail "more than $1 lines"; }
 
-begin failures bootstrap.lua follower.lua leader.lua majority.lua partition.lua
+begin failures .luarc.json bootstrap.lua faultline.d.lua follower.lua leader.lua majority.lua partition.lua
 follow 0 run --seeds 1
 has '^5 scenarios: 5 held'
 
