@@ -176,6 +176,8 @@ struct linux_host {
     void (*wrote)(void *context, int stream, struct base_bytes bytes);
     void (*tap_state)(void *context,
                       const struct linux_tap *tap); /* The state of emulated TCP streams. May be NULL. */
+    /* Before `output`: which process is writing, the spawned one or a descendant. May be NULL. */
+    void (*note_writer)(void *context, int spawned_pid, int pid);
 };
 
 struct linux_options {

@@ -33,6 +33,10 @@ static int64_t output_write(struct linux_file *file, struct linux_io *io)
     if (host->wrote && output->stream != LINUX_REPORT_STREAM) {
         host->wrote(host->context, output->stream, (struct base_bytes){io->bytes, io->size});
     }
+    if (host->note_writer) {
+        host->note_writer(host->context, output->pid, io->thread->process->pid);
+    }
+
     for (size_t at = 0, size; at < io->size; at += size + 1) {
         const uint8_t *newline = memchr(io->bytes + at, '\n', io->size - at);
         size = (newline ? (size_t)(newline - io->bytes) : io->size) - at;

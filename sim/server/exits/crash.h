@@ -31,6 +31,7 @@ struct server_crash {
     bool is_bad_access;  /* A null pointer or the like, rather than a check that the program made. */
     bool is_only_signal; /* No runtime has reported anything. */
     uint64_t seen_ns;    /* When the report began. */
+    int author_pid;      /* The process that began it, which server_exits_see_line sets; 0 until then. */
     uint32_t later_line_count;
     char message[176]; /* The start of `whole_message`. */
     char whole_message[SERVER_LINE_MAX];

@@ -65,6 +65,7 @@ struct server_exit_evidence {
     int starved_pid;          /* The last process that was killed for its use of memory. */
     bool has_quit;            /* Go's runtime has answered SIGQUIT with its stacks. */
     uint64_t child_report_ns; /* The crash report that a child's exit has used. */
+    int writer_pid;           /* The process that wrote the latest output. */
     struct server_refusal refusals[SERVER_REFUSALS_MAX]; /* Those whose cause is present. */
     uint32_t refusal_count;
     const char *refused_for; /* The cause of the one that the tool has printed, or NULL. */

@@ -364,6 +364,10 @@ void server_exits_see_signal(struct server_node *node, int signal)
 
 void server_exits_see_line(struct server_node *node, const char *line)
 {
+    if (node->crash.author_pid == 0) {
+        node->crash.author_pid = node->evidence.writer_pid;
+    }
+
     node->evidence.has_quit |= strcmp(line, "SIGQUIT: quit") == 0;
     for (uint32_t i = 0; i < node->evidence.refusal_count; i++) {
         if (server_message_matches(line, node->evidence.refusals[i].pattern)) {
@@ -479,7 +483,10 @@ void server_exits_child(struct server_node *node, const struct linux_child_exit 
 {
     struct sim_world *world = node->world;
     bool is_own = server_node_needs(node, child->spawned_pid);
-    bool has_report = is_own && server_crash_is_recent(&node->crash, world->now_ns) &&
+
+    /* Any process may log an exception and carry on. A final report can reach the log through a pipe. */
+    bool may_be_author = node->crash.author_pid == child->pid || node->crash.is_final;
+    bool has_report = is_own && may_be_author && server_crash_is_recent(&node->crash, world->now_ns) &&
                       node->crash.seen_ns != node->evidence.child_report_ns;
     if (!server_is_crash_signal(child->signal) && !(has_report && child->signal == 0)) {
         return;
@@ -506,7 +513,7 @@ void server_exits_child(struct server_node *node, const struct linux_child_exit 
         server_excuse_exit(node, "it belongs to a tool, whose caller gets the result", exit.text);
     } else if (node->machine->role == SIM_ROLE_APPLICATION && node->machine->as_app.options->is_test) {
         server_excuse_exit(node, "it belongs to a test, whose own exit status decides", exit.text);
-    } else if (!crash.is_final) {
+    } else if (!crash.is_final && child->signal == 0) {
         server_excuse_exit(node, "its parent gets the status of an uncaught exception", exit.text);
     } else {
         ledger_of(world)->seen++;

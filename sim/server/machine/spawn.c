@@ -121,6 +121,11 @@ static void wrote(void *context, int stream, struct base_bytes bytes)
     }
 }
 
+static void note_writer(void *context, int spawned_pid, int pid)
+{
+    server_owner_of(context, spawned_pid)->evidence.writer_pid = pid;
+}
+
 static void note_fatal(struct server_node *node, int pid, const char *place)
 {
     if (node && !node->has_exited) {
@@ -163,6 +168,7 @@ void server_spawn_bind(struct linux_host *host)
 {
     host->output = output;
     host->wrote = wrote;
+    host->note_writer = note_writer;
     host->exited = exited;
     host->fatal = fatal;
     host->child_exited = child_exited;

@@ -70,6 +70,14 @@ member_ends 0 '1 held' "send('fork;die:no such file')"
 ! grep -q excused out || fail "a child's status is no crash"
 member_ends 0 "$excused: child process" "$error send('fork;say:giving up;abort')"
 member_ends 0 '1 excused exit: its parent gets the status' "send('fork;say:Traceback (most recent call last):;die:KeyError: 1')"
+member_ends 1 "$found: child process server: KeyError" "send('fork;say:Traceback (most recent call last):;say:KeyError: 1;abort')"
+
+# An exception that the parent has logged neither describes nor excuses the end of a child.
+logged='say:Traceback (most recent call last):;say:KeyError: 1'
+member_ends 0 '1 held' "send('$logged;fork;die:shutting down')"
+! grep -q excused out || fail "the child got its parent's exception"
+member_ends 1 "$found: child process server: signal 6" "send('$logged;fork;abort')"
+
 member_ends 0 '1 excused exit: it belongs to a tool' "c:exec({ 'server', 'fork;abort' }, { on = m })"
 member_ends 0 '1 excused exit: server crashed, and its caller' "c:exec({ 'server', 'abort' }, { on = m })"
 
