@@ -147,6 +147,7 @@ struct sim_recorder {
     void *attempt_context;
     /* While sinks hear of a disk operation, a stall, a held goroutine or a clock's jump: its length; else 0. */
     int64_t span_ns;
+    const char *held_in; /* While they hear of a held goroutine or thread: its function; else NULL. */
     /* Internal: see sim/trace/details.h. */
     struct sim_sink *detail_sink;
     void *trail;

@@ -624,15 +624,21 @@ case("a compaction overtakes a watch before it has finished, or while the stream
     local reply = status and { unknown = 0, status_name = status }
     return event(9, "c2", "invoke", { request_name = "Compact", compact_revision = revision, reply = reply })
   end
-  expect(matches(128, compact(8)))
-  expect(not matches(128, compact(7)))
+  expect(matches(128, compact(8, "ok")))
+  expect(not matches(128, compact(7, "ok")))
   expect(not matches(128, compact(8, "future revision")))
 
-  local function hold(time, name) return event(time, "m1", "fault", { text = "a goroutine is held in " .. name }) end
-  expect(matches(60, compact(8), hold(9, "(*serverWatchStream).sendLoop")))
-  expect(not matches(60, compact(8), hold(9, "(*serverWatchStream).recvLoop")))
-  expect(not matches(60, compact(8), hold(7, "(*serverWatchStream).sendLoop")))
-  expect(not matches(4, compact(8), hold(9, "(*serverWatchStream).sendLoop")))
+  -- A request without a reply counts only while the member is compacting.
+  local began = log(8.5, "m1", "store.index: compact 5")
+  expect(matches(128, began, compact(8)))
+  expect(not matches(128, compact(8)))
+  expect(not matches(128, began, log(8.6, "m1", "finished scheduled compaction at 5"), compact(8)))
+
+  local function hold(time, name) return event(time, "m1", "fault", { held_in = name }) end
+  expect(matches(60, compact(8, "ok"), hold(9, "(*serverWatchStream).sendLoop")))
+  expect(not matches(60, compact(8, "ok"), hold(9, "(*serverWatchStream).recvLoop")))
+  expect(not matches(60, compact(8, "ok"), hold(7, "(*serverWatchStream).sendLoop")))
+  expect(not matches(4, compact(8, "ok"), hold(9, "(*serverWatchStream).sendLoop")))
 end)
 
 case("a promotion is retried on a new leader only if that was elected during the call", function()
@@ -666,6 +672,19 @@ case("the periodic check of 3.4 fails falsely only while an empty store is compa
   expect(matches())
   expect(not matches(call(1, "m1", "ok", op("put", ""))))
   expect(not matches(log(5.1, "m1", "finished scheduled compaction at 3")))
+end)
+
+case("a leader disagrees with itself only while it compacts an empty store", function()
+  local function matches(compacted_at, ...)
+    return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
+      log(compacted_at, "m1", "finished scheduled compaction at 3"),
+      log(6, "m1", "mismatched hashes 1 and 2 for revision 4"),
+      event(9.9, "c2", "invoke", { request_name = "Alarm", reply = { time = 10 } }), ...
+    }))
+  end
+  expect(matches(5.99))
+  expect(not matches(5))
+  expect(not matches(5.99, call(1, "m1", "ok", op("put", ""))))
 end)
 
 case("only the events that arrive with a watch's confirmation may lack their previous values", function()

@@ -552,6 +552,23 @@ condition("hashicorp", "#695, with a term that falls",
     }, 10)
   end)
 
+condition("hashicorp", "#695, with a held goroutine", { held_in = "(*Raft).appendEntries", span = 2, leader = "m2" },
+  { held_in = false, span = 0.5, leader = "m1" }, function(f)
+    return run_of({ checker = "store", member = "m1" },
+      { event(5, "m1", "fault", { held_in = f.held_in, span = f.span }), leads(6, f.leader, 3) }, 10)
+  end)
+
+-- The leader m1 serves no write, and only its follower's log shows why.
+local SIGNS_OF_LAG = { { "#697", "Installed remote snapshot" }, { "own-snapshot", "failed to get log: log not found" } }
+for _, sign in ipairs(SIGNS_OF_LAG) do
+  local id, line = table.unpack(sign)
+  condition("hashicorp", id .. ", in a stalled quorum", { step = "serve", first = 90, line = line },
+    { step = "converge", first = 10, line = "entering follower state" }, function(f)
+      local events = { log(f.first, "m2", f.line), log(95, "m2", f.line), log(99, "m2", f.line) }
+      return run_of({ member = "m1", step = f.step }, events, 100)
+    end)
+end
+
 condition("nats", "abandoned-catch-up, on all members", { second = "m2", cancelled = 50, switched = 50 },
   { second = "m1", cancelled = 70, switched = 70 }, function(f)
     local timeout = "kv] Not switching to candidate, catching up"

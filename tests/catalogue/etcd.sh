@@ -46,6 +46,27 @@ on_etcd 0 'dependent expectations disabled' run case.lua --known shipped
 has '^  A: t'
 three_bugs 'commit: *'
 on_etcd 0 'checking stopped at a finding' run case.lua --known shipped
+
+test_case "a condition sees the lease of a put, and the function of a hold"
+cat >scenarios/servers/etcd/known_bugs.lua <<'LUA'
+local function sees_fields(run)
+  local puts = run:select("invoke", '^put "k"')
+  local is_leased = not puts[1].operations[1].has_lease and puts[2].operations[1].has_lease
+  local hold = run:select("note", "Grant")[1]
+  return is_leased and hold.held_in:find "^go%.etcd%.io/.*%(%*lessor%)%.Grant$"
+end
+return { { id = "A", title = "t", symptoms = { "expect: *" }, cause = sees_fields } }
+LUA
+cat >fields.lua <<'LUA'
+scenario "fields" { seeds = 1, cluster = { members = 1 }, run = function(c)
+  local cli = c:client()
+  cli:put("k", 1)
+  at("before:func lease.(*lessor).Grant", { member = c[1], nth = 1, hold = 10*ms }, function() end)
+  cli:put("k", 2, { lease = cli:grant(10*s) })
+  expect(false)
+end }
+LUA
+on_etcd 0 '^  A: t' run fields.lua --known shipped
 faultline=$original
 
 # after_bug CODE: sets `found` to the checkers of the new findings, if this code follows the bug.

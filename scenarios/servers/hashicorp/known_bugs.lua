@@ -54,10 +54,10 @@ end
 ---A goroutine of the member was held while another member began to lead.
 ---@type fun(run: table): boolean?
 local function slept_through_election(run)
-  local holds = run:select("fault", "goroutine is held", run.finding.member)
-  for _, hold in ipairs(run:select("note", "goroutine is held", run.finding.member)) do table.insert(holds, hold) end
-  for _, hold in ipairs(holds) do
-    for _, role in ipairs(hold.span and run:select("role", { role_name = "leader" }) or {}) do
+  local events = run:select("fault", nil, run.finding.member)
+  for _, note in ipairs(run:select("note", nil, run.finding.member)) do table.insert(events, note) end
+  for _, hold in ipairs(events) do
+    for _, role in ipairs(hold.held_in and run:select("role", { role_name = "leader" }) or {}) do
       local is_during = role.time > hold.time and role.time < hold.time + hold.span
       if is_during and role.machine ~= hold.machine then return true end
     end

@@ -32,6 +32,7 @@ struct kept {
     struct operation *operations;
     struct base_bytes fault; /* Its name, which unlike the line is part of the digest. */
     int64_t span_ns;
+    struct base_bytes held_in;
     uint64_t lease_id;  /* That a request names, or a reply confirms; else 0. */
     uint64_t member_id; /* That a request names; else 0. */
     int64_t compact_revision;
@@ -77,7 +78,8 @@ static struct operation **keep_operation(struct script_evidence *evidence, struc
                                          const struct kv_op *op, const char *path)
 {
     struct operation *own = *end = base_arena_alloc(&evidence->arena, sizeof *own);
-    *own = (struct operation){.op = {.kind = op->kind, .flags = op->flags, .revision = op->revision}};
+    *own = (struct operation){
+        .op = {.kind = op->kind, .flags = op->flags, .revision = op->revision, .lease = op->lease}};
     own->branch = keep(evidence, base_bytes_of(path), KEY_BYTES);
     own->op.key = keep(evidence, op->key, KEY_BYTES);
     own->op.range_end = keep(evidence, op->range_end, KEY_BYTES);
@@ -179,6 +181,9 @@ static void take(void *context, const struct sim_event *event)
     }
     if ((event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_RECEIVE) && recorder->message) {
         kept->context = keep(evidence, recorder->message->context, KEY_BYTES);
+    }
+    if (recorder->held_in && recorder->span_ns > 0) {
+        kept->held_in = keep(evidence, base_bytes_of(recorder->held_in), KEY_BYTES);
     }
     if (event->kind == SIM_EVENT_INVOKE && recorder->asked) {
         keep_request(evidence, kept, recorder->asked);
@@ -307,6 +312,9 @@ static void push_event(lua_State *lua, const struct sim_recorder *recorder, cons
     }
     if (kept->span_ns != 0) {
         script_field_seconds(lua, "span", kept->span_ns);
+    }
+    if (kept->held_in.size > 0) {
+        script_field_bytes(lua, "held_in", kept->held_in);
     }
     if (kept->fault.size > 0) {
         script_field_bytes(lua, "fault", kept->fault);

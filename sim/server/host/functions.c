@@ -145,8 +145,10 @@ static bool entered(void *context, const char *name, uint64_t *hold_ns)
                                    .description = name, .name = name, .is_function = true, .is_go = true},
                                *hold_ns);
         node->world->recorder.span_ns = (int64_t)*hold_ns;
+        node->world->recorder.held_in = name;
         sim_emit_text(node->world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(text));
         node->world->recorder.span_ns = 0;
+        node->world->recorder.held_in = NULL;
     }
     return node->machine->doom != SIM_DOOM_NONE || node->deferred != 0;
 }

@@ -69,7 +69,9 @@ static bool will_hold(void *context, const struct linux_site_state *state)
     }
     (void)snprintf(text, sizeof text, "a %s is held for %.4g %s at %s", site->is_go ? "goroutine" : "thread",
                    length, unit, site->name);
+    node->world->recorder.held_in = site->function;
     sim_lock_hold_begin(node->machine, state->hold.hold_ns, text);
+    node->world->recorder.held_in = NULL;
     server_active_hold_add(
         node, (struct server_active_hold){.description = site, .name = site->name, .is_go = site->is_go},
         state->hold.hold_ns);

@@ -214,7 +214,9 @@ static void begin_hold(struct server_node *node, const struct symbols_lock_site 
                    site->is_go ? "goroutine" : "thread", is_after ? "after" : "at", site->name,
                    site->function, length);
 
+    node->world->recorder.held_in = site->function;
     sim_lock_hold_begin(node->machine, hold_ns, text);
+    node->world->recorder.held_in = NULL;
     server_active_hold_add(
         node, (struct server_active_hold){.description = site, .name = site->name, .is_go = site->is_go},
         hold_ns);

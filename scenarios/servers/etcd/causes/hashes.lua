@@ -5,6 +5,8 @@ local COMPACTION = "finished scheduled compaction"
 -- A mismatch in the check that follows a compaction, by version.
 local AFTER_COMPACTION = { 'hash mismatch.*"leader%-revision":(%d+)', 'failed compaction hash check","revision":(%d+)' }
 local OLD_MISMATCH = "hash %d+ at revision (%d+) from member %x+, expected hash"
+-- The leader's two hashes of its own store differ, without and with the zap logger.
+local OWN_MISMATCH = { "mismatched hashes %d+ and %d+ for revision (%d+)", 'found hash mismatch","revision%-1":(%d+)' }
 local TRANSIT_MAX = 0.05 -- Seconds that a hash takes to reach the member that compares it.
 
 local causes = {}
@@ -133,6 +135,17 @@ local function fails_old_periodic_check(run, mismatch)
   return false
 end
 
+-- The leader hashes its store before and after a read, and its compaction has ended between the two.
+---@param run table
+---@param mismatch table
+---@param revision integer
+---@return boolean
+local function fails_own_check(run, mismatch, revision)
+  local latest = evidence.last(run:select("log", COMPACTION, mismatch.machine), mismatch.time)
+  if not latest or had_key(run, revision) then return false end
+  return evidence.running_time(run, mismatch.machine, latest.time, mismatch.time) <= TRANSIT_MAX
+end
+
 -- A hash leaves out what a compaction deletes, unless there is no key to keep. An expectation must have failed on a
 -- reply that shows the alarm.
 function causes.hash_of_empty_store(run)
@@ -150,6 +163,11 @@ function causes.hash_of_empty_store(run)
   if periodic then return fails_periodic_check(run, periodic) end
   periodic = run:select("log", OLD_MISMATCH)[1]
   if periodic then return fails_old_periodic_check(run, periodic) end
+
+  for _, pattern in ipairs(OWN_MISMATCH) do
+    local line = run:select("log", pattern)[1]
+    if line then return fails_own_check(run, line, tonumber(line.text:match(pattern))) end
+  end
 
   for _, pattern in ipairs(AFTER_COMPACTION) do
     local line = run:select("log", pattern)[1]

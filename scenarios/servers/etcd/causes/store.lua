@@ -34,6 +34,7 @@ local function compaction(run, revision, step)
 end
 
 local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
+local COMPACTION_STARTS = { "store.index: compact", "compact tree index" } -- Without and with the zap logger.
 local RESTORED = "restore[d last]* compact"
 
 -- A call of unknown outcome counts if the revision first appeared during it, or within a second of its end.
@@ -143,7 +144,7 @@ local function may_have_been_full(run)
   if count >= MESSAGES_MIN then return true end
 
   -- Nothing leaves the queue while its sender is held, and the client may cancel any number of watches meanwhile.
-  for _, hold in ipairs(run:select("fault", "%(%*serverWatchStream%)%.sendLoop", finding.member)) do
+  for _, hold in ipairs(run:select("fault", { held_in = "(*serverWatchStream).sendLoop" }, finding.member)) do
     if hold.time >= finding.sent_at and count >= MESSAGES_MIN // 2 then return true end
   end
   return false
@@ -167,7 +168,7 @@ end
 -- A compaction deletes in batches, so the deletion can be gone long before the end.
 function causes.compacted_delete(run)
   if run.finding.event ~= "delete" then return false end
-  for _, step in ipairs { COMPACTION, "store.index: compact", "compact tree index" } do
+  for _, step in ipairs { COMPACTION, table.unpack(COMPACTION_STARTS) } do
     if compacted_start(run, step) then return true end
   end
   return false
@@ -208,6 +209,17 @@ function causes.negative_watch(run)
   return not compacted and evidence.running_time(run, finding.member, from, to) <= 0.3
 end
 
+---@param run table
+---@return boolean is_compacting the finding's member has begun a compaction, and has not finished it
+local function is_still_compacting(run)
+  local member = run.finding.member
+  for _, step in ipairs(COMPACTION_STARTS) do
+    local start = last(run:select("log", step, member))
+    if start and not evidence.first(run:select("log", COMPACTION, member), start.time) then return true end
+  end
+  return false
+end
+
 -- The member had compacted the missed revision, and could not queue the watch's cancellation.
 function causes.compaction_overtakes_watch(run)
   local finding = run.finding
@@ -225,9 +237,12 @@ function causes.compaction_overtakes_watch(run)
   -- A compaction counts from its entry on. Its work, its log line and its reply may wait behind an earlier one.
   for _, call in ipairs(run:select("invoke", { request_name = "Compact" })) do
     local status = call.reply and call.reply.unknown == 0 and call.reply.status_name
-    local is_refused = status and status ~= "ok" and status ~= "compacted"
+    local is_accepted = status == "ok" or status == "compacted"
+    local is_queued = not status and is_still_compacting(run)
     local is_recent = evidence.running_time(run, finding.member, call.time, run.time) <= evidence.DORMANT_MAX
-    if (call.compact_revision or 0) > finding.revision and is_recent and not is_refused then return true end
+    if (call.compact_revision or 0) > finding.revision and is_recent and (is_accepted or is_queued) then
+      return true
+    end
   end
   return false
 end
