@@ -55,6 +55,9 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
     sim_served_sent(world, call->latest.client, call->latest.access);
     sim_activity_sent(world, observer->client, request);
     server_saw_request(observer->flow->other->node, request);
+    if (world->recorder.observed) {
+        world->recorder.observed(world->recorder.observed_context, world->now_ns, request);
+    }
     check_program_requests(world->check, machine->number, request);
     check_client_sent(world->check, world->now_ns, observer->client, observer->member->machine->number,
                       observer->flow->connection,

@@ -148,6 +148,9 @@ struct sim_recorder {
     /* While sinks hear of a disk operation, a stall, a held goroutine or a clock's jump: its length; else 0. */
     int64_t span_ns;
     const char *held_in; /* While they hear of a held goroutine or thread: its function; else NULL. */
+    /* A request that was seen on the wire, which has no event. Optional; a sink may set it. */
+    void (*observed)(void *context, uint64_t time_ns, const struct wire_request *request);
+    void *observed_context;
     /* Internal: see sim/trace/details.h. */
     struct sim_sink *detail_sink;
     void *trail;

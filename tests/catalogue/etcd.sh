@@ -116,6 +116,9 @@ sed 's/^scenario /require("planted").scenario /; s/strict = true,//' "$here/two-
 on_etcd 1 '^new findings' run case.lua --seed "$seed" --known shipped
 has 'also broke a rule: commit: read index without a quorum'
 
+test_case "a condition sees a grant that went through the gateway"
+on_etcd 0 '^  #21845: ' run "$here/gateway-grant.lua" --known shipped
+
 test_case "conditions"
 cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" "$here/made_up.lua" .
 gives 0 ' held, 0 did not' run conditions.lua

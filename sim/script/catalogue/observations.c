@@ -198,6 +198,23 @@ static void take(void *context, const struct sim_event *event)
     }
 }
 
+/* Another program's grant, such as the JSON gateway's, becomes a note with the permission. */
+static void take_observed(void *context, uint64_t time_ns, const struct wire_request *request)
+{
+    struct script_evidence *evidence = context;
+    struct wire_auth_change change;
+    bool is_grant = wire_auth_read(request, &change) && change.action == WIRE_AUTH_GRANT_PERMISSION;
+    if (!is_grant || is_full(evidence)) {
+        return;
+    }
+
+    struct kept *kept = *evidence->end = base_arena_alloc(&evidence->arena, sizeof *kept);
+    *kept = (struct kept){.event = {.kind = SIM_EVENT_NOTE, .time_ns = time_ns, .text = base_bytes_of("")}};
+    evidence->end = &kept->next;
+    evidence->item_count++;
+    keep_request(evidence, kept, request);
+}
+
 struct script_evidence *script_evidence_new(bool is_native)
 {
     struct script_evidence *evidence = base_zalloc(&script_memory, sizeof *evidence);
@@ -217,6 +234,8 @@ void script_evidence_listen(struct script_evidence *evidence, struct sim_recorde
 {
     assert(!evidence->sink.recorder);
     sim_recorder_add(recorder, &evidence->sink);
+    recorder->observed = take_observed;
+    recorder->observed_context = evidence;
 }
 
 void script_evidence_free(struct script_evidence *evidence)
@@ -225,6 +244,10 @@ void script_evidence_free(struct script_evidence *evidence)
         return;
     }
     struct sim_recorder *recorder = evidence->sink.recorder;
+    if (recorder && recorder->observed_context == evidence) {
+        recorder->observed = NULL;
+        recorder->observed_context = NULL;
+    }
     for (struct sim_sink **link = recorder ? &recorder->sinks : NULL; link && *link; link = &(*link)->next) {
         if (*link == &evidence->sink) {
             *link = evidence->sink.next;

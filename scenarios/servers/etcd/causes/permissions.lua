@@ -64,8 +64,8 @@ end
 -- A grant took the access to the finding's key from a role, which had another permission with the same first key.
 function causes.permission_not_reduced(run)
   local finding, earlier = run.finding, {}
-  for _, call in ipairs(run:select("invoke")) do
-    local grant = call.permission
+  for _, event in ipairs(run.events) do
+    local grant = event.permission
     if grant and covers(grant, finding.key) and not grant[finding.access] then
       local had_access, has_sibling = false, false
       for _, other in ipairs(earlier) do
@@ -84,8 +84,8 @@ end
 -- The only granted ranges that cover the finding's key begin with the empty key.
 function causes.range_from_empty_key(run)
   local is_covered = false
-  for _, call in ipairs(run:select("invoke")) do
-    local grant = call.permission
+  for _, event in ipairs(run.events) do
+    local grant = event.permission
     if grant and covers(grant, run.finding.key) then
       if grant.key ~= "" then return false end
       is_covered = true
