@@ -114,6 +114,16 @@ static bool is_kept(const struct explanation *explanation, uint32_t slot)
     return !has_reduction(explanation) || !explanation->tests[slot].is_spare;
 }
 
+static bool has_failed_without_one(const struct explanation *explanation)
+{
+    for (uint32_t i = 0; i < explanation->faults.count; i++) {
+        if (explanation->tests[i].without.rate.failed > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The answer comes before the experiments from which it follows. */
 static void put_sufficient(const struct writer *writer)
 {
@@ -129,6 +139,12 @@ static void put_sufficient(const struct writer *writer)
     }
 
     heading(writer, "Which faults suffice");
+    if (!has_reduction(explanation) && has_failed_without_one(explanation)) {
+        fputs("No smaller set is confirmed, although the failure can occur without some faults, as listed "
+              "below.\n",
+              writer->out);
+        return;
+    }
     if (!has_reduction(explanation) && count == 1) {
         fputs("The failure occurred only with this fault:\n", writer->out);
     } else if (!has_reduction(explanation)) {

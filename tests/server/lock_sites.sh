@@ -72,6 +72,7 @@ on 2 'at: found the site "server.go:2", expected .*; the nearest such line is 22
     run cases.lua --scenario misuse --param 'point=site server.go:2'
 on 2 "at: found the site 'main', expected a name from m:lock_sites" run cases.lua --scenario misuse --param 'point=site main'
 on 2 'expected before:site, since that is no channel receive' run cases.lua --scenario after --param site=send
+on 2 'm:release: found the site "sever.go:22", expected' run cases.lua --scenario misspelt
 on 2 'm:release(site): found an injection point of m1, .*use spawn' run cases.lua --scenario misuse
 
 test_case "the fuzzer finds the race, and passes the program without it"

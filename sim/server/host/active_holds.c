@@ -2,6 +2,7 @@
 #include "sim/server/host/active_holds.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/host/site_points.h"
 #include "sim/server/host/sites.h"
 #include "sim/server/state.h"
 #include "sim/trace/call_text.h"
@@ -93,6 +94,10 @@ uint32_t server_active_holds_release(struct sim_machine *machine, const char *na
             release(node, hold);
             count++;
         }
+    }
+
+    if (name && count == 0) {
+        server_site_release_check(node->world, name);
     }
     return count;
 }

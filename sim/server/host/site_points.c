@@ -64,15 +64,40 @@ static void search_binary(struct search *search, const struct symbols_lock_sites
     }
 }
 
-static void refuse_name(struct sim_world *world, const struct search *search)
+static void refuse_name(struct sim_world *world, const char *call, const struct search *search)
 {
     char hint[64] = "";
     if (search->nearest_line != 0) {
         (void)snprintf(hint, sizeof hint, "; the nearest such line is %ld", search->nearest_line);
     }
     sim_world_halt(world, SIM_HALT_USAGE,
-                   "at: found the site \"%s\", expected a FOLDER/FILE:LINE of m:lock_sites()%s", search->name,
-                   hint);
+                   "%s: found the site \"%s\", expected a FOLDER/FILE:LINE of m:lock_sites()%s", call,
+                   search->name, hint);
+}
+
+static struct search search_binaries(struct server *server, const char *name)
+{
+    struct search search = {.name = name};
+    for (uint32_t slot = 0; slot < server->binaries.count && !search.is_found; slot++) {
+        if (!server->binaries.items[slot].is_tool) {
+            search_binary(&search, server_sites_of_file(server, server->binaries.items[slot].host_path));
+        }
+    }
+    return search;
+}
+
+void server_site_release_check(struct sim_world *world, const char *name)
+{
+    struct server *server = world->target->context;
+    bool is_function = !strchr(name, ':');
+    if (server->members || is_function) {
+        return;
+    }
+
+    struct search search = search_binaries(server, name);
+    if (!search.is_found && !search.may_appear) {
+        refuse_name(world, "m:release", &search);
+    }
 }
 
 void server_site_point_check(struct sim_world *world, const struct sim_point_match *match)
@@ -82,15 +107,9 @@ void server_site_point_check(struct sim_world *world, const struct sim_point_mat
         return;
     }
 
-    struct search search = {.name = match->function};
-    for (uint32_t slot = 0; slot < server->binaries.count && !search.is_found; slot++) {
-        if (!server->binaries.items[slot].is_tool) {
-            search_binary(&search, server_sites_of_file(server, server->binaries.items[slot].host_path));
-        }
-    }
-
+    struct search search = search_binaries(server, match->function);
     if (!search.is_found && !search.may_appear) {
-        refuse_name(world, &search);
+        refuse_name(world, "at", &search);
     } else if (match->when == SIM_POINT_AFTER && !search.receives) {
         sim_world_halt(
             world, SIM_HALT_USAGE,

@@ -11,6 +11,8 @@ struct sim_world;
 
 /* Halts the run if no member can ever have a site of that name. */
 void server_site_point_check(struct sim_world *world, const struct sim_point_match *match);
+/* The same for a name that m:release has found no hold for, unless it is a function's. */
+void server_site_release_check(struct sim_world *world, const char *name);
 /* For struct sim_process_host. */
 void server_site_point_watch(struct sim_world *world, const struct sim_point_match *match, uint64_t members,
                              bool is_on);

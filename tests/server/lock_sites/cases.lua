@@ -138,6 +138,8 @@ case("function", function(m)
   expect(by_name(m:lock_sites())[lines.send])
 end)
 
+case("misspelt", function(m) m:release("sever.go:22") end)
+
 case("misuse", function(m)
   hold_once(m, param("point", "site " .. lines.send), 1*s, function() m:release() end)
 end)
