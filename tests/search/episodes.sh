@@ -59,7 +59,7 @@ fi
 
 test_case "shrink keeps one episode"
 on_etcd 1 'planted' shrink swarm/episodes.lua --seed "$seed" --known shipped -o small.lua "$@"
-has 'keep = { 3 }' small.lua
+has 'keep = { 5, 6 }' small.lua
 
 sed -n 's/^all\.\([a-z_]*\) = .*/\1/p' "$root"/scenarios/swarm/etcd/episodes/*.lua >names
 while read -r name; do

@@ -55,7 +55,7 @@ end
 ---@param plan episodes.plan
 ---@param m faultline.member
 ---@param dice episodes.dice
----@param title string
+---@param title? string nil runs the operation with the same draws, and holds nothing
 local function hold(state, plan, m, dice, title)
   local partner = dice:choose(plan.partners)
   local meets_itself = dice:one_in(5) and not plan.chosen_partners
@@ -85,6 +85,7 @@ local function hold(state, plan, m, dice, title)
   if is_repeated then site_count = math.min(site_count, 1) end
   local task = operations.start(state, plan.operation, m, dice, function()
     for i = 1, site_count do arm(sites[i], dice:choose { 1, 1, 1, 1, 2, 3 }) end
+    if not title then disarm() end
   end)
 
   -- The operation's steps may follow its reply, in the background.
@@ -110,7 +111,7 @@ end
 ---@param plan episodes.plan
 ---@param m faultline.member
 ---@param dice episodes.dice
----@param title string
+---@param title? string nil runs the operation with the same draws, and kills nothing
 local function kill(state, plan, m, dice, title)
   local step, how, trigger = dice:choose(plan.steps.disk), dice:choose { "crash", "power_off" }, nil
   local nth = step.nth + dice:choose { 0, 0, 0, 1, 2 } -- The operation may have more to write than in the rehearsal.
@@ -120,6 +121,7 @@ local function kill(state, plan, m, dice, title)
       state.interruption_count = state.interruption_count + 1
       m[how](m)
     end)
+    if not title then trigger:cancel() end
   end)
   sleep(BACKGROUND_ROUND)
   if trigger then trigger:cancel() end
@@ -148,14 +150,16 @@ end
 ---@param plan episodes.plan
 ---@param number integer
 ---@param dice episodes.dice
-function episode.run(state, plan, number, dice)
+---@param is_interrupted boolean
+function episode.run(state, plan, number, dice, is_interrupted)
   operations.close_streams(state)
   local m = episode.member(state, plan.is_leader)
   if dice:one_in(2) then operations.run(state, "watch", m, dice) end
   if state.uses.leases and dice:one_in(2) then operations.run(state, "keep_alive", m, dice) end
   send_ordinary_requests(state, m, dice:split(), 8)
 
-  local title, steps = ("episode %d: %s on %s"):format(number, plan.operation, m.name), plan.steps
+  local steps, title = plan.steps, nil
+  if is_interrupted then title = ("episode %d: %s on %s"):format(number, plan.operation, m.name) end
   local interruption = dice:choose { "hold", "hold", "kill" }
   if #steps.disk == 0 then interruption = "hold" elseif #steps.sites == 0 then interruption = "kill" end
   interruption = plan.interruption or interruption

@@ -232,7 +232,10 @@ end)
 
 all.add_voter = membership(function(task)
   local learner = add_learner(task, { within = 2 * CHANGE_TIME })
-  if learner then task.c:promote(learner) end
+
+  -- The promotion of a learner that has not joined is retried for minutes. A killed member would stay down for that
+  -- long, and TCP's backoff would then keep its clients from reaching it.
+  if learner and learner.role == "learner" then task.c:promote(learner) end
 end)
 
 all.remove_voter = membership(function(task, m)

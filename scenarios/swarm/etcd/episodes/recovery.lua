@@ -27,7 +27,9 @@ local function settled_members(state)
   eventually(function()
     revive(state)
     local cli = state.clients[state.c:leader()] or state.clients[state.members[1]]
-    entries = cli:delete("absent") and cli:members()
+    local has_written, err = cli:delete("absent")
+    expect(has_written or err.code ~= "corrupt cluster", "healthy members raise no alarm")
+    entries = has_written and cli:members()
     return entries
   end, { within = PATIENCE, every = E })
 

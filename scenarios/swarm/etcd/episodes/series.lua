@@ -81,7 +81,10 @@ function Series:run(count)
 
   for number = 1, count do
     local own_dice = dice:split()
-    if random_fault() then episode.run(state, self.plan, number, own_dice) end
+
+    -- A later failure may need only this episode's requests, so `shrink` can leave out its interruption alone.
+    local is_kept, is_interrupted = random_fault(), random_fault()
+    if is_kept then episode.run(state, self.plan, number, own_dice, is_interrupted) end
   end
   operations.close_streams(state)
   record("interruptions", state.interruption_count)
