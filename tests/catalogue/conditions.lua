@@ -223,6 +223,18 @@ case("a resumed leader's first expiry scan wins its race only natively", functio
   expect(not revoked(8.02, "m3", true))
 end)
 
+case("only a hold of Raft's own goroutines stalls a leader", function()
+  local function revoked(held_in, member)
+    return causes.revocation_after_stall(run_of({ lease = "ab", ttl = 4 }, {
+      leads(1, "m1", 2), confirms(1.5, "m1", "Grant"), event(2, member, "fault", { held_in = held_in, span = 6 }),
+      leads(3, "m2", 3), event(8.01, "m1", "role", { role_name = "candidate" }), revokes(8.02, "m1", "candidate"),
+    }))
+  end
+  expect(revoked("(*node).run", "m1"))
+  expect(not revoked("(*node).run", "m3"))
+  expect(not revoked("(*treeIndex).Get", "m1"))
+end)
+
 case("the proxy is to blame only under one leader", function()
   local function proxied(...)
     return run_of({ lease = "ab", ttl = 4, renewal_proxied = true, renewal_sent_at = 5, gone_at = 8 },
@@ -650,6 +662,39 @@ case("a promotion is retried on a new leader only if that was elected during the
   end
   expect(matches(9))
   expect(not matches(7))
+end)
+
+case("a leader ignores a change only right after it has applied the previous one", function()
+  local function matches(acknowledged_at, status, unknown)
+    local updated = { time = acknowledged_at, status_name = status, unknown = 0 }
+    return causes.change_before_advance(run_of({ checker = "expect" }, {
+      event(1, "c2", "invoke", { request_name = "MemberUpdate", reply = updated }),
+      event(3, "c2", "invoke", { request_name = "MemberPromote", reply = { time = 9, unknown = unknown } }),
+      log(3.01, "m1", "ignoring conf change {} at config: possible unapplied conf change at index 7"),
+    }))
+  end
+  expect(matches(3, "ok", 1))
+  expect(not matches(2, "ok", 1))
+  expect(not matches(4, "ok", 1))
+  expect(not matches(3, "timeout", 1))
+  expect(not matches(3, "ok", 0))
+end)
+
+case("a voter's log ends in an older term than it had committed", function()
+  local function matches(earlier_commit, last_term)
+    local function starts(time, commit, last_index, term)
+      local line = { reports = "recovery", commit = commit, last_index = last_index, last_term = term }
+      return event(time, "m2", "log", line)
+    end
+    local finding = { rule = "leader lacks a committed entry", member = "m1", term = 9 }
+    return causes.truncated_entries_return(run_of(finding, {
+      starts(2, earlier_commit, 70, 6), starts(8, 73, 111, last_term),
+      event(9.9, "m1", "receive", { message_name = "MsgVoteResp", term = 9, from = "m2" }),
+    }))
+  end
+  expect(matches(70, 3))
+  expect(not matches(69, 3))
+  expect(not matches(70, 8))
 end)
 
 case("a warning panics only without a logger", function()

@@ -71,6 +71,11 @@ local bugs = {
     reproductions = { "15271-repeated-events.lua" },
   },
   {
+    -- From 3.6 on, the member that replies waits for its own Raft, which does not cover the leader's.
+    id = "#15528", title = "The leader ignores a change of membership that follows an acknowledged one",
+    symptoms = { "expect: *a healthy cluster accepts a valid*" }, cause = causes.change_before_advance,
+  },
+  {
     id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
     symptoms = MISSING_EVENT, cause = causes.compaction_overtakes_watch,
     reproductions = { "17529-starved-watch.lua" },
@@ -468,8 +473,8 @@ local bugs = {
   },
   {
     id = "revocation-after-stall", title = "A stalled leader revokes a renewed lease", since = SHORTCUT,
-    link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.revocation_after_stall,
-    reproductions = { "revocation-after-stall.lua" },
+    link = report "leadership-shortcut", symptoms = { EARLY }, consequences = { DENIED },
+    cause = causes.revocation_after_stall, reproductions = { "revocation-after-stall.lua" },
     breaks = { "leader.lease-kept" },
   },
   {

@@ -137,7 +137,7 @@ local function was_replayed(run, call)
   local death = last(run:select("power off", nil, member), restart.time)
   if not death or death.time < call.time then death = last(run:select("crash", nil, member), restart.time) end
   local put = evidence.accepted_puts(run, call.reply.time)[1]
-  if not put then return true end
+  if not put or put.time > restart.time then return true end
   return death ~= nil and death.time >= put.time
     and evidence.running_time(run, member, put.time, death.time) <= COMMIT_DELAY_MAX
 end

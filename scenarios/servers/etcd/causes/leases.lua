@@ -4,6 +4,8 @@ local evidence, leaders = require "causes.evidence", require "causes.leaders"
 
 local last, first, started = evidence.last, evidence.first, evidence.started
 
+local RAFT_FUNCTIONS = { node = true, raftNode = true, MemoryStorage = true } -- By the type of their receiver.
+
 local causes = {}
 
 local CLOCK_RATE_MIN = 0.95 -- A lease may seem that much shorter on a fast clock.
@@ -62,7 +64,7 @@ end
 local function late_revocation(run)
   local proposals, gone_at = expiries(run), run.finding.gone_at or run.time -- A later proposal is not the cause.
   local proposal = last(proposals, gone_at)
-  if not proposal or proposal.role_name ~= "follower" then return end
+  if not proposal or proposal.role_name == "leader" then return end
   for _, other in ipairs(proposals) do
     if other.machine ~= proposal.machine and other.time <= gone_at then return end
   end
@@ -111,12 +113,25 @@ local function has_raced_after_pause(run, proposal, step_down)
   return run.native == true and resume ~= nil and proposal.time - resume.time <= RESUME_RACE
 end
 
--- The member's disk stalled or its process was paused while it led, and it proposed the revocation soon after that.
+---@param run table
+---@param member string
+---@param time number
+---@return table? fault the last one until then that has stalled its disk, or held a goroutine of Raft
+local function last_stall(run, member, time)
+  local stall
+  for _, fault in ipairs(run:select("fault", nil, member)) do
+    local holds_raft = RAFT_FUNCTIONS[(fault.held_in or ""):match "^%(%*(%w+)%)"]
+    if fault.time <= time and (fault.fault == "disk stalled" or holds_raft) then stall = fault end
+  end
+  return stall
+end
+
+-- The member stalled or was paused while it led, and it proposed the revocation soon after that.
 function causes.revocation_after_stall(run)
   local proposal, election, step_down = pending_revocation(run, 1)
   if proposal and has_raced_after_pause(run, proposal, step_down) then return true end
 
-  local stall = proposal and last(run:select("fault", { fault = "disk stalled" }, proposal.machine), step_down.time)
+  local stall = proposal and last_stall(run, proposal.machine, step_down.time)
   if not stall or stall.time < election.time then return false end
   local waited = evidence.running_time(run, stall.machine, stall.time, proposal.time)
   return waited <= request_timeout(run, stall.machine) and not causes.queued_revocations(run)

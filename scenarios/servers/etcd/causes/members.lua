@@ -4,6 +4,9 @@ local evidence = require "causes.evidence"
 local last, started, logged = evidence.last, evidence.started, evidence.logged
 local is_in_stack, is_recent = evidence.is_in_stack, evidence.is_recent
 
+local CHANGES = { MemberAdd = true, MemberRemove = true, MemberUpdate = true, MemberPromote = true }
+local ADVANCE_MAX = 0.5 -- Seconds that a leader's syncs may delay its Raft.
+
 local causes = {}
 
 ---@type fun(run: table, member: string): string?
@@ -52,6 +55,22 @@ function causes.retried_promotion(run)
   local election = call and evidence.first(run:select("role", { role_name = "leader" }), call.time)
   local refusal = election and last(run:select("log", "promot.*" .. id .. ".*only promote a learner", election.machine))
   return refusal and refusal.time >= election.time
+end
+
+-- Raft ignored the request at once, because the leader had not yet told it that the previous change was applied.
+function causes.change_before_advance(run)
+  local line = last(run:select("log", "ignoring conf change .*possible unapplied conf change"))
+  if not is_recent(run, line, 30) then return false end
+
+  local previous, ignored
+  for _, call in ipairs(run:select("invoke")) do
+    if CHANGES[call.request_name] and call.time <= line.time then previous, ignored = ignored, call end
+  end
+  local was_acknowledged = previous and previous.reply and previous.reply.status_name == "ok"
+  if not was_acknowledged or previous.reply.time > ignored.time then return false end
+
+  local has_timed_out = ignored.reply and ignored.reply.unknown ~= 0
+  return has_timed_out and evidence.running_time(run, line.machine, previous.reply.time, line.time) <= ADVANCE_MAX
 end
 
 -- 3.4 has no zap logger by default, and this warning uses it anyway.

@@ -112,6 +112,18 @@ local function has_revived(run, start)
   return conflict and tonumber(conflict.text:match(pattern)) <= start.commit and start.commit < start.last_index
 end
 
+---A snapshot also ends a log, and logs no conflict.
+---@param run table
+---@param start table the line that Raft logs when it starts
+---@return boolean has_fallen the log ends in a term below that of an entry which the member had committed before
+local function has_older_tail(run, start)
+  for _, earlier in ipairs(run:select("log", evidence.RECOVERY, start.machine)) do
+    local was_committed = earlier.time < start.time and earlier.commit == earlier.last_index
+    if was_committed and earlier.last_term > start.last_term and start.commit < start.last_index then return true end
+  end
+  return false
+end
+
 -- The leader had the vote of a member with such a log, which no other leader had repaired yet.
 function causes.truncated_entries_return(run)
   local finding = run.finding
@@ -128,7 +140,8 @@ function causes.truncated_entries_return(run)
   for _, voter in ipairs(voters) do
     local start = last(run:select("log", evidence.RECOVERY, voter), ballots[1].time)
     local repair = last(run:select("log", "found conflict at index", voter), ballots[1].time)
-    if start and has_revived(run, start) and repair.time < start.time then return true end
+    local is_unrepaired = start and not (repair and repair.time >= start.time)
+    if is_unrepaired and (has_revived(run, start) or has_older_tail(run, start)) then return true end
   end
   return false
 end
