@@ -697,6 +697,34 @@ case("a voter's log ends in an older term than it had committed", function()
   expect(not matches(70, 8))
 end)
 
+case("a progress notification is older than a watch only if the sender was held at its creation", function()
+  local function matches(held_at, last_revision)
+    local finding = { member = "m1", sent_at = 5, progress_requested = true, last_revision = last_revision }
+    local hold = event(held_at, "m1", "fault", { held_in = "(*serverWatchStream).sendLoop", span = 1 })
+    return causes.progress_before_creation(run_of(finding, { hold }))
+  end
+  expect(matches(4.5, 0))
+  expect(not matches(3, 0))
+  expect(not matches(6, 0))
+  expect(not matches(4.5, 7))
+end)
+
+case("a member's log shows the rejection of a transaction whose client gave up", function()
+  local function matches(logged_revision, unknown)
+    local operations = { op("get", "1s", { revision = 48 }), op("delete", "1s") }
+    local rejection = "failed to apply request txn:<request_range:<key:k revision:%d >> required revision is a future"
+    local finding = { checker = "watch", member = "m1", key = operations[2].key, witness = {} }
+    local reply = { time = 4, unknown = unknown }
+    return causes.diverging_transaction(run_of(finding, {
+      event(2, "c2", "invoke", { request_name = "Kv", operations = operations, reply = reply }),
+      event(8, "m1", "commit"), event(8, "m2", "commit"), log(9, "m2", rejection:format(logged_revision)),
+    }))
+  end
+  expect(matches(48, 1))
+  expect(not matches(47, 1))
+  expect(not matches(48, 0))
+end)
+
 case("a warning panics only without a logger", function()
   local function matches(receiver)
     local frame = log(10, "m1", ("go.uber.org/zap.(*Logger).check(%s, 0x1)"):format(receiver))
@@ -729,6 +757,7 @@ case("a leader disagrees with itself only while it compacts an empty store", fun
   end
   expect(matches(5.99))
   expect(not matches(5))
+  expect(matches(5, log(5.5, "m1", "compact tree index")))
   expect(not matches(5.99, call(1, "m1", "ok", op("put", ""))))
 end)
 

@@ -50,25 +50,26 @@ local bugs = {
   {
     id = "#14370", title = "A single member loses an acknowledged write", fixed = { "3.4.21", "3.5.5" },
     symptoms = { "durability: acknowledged write lost" }, reproductions = { "14370-lost-write.lua" },
-    detection = "0.1 on 3.4.16",
     breaks = { "several.at-once" },
   },
   {
     id = "#15220", title = "A progress notification overtakes events", fixed = { "3.4.25", "3.5.8" },
     symptoms = { "watch: progress notification overtook an event", "watch: current watch canceled" },
     cause = causes.requested_progress, reproductions = { "15220-early-progress.lua", "15220-canceled-watch.lua" },
-    detection = "0.2 on 3.4.23",
+    detection = "0.5 on 3.4.23",
   },
   {
     id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
     symptoms = { EARLY, DENIED, TOO_SHORT, REVIVED }, cause = causes.no_leadership_check,
     reproductions = { "15247-revoked-lease.lua" },
     breaks = { "leader.lease-kept" },
+    detection = "1.0 on 3.4.23",
   },
   {
     id = "#15271", title = "A watch repeats events after a snapshot", fixed = { "3.4.25", "3.5.8" },
     symptoms = { "watch: event repeated or out of order" }, cause = causes.watch_after_snapshot,
     reproductions = { "15271-repeated-events.lua" },
+    detection = "3.2 on 3.4.23",
   },
   {
     -- From 3.6 on, the member that replies waits for its own Raft, which does not cover the leader's.
@@ -79,11 +80,13 @@ local bugs = {
     id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
     symptoms = MISSING_EVENT, cause = causes.compaction_overtakes_watch,
     reproductions = { "17529-starved-watch.lua" },
+    detection = "8.3 on 3.4.23",
   },
   {
     id = "#17642", title = "A lease lookup during a change of leader returns 292 years", fixed = { "3.4.32", "3.5.14" },
     symptoms = { TOO_LONG }, cause = causes.lookup_without_countdown,
     reproductions = { "17642-lookup-during-election.lua" },
+    detection = "2.4 on 3.4.23",
   },
   {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
@@ -93,19 +96,20 @@ local bugs = {
     cause = causes.compaction_loses_revision,
     reproductions = { "17780-revision-decreases.lua", "17780-by-snapshot.lua" },
     breaks = { "partition.heal" },
+    detection = "7.1 on 3.4.23",
   },
   {
     id = "#18055", title = "A member panics when it receives two snapshots in quick succession",
     symptoms = { "assertion: *failed to open snapshot backend*", "assertion: *file doesn't exist*applySnapshot]" },
     cause = causes.two_snapshots, reproductions = { "18055-two-snapshots.lua" },
-    detection = "12 on 3.5.16",
     breaks = { "partition.heal" },
+    detection = "29 on 3.4.23",
   },
   {
     id = "#18089", title = "A watch misses a deletion at the compaction revision", fixed = { "3.4.34", "3.5.16" },
     symptoms = MISSING_EVENT, cause = causes.compacted_delete,
     reproductions = { "18089-missed-delete.lua" },
-    detection = "0.9 on 3.4.23",
+    detection = "0.2 on 3.4.23",
   },
   {
     id = "#18667", title = "Members disagree about a transaction that reads at a revision", fixed = { "3.7.0" },
@@ -118,26 +122,26 @@ local bugs = {
       "assertion: *found data inconsistency with peers*", "expect: *healthy members raise no alarm*",
     },
     cause = causes.diverging_transaction, reproductions = { "18667-diverging-txn.lua" },
-    detection = "0.5 on 3.5.16",
+    detection = "1.9 on 3.5.30",
   },
   {
     id = "#18810", title = "A member panics after a failed defragmentation", fixed = { "3.4.35", "3.5.17" },
     symptoms = { "assertion: *nil pointer dereference [at bbolt.*" }, cause = causes.failed_defragmentation,
     reproductions = { "18810-defrag-panic.lua" },
-    detection = "0.6 on 3.5.16",
   },
   {
     id = "#19179", title = "A watch misses a deletion after a crash during its compaction",
     fixed = { "3.4.36", "3.5.18" },
     symptoms = MISSING_EVENT, cause = causes.compacted_delete_after_crash,
     reproductions = { "19179-missed-delete-after-crash.lua" },
+    detection = "3.7 on 3.4.23",
   },
   {
     id = "#20221", title = "A watch gets events before its start", fixed = { "3.4.38", "3.5.22", "3.6.2" },
     symptoms = { "watch: unrequested event" }, consequences = { "watch: event repeated or out of order" },
     cause = causes.future_watch_after_snapshot,
     reproductions = { "20221-future-watch.lua" },
-    detection = "2.9 on 3.5.16",
+    detection = "6.0 on 3.4.23",
   },
   {
     id = "#20271", title = "A defragmentation undoes a snapshot", fixed = { "3.4.38", "3.5.23", "3.6.5" },
@@ -147,78 +151,81 @@ local bugs = {
     },
     cause = causes.defragmentation_during_snapshot,
     reproductions = { "20271-defrag-during-snapshot.lua" },
-    detection = "6.0 on 3.5.16",
     breaks = { "several.at-once", "partition.heal" },
+    detection = "4.1 on 3.4.23",
   },
   {
     id = "#20418", title = "A resumed leader serves a stale read", since = { "3.4.20" },
     fixed = { "3.4.42", "3.5.28", "3.6.9" },
     symptoms = { "history: stale read", "commit: stale read index", "commit: read index without a quorum" },
     cause = causes.late_read_confirmation, reproductions = { "20418-stale-read.lua" },
+    detection = "30 on 3.4.23",
   },
   {
     id = "#20709", title = "A watch from revision -1 makes other watches miss events",
     fixed = { "3.4.38", "3.5.24", "3.6.6" }, symptoms = MISSING_EVENT,
     cause = causes.negative_watch, reproductions = { "20709-negative-watch.lua" },
+    detection = "7.5 on 3.4.23",
   },
   {
     id = "#20874", title = "A follower cannot promote a learner if authentication is enabled",
     fixed = { "3.5.28", "3.6.6" }, symptoms = { "expect: *a healthy cluster accepts a valid promotion*" },
     cause = causes.promotion_without_token, reproductions = { "20874-promotion-with-auth.lua" },
-    detection = "0.7 on 3.5.16",
+    detection = "8.4 on 3.4.23",
   },
   {
     id = "#20893", title = "A forced cluster keeps a learner", fixed = { "3.5.25", "3.6.6" },
     symptoms = { "configuration: member survived a forced restart" }, cause = causes.learner_in_forced_snapshot,
     reproductions = { "20893-forced-learner.lua" },
+    detection = "2.8 on 3.4.23",
   },
   {
     id = "#21681", title = "A transaction returns a previous value that the user may not read",
     fixed = { "3.4.44", "3.5.30", "3.6.11" }, symptoms = { UNPERMITTED }, cause = causes.previous_value_in_transaction,
     reproductions = { "21681-previous-value-permission.lua" },
-    detection = "7.4 on 3.5.16",
   },
   {
     id = "#21694", title = "An update lists a learner as a voter", fixed = { "3.5.31", "3.6.12" },
     symptoms = { "configuration: unrequested promotion took effect" },
     consequences = { "configuration: rejected promotion took effect" }, cause = causes.updated_learner,
     reproductions = { "21694-updated-learner.lua" },
-    detection = "0.3 on 3.5.30",
+    detection = "2.3 on 3.5.30",
   },
   {
     id = "#21845", title = "A grant does not reduce a permission if another one starts at the same key",
     symptoms = { UNPERMITTED }, cause = causes.permission_not_reduced,
     reproductions = { "21845-permission-not-reduced.lua" },
-    detection = "41 on 3.7.1",
+    detection = "31 on 3.4.23",
   },
   {
     id = "#21966", title = "A status request makes a removed member panic",
     symptoms = { "assertion: *failed to find local ID*" }, cause = causes.status_of_removed_member,
     reproductions = { "21966-status-panic.lua" },
-    detection = "61 on 3.7.1",
+    detection = "49 on 3.5.30",
   },
   {
     id = "#22209", title = "A keys-only read omits the lease", since = { "3.7.0" },
     symptoms = { "history: keys-only read omits the lease" }, cause = causes.keys_only_read,
     reproductions = { "22209-keys-only-lease.lua" },
-    detection = "0.8 on 3.7.1",
+    detection = "1.5 on 3.7.1",
   },
   {
     id = "#22340", title = "A member cannot start after a power loss, if its file system reorders directory changes",
     symptoms = { NO_SNAPSHOT }, cause = causes.lost_snapshot_file, reproductions = { "22340-lost-snapshot-file.lua" },
-    detection = "18 on 3.5.16",
+    detection = "18 on 3.4.23",
   },
   {
     id = "#22376", title = "A compaction loses a key that one transaction deleted and put",
     symptoms = { "durability: acknowledged write lost", "assertion: *range failed to find revision pair*" },
     consequences = { "history: *", "store: *" },
     cause = causes.recreated_key_compacted, reproductions = { "22376-recreated-key-lost.lua" },
-    detection = "0.8 on 3.5.30",
+    detection = "1.5 on 3.7.1",
   },
   {
     -- The fix is etcd's commit b7ad746bf, which keeps the permission check when an alarm is raised.
     id = "#22386", title = "A member checks no write permission while a space alarm is active", fixed = { "3.6.0" },
     symptoms = { UNPERMITTED }, cause = causes.write_during_alarm, reproductions = { "22386-delete-during-alarm.lua" },
+    detection = "15 on 3.5.30",
   },
   {
     id = "#22442", title = "A leader is elected without committed entries",
@@ -242,38 +249,39 @@ local bugs = {
     link = report "sole-voter-read", symptoms = { "history: stale read" },
     consequences = { "durability: acknowledged write lost", "monotone: revision decreased" },
     cause = causes.read_before_first_commit, reproductions = { "533-sole-voter-read.lua" },
+    detection = "4.8 on 3.7.1",
   },
   {
     id = "raft#558", title = "After a torn write, a minority elects a second leader", link = RAFT_ISSUES .. "558",
     symptoms = { "configuration: campaign two changes behind" }, consequences = SPLIT_BRAIN,
     cause = causes.torn_commit_index, reproductions = { "558-torn-commit.lua" },
     breaks = { "partition.minority-side", "several.at-once" },
+    detection = "0.3 on 3.5.30",
   },
   {
     id = "GHSA-rfx7-8w68-q57q", title = "A nested transaction skips the permission check",
     fixed = { "3.4.42", "3.5.28", "3.6.9" }, symptoms = { UNPERMITTED }, cause = causes.nested_transaction,
     reproductions = { "nested-transaction-permission.lua" },
-    detection = "5.5 on 3.5.16",
+    detection = "0.8 on 3.4.23",
   },
   {
     id = "GHSA-xg4h-6gfc-h4m8", title = "A watch reaches beyond the user's permission",
     fixed = { "3.5.33", "3.6.14", "3.7.1" }, symptoms = { UNPERMITTED }, cause = causes.open_ended_watch,
     reproductions = { "watch-beyond-permission.lua" },
-    detection = "0.8 on 3.5.16",
+    detection = "2.2 on 3.5.30",
   },
   {
     id = "auth-during-snapshot", title = "A permission check panics while a member installs a snapshot",
     link = report "auth-during-snapshot",
     symptoms = { "assertion: *nil pointer dereference [at bbolt.*", "assertion: *tx closed [at bbolt.*" },
     cause = causes.permission_check_during_snapshot, reproductions = { "auth-during-snapshot.lua" },
-    detection = "8.1 on 3.5.30",
     breaks = { "partition.heal" },
+    detection = "3.1 on 3.5.30",
   },
   {
     id = "checkpoint-after-renewal", title = "A lease checkpoint undoes a renewal",
     link = report "checkpoint-after-renewal", symptoms = { TOO_SHORT }, consequences = { EARLY },
     cause = causes.checkpoint_after_renewal, reproductions = { "checkpoint-after-renewal.lua" },
-    detection = "29 on 3.7.1",
     breaks = { "leader.lease-kept" },
   },
   {
@@ -289,6 +297,7 @@ local bugs = {
     symptoms = { "expect: *healthy members raise no alarm*", "expect: *members agree on their hashes*" },
     consequences = { "expect: *", "progress: *" }, cause = causes.cached_hash_of_revision_zero,
     reproductions = { "compaction-at-zero.lua" },
+    detection = "37 on 3.5.30",
   },
   {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
@@ -296,41 +305,44 @@ local bugs = {
     symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },
     cause = causes.compaction_before_start,
     reproductions = { "compaction-before-start.lua" },
-    detection = "0.7 on 3.7.1",
+    detection = "1.5 on 3.7.1",
   },
   {
     id = "compare-only", title = "An isolated member answers a transaction that only compares", link = GROVE,
     symptoms = { "history: stale read in a transaction that only compares" },
     cause = causes.comparison_without_quorum, reproductions = { "compare-only.lua" },
     breaks = { "partition.minority-side" },
+    detection = "0.4 on 3.4.23",
   },
   {
     id = "current-watch", title = "A snapshot cancels a watch that has missed nothing", link = GROVE,
     symptoms = { "watch: current watch canceled" }, cause = causes.watch_canceled_by_snapshot,
     reproductions = { "current-watch.lua" },
+    detection = "5.6 on 3.4.23",
   },
   {
     id = "denied-lease", title = "A deposed leader reports a live lease as expired", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { DENIED }, cause = causes.denied_lease,
     reproductions = { "denied-lease.lua" },
-    detection = "0.1 on 3.7.1",
     breaks = { "leader.lease-kept" },
+    detection = "5.2 on 3.5.30",
   },
   {
     id = "dropped-change", title = "A dropped membership change extends every lease",
     link = report "dropped-change", symptoms = { TOO_LONG }, cause = causes.dropped_change,
     reproductions = { "dropped-change.lua" },
-    detection = "1.3 on 3.5.30",
   },
   {
     id = "removed-leader", title = "A removed leader serves a stale read if one voter remains (raft#534)",
     link = report "removed-leader", symptoms = { "history: stale read", "commit: read index without a quorum" },
     cause = causes.read_on_removed_leader, reproductions = { "removed-leader.lua" },
+    detection = "0.8 on 3.4.23",
   },
   {
     id = "empty-alarm", title = "An alarm without a type and a member makes all members exit", fixed = { "3.5.0" },
     link = "https://github.com/etcd-io/etcd/commit/ae194c147024466f729cbcc2bf035d224fe3a198",
     symptoms = { "assertion: *key required*" }, cause = causes.empty_alarm, reproductions = { "empty-alarm.lua" },
+    detection = "2.9 on 3.4.23",
   },
   {
     id = "empty-key-permission", title = "A permission for a range from the empty key grants nothing",
@@ -345,7 +357,7 @@ local bugs = {
     reproductions = {
       "false-corruption-alarm.lua", "false-corruption-after-compaction.lua", "false-corruption-at-start.lua",
     },
-    detection = "12 on 3.7.1",
+    detection = "8.6 on 3.7.1",
   },
   {
     id = "forced-cluster", title = "A member that joins a forced cluster lacks an acknowledged write",
@@ -363,11 +375,13 @@ local bugs = {
     consequences = { "expect: *c:await_leader*", "expect: *c:await_healthy*" },
     cause = causes.forgotten_removal, reproductions = { "forgotten-removal.lua" },
     breaks = { "majority.recovers" },
+    detection = "1.5 on 3.5.30",
   },
   {
     id = "invalid-peer-url", title = "An update with an invalid peer URL makes the other members panic",
     link = report "invalid-peer-url", symptoms = { "assertion: *ewURLs*" }, cause = causes.invalid_peer_url,
     reproductions = { "invalid-peer-url.lua" },
+    detection = "16 on 3.4.23",
   },
   {
     -- The release is inferred: its request for a peer's version has a timeout.
@@ -379,7 +393,6 @@ local bugs = {
     id = "lease-before-apply", title = "A member reports a lease as expired before it has applied the grant",
     link = report "lease-before-apply", symptoms = { EARLY }, cause = causes.lookup_before_commit,
     reproductions = { "lease-before-apply.lua" },
-    detection = "18 on 3.5.16",
     breaks = { "leader.lease-kept" },
   },
   {
@@ -394,19 +407,23 @@ local bugs = {
     id = "previous-value-race", title = "A watch's first events lack their previous values",
     link = report "previous-value-race", symptoms = { "watch: previous value missing" },
     cause = causes.event_before_watch_options, reproductions = { "previous-value-race.lua" },
+    detection = "5.4 on 3.4.23",
   },
   {
     id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
     since = SHORTCUT, link = report "promotion-after-demotion", symptoms = { EARLY },
     cause = causes.promotion_after_demotion, reproductions = { "promotion-after-demotion.lua" },
-    detection = "6.6 on 3.5.30",
     breaks = { "leader.lease-kept" },
   },
   {
     id = "proxy-renewal", title = "The gRPC proxy acknowledges a renewal with the reply to an earlier one",
     link = report "proxy-renewal", symptoms = { EARLY }, consequences = { DENIED },
     cause = causes.proxy_repeats_renewal, reproductions = { "proxy-renewal.lua" },
-    detection = "23 on 3.7.1",
+  },
+  {
+    id = "queued-progress", title = "A queued progress notification reaches a later watch before its events",
+    since = { "3.4.25", "3.5.8" }, symptoms = { "watch: progress notification overtook an event" },
+    cause = causes.progress_before_creation, reproductions = { "queued-progress.lua" },
   },
   {
     id = "queued-revocations", title = "A deposed leader revokes renewed leases", since = SHORTCUT,
@@ -418,24 +435,26 @@ local bugs = {
     id = "rejected-update", title = "A rejected member update takes effect after a restart", since = { "3.7.0" },
     link = report "rejected-update", symptoms = { "configuration: rejected URL update took effect" },
     cause = causes.rejected_update_replayed, reproductions = { "rejected-update-replayed.lua" },
+    detection = "10 on 3.7.1",
   },
   {
     -- No changelog lists a fix. 3.5 saves its consistent index with every commit.
     id = "rejected-write", title = "A restart applies a write that a space alarm rejected", not_seen = { "3.5.16" },
     symptoms = { "history: stale read" }, consequences = { "history: *", "monotone: *", "store: *" },
     cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" },
+    detection = "45 on 3.4.23",
   },
   {
     id = "renewal-behind-checkpoint", title = "A lease expires while its renewal waits for a checkpoint",
     link = report "renewal-behind-checkpoint", symptoms = { EARLY }, cause = causes.renewal_behind_checkpoint,
     reproductions = { "renewal-behind-checkpoint.lua" },
+    detection = "7.9 on 3.7.1",
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT, REVIVED }, consequences = { DENIED },
     cause = causes.renewal_by_deposed_leader,
     reproductions = { "renewal-by-deposed-leader.lua" },
-    detection = "9.4 on 3.5.16",
     breaks = { "leader.lease-kept" },
   },
   {
@@ -443,6 +462,7 @@ local bugs = {
     id = "renewal-during-expiry", title = "A renewal is acknowledged although its lease expired meanwhile",
     link = report "renewal-behind-checkpoint", symptoms = { EARLY }, cause = causes.renewal_during_expiry,
     reproductions = { "renewal-during-expiry.lua" },
+    detection = "0.8 on 3.5.30",
   },
   {
     id = "read-without-logger", title = "A read makes a member panic if Raft does not take it in time",
@@ -463,7 +483,6 @@ local bugs = {
     -- PromoteMember retries a forwarded promotion, and returns the error of its last attempt.
     id = "retried-promotion", title = "A promotion takes effect although it fails",
     symptoms = { "configuration: rejected promotion took effect" }, cause = causes.retried_promotion,
-    detection = "4.0 on 3.5.30",
   },
   {
     id = "revocation-after-reelection", title = "A stalled leader is elected again, and revokes a renewed lease",
@@ -476,6 +495,7 @@ local bugs = {
     link = report "leadership-shortcut", symptoms = { EARLY }, consequences = { DENIED },
     cause = causes.revocation_after_stall, reproductions = { "revocation-after-stall.lua" },
     breaks = { "leader.lease-kept" },
+    detection = "5.1 on 3.5.30",
   },
   {
     id = "snapshot-term", title = "A deposed leader sends a snapshot that is newer than its message's term",
@@ -487,7 +507,6 @@ local bugs = {
     since = { "3.7.0" }, link = report "snapshots-out-of-order",
     symptoms = { "assertion: *read WAL*slice bounds out of range*", "assertion: *state.commit * out of range*" },
     cause = causes.snapshots_out_of_order, reproductions = { "snapshots-out-of-order.lua" },
-    detection = "27 on 3.7.1",
   },
   {
     -- The release is inferred, as for joint-start.
@@ -501,7 +520,7 @@ local bugs = {
     id = "superseded-event", title = "A watch at the compaction revision misses the first of two events of a key",
     link = report "superseded-event", symptoms = MISSING_EVENT,
     cause = causes.superseded_event_compacted, reproductions = { "superseded-event.lua" },
-    detection = "2.5 on 3.7.1",
+    detection = "57 on 3.4.23",
   },
   {
     id = "transfer-in-replay", title = "A transfer of leadership makes a restarted member panic", link = GROVE,
@@ -514,6 +533,7 @@ local bugs = {
     link = report "two-additions", symptoms = { "commit: commit two changes behind" }, consequences = SPLIT_BRAIN,
     cause = causes.two_changes_unapplied, reproductions = { "two-additions.lua" },
     breaks = { "partition.minority-side" },
+    detection = "0.7 on 3.7.1",
   },
   {
     id = "unsynced-recovery", title = "A restarted member acknowledges records that it has only in the page cache",
@@ -524,7 +544,7 @@ local bugs = {
     id = "watch-from-now", title = "A watch from now delivers an event that its confirmation includes",
     since = { "3.4.38", "3.5.22", "3.6.2" }, link = report "watch-from-now", symptoms = { "watch: unrequested event" },
     cause = causes.write_during_watch_creation, reproductions = { "watch-from-now.lua" },
-    detection = "0.8 on 3.5.30",
+    detection = "0.4 on 3.5.30",
   },
 }
 

@@ -210,14 +210,33 @@ local function is_recent_divergence(run, call)
   return run.time - since <= window
 end
 
+---The client had given up, so only the member's log shows the rejection.
+---@param run table
+---@param call table
+---@return table? rejected a copy of the call, with that line as its reply
+local function rejected_in_log(run, call)
+  if call.reply and call.reply.unknown == 0 then return nil end
+
+  for _, op in ipairs(call.operations) do
+    if op.kind == "get" and op.revision > 0 then
+      local pattern = "failed to apply request.*request_range:<[^>]* revision:" .. op.revision .. " .*required revision"
+      local line = evidence.first(run:select("log", pattern), call.time)
+      if line then
+        return setmetatable({ reply = { time = line.time, member = line.machine, unknown = 0 } }, { __index = call })
+      end
+    end
+  end
+end
+
 -- The member that served the transaction rejected it, and the others applied its writes.
 function causes.diverging_transaction(run)
   local rejected = {}
   for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
     local status = call.reply and call.reply.status_name
-    if (status == "compacted" or status == "future revision") and writes_beside_reads(call.operations or {})[1]
-      and is_recent_divergence(run, call) then
-      rejected[#rejected + 1] = call
+    if writes_beside_reads(call.operations or {})[1] then
+      local candidate = call
+      if status ~= "compacted" and status ~= "future revision" then candidate = rejected_in_log(run, call) end
+      if candidate and is_recent_divergence(run, candidate) then rejected[#rejected + 1] = candidate end
     end
   end
   if #rejected == 0 then return false end

@@ -135,15 +135,19 @@ local function fails_old_periodic_check(run, mismatch)
   return false
 end
 
--- The leader hashes its store before and after a read, and its compaction has ended between the two.
+-- The leader hashes its store before and after a read, and its compaction went on between the two.
 ---@param run table
 ---@param mismatch table
 ---@param revision integer
 ---@return boolean
 local function fails_own_check(run, mismatch, revision)
-  local latest = evidence.last(run:select("log", COMPACTION, mismatch.machine), mismatch.time)
-  if not latest or had_key(run, revision) then return false end
-  return evidence.running_time(run, mismatch.machine, latest.time, mismatch.time) <= TRANSIT_MAX
+  if had_key(run, revision) then return false end
+
+  local member = mismatch.machine
+  local ended = evidence.last(run:select("log", COMPACTION, member), mismatch.time)
+  local begun = evidence.last(run:select("log", "compact tree index", member), mismatch.time)
+  if begun and (not ended or ended.time < begun.time) then return true end
+  return ended ~= nil and evidence.running_time(run, member, ended.time, mismatch.time) <= TRANSIT_MAX
 end
 
 -- A hash leaves out what a compaction deletes, unless there is no key to keep. An expectation must have failed on a

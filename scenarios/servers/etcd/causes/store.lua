@@ -34,6 +34,7 @@ local function compaction(run, revision, step)
 end
 
 local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
+local SENDER = "(*serverWatchStream).sendLoop"
 local COMPACTION_STARTS = { "store.index: compact", "compact tree index" } -- Without and with the zap logger.
 local RESTORED = "restore[d last]* compact"
 
@@ -144,7 +145,7 @@ local function may_have_been_full(run)
   if count >= MESSAGES_MIN then return true end
 
   -- Nothing leaves the queue while its sender is held, and the client may cancel any number of watches meanwhile.
-  for _, hold in ipairs(run:select("fault", { held_in = "(*serverWatchStream).sendLoop" }, finding.member)) do
+  for _, hold in ipairs(run:select("fault", { held_in = SENDER }, finding.member)) do
     if hold.time >= finding.sent_at and count >= MESSAGES_MIN // 2 then return true end
   end
   return false
@@ -196,6 +197,17 @@ function causes.requested_progress(run)
   local began_in_past = finding.requested_revision > 0 and finding.requested_revision <= finding.covered_revision
   return began_in_past and finding.covered_revision > finding.last_revision
     and evidence.running_time(run, finding.member, finding.sent_at, run.time) <= CATCH_UP_MAX
+end
+
+-- The stream's sender was held when the client asked for the watch, which has had no event since.
+function causes.progress_before_creation(run)
+  local finding = run.finding
+  if not finding.progress_requested or finding.last_revision ~= 0 then return false end
+
+  for _, hold in ipairs(run:select("fault", { held_in = SENDER }, finding.member)) do
+    if hold.time <= finding.sent_at + SAME_BURST and finding.sent_at <= hold.time + hold.span then return true end
+  end
+  return false
 end
 
 -- Both watches were behind in the same round of 100 ms, on a member that had never compacted. The rest of the margin
