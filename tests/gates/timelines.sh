@@ -61,6 +61,12 @@ gives 1 '^Which faults' explain case.lua --seed 1 --runs 8 --jobs 1
 is "the opening" "Which faults suffice|1 of the run's 2 faults suffices. Without the rest, 8 of 8 fail:|  the crash of m" \
     "$(sed -n '/^Which faults/,$p' out | head -n 3 | sed 's/\(crash of m\).*/\1/' | paste -s -d '|')"
 
+test_case "a fault that only contributes is not called the only way to fail"
+write_case 'local leader = c:await_leader()
+    leader:crash(); c:client():put("k", 1); expect(leader.alive and now() // us % 2 == 0)'
+gives 1 '^No smaller set is confirmed' explain case.lua --seed 1 --runs 32 --jobs 1
+lacks 'occurred only with'
+
 test_case "--fail-fast adds no objection to the failure"
 gives 1 violated run case.lua --seeds 50 --jobs 1 --fail-fast --junit report.xml --html report.html --json report.json
 lacks '<error' report.xml
