@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # lint.sh [JOBS [LINTER…]]: run format, tidy, lua, shell and python on the files added after the first
 # release. Files of that release stay exempt when they are moved or edited. Without FAULTLINE_DEEP=1, all linters
-# but mypy read only what has changed since the last release.
+# but mypy read only what has changed since the base of harness/changes.sh.
 # shellcheck disable=SC2317 # Linters are called by name.
 set -eu
 cd "$(dirname "$0")/.."
@@ -40,7 +40,7 @@ added_since() {
 }
 added_since $first_release >$logs/files
 
-changed_files $last_release >$logs/changed
+changed_files $base_commit >$logs/changed
 
 # files_for CONFIGURATION: all files if that has changed, and otherwise the changed ones.
 files_for() {
