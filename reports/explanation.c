@@ -145,6 +145,10 @@ static void put_sufficient(const struct writer *writer)
               writer->out);
         return;
     }
+    if (!has_reduction(explanation) && explanation->is_stopped && count > 1) {
+        fputs("No smaller set is confirmed, since the experiments were stopped early.\n", writer->out);
+        return;
+    }
     if (!has_reduction(explanation) && count == 1) {
         fputs("The failure occurred only with this fault:\n", writer->out);
     } else if (!has_reduction(explanation)) {

@@ -61,6 +61,10 @@ gives 1 '^Which faults' explain case.lua --seed 1 --runs 8 --jobs 1
 is "the opening" "Which faults suffice|1 of the run's 2 faults suffices. Without the rest, 8 of 8 fail:|  the crash of m" \
     "$(sed -n '/^Which faults/,$p' out | head -n 3 | sed 's/\(crash of m\).*/\1/' | paste -s -d '|')"
 
+test_case "an explanation that is stopped does not claim to need all faults"
+gives 1 '^Stopped by --time' explain case.lua --seed 1 --runs 8 --jobs 1 --time 1us
+lacks 'occurred only with'
+
 test_case "a fault that only contributes is not called the only way to fail"
 write_case 'local leader = c:await_leader()
     leader:crash(); c:client():put("k", 1); expect(leader.alive and now() // us % 2 == 0)'
