@@ -43,7 +43,7 @@ local function arm(on, recovery, members, wanted, target)
   on.compaction:watch(members, function(m, place, step)
     if place ~= wanted or trap.victim then return end
     note(("%s is at step %d of its %s: %s"):format(m.name, place, recovery, step))
-    recovery_step(recovery, label(place, step), true) -- It may differ from the boot's step of that number.
+    recovery_step(recovery, label(place, step), true) -- The boot may have had another step at this place.
     trap.victim, on.has_struck = m, true
     stage.kill { target or m }
   end)
