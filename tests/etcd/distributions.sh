@@ -91,6 +91,7 @@ refuses '2: datastore-endpoint: the datastore is external' 'token: SECRET\ndatas
 refuses '2: etcd.external: etcd is external' 'kind: ClusterConfiguration\netcd: {external: {endpoints: [a]}}'
 refuses '1: machine.type: a worker' 'machine: {type: worker, token: SECRET}'
 refuses '1: found a Kubernetes JoinConfiguration' 'kind: JoinConfiguration\ntoken: SECRET'
+refuses '2: found a Kubernetes object of another kind' 'cluster-init: true\nkind: K10SECRET::server:SECRET'
 
 test_case "a file from which nothing is taken is refused"
 refuses '1: found no setting that a core applies' 'replicaCount: 3\nauth: {password: SECRET}'

@@ -95,15 +95,35 @@ static bool read_container(struct etcd_file *file, const struct yaml_node *conta
     return is_good;
 }
 
+/* An error quotes only a kind that it knows, because other text in these files can be a secret. */
+static const char *kind_for_error(const struct yaml_node *kind)
+{
+    static const char *const known[] = {"InitConfiguration",
+                                        "JoinConfiguration",
+                                        "KubeletConfiguration",
+                                        "StatefulSet",
+                                        "Deployment",
+                                        "DaemonSet",
+                                        "Service",
+                                        "ConfigMap",
+                                        "Secret",
+                                        "List",
+                                        NULL};
+    if (etcd_name_matches(yaml_text_of(kind), known)) {
+        return yaml_text_of(kind);
+    }
+    return "object of another kind";
+}
+
 static bool read_manifest(struct etcd_file *file, const struct yaml_node *top, const struct yaml_node *kind)
 {
     static const char *const programs[] = {"etcd", "*/etcd", NULL};
     if (strcmp(yaml_text_of(kind), "Pod") != 0) {
         return etcd_file_fail(
             file, kind->line,
-            "found a Kubernetes %.60s, but expected kubeadm's ClusterConfiguration or etcd's static pod "
+            "found a Kubernetes %s, but expected kubeadm's ClusterConfiguration or etcd's static pod "
             "(/etc/kubernetes/manifests/etcd.yaml); pass a StatefulSet with --deployment",
-            yaml_text_of(kind));
+            kind_for_error(kind));
     }
     const struct yaml_node *labels = yaml_get(yaml_get(top, "metadata"), "labels");
     file->kubernetes.is_stacked =
