@@ -8,6 +8,7 @@
 #include "reports/db/db_used_files.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/base/bulk_hash.h"
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/snapshots.h"
 #include "sim/target/target.h"
@@ -51,7 +52,7 @@ static uint64_t hash_without_commit(uint8_t *data, size_t size)
     erase_stamp(data, size, changes, REPORT_CHANGES_SIZE);
     erase_stamp(data, size, commit, REPORT_COMMIT_SIZE);
     uint64_t hash = base_hash_bytes(0, base_bytes_of(FAULTLINE_VERSION " " FAULTLINE_BUILD));
-    return base_hash_bytes(hash, (struct base_bytes){.data = data, .size = size});
+    return sim_bulk_hash(hash, (struct base_bytes){.data = data, .size = size});
 }
 
 const char *report_program(void)
