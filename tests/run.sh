@@ -127,7 +127,11 @@ step_lint() { check lint sh tests/lint.sh "$jobs"; }
 # One build serves clang's warnings, the sanitizers, libFuzzer and the determinism step, for which it sets uninitialised
 # variables to a pattern. It is unoptimised, but for the code in which runs spend their time.
 step_clang() {
-    build build-clang all clang -DCMAKE_BUILD_TYPE=Debug -DCMAKE_COMPILE_WARNING_AS_ERROR=ON \
+    # GNU ld needs a second for each of the 60 programs with the sanitizers' runtime.
+    link_flags=''
+    ! command -v ld.lld >/dev/null || link_flags=-fuse-ld=lld
+
+    build build-clang all clang -DCMAKE_BUILD_TYPE=Debug -DCMAKE_COMPILE_WARNING_AS_ERROR=ON -DCMAKE_EXE_LINKER_FLAGS="$link_flags" \
         -DCMAKE_C_FLAGS_DEBUG='-g1 -ftrivial-auto-var-init=pattern' -DCMAKE_CXX_FLAGS_DEBUG=-O2 \
         -DFAULTLINE_SANITIZE=address,undefined -DFAULTLINE_EDIT_BUILD=ON
 }
