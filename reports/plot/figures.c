@@ -10,6 +10,7 @@
 #include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/interval.h"
+#include "sim/campaign/verdict.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -304,6 +305,17 @@ static void put_verdicts(const struct report_experiment *experiment, FILE *out)
 
 /* --- experiments --- */
 
+/* An experiment that does not apply to the target has nothing to draw, and the summary already says so. */
+static bool applies_to_target(const struct report_experiment *experiment)
+{
+    for (size_t i = 0; i < experiment->count; i++) {
+        if (campaign_verdict_of(&experiment->tallies[i]) != CAMPAIGN_VERDICT_NOT_FIT) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* false: a figure was not drawn. */
 static bool finish_experiment(struct report_figures *figures, const struct report_experiment *experiment,
                               const char *origin, char error[REPORT_TEXT_MAX])
@@ -324,7 +336,7 @@ static bool finish_experiment(struct report_figures *figures, const struct repor
             close_file(figures, table, experiment->slug);
         }
     }
-    return !figures->has_figures || figures->failed[0] != '\0' ||
+    return !figures->has_figures || figures->failed[0] != '\0' || !applies_to_target(experiment) ||
            report_draw(experiment, figures->folder, origin, error);
 }
 

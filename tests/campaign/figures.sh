@@ -64,4 +64,15 @@ experiment "never" {
 LUA
 ends_saying 2 'never.gp: was not drawn: found no run that recorded "late"' sweep empty.lua -o empty
 ends_saying 3 'never.gp: was not drawn: found no value above 0 for a logarithmic axis' sweep empty.lua -o empty --param what=zero
+
+test_case "an experiment that does not apply to the target needs no figure"
+cat >mixed.lua <<'LUA'
+for name, needs in pairs { anywhere = {}, servers = { "processes" } } do
+  experiment(name) { trials = 2, needs = needs, cluster = { members = 1 },
+    run = function() record("one", 1) end, figure = { kind = "cdf", x = "one" } }
+end
+LUA
+ends_saying 0 '1 held, 0 did not, 1 that do not apply' sweep mixed.lua -o mixed
+is "the figures" mixed/anywhere.svg "$(echo mixed/*.svg)"
+ends_saying 3 'no scenario applies' sweep mixed.lua --filter servers -o none
 finish
