@@ -144,6 +144,12 @@ case("entry without its predecessor…m2 accepts m1's AppendEntries after entry 
   accept(append(1, 2, 1, unless("the message has no entries", { 1, 1, 1 }, { 1, 1 }), 2))
 end)
 
+-- No append has carried the entries of the snapshot.
+case("entry without its predecessor…m2 accepts m1's AppendEntries after entry 3 of term 1", function()
+  arrive(shown.other("snapshot", 1, 2, 1, unless("the snapshot ends with it", { 1, 1 }, { 1, 1, 1 })))
+  accept(append(1, 2, 1, { 1, 1, 1, 1 }, 3))
+end)
+
 -- m1 has led term 2 without sending its entry, so no message shows what precedes that entry in its log.
 case("entry without its predecessor…m2 accepts m1's AppendEntries after entry 2 of term 1", function()
   replicate(1, 1, { 1, 1, 1 }, 1, { 3 })

@@ -28,6 +28,10 @@ static void receive_state(struct check_rules *rules, const struct rules_member *
         struct rules_term *term = rules_term(rules, member->cluster, message->term);
         struct shown_peer *peer = shown_peer(rules, term, member->number);
         offered = term->known;
+        /* A leader that commits alone may compact entries of its term that no append has carried. */
+        if (message->last.term == message->term && message->last.index > offered.index) {
+            offered = message->last;
+        }
         peer->reach = rules_max(peer->reach, offered.index);
         if (message->kind == CHECK_SHOWN_UNKNOWN) {
             shown_offer(rules, member, rules_log_of(message->term), 0);
