@@ -95,7 +95,10 @@ local ROWS = {
   { "mtu", "core", link({ mtu = 600 }, { mtu = 1500 }), { network = { tcp = true } } },
   { "disconnect", "core", function(c) local cli = c:client() cli:get("unused") cli:disconnect() end },
   { "client", "core", function(c) local cli = c:client() cli:pause() sleep(1*s) cli:resume() end },
-  { "move", "core", function(c, m) expect(c:update_member(m, m:move {})) end },
+  { "move", "core", function(c, m)
+    local url = m:move {}
+    eventually(function() return c:update_member(m, url) end, { within = 1*min }) -- The election may lose a proposal.
+  end },
   { "disk_stall", "core", disk { stall = 2*s } },
   { "disk_slow", "core", disk({ sync = 300*ms }, { sync = 1*ms }) },
   { "disk_error", "core", disk({ error = { write = 1 } }, { error = { write = 0 } }) },
