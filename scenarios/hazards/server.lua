@@ -147,6 +147,29 @@ scenario "server: many leases end at once" {
   end,
 }
 
+-- A leader has at most sixteen revocations under way. Those that it loses with its term must not keep their places.
+scenario "server: a leader loses its revocations, and leads again" {
+  tags = { "server", "lease" }, seeds = 5,
+  cluster = { members = 3 },
+  run = function(c)
+    local first = c:await_leader { within = 10*s }
+    local grants, cli = {}, c:client { endpoints = first }
+    for i = 1, 20 do grants[i] = cli:async("grant", 3) end
+    for i = 1, 20 do expect(grants[i]:await()) end
+
+    sleep(1*s)
+    at("before:send MsgApp", { member = first, nth = 1 }, function() c:isolate(first) end)
+    c:await_leader { other_than = first, within = 20*s }
+    sleep(10*s)
+    c:heal()
+    c:await_healthy()
+    expect(c:move_leader(first))
+
+    expect(c:client():grant(3))
+    sleep(40*s) -- The lease checker demands its end, although the cluster is idle.
+  end,
+}
+
 -- "Too many requests" applies only to requests that go through the log.
 scenario "server: a member that lags refuses writes alone" {
   needs = { "server" },

@@ -360,6 +360,16 @@ static void sweep(struct check *check, uint64_t now, struct check_member *member
     }
 }
 
+/* If the rest began after the lease was due, a revocation may have been lost. The leader then gets the time for its retries. */
+static bool has_rested_since_due(const struct check *check, uint64_t now, uint64_t due)
+{
+    const uint64_t retries_ns = (LOST_ATTEMPTS_S + SLACK_S) * SECOND_NS;
+    if (check_calm_is_prompt(check, due - SLACK_S * SECOND_NS)) {
+        return true;
+    }
+    return now > due && now - due > retries_ns && check_calm_is_prompt(check, now - retries_ns);
+}
+
 /* At rest nothing delays a revocation: whatever is due is gone. */
 void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *cluster)
 {
@@ -386,7 +396,7 @@ void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *c
                        check_countdown_must_be_over(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE, lifetime,
                                                     now - check->calm.rest.answer_ns);
         uint64_t due = check_countdown_latest_end(check, lifetime);
-        if (is_late && check_calm_is_prompt(check, due - SLACK_S * SECOND_NS)) {
+        if (is_late && has_rested_since_due(check, now, due)) {
             check_found(check, cluster, CHECK_LEASE, now, lease->primary,
                         "lease did not expire: lease %" PRIx64
                         " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64

@@ -124,6 +124,13 @@ trips("lease did not expire…in a fault-free period", function()
   core.rest(unless("it is not due yet", 1, 0.4), rest)
 end)
 
+-- The cluster is idle, and its rest begins after the lease was due.
+trips("lease did not expire…in a fault-free period", function()
+  granted(10)
+  wait(20)
+  core.rest(unless("the leader may still retry", 24.5, 23.5))
+end)
+
 trips("unknown lease renewed", function()
   if unless "the initial leases are unknown" then core.led_from_snapshot() else core.led() end
   if unless "the cluster comes from a backup" then core.restore() end
