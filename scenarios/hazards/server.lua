@@ -147,7 +147,7 @@ scenario "server: many leases end at once" {
   end,
 }
 
--- A leader has at most sixteen revocations under way. Those that it loses with its term must not keep their places.
+-- A leader has at most sixteen revocations in flight. Those that a change of term drops must stop counting against that limit.
 scenario "server: a leader loses its revocations, and leads again" {
   tags = { "server", "lease" }, seeds = 5,
   cluster = { members = 3 },

@@ -360,8 +360,8 @@ static void sweep(struct check *check, uint64_t now, struct check_member *member
     }
 }
 
-/* If the rest began after the lease was due, a revocation may have been lost. The leader then gets the time for its retries. */
-static bool has_rested_since_due(const struct check *check, uint64_t now, uint64_t due)
+/* If the fault-free period began after the lease was due, the leader also gets the time to retry a lost revocation. */
+static bool has_had_time_to_revoke(const struct check *check, uint64_t now, uint64_t due)
 {
     const uint64_t retries_ns = (LOST_ATTEMPTS_S + SLACK_S) * SECOND_NS;
     if (check_calm_is_prompt(check, due - SLACK_S * SECOND_NS)) {
@@ -396,7 +396,7 @@ void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *c
                        check_countdown_must_be_over(check, CHECK_BIT(LEASE), CHECK_TIMED_LEASE, lifetime,
                                                     now - check->calm.rest.answer_ns);
         uint64_t due = check_countdown_latest_end(check, lifetime);
-        if (is_late && has_rested_since_due(check, now, due)) {
+        if (is_late && has_had_time_to_revoke(check, now, due)) {
             check_found(check, cluster, CHECK_LEASE, now, lease->primary,
                         "lease did not expire: lease %" PRIx64
                         " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64

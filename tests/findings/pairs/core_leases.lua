@@ -124,7 +124,7 @@ trips("lease did not expire…in a fault-free period", function()
   core.rest(unless("it is not due yet", 1, 0.4), rest)
 end)
 
--- The cluster is idle, and its rest begins after the lease was due.
+-- The cluster is idle, and the fault-free period begins after the lease was due.
 trips("lease did not expire…in a fault-free period", function()
   granted(10)
   wait(20)
