@@ -147,7 +147,7 @@ scenario "server: many leases end at once" {
   end,
 }
 
--- A leader has at most sixteen revocations in flight. Those that a change of term drops must stop counting against that limit.
+-- A leader has at most sixteen revocations in flight. Those lost with its term must not count against that limit.
 scenario "server: a leader loses its revocations, and leads again" {
   tags = { "server", "lease" }, seeds = 5,
   cluster = { members = 3 },
