@@ -116,16 +116,24 @@ local function begins_other_value(key, value)
   return false
 end
 
+---Returns nil unless the reply has the form of one of that operation's outcomes.
+---@type fun(name: string, reply: driver.reply): driver.match?
+function meaning.match_outcome(name, reply)
+  for _, kind in ipairs(meaning.KINDS[name]) do
+    local match = replies.match(kind, reply)
+    if match then return match end
+  end
+  return nil
+end
+
 ---Whether no longer reply can begin with this one, which has not ended its line.
 ---@type fun(name: string, reply: driver.reply, key: string): boolean
 function meaning.is_whole(name, reply, key)
   if not learned.reply_end then return false end
   if reply.is_json or shared.is_first_boot then return true end
 
-  for _, kind in ipairs(meaning.KINDS[name]) do
-    local match = replies.match(kind, reply)
-    if match then return not (match.value and begins_other_value(key, value_in(match))) end
-  end
+  local match = meaning.match_outcome(name, reply)
+  if match then return not (match.value and begins_other_value(key, value_in(match))) end
   return replies.is_refusal(reply)
 end
 

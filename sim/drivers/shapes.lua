@@ -325,10 +325,13 @@ function shapes.text(shape, numbers)
   return with_status(shape.status, native.hide(text))
 end
 
+local UNIQUE_DIGITS = 7 -- A result of unique_value() has at least so many, and a server's counters have fewer.
+
 ---The notation for a reply that fits no shape.
 ---@type fun(reply: driver.reply, key: string, values: table<string, any>): string
 function shapes.text_of_reply(reply, key, values)
   local text = native.hide(reply.text):gsub("#", "\\#"):gsub('("?)([%w_.-]+)("?:?)', function(quote, word, rest)
+    if values[word] and #word >= UNIQUE_DIGITS then return quote .. "{value}" .. rest end
     if tonumber(word) and (quote == "" or reply.object and rest == '":') then return nil end
     if word == key then return quote .. "{key}" .. rest end
     if values[word] then return quote .. "{value}" .. rest end

@@ -68,7 +68,8 @@ function requests.send(name, m, values, subject)
   local port = tonumber(template.fill(request.port, m))
   if not request.method then
     local function is_whole(text) return meaning.is_whole(name, as_reply(nil, text), values.key) end
-    task.reply = as_reply(nil, transport.send_line(m, port, body, is_whole))
+    local function is_known(text) return meaning.match_outcome(name, as_reply(nil, text)) ~= nil end
+    task.reply = as_reply(nil, transport.send_line(m, port, body, is_whole, is_known))
     return task.reply
   end
 

@@ -50,12 +50,15 @@ end
 ---@param port integer
 ---@param line string
 ---@param is_whole fun(text: string): boolean whether no longer reply can begin with this text
+---@param is_known fun(text: string): boolean whether this text has a learned or declared form
 ---@return string
-function transport.send_line(m, port, line, is_whole)
+function transport.send_line(m, port, line, is_whole, is_known)
   local socket = network.tcp(m, port):send(line, line:sub(-1) == "\n" and "" or "\n")
   local reply = read_reply(socket, is_whole)
-  local bulk_size = reply:match("^%$(%d+)$") -- A bulk string of Redis's protocol.
-  if bulk_size then return "$value " .. socket:read(tonumber(bulk_size)) end
+
+  -- Redis's protocol announces the size of a bulk string so, but another server may put "$" before the value itself.
+  local bulk_size = reply:match("^%$(%d+)$")
+  if bulk_size and not is_known(reply) then return "$value " .. socket:read(tonumber(bulk_size)) end
   return reply
 end
 

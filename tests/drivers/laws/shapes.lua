@@ -141,6 +141,15 @@ law.rows("the warning about a reply says what is safe", {
   has(wanted, host.unlearned)
 end)
 
+law.rows("a long number that a client wrote is a value, and a short one may be a counter", {
+  { "8420089", "found = '200 +{value}'" }, { "12", "absent = '200 +#'" },
+}, function(value, wanted)
+  local host = having_learned { stored = { "ok 1" } }
+  host.template_client.note_write("k", value)
+  host.answer("get", "+" .. value, 200)
+  has(wanted, host.unlearned)
+end)
+
 law.times("a refusal gets no warning, and other forms at most eight", 1, function()
   local host = having_learned { refused = { "busy" } }
   has("got the refusal `busy`", { host.answer("put", "busy") })

@@ -28,6 +28,16 @@ law.rows("the client waits long only for a reply that may go on", {
   is({ wanted, waits }, { host.ask("get", "k"), host.time > 1 })
 end)
 
+law.rows("a number after a dollar sign is a size, unless values have that form", {
+  { "${value}", "$8420089\r\n", "=8420089" }, { "${value}", "$2\r\n", "=2" },
+  { "$value {value}", "$7\r\n8420089\r\n", "=8420089" }, { "$value {value}", "$2\r\n", "failed" },
+}, function(found, text, wanted)
+  local host = new_host { put = ":1 SET {key} {value}", get = ":1 GET {key}", replies = { found = found } }
+  for _, value in ipairs { "8420089", "2" } do host.template_client.note_write("k", value) end
+  host.script { pieces = { { 0, text } } }
+  is(wanted, host.ask("get", "k"))
+end)
+
 law.each("the first boot waits long until it knows how replies end", { BOTH }, function(is_known)
   local host = on_lines(is_known and "silence" or nil)
   host.is_first_boot = true
