@@ -243,10 +243,13 @@ static const char *default_scenarios(const struct run *run)
 }
 
 /* A resumed campaign names its scenarios, so their path decides, and not whether the user has left it out. */
-static bool runs_default_scenarios(const struct run *run)
+static void recognise_shipped_campaign(struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    return plan->path_count == 1 && strcmp(plan->paths[0], default_scenarios(run)) == 0;
+    if (plan->path_count == 1) {
+        run->runs_default_scenarios = strcmp(plan->paths[0], default_scenarios(run)) == 0;
+        run->runs_etcd_fuzzer = strcmp(plan->paths[0], cmd_find_scenarios("swarm/servers.lua")) == 0;
+    }
 }
 
 /* A user who chooses faults or parameters has another subject than the first start. */
@@ -255,14 +258,14 @@ static bool runs_default_server_fuzzer(const struct run *run)
     const struct campaign_plan_options *plan = &run->plan.options;
     bool has_usual_faults = !plan->faults || strcmp(plan->faults, "all") == 0;
     return run->command->folder && plan->server && has_usual_faults && plan->param_count == 0 && !plan->cluster &&
-           runs_default_scenarios(run);
+           run->runs_default_scenarios;
 }
 
 static void note_left_out(const struct run *run, const struct campaign_plan *plan)
 {
     const struct campaign_plan_options *options = &run->plan.options;
     bool is_default = run->command->folder && options->server && !options->base_binaries[0] &&
-                      runs_default_scenarios(run);
+                      run->runs_default_scenarios;
     if (is_default && !run->has_planned) {
         cmd_note_left_out(options, plan, strcmp(options->server, "etcd") == 0);
     }
@@ -272,8 +275,7 @@ static void note_left_out(const struct run *run, const struct campaign_plan *pla
 static bool runs_episodes(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    bool is_default = run->command->folder && plan->server && plan->path_count == 1 &&
-                      strcmp(plan->paths[0], cmd_find_scenarios("swarm/servers.lua")) == 0;
+    bool is_default = run->command->folder && plan->server && run->runs_etcd_fuzzer;
     return is_default && !plan->cluster && !plan->compose && !plan->plant && !plan->exhaust;
 }
 
@@ -431,6 +433,7 @@ static bool open_target(struct run *run)
                    cmd_plan_use_core(&run->plan, name) &&
                    (!options->native || cmd_native_begin(&run->plan, name));
 
+    recognise_shipped_campaign(run); /* Only now has a fuzzer replaced the path of a Compose file. */
     if (is_open && driver_has_suspect_boot(&run->plan.target) && tests_whole_server(run)) {
         return cmd_plan_add_suspect_boot(&run->plan, name);
     }
@@ -440,7 +443,7 @@ static bool open_target(struct run *run)
 static bool sweeps_description(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    return run->command->kind == CAMPAIGN_EXPERIMENTS && plan->cluster && runs_default_scenarios(run);
+    return run->command->kind == CAMPAIGN_EXPERIMENTS && plan->cluster && run->runs_default_scenarios;
 }
 
 static bool run_until_settled(struct run *run, struct campaign *campaign, char error[SCRIPT_TEXT_MAX])

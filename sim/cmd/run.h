@@ -63,6 +63,8 @@ struct run {
     bool may_start; /* --resume-or-start */
     bool has_checked_inputs;
     bool has_planned;
+    bool runs_default_scenarios; /* Those that the command runs without a path. */
+    bool runs_etcd_fuzzer;       /* swarm/servers.lua alone. */
     bool lacks_subject; /* The first line of the short layout is still to come. */
     bool has_storage_error;
     struct report_db_lock db_lock;
