@@ -134,12 +134,21 @@ static const char *delivered_error(const struct server_exit *exit)
     return has_recent_error(exit->node) && !exit->is_bad_access ? "its disk returned an error" : NULL;
 }
 
+static const char *describe_bad_data(const struct sim_disk_damage *damage)
+{
+    assert(damage->has_bad_data);
+    if (damage->has_corruption) {
+        return "its disk lost or corrupted synced data";
+    }
+    return "a sync of its disk failed";
+}
+
 static const char *delivered_bad_data(const struct server_exit *exit)
 {
     const struct server_node *node = exit->node;
     const struct sim_disk_damage *damage = damage_of(node);
     if (damage->has_bad_data) {
-        return "its disk lost or corrupted synced data";
+        return describe_bad_data(damage);
     }
     bool has_new_error = damage->error_count > node->history.survived_error_count;
     bool is_incomplete = (has_new_error && is_recovering(node)) || has_recent_error(node);
@@ -154,7 +163,7 @@ static const char *delivered_lost_data(const struct server_exit *exit)
         return NULL;
     }
     if (damage_of(own)->has_bad_data) {
-        return "its disk lost or corrupted synced data";
+        return describe_bad_data(damage_of(own));
     }
     /* Only peers remember what a member has forgotten. */
     if (own->has_lost_directory && (world->member_count > 1 || !sim_is_member(own->machine))) {
@@ -195,15 +204,25 @@ const char *server_damage_explaining(const struct server_exit *exit)
     return NULL;
 }
 
-void server_damage_add_note(const struct server_exit *exit, struct check_finding *finding)
+bool server_damage_add_note(const struct server_exit *exit, struct check_finding *finding)
 {
     static const char *const names[] = {SIM_DAMAGE_KIND_NAMES};
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         const char *cause = delivered[kind](exit);
-        if (cause) {
-            check_finding_note(finding, "%s, but exits.%s of the %s does not declare this message", cause,
-                               names[kind], sim_is_member(exit->node->machine) ? "driver" : "application");
-            return;
+        if (!cause) {
+            continue;
         }
+
+        /* An invalid access or a silent signal has no message that a user should declare. */
+        bool is_silent_signal = exit->signal != 0 && !exit->has_message;
+        if (exit->is_bad_access || is_silent_signal) {
+            check_finding_note(finding, "before the crash, %s", cause);
+            return false;
+        }
+
+        check_finding_note(finding, "%s, but exits.%s of the %s does not declare this message", cause, names[kind],
+                           sim_is_member(exit->node->machine) ? "driver" : "application");
+        return true;
     }
+    return false;
 }

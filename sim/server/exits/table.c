@@ -191,12 +191,11 @@ static bool removed(struct server_exit *exit)
     return true;
 }
 
-/* A note beyond the first `earlier_count` names a declaration in `exits` that would have explained the exit. */
-static void suggest_declaration(const struct server_node *node, struct check_finding *record,
-                                uint32_t earlier_count)
+/* The last note names a declaration in `exits` that would have explained the exit. */
+static void suggest_declaration(const struct server_node *node, struct check_finding *record)
 {
     const char *place = node->server->driver->exits_place;
-    if (record->note_count > earlier_count && place && sim_is_member(node->machine)) {
+    if (place && sim_is_member(node->machine)) {
         check_finding_suggest(record, place, record->notes[record->note_count - 1]);
     }
 }
@@ -210,12 +209,15 @@ static bool finding(struct server_exit *exit)
     if (!is_for_survival && !server_test_results_report(exit)) {
         struct check_finding *record = server_exit_finding(exit);
         uint32_t earlier_notes = record->note_count;
-        server_damage_add_note(exit, record);
+        bool may_declare = server_damage_add_note(exit, record);
         if (node->machine->is_leaving && exit->has_only_status && !exit->is_crash &&
             !server_declared_exits(node)->is_stop_status[exit->status]) {
             check_finding_note(record, "it was asked to stop, but exits.stop does not declare this status");
+            may_declare = true;
         }
-        suggest_declaration(node, record, earlier_notes);
+        if (may_declare && record->note_count > earlier_notes) {
+            suggest_declaration(node, record);
+        }
         check_report(node->world->check, record);
     }
     return true;

@@ -33,6 +33,13 @@ member_ends 0 '1 excused exit: another member lost' "$wipe send('die:peer is beh
 member_ends 1 "$found" "send('die:peer is behind')"
 member_ends 1 "$found: signal 11" "$wipe send('say:peer is behind;null')"
 
+# A crash has no message to declare, so the driver is not its likely cause.
+failed_sync='m:disk { error = { sync = 1 } } send("sync") m:disk { error = { sync = 0 } } sleep(20*s)'
+member_ends 1 "$found: signal 11" "$failed_sync send('null')"
+has 'before the crash, a sync of its disk failed'
+lacks 'does not declare\|likely cause'
+member_ends 0 '1 excused exit: a sync of its disk failed' "$failed_sync send('die:bad record 7') m:restart()"
+
 error='m:disk { error = { write = 1 } } send("write") m:disk { error = { write = 0 } }'
 excused='1 excused exit: its disk returned an error'
 member_ends 0 "$excused" "$error send('die:giving up') m:restart()"
