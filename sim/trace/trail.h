@@ -77,7 +77,8 @@ struct sim_stalled_connection {
     uint64_t event;
     uint32_t from;
     uint32_t to;
-    uint16_t port; /* The listening port. */
+    uint16_t port;        /* The listening port. */
+    bool has_alternative; /* Another connection between those machines, to that port, has worked since. */
 };
 
 /* Log lines that differ only in numbers, keys and values. */

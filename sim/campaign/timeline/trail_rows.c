@@ -333,6 +333,9 @@ static void add_stall(struct table *table, const struct sim_stalled_connection *
                     "its TCP connection with %s (port %u) has not resumed: data sent here is undelivered %s "
                     "later, when the link is not cut",
                     peer, (unsigned)stall->port, span);
+    if (stall->has_alternative) {
+        sim_text_append(text, sizeof text, "; another connection between them works");
+    }
     (void)insert(table,
                  (struct campaign_event){.time_ns = stall->sent_ns,
                                          .number = stall->event,

@@ -46,6 +46,7 @@ struct stream {
     uint32_t closed_count;
     bool is_drivers;                /* A driver's function has opened it, on a member's machine. */
     struct direction directions[2]; /* The second is from the initiator. */
+    struct server_transfer last_delivered;
 };
 
 struct server_transfers {
@@ -379,6 +380,7 @@ void server_transfers_see_stream(struct server_node *node, const struct linux_ta
         direction->delivered += tap->bytes.size;
         while (!tap->is_orphaned && direction->first && direction->first->end <= direction->delivered) {
             report(node->world, &direction->first->transfer, false);
+            stream->last_delivered = direction->first->transfer;
             drop_first(direction);
         }
     } else if (++stream->closed_count == 2) {
@@ -393,6 +395,41 @@ static bool is_stalled(struct sim_world *world, const struct server_transfer *tr
     return transfer->sent_ns + STALL_NS <= at_ns &&
            !sim_fault_blocks_traffic(world, transfer->from, transfer->to) &&
            server_route(sender->target_state, server_address_of(receiver)) == LINUX_ROUTE_OPEN;
+}
+
+/* Has another connection between the same machines, to the same port, delivered data that was sent much later? */
+static bool has_working_alternative(struct sim_world *world, const struct sim_stalled_connection *stall)
+{
+    struct base_map_cursor cursor = base_map_seek(&transfers_of(world)->streams, base_bytes_of(""));
+    for (const struct stream *stream; (stream = base_map_next(&cursor));) {
+        const struct server_transfer *last = &stream->last_delivered;
+        bool has_same_ends = (last->from == stall->from && last->to == stall->to) ||
+                             (last->from == stall->to && last->to == stall->from);
+        if (has_same_ends && stream->port == stall->port && last->sent_ns >= stall->sent_ns + STALL_NS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Two machines may have many connections to one port, and the oldest stall stands for all. */
+static void add_stalled_connection(struct sim_world *world, struct sim_stalled_connection stall)
+{
+    struct sim_trail *trail = world->recorder.trail;
+    stall.has_alternative = has_working_alternative(world, &stall);
+    for (struct sim_stalled_connection *other = trail->stalls; other < trail->stalls + trail->stall_count;
+         other++) {
+        if (other->from == stall.from && other->to == stall.to && other->port == stall.port) {
+            if (stall.sent_ns < other->sent_ns) {
+                *other = stall;
+            }
+            return;
+        }
+    }
+
+    if (trail->stall_count < SIM_TRAIL_STALLS_MAX) {
+        trail->stalls[trail->stall_count++] = stall;
+    }
 }
 
 void server_transfers_conclude(struct sim_world *world)
@@ -412,12 +449,13 @@ void server_transfers_conclude(struct sim_world *world)
         }
 
         bool is_waiting = oldest && stream->closed_count == 0;
-        if (is_waiting && trail->stall_count < SIM_TRAIL_STALLS_MAX &&
-            is_stalled(world, &oldest->transfer, trail->finding->time_ns) &&
+        if (is_waiting && is_stalled(world, &oldest->transfer, trail->finding->time_ns) &&
             !sim_port_is_cut(world, oldest->transfer.from, oldest->transfer.to, stream->port)) {
-            trail->stalls[trail->stall_count++] =
-                (struct sim_stalled_connection){oldest->transfer.sent_ns, oldest->event,
-                                                oldest->transfer.from, oldest->transfer.to, stream->port};
+            add_stalled_connection(world, (struct sim_stalled_connection){.sent_ns = oldest->transfer.sent_ns,
+                                                                          .event = oldest->event,
+                                                                          .from = oldest->transfer.from,
+                                                                          .to = oldest->transfer.to,
+                                                                          .port = stream->port});
         }
     }
 }
