@@ -94,6 +94,7 @@ faultline_sources(sim
         timeline/removals.c
         timeline/ring.c
         timeline/row_kind.c
+        timeline/script/evidence.c
         timeline/script/folding.c
         timeline/script/items.c
         timeline/script/print.c

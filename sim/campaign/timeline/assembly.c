@@ -11,6 +11,7 @@
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/removals.h"
 #include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/script/evidence.h"
 #include "sim/campaign/timeline/script/view.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
@@ -20,6 +21,8 @@
 #include <string.h>
 
 enum { TEXT_BYTES = 512 };
+
+static_assert((int)CAMPAIGN_VIEW_EVIDENCE_ROWS <= (int)CAMPAIGN_CAUSE_ROWS, "rows_new has room for either");
 
 /* In order of time. */
 struct rows {
@@ -106,58 +109,6 @@ static bool has_view(const struct campaign_story *timeline)
     return account && account->has_all_faults && account->statement_count > 0 && !timeline->has_lost_effects;
 }
 
-static const struct campaign_kept *kept_of(const struct campaign_story *timeline,
-                                           const struct campaign_event *row)
-{
-    for (const struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count;
-         kept++) {
-        if (kept->event.number == row->number && kept->event.machine == row->machine) {
-            return kept;
-        }
-    }
-    return NULL;
-}
-
-static bool names_client(const struct campaign_story *timeline)
-{
-    const struct campaign_numbers *machines = &timeline->subject.machines;
-    for (uint32_t slot = 0; slot < machines->count; slot++) {
-        if (machines->items[slot] > SIM_MEMBERS_MAX) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The view has the script's effects anyway. Beyond them, a checker's finding needs what that checker has seen inside the
- * cluster, unless it is about what clients have seen. */
-static bool is_evidence(const struct campaign_story *timeline, const struct campaign_event *row)
-{
-    const struct campaign_kept *kept = kept_of(timeline, row);
-    bool is_of_clients = campaign_witness_rows_max(timeline->witness) > 0 || names_client(timeline);
-    bool is_message =
-        row->number == timeline->heard.event.number || row->number == timeline->received.event.number;
-    if (row->kind == CAMPAIGN_ROW_FAULT) {
-        return false;
-    }
-    if (!kept) { /* Otherwise it is a call in flight. */
-        return !is_message || (!is_of_clients && timeline->judge != CHECK_EXPECT);
-    }
-
-    if (kept->event.kind == SIM_EVENT_RETURN && kept->suspicion != 0) { /* The reply must not be folded. */
-        return true;
-    }
-    if (campaign_is_effect(kept)) {
-        return false;
-    }
-    if (kept->reason == CAMPAIGN_OF_OPERATION) {
-        return true;
-    }
-
-    bool is_on_object = kept->reason == CAMPAIGN_OF_OBJECT && kept->event.kind != SIM_EVENT_APPLY;
-    return timeline->judge != CHECK_EXPECT && (!is_of_clients || is_on_object || kept->is_landmark);
-}
-
 static void add_removals_to_items(const struct campaign_story *timeline, struct campaign_items *items)
 {
     struct rows fixed = {.all = campaign_alloc((items->count + 1) * sizeof *fixed.all)};
@@ -177,16 +128,10 @@ static void add_removals_to_items(const struct campaign_story *timeline, struct 
 }
 
 /* Returns no rows if the view is too long. */
-static struct rows make_view(const struct campaign_story *timeline, struct campaign_items *items,
-                             const struct rows *selected)
+static struct rows make_view(const struct campaign_story *timeline, struct campaign_items *items)
 {
     struct rows evidence = rows_new(timeline);
-    for (const struct campaign_event *row = selected->all; row < selected->all + selected->count; row++) {
-        if (is_evidence(timeline, row)) {
-            evidence.all[evidence.count] = *row;
-            evidence.all[evidence.count++].text = campaign_text_copy(row->text);
-        }
-    }
+    evidence.count = campaign_view_evidence(timeline, evidence.all);
     add_evidence(timeline, &evidence);
     campaign_items_add_evidence(items, evidence.all, evidence.count);
     campaign_events_free(evidence.all, evidence.count);
@@ -272,27 +217,26 @@ struct campaign_event *campaign_story_take(struct campaign_story *timeline, size
     campaign_mark_cited_restart(timeline);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
-    struct rows rows = rows_new(timeline);
-    rows.count = campaign_causes_find(timeline, rows.all, CAMPAIGN_CAUSE_ROWS);
 
-    struct rows view = {0};
+    struct rows rows = {0};
     if (may_have_view) {
-        view = make_view(timeline, &items, &rows);
+        rows = make_view(timeline, &items);
         campaign_items_release(&items);
     }
-    if (view.all) {
-        campaign_events_free(rows.all, rows.count);
-        rows = view;
-    } else {
+
+    bool is_view = rows.all != NULL;
+    if (!is_view) {
+        rows = rows_new(timeline);
+        rows.count = campaign_causes_find(timeline, rows.all, CAMPAIGN_CAUSE_ROWS);
         add_evidence(timeline, &rows);
         add_removals(timeline, &rows);
     }
 
-    if (rows.count > 0 && !(view.all && timeline->has_held)) {
-        if (view.all) {
+    if (rows.count > 0 && !(is_view && timeline->has_held)) {
+        if (is_view) {
             add_waiting(timeline, &rows);
         }
-        add_state(timeline, &rows, view.all != NULL);
+        add_state(timeline, &rows, is_view);
     }
     name_services(timeline, rows);
     *count = rows.count;

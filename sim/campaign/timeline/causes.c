@@ -695,36 +695,6 @@ static int compare_distances(const void *a, const void *b)
     return compare_numbers(b, a);
 }
 
-static int compare_machines(const void *a, const void *b)
-{
-    uint32_t left = *(const uint32_t *)a;
-    uint32_t right = *(const uint32_t *)b;
-    return (left > right) - (left < right);
-}
-
-/* "m1 m2 m5", or "m1 m2 +3" if that is too long. */
-static void name_machines(struct row *row, char out[CAMPAIGN_NAME_MAX])
-{
-    uint32_t known = row->machine_count < MACHINES_MAX ? row->machine_count : MACHINES_MAX;
-    size_t used = 0;
-    qsort(row->machines, known, sizeof row->machines[0], compare_machines);
-    out[0] = '\0';
-    for (uint32_t i = 0; i < known; i++) {
-        char name[CAMPAIGN_NAME_MAX];
-        char rest[CAMPAIGN_NAME_MAX] = "";
-        campaign_names_machine(row->machines[i], name);
-        if (i + 1 < row->machine_count) {
-            (void)snprintf(rest, sizeof rest, " +%" PRIu32, row->machine_count - i - 1);
-        }
-        size_t size = strlen(name) + (i > 0);
-        if (i > 0 && used + size + strlen(rest) >= CAMPAIGN_NAME_MAX) {
-            (void)snprintf(out + used, CAMPAIGN_NAME_MAX - used, " +%" PRIu32, row->machine_count - i);
-            return;
-        }
-        used += (size_t)snprintf(out + used, CAMPAIGN_NAME_MAX - used, "%s%s", i > 0 ? " " : "", name);
-    }
-}
-
 static struct campaign_event event_of_row(struct row *row)
 {
     const struct campaign_kept *kept = row->kept;
@@ -747,7 +717,8 @@ static struct campaign_event event_of_row(struct row *row)
                                    .machine = row->kept->event.machine,
                                    .text = campaign_text_close(&text),
                                    .kind = campaign_row_kind_of_event(&kept->event)};
-    name_machines(row, event.member);
+    uint32_t known = row->machine_count < MACHINES_MAX ? row->machine_count : MACHINES_MAX;
+    campaign_names_machines(row->machines, known, row->machine_count, event.member);
     return event;
 }
 
