@@ -215,8 +215,14 @@ static void step(struct sim_machine *machine, const struct sim_work *work)
     }
     if (machine->busy_until_ns < machine->world->now_ns) { /* It is later after a cold read. */
         machine->busy_until_ns = machine->world->now_ns;
+        machine->busy_since_ns = machine->world->now_ns;
     }
     machine->busy_until_ns += cost_ns;
+
+    uint64_t busy_ns = machine->busy_until_ns - machine->busy_since_ns;
+    if (machine->slow_thousandths > SIM_USUAL_PACE && busy_ns > machine->slowed_wait_ns) {
+        machine->slowed_wait_ns = busy_ns;
+    }
     sim_stage_charge(machine, stage, cost_ns);
     flush(machine);
 }

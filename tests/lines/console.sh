@@ -36,6 +36,8 @@ lacks progress: stderr
 
 test_case "a slowdown that no request notices has a warning"
 runs 0 'm:slow multiplies CPU times' 'c:await_leader():slow(10)'
+runs 0 held 'c:await_leader():slow(20) c:load { clients = 64, mix = { put = 1 } } sleep(300*ms)'
+lacks 'm:slow multiplies'
 runs 0 held 'c:await_leader():slow(1000) c:nemesis { kinds = { "slow" }, during = 20*s } sleep(20*s)'
 lacks 'm:slow multiplies'
 

@@ -11,6 +11,7 @@
 #include "sim/script/bindings/processes.h"
 #include "sim/script/bindings/stopping.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/diagnostics/slowdown.h"
 #include "sim/script/file.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/lines/log.h"
@@ -575,28 +576,6 @@ uint32_t script_check_slowdown(lua_State *lua, const char *call)
     return (uint32_t)(factor * 1000 + 0.5);
 }
 
-/* A member spends microseconds on a message, and waits milliseconds for the network and its disk. */
-static void warn_of_small_slowdown(lua_State *lua, const struct sim_world *world, uint32_t thousandths)
-{
-    enum { NOTICEABLE_NS = 500000, USUAL_THOUSANDTHS = 1000 };
-    const struct script_run *run = script_state_of(lua)->run;
-    uint64_t cost_ns = sim_world_options(world)->cpu.message_ns * thousandths / USUAL_THOUSANDTHS;
-    bool computation_takes_time = sim_world_options(world)->cpu.speed_thousandths != 0 && sim_target_can(script_target(lua), SIM_CAN_PROCESSES);
-    lua_Debug caller;
-    if (thousandths <= USUAL_THOUSANDTHS || cost_ns > NOTICEABLE_NS || computation_takes_time || script_is_fuzzer(run) ||
-        lua_getstack(lua, 1, &caller) != 1) {
-        return;
-    }
-
-    (void)lua_getinfo(lua, "S", &caller);
-    if (script_source_named(run->state->sources, caller.source)) { /* Not c:nemesis. */
-        script_warn(
-            lua,
-            "m:slow multiplies CPU times of a few microseconds, so this factor hardly delays a request; try "
-            "1000 or more");
-    }
-}
-
 static int call_slow(lua_State *lua)
 {
     static const struct script_key key = {.name = "stage", .type = SCRIPT_CHOICE, .choices = sim_stage_texts};
@@ -610,7 +589,7 @@ static int call_slow(lua_State *lua)
         script_need(lua, SIM_CAN_INTERNALS);
     }
     script_check_done(lua, path.call, sim_member_slow(world, member, thousandths, stage));
-    warn_of_small_slowdown(lua, world, thousandths);
+    script_slowdown_note(lua, member, thousandths);
     return 0;
 }
 

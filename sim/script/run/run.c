@@ -19,6 +19,7 @@
 #include "sim/script/comparison/recording.h"
 #include "sim/script/data.h"
 #include "sim/script/deployment/compose.h"
+#include "sim/script/diagnostics/slowdown.h"
 #include "sim/script/faults/intercept.h"
 #include "sim/script/file.h"
 #include "sim/script/lines/log.h"
@@ -418,6 +419,7 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     run.state->drawn = NULL; /* The outcome's from here on. */
     run.state->drawn_count = 0;
     check_finding_free(run.failed_expectation);
+    script_slowdown_conclude(&run);
     script_tasks_release(&run);
     script_state_free(run.state);
     script_log_tail_free(run.log_tail);

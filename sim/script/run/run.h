@@ -136,6 +136,8 @@ struct script_run {
     uint64_t loops_seen_ns; /* See endless_tasks.c. */
     struct script_task *cancelled;
     struct script_false_result *false_results; /* See handle.c. */
+    sim_machine_number slowed_member;          /* By the last m:slow with a small factor, or 0; */
+    struct script_place small_slowdown;        /* and that call. */
 };
 
 /* The run under way; an error when a file is only read. */

@@ -620,3 +620,8 @@ uint32_t sim_fault_slowdown(const struct sim_world *world, uint32_t machine, uin
                                                     : victim->slow_thousandths;
     return thousandths == 0 ? SIM_USUAL_PACE : thousandths;
 }
+
+uint64_t sim_fault_slowed_wait_ns(const struct sim_world *world, uint32_t machine)
+{
+    return sim_machine_at(world, machine)->slowed_wait_ns;
+}
