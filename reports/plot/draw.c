@@ -112,6 +112,17 @@ static bool may_draw(const char *script, const char *folder, const char *name)
     return may_replace;
 }
 
+/* The pictures of an earlier sweep would pass for those of the new script. */
+static void remove_pictures(const char *folder, const char *name)
+{
+    static const char *const endings[] = {"svg", "pdf", "png"};
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        char path[PATH_MAX_BYTES];
+        (void)snprintf(path, sizeof path, "%s/%s.%s", folder, name, endings[i]);
+        (void)unlink(path);
+    }
+}
+
 static bool draw_one(const struct report_experiment *experiment, uint32_t slot, const char *folder,
                      const char *name, const char *origin, struct report_omissions *omissions,
                      char why[REPORT_WHY_MAX])
@@ -130,7 +141,11 @@ static bool draw_one(const struct report_experiment *experiment, uint32_t slot, 
         (void)snprintf(why, REPORT_WHY_MAX, "was only partly written");
         return false;
     }
-    if (!is_good || !run_gnuplot(folder, name, why)) {
+    if (!is_good) {
+        remove_pictures(folder, name);
+        return false;
+    }
+    if (!run_gnuplot(folder, name, why)) {
         return false;
     }
     (void)snprintf(why, REPORT_WHY_MAX, "cannot update the figure that gnuplot wrote");

@@ -86,23 +86,15 @@ static bool has_names(const struct report_drawing *plot, const struct script_sce
     return !is_left_out && (list->value_count > 1 || is_by(plot, list));
 }
 
-/* A duration gets its unit, unless the author's own title of the legend may state one. Its digits stay, so that no two
- * curves get one label. */
+/* A value gets its unit, unless the author's own title of the legend may state one. */
 static const char *legend_text(const struct report_drawing *plot, const struct script_scenario *point,
                                uint32_t axis, char room[CAMPAIGN_VALUE_TEXT_MAX])
 {
     const struct script_value *value = script_point_value(point, point->point, axis);
-    if (plot->figure->by_label || !is_by(plot, &point->axes[axis]) ||
-        !campaign_axis_is_time(&point->axes[axis])) {
+    if (plot->figure->by_label) {
         return value->text;
     }
-
-    if (value->number < 1) {
-        (void)snprintf(room, CAMPAIGN_VALUE_TEXT_MAX, "%.9g ms", value->number * 1000);
-    } else {
-        (void)snprintf(room, CAMPAIGN_VALUE_TEXT_MAX, "%.9g s", value->number);
-    }
-    return room;
+    return report_plot_value_text(&point->axes[axis], value, room);
 }
 
 /* What tells a point apart: the values of the lists that have several, `by` first, and none of `except`, nor
@@ -153,8 +145,23 @@ static bool is_out_of_range(const struct report_axis *axis, double value)
     return axis->range && (value < axis->range[0] || value > axis->range[1]);
 }
 
-/* A row of a block; false: it cannot be drawn. */
-static bool put_row(struct report_drawing *plot, double x, double y)
+/* Counts the runs of a drawn point that have no value. */
+static void count_missing_runs(struct report_drawing *plot, const struct campaign_tally *tally, const char *name)
+{
+    const struct campaign_metric *metric = campaign_tally_metric(tally, name);
+    uint64_t run_count = tally->runs - tally->inapplicable;
+    if (metric && metric->sum_count > 0 && run_count > metric->sum_count) {
+        plot->omitted[REPORT_OMITS_RUNS] += run_count - metric->sum_count;
+    }
+}
+
+static bool is_cut_off(const struct report_drawing *plot, double x, double y)
+{
+    return is_out_of_range(&plot->x, x) || is_out_of_range(&plot->y, y);
+}
+
+/* A row of a block, which stands for `point_count` points; false: it cannot be drawn. */
+static bool put_row_of(struct report_drawing *plot, double x, double y, size_t point_count)
 {
     if (!isfinite(x) || !isfinite(y)) {
         return false;
@@ -164,9 +171,16 @@ static bool put_row(struct report_drawing *plot, double x, double y)
         return false;
     }
 
-    plot->omitted[REPORT_OMITS_OUT_OF_RANGE] += is_out_of_range(&plot->x, x) || is_out_of_range(&plot->y, y);
+    if (is_cut_off(plot, x, y)) {
+        plot->omitted[REPORT_OMITS_OUT_OF_RANGE] += point_count;
+    }
     fprintf(plot->out, "%.9g %.9g", report_axis_place(&plot->x, x), report_axis_place(&plot->y, y));
     return true;
+}
+
+static bool put_row(struct report_drawing *plot, double x, double y)
+{
+    return put_row_of(plot, x, y, 1);
 }
 
 /* --- cdf --- */
@@ -202,13 +216,20 @@ static size_t put_steps(struct report_drawing *plot, const struct campaign_metri
     /* The curve rises from the share of the hidden samples, which a logarithmic y cannot show if it is 0. */
     size_t rows = 0;
     size_t first = hidden == 0 && plot->y.is_log ? 1 : hidden;
+    size_t drawn_rank = hidden;
+    struct report_block *block = &plot->blocks[plot->block_count - 1];
     for (size_t rank = first; hidden < metric->count && rank <= metric->count;
          rank = next_rank(rank, metric->count)) {
         double value = metric->values[rank > hidden ? rank - 1 : hidden];
-        if (put_row(plot, value, (double)rank / (double)metric->count)) {
+        double share = (double)rank / (double)metric->count;
+        if (put_row_of(plot, value, share, rank - drawn_rank)) {
             fputc('\n', plot->out);
+            bool is_hidden = is_cut_off(plot, value, share);
+            block->rows_before_range += is_hidden && block->rows_before_range == rows;
+            block->hidden_rows += is_hidden;
             rows++;
         }
+        drawn_rank = rank;
     }
     return rows;
 }
@@ -223,6 +244,7 @@ static void put_distribution(struct report_drawing *plot, const struct campaign_
         plot->omitted[REPORT_OMITS_UNMEASURED]++;
         return;
     }
+    count_missing_runs(plot, tally, plot->figure->x);
     begin_block(plot, REPORT_OURS, panel, label, NULL);
     end_block(plot, put_steps(plot, metric));
     if (plot->figure->curve_count > 0) {
@@ -314,7 +336,9 @@ static void put_ends(struct report_drawing *plot, const struct campaign_tally *t
                 report_axis_place(&plot->y, interval.high));
     } else {
         bool is_exact = strcmp(stat, "count") == 0 || strcmp(stat, "min") == 0 || strcmp(stat, "max") == 0;
-        plot->omitted[REPORT_OMITS_INTERVAL] += !is_exact;
+        bool has_failed_runs = campaign_censored(tally) > 0;
+        plot->omitted[REPORT_OMITS_INTERVAL] += !is_exact && !has_failed_runs;
+        plot->omitted[REPORT_OMITS_FAILED_INTERVAL] += !is_exact && has_failed_runs;
         fprintf(plot->out, " NaN NaN\n");
     }
 }
@@ -386,6 +410,9 @@ static size_t put_measured_points(struct report_drawing *plot, const struct stop
 
         if (put_row(plot, x, y)) {
             put_ends(plot, stops[i].tally, stat, of);
+            if (strcmp(stat, "count") != 0) {
+                count_missing_runs(plot, stops[i].tally, of);
+            }
             rows++;
         } else if (rows > 0) {
             fputc('\n', plot->out);
@@ -508,6 +535,7 @@ static void put_series(struct report_drawing *plot, const struct campaign_tally 
     }
     end_block(plot, rows);
     plot->omitted[REPORT_OMITS_UNMEASURED] += !campaign_tally_metric(tally, of);
+    count_missing_runs(plot, tally, of);
     free(steps);
 
     put_faults(plot, tally, step_ns);
@@ -666,7 +694,7 @@ static void put_measured(struct report_drawing *plot)
 static bool dwarfs(const struct report_axis *axis, double value)
 {
     bool converts = axis->unit_size < 1 && !axis->is_log && !axis->has_categories;
-    return converts && axis->high > 0 && value / axis->unit_size > 100 * axis->high;
+    return converts && axis->high > 0 && value / axis->unit_size > 99 * axis->high;
 }
 
 static void count_mistakes_of_scale(struct report_drawing *plot)

@@ -64,15 +64,21 @@ void report_plot_name(FILE *out, const char *name)
     report_plot_quoted(out, text);
 }
 
+bool report_axis_label_states(const struct report_axis *axis, const char *unit)
+{
+    char in_parentheses[64];
+    char in_brackets[64];
+    (void)snprintf(in_parentheses, sizeof in_parentheses, " (%.60s)", unit);
+    (void)snprintf(in_brackets, sizeof in_brackets, " [%.60s]", unit);
+    return axis->label && (sim_ends_with(axis->label, in_parentheses) || sim_ends_with(axis->label, in_brackets));
+}
+
 /* "leaderless for (ms)" */
 void report_axis_put_label(const struct report_axis *axis, FILE *out)
 {
     char unit[64] = "";
-    if (axis->unit) {
+    if (axis->unit && !report_axis_label_states(axis, axis->unit)) {
         (void)snprintf(unit, sizeof unit, " (%.60s)", axis->unit);
-    }
-    if (axis->label && sim_ends_with(axis->label, unit)) {
-        unit[0] = '\0';
     }
 
     char text[400];
@@ -238,6 +244,44 @@ static void put_linear_range(const struct report_axis *axis, bool is_shared, FIL
     }
 }
 
+/* gnuplot puts up to ten ticks on an axis, however long their texts are. This takes the smallest step that fits. */
+static void put_linear_marks(const struct report_axis *axis, FILE *out)
+{
+    enum { GNUPLOT_MARKS_MAX = 10 };
+    static const double digits[] = {1, 2, 5, 10, 20, 50};
+    double span = axis->high - axis->low;
+    double power = pow(10, floor(log10(span / GNUPLOT_MARKS_MAX)));
+    bool is_crowded = false;
+
+    for (size_t slot = 0; slot < sizeof digits / sizeof digits[0]; slot++) {
+        double step = digits[slot] * power;
+        double last = floor(axis->high / step);
+        char number[NUMBER_BYTES];
+        double width = fmax(print_number(last * step, number), print_number((last - 1) * step, number)) + 1;
+        double count = span / step;
+        if (count * width <= AXIS_LETTERS) {
+            if (is_crowded) {
+                fprintf(out, "set xtics %.9g\n", step);
+            }
+            return;
+        }
+        is_crowded = count <= GNUPLOT_MARKS_MAX;
+    }
+}
+
+/* Published points may lie far beyond the grid, and would have no ticks. */
+static bool is_spanned_by_list(const struct report_axis *axis)
+{
+    double first = 1;
+    double last = 0;
+    for (uint32_t slot = 0; slot < axis->list->value_count; slot++) {
+        double share = share_of(axis, axis->list->values[slot].number / axis->unit_size);
+        first = fmin(first, share);
+        last = fmax(last, share);
+    }
+    return axis->low == axis->high || last - first > 0.6;
+}
+
 void report_axis_put(const struct report_axis *axis, bool is_shared, FILE *out)
 {
     fprintf(out, "%sset logscale %c\n", axis->is_log ? "" : "un", axis->letter);
@@ -263,7 +307,9 @@ void report_axis_put(const struct report_axis *axis, bool is_shared, FILE *out)
     if (axis->range) {
         fprintf(out, "set %crange [%.9g:%.9g]\n", axis->letter, shown.low, shown.high);
     }
-    if (axis->list && axis->list->value_count <= LIST_MARKS_MAX) {
+    if (axis->list && axis->list->value_count <= LIST_MARKS_MAX && is_spanned_by_list(&shown)) {
         put_list_marks(&shown, out);
+    } else if (axis->letter == 'x' && !axis->is_log && shown.low < shown.high) {
+        put_linear_marks(&shown, out);
     }
 }

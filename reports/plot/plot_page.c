@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/plot/plot_page.h"
 
+#include "reports/plot/plot_units.h"
 #include "reports/plot/tick_lines.h"
 
 #include <string.h>
@@ -54,7 +55,7 @@ static void put_curve_style(const struct report_drawing *plot, size_t label, boo
 {
     size_t style = style_of(label);
     if (plot->kind == REPORT_BARS) {
-        fprintf(plot->out, " with boxes fs solid %g border lw 0.8", densities[style]);
+        fprintf(plot->out, " with boxes fs solid %g border lw 0.8", densities[(style + label / COLOURS) % COLOURS]);
     } else if (plot->kind == REPORT_MARKS) {
         fprintf(plot->out, " with points pt %d ps 0.6", marks[style]);
     } else if (plot->kind == REPORT_CDF && !is_key) {
@@ -101,10 +102,10 @@ static void put_marks(const struct report_drawing *plot, const struct report_blo
     size_t style = style_of(block->label);
     if (plot->kind == REPORT_CDF || plot->kind == REPORT_TIME) {
         char every[64] = "";
-        size_t apart = block->rows / MARKS_OF_CDF + 1;
+        size_t apart = (block->rows - block->hidden_rows) / MARKS_OF_CDF + 1;
         if (plot->kind == REPORT_CDF || block->rows > FEW_STEPS) {
             (void)snprintf(every, sizeof every, " every %zu::%zu", apart,
-                           apart * (block->label % MARKS_OF_CDF + 1) / (MARKS_OF_CDF + 1));
+                           block->rows_before_range + apart * (block->label % MARKS_OF_CDF + 1) / (MARKS_OF_CDF + 1));
         }
         put_source(plot, block, every);
         fputs(":2 with points", plot->out);
@@ -337,7 +338,9 @@ static void put_panel_title(const struct report_drawing *plot, uint32_t panel)
 {
     const struct script_axis *list = &plot->experiment->whole->axes[plot->panels];
     char text[NAME_MAX_BYTES];
-    (void)snprintf(text, sizeof text, "%.100s: %.100s", list->name, list->values[panel].text);
+    char room[CAMPAIGN_VALUE_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "%.100s: %.100s", list->name,
+                   report_plot_value_text(list, &list->values[panel], room));
     fputs("set title ", plot->out);
     report_plot_name(plot->out, text);
     fputs(" offset 0,-0.6\n", plot->out);

@@ -22,6 +22,8 @@ struct report_block {
     size_t label; /* The measured curve it belongs to, or SIZE_MAX. */
     const struct script_curve *curve;
     size_t rows;
+    size_t hidden_rows;       /* Of a CDF: those outside the figure's ranges, */
+    size_t rows_before_range; /* and those of them at its start. */
 };
 
 struct report_drawing {

@@ -20,19 +20,19 @@ static bool is_listed(const char *unit, const char *const *units)
     return false;
 }
 
+static const char *const time_units[] = {"ns", "us", "µs", "μs", "ms", "s", "sec", "seconds", "min", "hour", NULL};
+static const char *const size_units[] = {"B", "bytes", "KiB", "MiB", "GiB", NULL};
+
 static enum dimension dimension_of(const char *unit)
 {
-    static const char *const times[] = {"ns",  "us",      "µs",  "μs",   "ms", "s",
-                                        "sec", "seconds", "min", "hour", NULL};
-    static const char *const sizes[] = {"B", "bytes", "KiB", "MiB", "GiB", NULL};
     static const char *const bandwidths[] = {"B/s", "bytes/s", "KiB/s", "MiB/s", "GiB/s", NULL};
-    if (is_listed(unit, times)) {
+    if (is_listed(unit, time_units)) {
         return DIMENSION_TIME;
     }
     if (is_listed(unit, bandwidths)) {
         return DIMENSION_BANDWIDTH;
     }
-    return is_listed(unit, sizes) ? DIMENSION_SIZE : DIMENSION_OTHER;
+    return is_listed(unit, size_units) ? DIMENSION_SIZE : DIMENSION_OTHER;
 }
 
 static const char *metric_of(const char *shown)
@@ -94,16 +94,50 @@ static bool is_too_small_for_bytes(const struct report_experiment *experiment, c
     return largest > 0 && largest < axis->unit_size / KIB;
 }
 
+/* A unit with a decimal prefix, such as "MB/s" or "kops/s", only labels an axis. That is right if the scenario has
+ * divided its values, but then they would hardly reach the prefix's factor. */
+static bool exceeds_decimal_prefix(const struct report_experiment *experiment, const struct report_axis *axis)
+{
+    static const char *const bases[] = {"B", "B/s", "bit", "bit/s", "bps", "ops", "ops/s", NULL};
+    static const char prefixes[] = "kMG";
+    if (!axis->unit || axis->unit[0] == '\0' || !strchr(prefixes, axis->unit[0])) {
+        return false;
+    }
+
+    double factor = pow(1000, (double)(strchr(prefixes, axis->unit[0]) - prefixes + 1));
+    return is_listed(axis->unit + 1, bases) && largest_value(experiment, axis) >= factor;
+}
+
+static bool has_other_unit_in_label(const struct report_axis *axis)
+{
+    const char *const *units = size_units;
+    if (axis->unit || axis->recorded_unit[0] == '\0' || dimension_of(axis->recorded_unit) == DIMENSION_OTHER) {
+        return false;
+    }
+    if (dimension_of(axis->recorded_unit) == DIMENSION_TIME) {
+        units = time_units;
+    }
+
+    for (; *units; units++) {
+        if (report_axis_label_states(axis, *units)) {
+            return script_unit_size(*units) != script_unit_size(axis->recorded_unit);
+        }
+    }
+    return false;
+}
+
 /* Returns false if the values cannot be converted to the unit that the figure asks for. */
 static bool set_unit(const struct report_experiment *experiment, struct report_axis *axis)
 {
     const char *recorded = axis->recorded_unit;
-    if (recorded[0] == '\0' && is_too_small_for_bytes(experiment, axis)) {
+    bool counts_samples = sim_starts_with(axis->name, "count of ") || sim_starts_with(axis->name, "rate of ");
+    bool is_count_in_bytes = counts_samples && axis->unit_size > 1 && dimension_of(axis->unit) != DIMENSION_TIME;
+    if (is_count_in_bytes || (recorded[0] == '\0' && is_too_small_for_bytes(experiment, axis))) {
         axis->unit_size = 1;
         return false;
     }
     if (recorded[0] == '\0') {
-        return true;
+        return !exceeds_decimal_prefix(experiment, axis);
     }
 
     if (!axis->unit) {
@@ -141,6 +175,45 @@ void report_plot_set_units(struct report_drawing *plot)
         find_recorded_unit(plot->experiment, figure->y, plot->y.recorded_unit);
     }
 
+    plot->omitted[REPORT_OMITS_LABEL_UNIT] += has_other_unit_in_label(&plot->x) || has_other_unit_in_label(&plot->y);
     plot->omitted[REPORT_OMITS_X_UNIT] += !set_unit(plot->experiment, &plot->x);
     plot->omitted[REPORT_OMITS_Y_UNIT] += !set_unit(plot->experiment, &plot->y);
+}
+
+/* Is an axis of the grid in bytes? Its name must say so, and all its values must be whole KiB, as 4*KiB is. */
+static bool is_in_bytes(const struct script_axis *list)
+{
+    bool is_size = strcmp(list->name, "size") == 0 || sim_ends_with(list->name, "value_size") ||
+                   sim_ends_with(list->name, "bytes") || sim_ends_with(list->name, "bandwidth");
+    for (uint32_t slot = 0; is_size && slot < list->value_count; slot++) {
+        is_size = fmod(list->values[slot].number, script_unit_size("KiB")) == 0;
+    }
+    return is_size;
+}
+
+const char *report_plot_value_text(const struct script_axis *list, const struct script_value *value,
+                                   char room[CAMPAIGN_VALUE_TEXT_MAX])
+{
+    const char *unit = NULL;
+    if (campaign_axis_is_time(list)) {
+        unit = "s";
+        if (value->number < 1) {
+            unit = "ms";
+        }
+    } else if (is_in_bytes(list) && value->number > 0) {
+        unit = "KiB";
+        if (fmod(value->number, script_unit_size("MiB")) == 0) {
+            unit = "MiB";
+        }
+    } else {
+        return value->text;
+    }
+
+    const char *per_second = "";
+    if (sim_ends_with(list->name, "bandwidth")) {
+        per_second = "/s";
+    }
+    (void)snprintf(room, CAMPAIGN_VALUE_TEXT_MAX, "%.9g %s%s", value->number / script_unit_size(unit), unit,
+                   per_second);
+    return room;
 }

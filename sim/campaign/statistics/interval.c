@@ -155,6 +155,17 @@ static void wilson_interval(double hits, double count, uint64_t censored, double
     }
 }
 
+/* A caller of the library may leave a metric without a name. */
+static bool is_in_seconds_or_bytes(const struct campaign_metric *metric)
+{
+    if (!metric->name) {
+        return false;
+    }
+
+    const char *unit = campaign_metric_unit(metric->name, &metric->declared);
+    return strcmp(unit, "s") == 0 || strcmp(unit, "bytes") == 0;
+}
+
 static void mean_interval(const struct campaign_metric *metric, uint64_t censored, const struct level *level,
                           struct campaign_interval *out)
 {
@@ -162,7 +173,7 @@ static void mean_interval(const struct campaign_metric *metric, uint64_t censore
     double runs = run_count(metric);
     double sum = 0;
     double squares = 0;
-    bool is_share = true;
+    bool is_share = !is_in_seconds_or_bytes(metric);
     for (size_t i = 0; i < metric->count; i++) {
         sum += metric->values[i];
         is_share &= metric->values[i] == 0 || metric->values[i] == 1;

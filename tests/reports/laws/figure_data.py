@@ -164,6 +164,66 @@ def test_a_range_or_curve_in_the_wrong_unit_gets_a_warning():
     same(warnings_of(printed, "sound"), "")
 
 
+def test_a_unit_that_the_values_do_not_have_gets_a_warning():
+    figures = {"label": "x = 'x', y = 'max of latency', y_label = 'Latency (ms)'", "decimal": "x = 'x', x_unit = 'MB/s', y = 'max of y'",
+               "count": "x = 'x', y = 'count of latency', y_unit = 'KiB'", "percent": "kind = 'cdf', x = 'y', y_unit = '%', y_range = { 0, 100 }",
+               "true": "x = 'x', y = 'max of latency', y_label = 'Latency [s]'", "divided": "x = 'x', y = 'max of zero', y_unit = 'MB/s'",
+               "brackets": "x = 'x', y = 'max of latency', y_label = 'Latency [ms]', y_unit = 'ms'"}
+    printed = sweep(figures, grid="x = { 4*MiB }", body="for _ = 1, 5 do record('latency', 20*ms) end")
+    for name, text in ("label", "names another unit"), ("decimal", "x_unit only labels"), ("count", "y_unit only labels"), ("percent", "dwarfs"):
+        has(warnings_of(printed, name), text)
+    same([warnings_of(printed, name) for name in ("true", "divided", "brackets")], [""] * 3)
+    has(script("brackets"), "'Latency [ms]'")
+
+
+def test_runs_without_a_value_are_counted():
+    figures = {"line": "x = 'x', y = 'mean of v'", "cdf": "kind = 'cdf', x = 'v'", "whole": "x = 'x', y = 'mean of v', where = { x = 1 }"}
+    printed = sweep(figures, 1, grid="x = { 1, 2, 3 }", more=["--seeds", 5],
+                    body="expect(p.x ~= 2 or c:seed() > 1) if p.x ~= 3 or c:seed() > 2 then record('v', c:seed()) end")
+    has(warnings_of(printed, "line"), "3 runs are left out")
+    has(warnings_of(printed, "line"), "1 point is without an error bar: a failed run")
+    has(warnings_of(printed, "cdf"), "3 runs are left out")
+    lacks(printed, "add seeds")
+    same(warnings_of(printed, "whole"), "")
+
+
+def test_only_a_plain_number_has_the_interval_of_a_proportion():
+    sweep({"plain": "x = 'x', y = 'mean of zero'", "seconds": "x = 'x', y = 'mean of gap_time'"}, grid="x = { 1 }", body="record('gap_time', 0)")
+    assert blocks("plain", slice(3, 4))[0][0][0] > 0.1
+    same(blocks("seconds", slice(2, 4)), [[(0, 0)]])
+
+
+def test_the_tail_of_a_cdf_has_markers_and_counts_the_other_values():
+    printed = sweep({"a": "kind = 'cdf', x = 'v', y_range = { 0.9, 1 }"}, grid="x = { 1 }", more=["--seeds", 1],
+                    body="for i = 1, 5000 do record('v', i) end")
+    assert 4490 <= int(re.search(r"(\d+) points are cut off", printed)[1]) <= 4500, printed
+    apart, first = map(int, re.search(r" every (\d+)::(\d+)", script("a")).groups())
+    shares = [share for _, share in blocks("a")[0][first::apart]]
+    assert len(shares) >= 5 and min(shares) >= 0.9, shares
+
+
+def test_legends_and_panels_have_units():
+    sweep({"a": "x = 'x', y = 'y', panels = 'timeout'"},
+          grid="x = { 1 }, timeout = { 0.5, 2 }, size = { 256*KiB, 16*MiB }, batch_size = { 1024, 2048 }", more=["--seeds", 1])
+    for text in "'batch_size=1024 size=256 KiB'", "'batch_size=2048 size=16 MiB'", "'timeout: 500 ms'", "'timeout: 2 s'":
+        has(script("a"), text)
+
+
+def test_ticks_cover_the_axis_and_do_not_overlap():
+    write("paper.csv", "x,y\n8,1\n")
+    sweep({"narrow": "kind = 'cdf', x = 'v'", "published": "x = 'x', y = 'y', curves = { { file = 'paper.csv' } }"},
+          grid="x = { 1, 2 }", body="record('v', 0.0070 + p.x * 0.0009 + c:seed() * 1e-5)")
+    has(script("narrow"), "set xtics 0.0002\n")
+    lacks(script("published"), "set xtics (")
+
+
+def test_a_figure_that_cannot_be_drawn_leaves_no_old_picture():
+    sweep({"a": "x = 'x', y = 'y'"})
+    assert os.path.exists("out/e_a.svg")
+    sweep({"a": "x = 'x', y = 'typo'"}, 3)
+    assert not os.path.exists("out/e_a.svg") and not os.path.exists("out/e_a.pdf")
+
+
 def test_a_rate_covers_the_last_step():
     sweep({"a": "kind = 'time', y = 'rate of v', step = 1"}, grid="x = { 1 }", body="for i = 1, 250 do record('v', 1) sleep(i <= 200 and 0.01 or 0) end sleep(0.5)")
     (first, _, last), = blocks("a")
