@@ -310,6 +310,10 @@ static void put_found(struct sim_text *line, const struct wire_request *request,
         sim_text_add(line, ", %" PRId64 " deleted", result->count);
     } else if (is_plain && request->op.kind == KV_RANGE && result->record_count > 0) {
         sim_text_add(line, ", ");
+        if (result->record_count > 1) {
+            put_quoted(line, result->records[0].key, KEY_MAX);
+            sim_text_add(line, " = ");
+        }
         put_quoted(line, sim_value_shown(result->records[0].value), VALUE_MAX);
         if (result->record_count > 1) {
             sim_text_add(line, " and %" PRIu32 " more", result->record_count - 1);

@@ -28,12 +28,17 @@ step-down follower in term [0-9]*, after MsgAppResp from m1 with that term
 old-revision compacts the history up to revision 3$
 quota m3 raises the alarm NOSPACE
 quota now .*the alarm of m3 is still set
+slow-disk m[123] has waited [0-9.]* s for its disk, as the leader
 ROWS
 
 if [ -n "$target" ]; then
     test_case "a long reason keeps its end"
     "$faultline" replay refusal.lua --seed 1 "$@" >out 2>&1 || :
     has 'm1 stopped: bootstrap: .*….*member count is unequal'
+
+    test_case "members that have reconnected have no row for an old connection"
+    gives 1 "term 2[0-9]" run old-connection.lua --seed 1 "$@"
+    lacks 'has not resumed'
 
     test_case "the CPU budget names an endless task"
     gives 3 'run has returned, but the task of line 7' run renewer.lua --seed 1 --seed-time 1s "$@"
@@ -47,6 +52,8 @@ while read -r name pattern; do
 done <<'ROWS'
 renewal no renewal was answered in time by m1
 async follower in term 2; it last heard from m1 at 2.2.*, from m3 at 2.2
+backoff never sent, since the client had no connection; it last tried to connect at [0-9.]*s
+lock-prefix get "path/" to "path0" ← ok, "path/1" = "value" and 1 more
 missed-events m1 receives a snapshot from m2
 restarted-ttl restarts the TTL of 1 lease
 nil-leader now m2 leads term 2; m1 is a candidate in term 6

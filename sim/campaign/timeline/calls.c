@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { ERROR_COUNT = 64, ERROR_BYTES = 120, REQUEST_COUNT = 256 };
+enum { ERROR_COUNT = 64, ERROR_BYTES = 120, REQUEST_COUNT = 256, HELLO_COUNT = 64 };
 
 struct campaign_calls {
     struct driver_error {
@@ -23,6 +23,7 @@ struct campaign_calls {
         uint32_t client, member;
     } requests[REQUEST_COUNT]; /* A ring. */
     uint64_t request_count;
+    struct sent_request hellos[HELLO_COUNT]; /* A cache of each client's latest attempt to connect. */
 };
 
 struct campaign_calls *campaign_calls_new(void)
@@ -50,6 +51,10 @@ void campaign_calls_learn(struct campaign_calls *calls, const struct sim_event *
 
 void campaign_calls_see_stream(struct campaign_calls *calls, const struct sim_event *event)
 {
+    if (event->kind == SIM_EVENT_SEND_STREAM && event->fields[1] == WIRE_HELLO) {
+        calls->hellos[event->machine % HELLO_COUNT] =
+            (struct sent_request){event->time_ns, event->machine, (uint32_t)event->fields[0]};
+    }
     if (event->kind == SIM_EVENT_SEND_STREAM && event->fields[1] == WIRE_REQUEST &&
         event->fields[0] <= SIM_MEMBERS_MAX) {
         calls->requests[calls->request_count++ % REQUEST_COUNT] =
@@ -231,6 +236,13 @@ void campaign_call_add_recipient(const struct campaign_story *timeline, const st
     if (!is_performed &&
         has_sent_nothing(timeline->calls, event->machine, event->time_ns - recorder->took_ns)) {
         sim_text_append(text, size, ", never sent, since the client had no connection");
+
+        const struct sent_request *hello = &timeline->calls->hellos[event->machine % HELLO_COUNT];
+        bool is_backing_off = hello->client == event->machine && hello->time_ns + recorder->took_ns < event->time_ns;
+        if (is_backing_off) {
+            uint64_t whole_ms = hello->time_ns / 1000000;
+            sim_text_append(text, size, "; it last tried to connect at %.3fs", (double)whole_ms / 1e3);
+        }
         return;
     }
 

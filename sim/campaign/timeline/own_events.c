@@ -6,11 +6,12 @@
 #include "sim/base/bulk_hash.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/trace/call_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { LEASED_KEY_COUNT = 64 };
+enum { LEASED_KEY_COUNT = 64, STALLED_DISK_NS = 1000000000 };
 
 struct leased_key {
     uint64_t key; /* A hash. */
@@ -25,9 +26,17 @@ struct hearing {
     uint64_t voter_count; /* In the receiver's configuration; 0 if unknown. */
 };
 
+/* A member's latest time as leader. */
+struct leadership {
+    uint64_t from_ns;
+    uint64_t to_ns;    /* UINT64_MAX while it leads. */
+    uint64_t stall_ns; /* When its last row for a slow disk was. */
+};
+
 /* Every member applies a compaction or an alarm, and again after a restart, so only the first has a row. */
 struct campaign_own_events {
     struct hearing hearings[SIM_MEMBERS_MAX + 1];
+    struct leadership leaderships[SIM_MEMBERS_MAX + 1];
     struct leased_key leased_keys[LEASED_KEY_COUNT]; /* A cache of the latest puts with a lease. */
     uint64_t compacted_revision;
     uint64_t alarms;
@@ -102,6 +111,34 @@ static bool learn_alarm(struct campaign_own_events *own, struct sim_event *alarm
     return true;
 }
 
+static void learn_role(struct leadership *leadership, const struct sim_event *role)
+{
+    if (role->fields[0] == RAFT_LEADER) {
+        leadership->from_ns = role->time_ns;
+        leadership->to_ns = UINT64_MAX;
+    } else if (leadership->to_ns == UINT64_MAX) {
+        leadership->to_ns = role->time_ns;
+    }
+}
+
+/* A leader that waits for its disk may send no heartbeats. A write and its sync end together, and share a row. */
+static bool learn_disk_wait(struct leadership *leadership, const struct sim_event *done, uint64_t took_ns,
+                            char text[CAMPAIGN_OWN_TEXT])
+{
+    uint64_t began_ns = done->time_ns - took_ns;
+    bool has_succeeded = done->fields[1] == 0;
+    bool began_as_leader = leadership->from_ns <= began_ns && began_ns < leadership->to_ns;
+    if (took_ns < STALLED_DISK_NS || !has_succeeded || !began_as_leader || leadership->stall_ns == done->time_ns) {
+        return false;
+    }
+
+    char span[SIM_SPAN_TEXT];
+    sim_span_text(took_ns, span);
+    (void)snprintf(text, CAMPAIGN_OWN_TEXT, "has waited %s for its disk, as the leader", span);
+    leadership->stall_ns = done->time_ns;
+    return true;
+}
+
 bool campaign_own_events_learn(struct campaign_own_events *own, const struct sim_recorder *recorder,
                                struct sim_event *event, char text[CAMPAIGN_OWN_TEXT])
 {
@@ -110,6 +147,12 @@ bool campaign_own_events_learn(struct campaign_own_events *own, const struct sim
     }
     if (event->kind == SIM_EVENT_CONFIGURATION && event->machine <= SIM_MEMBERS_MAX) {
         own->hearings[event->machine].voter_count = event->fields[0];
+    }
+    if (event->kind == SIM_EVENT_ROLE && event->machine <= SIM_MEMBERS_MAX) {
+        learn_role(&own->leaderships[event->machine], event);
+    }
+    if (event->kind == SIM_EVENT_DISK_DONE && event->machine <= SIM_MEMBERS_MAX && recorder) {
+        return learn_disk_wait(&own->leaderships[event->machine], event, (uint64_t)recorder->span_ns, text);
     }
     if (event->kind == SIM_EVENT_ALARM) {
         return learn_alarm(own, event, text);
@@ -133,10 +176,12 @@ bool campaign_own_events_learn(struct campaign_own_events *own, const struct sim
     return false;
 }
 
-bool campaign_is_own_event(enum sim_event_kind kind)
+bool campaign_is_own_event(const struct sim_event *event)
 {
+    enum sim_event_kind kind = event->kind;
+    bool is_disk_wait = kind == SIM_EVENT_DISK_DONE && event->fields[1] == 0;
     return kind == SIM_EVENT_RECEIVE || kind == SIM_EVENT_COMPACTED || kind == SIM_EVENT_ALARM ||
-           kind == SIM_EVENT_PROMOTE;
+           kind == SIM_EVENT_PROMOTE || is_disk_wait;
 }
 
 static void add_silences(const struct hearing *hearing, const struct sim_event *role, char *text, size_t size)

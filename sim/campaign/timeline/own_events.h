@@ -1,5 +1,5 @@
-/* Words for what a cluster does by itself: a leader steps down, a member compacts or raises an alarm, a new leader
- * restarts TTLs, or a follower gets a snapshot. */
+/* Words for what a cluster does by itself: a leader waits for its disk or steps down, a member compacts or raises an
+ * alarm, a new leader restarts TTLs, or a follower gets a snapshot. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TIMELINE_OWN_EVENTS_H
 #define SIM_CAMPAIGN_TIMELINE_OWN_EVENTS_H
@@ -15,7 +15,7 @@ struct campaign_own_events *campaign_own_events_new(void);
 /* Takes every event, details too. Returns true if it needs a row, and then gives the row's text and machine. */
 bool campaign_own_events_learn(struct campaign_own_events *own, const struct sim_recorder *recorder,
                                struct sim_event *event, char text[CAMPAIGN_OWN_TEXT]);
-bool campaign_is_own_event(enum sim_event_kind kind);
+bool campaign_is_own_event(const struct sim_event *event);
 /* Appends why a leader has left its role. `standing` has not learned of that event yet. */
 void campaign_own_events_explain_role(const struct campaign_own_events *own,
                                       const struct campaign_standing *standing, const struct sim_event *role,

@@ -418,7 +418,12 @@ size_t campaign_trail_merge(const struct sim_trail *trail, struct campaign_event
     const uint64_t waiting = CHECK_BIT(EXPECT) | CHECK_BIT(PROGRESS) | CHECK_BIT(WATCH) | CHECK_BIT(STORE);
     for (uint32_t slot = 0; trail && (waiting >> trail->finding->checker & 1) && slot < trail->stall_count;
          slot++) {
-        add_stall(&table, &trail->stalls[slot], trail->finding->time_ns);
+        const struct sim_stalled_connection *stall = &trail->stalls[slot];
+        bool have_members_reconnected =
+            stall->has_alternative && stall->from <= SIM_MEMBERS_MAX && stall->to <= SIM_MEMBERS_MAX;
+        if (!have_members_reconnected || trail->finding->checker != CHECK_EXPECT) {
+            add_stall(&table, stall, trail->finding->time_ns);
+        }
     }
 
     for (uint32_t slot = 0; trail && slot < trail->line_count; slot++) {

@@ -35,7 +35,7 @@ bool campaign_is_effect(const struct campaign_kept *row)
         bool is_routine = event->kind == SIM_EVENT_NOTE && row->cause.kind == SIM_CAUSE_WORKLOAD;
         return !is_routine && (event->time_ns > 0 || row->cause.step != 0);
     }
-    if (campaign_is_own_event(event->kind)) {
+    if (campaign_is_own_event(event)) {
         return row->reason == CAMPAIGN_OF_SCRIPT || row->reason == CAMPAIGN_OF_OPERATION;
     }
     return row->reason == CAMPAIGN_OF_FAULT || is_lease_end(event->kind) ||
@@ -91,12 +91,13 @@ static void classify(struct campaign_item *item, const struct campaign_kept *kep
     } else if (kind == SIM_EVENT_ROLE) {
         item->class = CAMPAIGN_ITEM_CHANGE;
         item->shape = item->shape << 8 | kept->event.fields[0];
-    } else if (kind == SIM_EVENT_STOPPED || kind == SIM_EVENT_DISK_LOST) {
+    } else if (kind == SIM_EVENT_STOPPED || kind == SIM_EVENT_DISK_LOST || kind == SIM_EVENT_ALARM) {
         item->class = CAMPAIGN_ITEM_CHANGE;
     } else if (kind == SIM_EVENT_FAULT || kind == SIM_EVENT_CLOCK || kind == SIM_EVENT_LINK) {
         item->class = CAMPAIGN_ITEM_FAULT;
         item->remainder = CAMPAIGN_REMAINS_VALUES;
-    } else if (kind == SIM_EVENT_EXPIRE || kind == SIM_EVENT_REVOCATION || campaign_is_own_event(kind)) {
+    } else if (kind == SIM_EVENT_EXPIRE || kind == SIM_EVENT_REVOCATION ||
+               campaign_is_own_event(&kept->event)) {
         /* Each client of a load has its own lease, and any member may be the first to apply an entry or the next to lead. */
         item->shape = 0;
     } else if (kind != SIM_EVENT_REFUSE && kind != SIM_EVENT_LEASE_GIVEN_UP) {
