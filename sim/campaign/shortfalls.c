@@ -260,6 +260,7 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                                        .demanded = changes->compared_count + 1,
                                        .is_gate = true};
     const struct campaign_change *vanished = campaign_first_vanished(changes);
+    const struct campaign_change *failing = campaign_first_with_failed_requests(changes);
     if (vanished) {
         out->covered = vanished->runs_now.count;
         out->demanded = vanished->expected_runs;
@@ -267,6 +268,13 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                         "--max-regression: %.100s of \"%.150s\", which the baseline has, is in only %" PRIu64
                         " of %" PRIu64 " runs",
                         vanished->metric, vanished->scenario->name, out->covered, out->demanded);
+    } else if (failing) {
+        out->covered = failing->latency_count;
+        out->demanded = failing->latency_count + failing->failed_request_count;
+        sim_text_append(out->sentence, sizeof out->sentence,
+                        "--max-regression: only %" PRIu64 " of %" PRIu64
+                        " requests of \"%.150s\" have a %.100s, since more fail than in the baseline",
+                        out->covered, out->demanded, failing->scenario->name, failing->metric);
     } else if (changes->compared_count == 0) {
         sim_text_append(out->sentence, sizeof out->sentence, "--max-regression could compare no metric");
     } else if (changes->undecided_count > 0) {

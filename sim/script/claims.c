@@ -5,6 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/run.h"
+#include "sim/script/strict/mistakes.h"
 #include "sim/script/value.h"
 #include "sim/target/hooks.h"
 
@@ -37,6 +38,13 @@ static int end_block(lua_State *lua, int status, lua_KContext context)
     struct script_run *run = state->run;
     bool is_claimed = is_made(script_target(lua)->hooks, block->id);
     if (status == LUA_OK || status == LUA_YIELD) {
+        /* A failed request has its error after false, and a block may ignore one, as any statement may. */
+        bool is_false_condition = lua_isboolean(lua, -2) && !lua_toboolean(lua, -2) && lua_isnil(lua, -1);
+        if (is_false_condition) {
+            script_mistake(lua, "the claim's function returned false, but its result is ignored; pass the condition "
+                                "to expect");
+        }
+
         block->result = is_claimed ? SCRIPT_CLAIM_HELD : SCRIPT_CLAIM_MATCHES;
         lua_pushboolean(lua, true);
         return 1;
@@ -124,10 +132,10 @@ int script_call_claim(lua_State *lua)
     run->claim_blocks = block;
     lua_KContext context = (lua_KContext)block;
     if (!target->hooks) {
-        lua_callk(lua, 0, 0, context, end_block);
+        lua_callk(lua, 0, 2, context, end_block);
         return end_block(lua, LUA_OK, context);
     }
-    return end_block(lua, lua_pcallk(lua, 0, 0, 0, context, end_block), context);
+    return end_block(lua, lua_pcallk(lua, 0, 2, 0, context, end_block), context);
 }
 
 static void count(const struct script_run *run, const char *id, enum script_claim_result result,

@@ -78,6 +78,39 @@ gives 0 '' run pair.lua --against pair.db --max-regression 10 --filter kept
 sed -i s/old/new/ pair.lua
 gives 3 'a_time of "old", which the baseline has' run pair.lua --against pair.db --max-regression 10
 
+test_case "requests that newly fail take their latencies from the gate"
+load='c:await_healthy(); if param("cut", false) then c:isolate(c:followers()[1]) end
+  c:load { clients = 3, pinned = true, rate = 30, timeout = 1*s, mix = { put = 1 }, record = "latency" }; sleep(10*s)'
+write_case "$load"
+gives 0 '' run case.lua --seeds 6 --db whole.db
+gives 3 'only [0-9]* of [0-9]* requests of "case" have a latency' run case.lua --seeds 6 --param cut=true --db cut.db \
+    --against whole.db --max-regression 20
+gives 0 '' run case.lua --seeds 7..12 --against whole.db --max-regression 20
+gives 0 '' run case.lua --seeds 7..12 --param cut=true --against cut.db --max-regression 20
+
+test_case "durability alone notices a lost write whose revision a later write takes"
+write_case 'c:await_healthy(); for _, m in ipairs(c:members()) do m:disk { lie = param("lie", true) } end
+  expect(c:client():put("k", "v"))
+  for _, m in ipairs(c:members()) do m:power_off() end
+  for _, m in ipairs(c:members()) do m:restart() end'
+gives 1 '^durability: acknowledged write lost' run case.lua --checks durability
+gives 0 '' run case.lua --checks durability --param lie=false
+
+test_case "a claim's false result is a mistake, but not its failed request"
+options='strict = true, claims = { "leader.elected" },'
+write_case 'c:await_healthy(); claim("leader.elected", function() return now() < 0 end)' "$options"
+gives 2 "case.lua:2: the claim's function returned false" run case.lua
+write_case 'c:await_healthy(); claim("leader.elected", function() return c:client():compact(999) end)' \
+    "$options intends = { 'failed_requests' },"
+gives 0 '' run case.lua
+
+test_case "a background task must see its condition once"
+write_case 'spawn({ background = true }, function() eventually(function() return now() > 9*s end) end); sleep(5*s)' 'strict = true,'
+gives 2 'case.lua:2: eventually: run returned before' run case.lua
+write_case 'spawn({ background = true }, function()
+  for n = 1, 9 do eventually(function() return now() > n * 3*s end) end end); sleep(5*s)' 'strict = true,'
+gives 0 '' run case.lua
+
 test_case "a load's failed requests are demanded too, but not one that is just in flight"
 load='local load = c:load { rate = 200, timeout = 1*s, record = "latency" }; sleep(1)'
 bound '{ stat = "max", of = "latency", max = 100*ms }' "$load"

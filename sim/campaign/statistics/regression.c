@@ -6,6 +6,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/regression.h"
 
+#include "sim/campaign/evidence.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/rank_test.h"
 #include "sim/campaign/units.h"
@@ -69,6 +70,30 @@ static void mark_if_vanished(struct campaign_change *change, const struct campai
     }
 }
 
+/* A request that fails has no latency, so the others may even look faster. A baseline of an older release has no count
+ * of such requests, so the number of latencies decides whether they are new. */
+static void mark_if_requests_fail(struct campaign_change *change, const struct campaign_tally *before,
+                                  const struct campaign_tally *now, double limit_percent)
+{
+    const struct campaign_metric *earlier = campaign_tally_metric(before, change->metric);
+    const struct campaign_metric *metric = campaign_tally_metric(now, change->metric);
+    if (!earlier || !metric || earlier->runs.count == 0 || metric->runs.count == 0) {
+        return;
+    }
+
+    double expected_count = (double)earlier->count / (double)earlier->runs.count * (double)metric->runs.count;
+    double allowed_loss = expected_count * fmin(limit_percent, 25) / 100;
+    uint64_t failed_count = campaign_count_of(now, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
+    uint64_t failed_before = campaign_count_of(before, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
+    double expected_failures = (double)failed_before / (double)earlier->runs.count * (double)metric->runs.count;
+
+    bool has_thinned = (double)metric->count < expected_count - allowed_loss;
+    if (has_thinned && (double)failed_count > expected_failures + allowed_loss) {
+        change->failed_request_count = failed_count;
+        change->latency_count = metric->count;
+    }
+}
+
 static void add_scenario(struct campaign_changes *changes, const struct campaign_tally *before,
                          const struct campaign_tally *now)
 {
@@ -86,6 +111,7 @@ static void add_scenario(struct campaign_changes *changes, const struct campaign
     }
     for (size_t i = first; i < changes->count; i++) {
         mark_if_vanished(&changes->items[i], before, now, changes->limit_percent);
+        mark_if_requests_fail(&changes->items[i], before, now, changes->limit_percent);
     }
     add_change(changes, now, "simulated_time", before->held_times, now->held_times);
 }
@@ -229,6 +255,16 @@ const struct campaign_change *campaign_first_vanished(const struct campaign_chan
     for (size_t i = 0; i < changes->count; i++) {
         if (changes->items[i].expected_runs > 0) {
             return &changes->items[i];
+        }
+    }
+    return NULL;
+}
+
+const struct campaign_change *campaign_first_with_failed_requests(const struct campaign_changes *changes)
+{
+    for (const struct campaign_change *change = changes->items; change < changes->items + changes->count; change++) {
+        if (change->failed_request_count > 0) {
+            return change;
         }
     }
     return NULL;

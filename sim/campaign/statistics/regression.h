@@ -28,6 +28,8 @@ struct campaign_change {
     struct campaign_declaration declared;
     size_t
         expected_runs; /* If the metric has vanished from the runs that should have it, their number; else 0. */
+    uint64_t failed_request_count; /* Of a load whose latencies have thinned out beyond the limit; else 0. */
+    uint64_t latency_count;        /* Of that load. */
 };
 
 struct campaign_changes {
@@ -46,5 +48,7 @@ struct campaign_changes *campaign_changes_new(const struct campaign *before, con
 void campaign_changes_free(struct campaign_changes *changes);
 /* Returns NULL if the campaign has each metric of its baseline. */
 const struct campaign_change *campaign_first_vanished(const struct campaign_changes *changes);
+/* Returns NULL unless a load has lost latencies to requests that newly fail. */
+const struct campaign_change *campaign_first_with_failed_requests(const struct campaign_changes *changes);
 
 #endif

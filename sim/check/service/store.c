@@ -2,6 +2,7 @@
 #include "sim/check/service/store.h"
 
 #include "sim/base/bulk_hash.h"
+#include "sim/check/service/durability.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -336,6 +337,7 @@ static void compare(struct check *check, uint64_t now, struct check_member *memb
         known->lease == change->lease && base_bytes_equal(known->key->name, name)) {
         return;
     }
+    check_durability_diverged(check, now, member, known->revision);
     check_found(check, member->cluster, CHECK_STORE, now, member->number,
                 "members disagree: m%" PRIu32 " %s key \"%.*s\" (version %" PRId64 ", lease %" PRIx64
                 ") as change %" PRIu32 " of revision %" PRId64

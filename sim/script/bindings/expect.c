@@ -242,6 +242,9 @@ static int asked(lua_State *lua, int status, lua_KContext context)
             script_fail(lua, "eventually: the condition did not become true within %s (found it true after %s)",
                         limit, took);
         }
+        if (run->current) {
+            run->current->has_finished_poll = true;
+        }
         script_assertion_fulfilled(run);
         return 0;
     }
@@ -301,6 +304,9 @@ static int begin_poll(lua_State *lua, bool is_always)
     }
     if (is_always && run->current) {
         script_fuzz_idle(lua, options.limit_ns);
+    }
+    if (!is_always && run->current && !run->current->has_finished_poll) {
+        (void)script_where(lua, &run->current->first_poll, NULL);
     }
     script_assertion_begun(run);
     script_evaluated_note(lua);

@@ -147,15 +147,17 @@ static void count_miss(void *context, uint64_t age_ns)
 {
     const struct latency_metric *metric = context;
     const struct script_scenario *scenario = metric->run->scenario;
+    bool is_missing = age_ns == UINT64_MAX;
     for (uint32_t slot = 0; slot < scenario->expect_count; slot++) {
         double low;
         double high;
         script_bound_limits(&scenario->expects[slot], &low, &high);
-        bool is_missing = age_ns == UINT64_MAX || (double)age_ns / 1e9 > high;
-        if (is_missing && strcmp(scenario->expects[slot].of, metric->name) == 0) {
-            check_evidence_count(sim_world_check(metric->run->world), CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, 1);
-            return;
-        }
+        is_missing |= (double)age_ns / 1e9 > high && strcmp(scenario->expects[slot].of, metric->name) == 0;
+    }
+
+    if (is_missing) {
+        check_evidence_count(sim_world_check(metric->run->world), CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY,
+                             metric->name, 1);
     }
 }
 

@@ -61,6 +61,8 @@ struct script_task {
     } uses;             /* Always zero. Programs written for 0.6.0 may name it. */
     bool is_background; /* It ends when `run` returns. */
     int handle;         /* A reference that keeps its handle, or 0. */
+    struct script_place first_poll; /* Of its first `eventually`, while that waits. */
+    bool has_finished_poll;
 };
 
 enum { SCRIPT_REFUSALS = 8 };
@@ -136,6 +138,7 @@ struct script_run {
     uint64_t loops_seen_ns; /* See endless_tasks.c. */
     struct script_task *cancelled;
     struct script_false_result *false_results; /* See handle.c. */
+    struct script_place unfinished_poll;       /* The first `eventually` of a background task that has ended in it. */
     sim_machine_number slowed_member;          /* By the last m:slow with a small factor, or 0; */
     struct script_place small_slowdown;        /* and that call. */
 };

@@ -142,9 +142,15 @@ static void cancel_background(struct script_run *run)
 {
     for (struct script_task *task = run->tasks, *next = NULL; task; task = next) {
         next = task->next;
-        if (task->is_background) {
-            script_task_cancel(run, task);
+        if (!task->is_background) {
+            continue;
         }
+
+        /* A loop's last round is always cut off, so only a task that has never seen its condition is a mistake. */
+        if (task->first_poll.source && !task->has_finished_poll && task->is_in_scenario) {
+            run->unfinished_poll = task->first_poll;
+        }
+        script_task_cancel(run, task);
     }
 }
 
@@ -473,18 +479,23 @@ static bool accept_result(struct script_run *run, const struct script_task *task
 
 bool script_tasks_accept_unread(const struct script_run *run, struct script_stop *stop)
 {
+    const char *text = unread_false;
     const struct script_place *place = script_handle_unread_false(run);
+    if (!place && run->unfinished_poll.source && script_deadlines_bind(run->scenario)) {
+        place = &run->unfinished_poll;
+        text = "eventually: run returned before the condition of this background task was true; await the task";
+    }
     if (!place) {
         return true;
     }
     if (!script_is_strict(run->state)) {
-        script_warn_at(place, unread_false);
+        script_warn_at(place, text);
         return true;
     }
 
     stop->cause = SCRIPT_WRONG;
     (void)snprintf(stop->text, sizeof stop->text, "%.700s:%u: %s", place->source->path, (unsigned)place->line,
-                   unread_false);
+                   text);
     return false;
 }
 
