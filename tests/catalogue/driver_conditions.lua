@@ -342,6 +342,12 @@ condition("dqlite", "interrupted-truncation", { first = 2, killed = "m1" }, { fi
   return run_of({ member = "m1" }, { event(5, f.killed, "crash"), log(10, "m1", refusal) })
 end)
 
+condition("dqlite", "failed-append", { role = "leader", failed = 98, disk = "m1" },
+  { role = "follower", failed = 90, disk = "m2" }, function(f)
+    return run_of({ member = "m1" }, { event(1, "m1", "role", { role_name = f.role }),
+      event(f.failed, f.disk, "fault", { text = "disk fails 100% of its syncs" }) }, 100)
+  end)
+
 condition("dqlite", "freed-transfer", { member = "m1", failed = 90, started = 0 },
   { member = "m2", failed = 50, started = 95 }, function(f)
     return run_of({ member = "m1" },

@@ -61,6 +61,8 @@ download ovsdb
 gives 0 'nondeterminism: none' server ovsdb
 if grep -q '^ovsdb 3\.1\.' out; then
     gives 1 'known bug silent-rejection' run scenarios/servers/ovsdb/silent-rejection.lua --server ovsdb --fail-fast --jobs 1
+    has 'm4  *candidate in term'
+    lacks '^cause: '
 fi
 
 download mariadb

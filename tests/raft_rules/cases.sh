@@ -39,6 +39,10 @@ fails 'deposed leader' 'http local_reads' \
 has 'm2 has led term 2 since 2\.8'
 lacks 'stale_reads = true\|receives* "'
 
+test_case "a cluster's id is no part of a vote's form"
+gives 1 '' replay scenarios.lua --scenario 'two of five' --seed 1 --server driver.lua --server-args 'lines two_copies cluster_id' -v
+has 'm1  *send data  *sends RequestVote(term 1'
+
 test_case "a pre-vote binds no member"
 declare_raft driver.lua
 gives 0 '/kv.Node/PreVote. is PreVote' run scenarios.lua --server raft.lua --server-args 'grpc pre_vote' --jobs 1

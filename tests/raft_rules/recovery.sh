@@ -42,6 +42,10 @@ set -- fuzz swarm/drivers.lua --seeds 8
 on_log 1 '^cause: .*each of its syncs had failed' sync_error_ignored "$@"
 on_log 0 'failed sync 1 of 1' '' "$@"
 
+test_case "a member that tries no sync has had no failed one"
+on_log 0 'failed sync 0 of 1' 'follower_not_synced leader_not_synced' fuzz swarm/drivers.lua --seeds 2 --checks assertion \
+    --param length=long --param 'recovery=failed sync'
+
 test_case "bytes of an unfinished message count as sending"
 on_log 1 'each socket buffers only 4 KiB' batch=1000 run slow_backlog.lua
 lacks 'sent nothing'

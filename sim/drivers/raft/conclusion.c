@@ -91,6 +91,14 @@ static bool may_be_in_backoff(const struct driver_observer *observer, uint32_t m
     return observer->run->world->now_ns < calm_ns + attempt_ns + backoff_ns + 2 * failure->election_ns;
 }
 
+/* A member that has missed an addition owes the newcomer no request, and a newcomer may not know its cluster yet. */
+static bool knows_peer(const struct driver_observer *observer, uint32_t member, uint32_t peer)
+{
+    uint32_t initial_count = observer->run->world->options.cluster.members;
+    bool are_initial = member <= initial_count && peer <= initial_count;
+    return are_initial || (observer->members[member].addressed & driver_bit(peer)) != 0;
+}
+
 static void describe_standstill(const struct driver_observer *observer, struct check_shown_failure *out)
 {
     struct sim_world *world = observer->run->world;
@@ -101,7 +109,8 @@ static void describe_standstill(const struct driver_observer *observer, struct c
         out->unhindered |= driver_bit(member) * machine->is_alive;
         for (uint32_t peer = 1; peer <= world->member_count; peer++) {
             bool is_peer = peer != member && machine->is_alive && sim_machine_at(world, peer)->is_alive &&
-                           is_open(world, member, peer) && is_open(world, peer, member);
+                           is_open(world, member, peer) && is_open(world, peer, member) &&
+                           knows_peer(observer, member, peer);
             out->peers[member] |= driver_bit(peer) * is_peer;
         }
     }

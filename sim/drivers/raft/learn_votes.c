@@ -7,6 +7,7 @@
 
 #include "sim/base/memory.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 enum { CLASSES_MAX = 4, TEXT_FLAG_VALUES_MAX = 2 };
@@ -293,7 +294,18 @@ static bool is_broadcast(const struct learn_evidence *evidence, const struct dia
     return false;
 }
 
-/* A flag has two values at most, and says nothing about the members. */
+/* A cluster's random id is constant within the first boot, but differs in the next cluster. A word has few digits. */
+static bool is_identifier(const struct server_value *field)
+{
+    enum { DIGITS_MIN = 4 };
+    uint32_t digit_count = 0;
+    for (size_t slot = 0; field && field->kind == SERVER_VALUE_TEXT && slot < field->text.size; slot++) {
+        digit_count += isdigit(field->text.data[slot]) != 0;
+    }
+    return digit_count >= DIGITS_MIN;
+}
+
+/* A flag has two values at most, and says nothing about the members or their cluster. */
 static bool is_flag(const struct learn_evidence *evidence, const struct dialect_vote *form,
                     const struct server_path *path)
 {
@@ -315,7 +327,7 @@ static bool is_flag(const struct learn_evidence *evidence, const struct dialect_
         }
 
         bool is_new = (count == 0 || identities[0] != identity) && (count < 2 || identities[1] != identity);
-        if ((is_new && count == TEXT_FLAG_VALUES_MAX) ||
+        if ((is_new && count == TEXT_FLAG_VALUES_MAX) || is_identifier(field) ||
             (field && field->kind == SERVER_VALUE_NUMBER && identity > 2)) {
             return false;
         }

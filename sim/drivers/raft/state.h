@@ -56,6 +56,7 @@ struct driver_observed_member {
     struct check_shown_status shown; /* As the last details have told it. */
     uint64_t
         connections[SIM_MEMBERS_MAX + 1]; /* The open one on which it last sent each peer a request; or 0. */
+    uint64_t addressed;                   /* A bit for each peer that it has ever sent a request of Raft. */
     struct driver_storage storage;
     struct driver_gap gaps[SIM_MEMBERS_MAX + 1];
     struct driver_answer answers[DRIVER_ANSWERS_MAX];

@@ -133,6 +133,8 @@ def encode(method, message, is_reply):
         return b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0, b"") + \
             headers(4, (":method", "POST"), (":scheme", "http"), (":path", "/kv.Node/" + method), (":authority", "kv"), grpc) + frame(0, 1, 1, body)
     body = rename(kind, message, 0, 1)
+    if "cluster_id" in WORDS and not is_reply:
+        body["cluster"] = f"0487949e-35bb-444d-b54b-{COUNT:012}"  # The first boot sees another than a cluster of five.
     if ENCODING == "lines":
         return json.dumps({"op": kind, **body}).encode() + b"\n"
     body = json.dumps(body)
