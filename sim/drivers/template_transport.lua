@@ -6,6 +6,7 @@ local require = ...
 local native = require "native"
 local network = require "drivers.network"
 local tasks = require "drivers.tasks"
+local is_written = require("drivers.reply_meaning").is_written
 local shared = native.shared
 local learned = shared.learned
 local assert = native.assert
@@ -59,6 +60,12 @@ function transport.send_line(m, port, line, is_whole, is_known)
   -- Redis's protocol announces the size of a bulk string so, but another server may put "$" before the value itself.
   local bulk_size = reply:match("^%$(%d+)$")
   if bulk_size and not is_known(reply) then return "$value " .. socket:read(tonumber(bulk_size)) end
+
+  -- A server of that protocol may send a short value as a simple string, although the first boot's were bulk strings.
+  local simple_value = reply:match("^%+(.*)$")
+  if simple_value and is_written[simple_value] and not is_known(reply) and is_known("$value " .. simple_value) then
+    return "$value " .. simple_value
+  end
   return reply
 end
 

@@ -31,6 +31,7 @@ end)
 law.rows("a number after a dollar sign is a size, unless values have that form", {
   { "${value}", "$8420089\r\n", "=8420089" }, { "${value}", "$2\r\n", "=2" },
   { "$value {value}", "$7\r\n8420089\r\n", "=8420089" }, { "$value {value}", "$2\r\n", "failed" },
+  { "$value {value}", "+8420089\r\n", "=8420089" }, { "$value {value}", "+QUEUED\r\n", "failed" },
 }, function(found, text, wanted)
   local host = new_host { put = ":1 SET {key} {value}", get = ":1 GET {key}", replies = { found = found } }
   for _, value in ipairs { "8420089", "2" } do host.template_client.note_write("k", value) end
