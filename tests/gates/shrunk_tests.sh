@@ -15,10 +15,10 @@ for timeout in 300 301 600; do
     (cd $timeout && "${CC:-cc}" -O1 -o raftkv ./*.c)
 done
 
-# status_of TIMEOUT ARGUMENTS
+# status_of TIMEOUT ARGUMENTS [OPTION]
 status_of() {
     status=0
-    "$program" run test.lua --server "$1/driver.lua" --server-args "$2" --fail-fast --jobs 1 >out 2>&1 || status=$?
+    "$program" run test.lua --server "$1/driver.lua" --server-args "$2" --fail-fast --jobs 1 ${3:+"$3"} >out 2>&1 || status=$?
     echo $status
 }
 
@@ -40,9 +40,10 @@ every_fifth flaws.csv 9 | while read -r flawed; do
         "fixed $(status_of 301 "$fixed") $(status_of 600 "$fixed")"
 done
 
+# The test of a rare failure has hundreds of seeds, so the fixed server runs only fifty.
 every_fifth snapshots.csv 3 | while read -r flawed; do
     transport=${flawed%% *} flaw=${flawed##* }
     shrink "$flawed" || { echo "$flawed: no test" && continue; }
     echo "$flawed: flawed $(status_of 300 "$transport snapshot=51 $flaw") $(status_of 300 "$transport snapshot=100 $flaw")," \
-        "fixed $(status_of 300 "$transport snapshot=51") $(status_of 300 "$transport snapshot=100")"
+        "fixed $(status_of 300 "$transport snapshot=51" --seeds=50) $(status_of 300 "$transport snapshot=100" --seeds=50)"
 done
