@@ -26,22 +26,6 @@ void check_durability_settled(struct check *check, uint64_t now, struct check_me
     }
 }
 
-/* The final check compares only revisions, and later writes make a lost one again. The store's checker reports that
- * with more detail, if it runs. */
-void check_durability_diverged(struct check *check, uint64_t now, struct check_member *member, int64_t revision)
-{
-    bool is_store_checked = (check->plan.running & CHECK_BIT(STORE)) != 0;
-    int64_t acknowledged = member->cluster->history.acknowledged;
-    if (is_store_checked || revision > acknowledged) {
-        return;
-    }
-
-    check_found(check, member->cluster, CHECK_DURABILITY, now, member->number,
-                "acknowledged write lost: m%" PRIu32 " has replaced revision %" PRId64 ", but revision %" PRId64
-                " was acknowledged",
-                member->number, revision, acknowledged);
-}
-
 /* A forced restart that is repeated on the way to the heir may not have got as far as applying its log. */
 static bool was_interrupted(const struct check_cluster *cluster, const struct check_cluster *heir)
 {

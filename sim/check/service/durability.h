@@ -11,8 +11,6 @@ struct check_member;
 /* A live member's whole store, when everything has settled. */
 void check_durability_settled(struct check *check, uint64_t now, struct check_member *member,
                               raft_index applied, int64_t revision, uint64_t store_hash);
-/* The member's history differs from the reference at this revision. */
-void check_durability_diverged(struct check *check, uint64_t now, struct check_member *member, int64_t revision);
 void check_durability_end(struct check *check, uint64_t now);
 
 #endif

@@ -2,7 +2,6 @@
 #include "sim/check/service/store.h"
 
 #include "sim/base/bulk_hash.h"
-#include "sim/check/service/durability.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -321,6 +320,23 @@ static void enter(struct check *check, uint64_t now, struct check_member *member
     store->revision = change.revision;
 }
 
+/* Durability's final check compares only revisions, and later writes make a lost one again. The store's checker
+ * reports the difference with more detail, if it runs. */
+static void report_replaced_revision(struct check *check, uint64_t now, struct check_member *member,
+                                     int64_t revision)
+{
+    bool is_store_checked = (check->plan.running & CHECK_BIT(STORE)) != 0;
+    int64_t acknowledged = member->cluster->history.acknowledged;
+    if (is_store_checked || revision > acknowledged) {
+        return;
+    }
+
+    check_found(check, member->cluster, CHECK_DURABILITY, now, member->number,
+                "acknowledged write lost: m%" PRIu32 " has replaced revision %" PRId64
+                ", but revision %" PRId64 " was acknowledged",
+                member->number, revision, acknowledged);
+}
+
 /* The member's change must be the one made there before. */
 static void compare(struct check *check, uint64_t now, struct check_member *member,
                     const struct check_change *change, struct base_bytes name, uint64_t sequence)
@@ -337,7 +353,7 @@ static void compare(struct check *check, uint64_t now, struct check_member *memb
         known->lease == change->lease && base_bytes_equal(known->key->name, name)) {
         return;
     }
-    check_durability_diverged(check, now, member, known->revision);
+    report_replaced_revision(check, now, member, known->revision);
     check_found(check, member->cluster, CHECK_STORE, now, member->number,
                 "members disagree: m%" PRIu32 " %s key \"%.*s\" (version %" PRId64 ", lease %" PRIx64
                 ") as change %" PRIu32 " of revision %" PRId64

@@ -113,6 +113,18 @@ trips("acknowledged write lost: m2 ended", function()
   check.settled(2, 3, unless("it has the revision", 3, 4), 0)
 end)
 
+trips("acknowledged write lost: m2 has replaced revision", function()
+  core.led { off = "store" }
+  if unless "no client has heard of the revision" then
+    core.perform(nil, { written("a", "x", 2) })
+  else
+    core.put("a", "x")
+  end
+
+  core.boot(2)
+  check.change(2, written("a", unless("the changes are equal", "y", "x"), 2), 0)
+end)
+
 trips("acknowledged write lost: cluster", function()
   if unless "nothing was written" then core.led() else filled { is_exceeded = unless "the tolerance is exceeded" } end
   local id = core.restore { revision = unless("the backup has every write", 1, 4) }
