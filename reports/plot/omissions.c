@@ -30,7 +30,8 @@ static const struct {
          "over 100 times as large as the measured values; check the curve's own x_unit and y_unit"},
     [REPORT_OMITS_RUNS] = {"run", "left out: a run that fails or does not record the metric has no value"},
     [REPORT_OMITS_FAILED_INTERVAL] = {"point", "without an error bar: a failed run could have had any value"},
-    [REPORT_OMITS_LABEL_UNIT] = {NULL, "a label names another unit than the values have; set x_unit or y_unit"},
+    [REPORT_OMITS_LABEL_UNIT] = {NULL,
+                                 "a label names another unit than the values have; set x_unit or y_unit"},
 };
 
 bool report_omission_text(const struct report_omissions *omissions, enum report_omission kind,

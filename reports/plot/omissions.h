@@ -17,8 +17,8 @@ enum report_omission {
     REPORT_OMITS_X_UNIT,
     REPORT_OMITS_Y_UNIT,
     REPORT_OMITS_BY,
-    REPORT_OMITS_WIDE_RANGE,    /* A range so wide that the values cannot be read. */
-    REPORT_OMITS_DISTANT_CURVE, /* A published curve that has the same effect. */
+    REPORT_OMITS_WIDE_RANGE,      /* A range so wide that the values cannot be read. */
+    REPORT_OMITS_DISTANT_CURVE,   /* A published curve that has the same effect. */
     REPORT_OMITS_RUNS,            /* At points that have a value from other runs. */
     REPORT_OMITS_FAILED_INTERVAL, /* Failed runs, and not too few, leave it unbounded. */
     REPORT_OMITS_LABEL_UNIT,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/plot/plot_axis.h"
 
+#include "reports/plot/plot_units.h"
 #include "reports/plot/tick_lines.h"
-#include "sim/base/affixes.h"
 
 #include <assert.h>
 #include <math.h>
@@ -62,15 +62,6 @@ void report_plot_name(FILE *out, const char *name)
         *at = ' ';
     }
     report_plot_quoted(out, text);
-}
-
-bool report_axis_label_states(const struct report_axis *axis, const char *unit)
-{
-    char in_parentheses[64];
-    char in_brackets[64];
-    (void)snprintf(in_parentheses, sizeof in_parentheses, " (%.60s)", unit);
-    (void)snprintf(in_brackets, sizeof in_brackets, " [%.60s]", unit);
-    return axis->label && (sim_ends_with(axis->label, in_parentheses) || sim_ends_with(axis->label, in_brackets));
 }
 
 /* "leaderless for (ms)" */

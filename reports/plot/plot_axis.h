@@ -29,8 +29,6 @@ struct report_axis report_axis_new(char letter, const char *name, const char *la
                                    bool is_log);
 /* Converts a value to the axis's unit and extends the range. Returns NAN if it cannot be drawn. */
 double report_axis_place(struct report_axis *axis, double value);
-/* Does the axis's own label end with this unit, in parentheses or brackets? */
-bool report_axis_label_states(const struct report_axis *axis, const char *unit);
 /* Writes the label as a gnuplot string literal. */
 void report_axis_put_label(const struct report_axis *axis, FILE *out);
 /* Writes the axis's other gnuplot commands. `is_shared` gives all panels the same range. */

@@ -55,7 +55,8 @@ static void put_curve_style(const struct report_drawing *plot, size_t label, boo
 {
     size_t style = style_of(label);
     if (plot->kind == REPORT_BARS) {
-        fprintf(plot->out, " with boxes fs solid %g border lw 0.8", densities[(style + label / COLOURS) % COLOURS]);
+        fprintf(plot->out, " with boxes fs solid %g border lw 0.8",
+                densities[(style + label / COLOURS) % COLOURS]);
     } else if (plot->kind == REPORT_MARKS) {
         fprintf(plot->out, " with points pt %d ps 0.6", marks[style]);
     } else if (plot->kind == REPORT_CDF && !is_key) {
@@ -105,7 +106,8 @@ static void put_marks(const struct report_drawing *plot, const struct report_blo
         size_t apart = (block->rows - block->hidden_rows) / MARKS_OF_CDF + 1;
         if (plot->kind == REPORT_CDF || block->rows > FEW_STEPS) {
             (void)snprintf(every, sizeof every, " every %zu::%zu", apart,
-                           block->rows_before_range + apart * (block->label % MARKS_OF_CDF + 1) / (MARKS_OF_CDF + 1));
+                           block->rows_before_range +
+                               apart * (block->label % MARKS_OF_CDF + 1) / (MARKS_OF_CDF + 1));
         }
         put_source(plot, block, every);
         fputs(":2 with points", plot->out);

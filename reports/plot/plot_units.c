@@ -20,7 +20,8 @@ static bool is_listed(const char *unit, const char *const *units)
     return false;
 }
 
-static const char *const time_units[] = {"ns", "us", "µs", "μs", "ms", "s", "sec", "seconds", "min", "hour", NULL};
+static const char *const time_units[] = {"ns",  "us",      "µs",  "μs",   "ms", "s",
+                                         "sec", "seconds", "min", "hour", NULL};
 static const char *const size_units[] = {"B", "bytes", "KiB", "MiB", "GiB", NULL};
 
 static enum dimension dimension_of(const char *unit)
@@ -108,10 +109,21 @@ static bool exceeds_decimal_prefix(const struct report_experiment *experiment, c
     return is_listed(axis->unit + 1, bases) && largest_value(experiment, axis) >= factor;
 }
 
+bool report_axis_label_states(const struct report_axis *axis, const char *unit)
+{
+    char in_parentheses[64];
+    char in_brackets[64];
+    (void)snprintf(in_parentheses, sizeof in_parentheses, " (%.60s)", unit);
+    (void)snprintf(in_brackets, sizeof in_brackets, " [%.60s]", unit);
+    return axis->label &&
+           (sim_ends_with(axis->label, in_parentheses) || sim_ends_with(axis->label, in_brackets));
+}
+
 static bool has_other_unit_in_label(const struct report_axis *axis)
 {
     const char *const *units = size_units;
-    if (axis->unit || axis->recorded_unit[0] == '\0' || dimension_of(axis->recorded_unit) == DIMENSION_OTHER) {
+    if (axis->unit || axis->recorded_unit[0] == '\0' ||
+        dimension_of(axis->recorded_unit) == DIMENSION_OTHER) {
         return false;
     }
     if (dimension_of(axis->recorded_unit) == DIMENSION_TIME) {
@@ -131,7 +143,8 @@ static bool set_unit(const struct report_experiment *experiment, struct report_a
 {
     const char *recorded = axis->recorded_unit;
     bool counts_samples = sim_starts_with(axis->name, "count of ") || sim_starts_with(axis->name, "rate of ");
-    bool is_count_in_bytes = counts_samples && axis->unit_size > 1 && dimension_of(axis->unit) != DIMENSION_TIME;
+    bool is_count_in_bytes =
+        counts_samples && axis->unit_size > 1 && dimension_of(axis->unit) != DIMENSION_TIME;
     if (is_count_in_bytes || (recorded[0] == '\0' && is_too_small_for_bytes(experiment, axis))) {
         axis->unit_size = 1;
         return false;
@@ -175,7 +188,8 @@ void report_plot_set_units(struct report_drawing *plot)
         find_recorded_unit(plot->experiment, figure->y, plot->y.recorded_unit);
     }
 
-    plot->omitted[REPORT_OMITS_LABEL_UNIT] += has_other_unit_in_label(&plot->x) || has_other_unit_in_label(&plot->y);
+    plot->omitted[REPORT_OMITS_LABEL_UNIT] +=
+        has_other_unit_in_label(&plot->x) || has_other_unit_in_label(&plot->y);
     plot->omitted[REPORT_OMITS_X_UNIT] += !set_unit(plot->experiment, &plot->x);
     plot->omitted[REPORT_OMITS_Y_UNIT] += !set_unit(plot->experiment, &plot->y);
 }

@@ -89,6 +89,7 @@ faultline_sources(sim
         timeline/cluster_state.c
         timeline/commits.c
         timeline/holds.c
+        timeline/machine_list.c
         timeline/moments.c
         timeline/relevant.c
         timeline/removals.c

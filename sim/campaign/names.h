@@ -25,8 +25,6 @@ void campaign_names_release(struct campaign_names *names);
 void campaign_names_learn(struct campaign_names *names, const struct sim_event *event);
 /* "world", "m3", "c2". */
 void campaign_names_machine(uint32_t machine, char out[CAMPAIGN_NAME_MAX]);
-/* "m1 m2 m5", or "m1 m2 +3" if that is too long. `machines` has the first `known` of `count`, and gets sorted. */
-void campaign_names_machines(uint32_t *machines, uint32_t known, uint32_t count, char out[CAMPAIGN_NAME_MAX]);
 /* The inverse: the machine whose name has this letter and number. */
 uint64_t campaign_machine_number(char letter, uint64_t number);
 /* What happened, in words, without time and machine. `recorder` is the one that tells of

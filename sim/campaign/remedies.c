@@ -108,7 +108,8 @@ const struct campaign_remedy *campaign_remedy_of_campaign(const struct campaign 
         return campaign->tallies[0].is_server ? &of_unfit_server : &of_unfit_core;
     }
     if (objection->kind == CAMPAIGN_OBJECTION_REGRESSION &&
-        (campaign_first_vanished(campaign->changes) || campaign_first_with_failed_requests(campaign->changes))) {
+        (campaign_first_vanished(campaign->changes) ||
+         campaign_first_with_failed_requests(campaign->changes))) {
         return &of_shortfall;
     }
     assert(of_objections[objection->kind].advice);

@@ -65,7 +65,7 @@ struct run {
     bool has_planned;
     bool runs_default_scenarios; /* Those that the command runs without a path. */
     bool runs_etcd_fuzzer;       /* swarm/servers.lua alone. */
-    bool lacks_subject; /* The first line of the short layout is still to come. */
+    bool lacks_subject;          /* The first line of the short layout is still to come. */
     bool has_storage_error;
     struct report_db_lock db_lock;
     struct report_db_lock folder_lock;

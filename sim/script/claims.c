@@ -41,8 +41,9 @@ static int end_block(lua_State *lua, int status, lua_KContext context)
         /* A failed request has its error after false, and a block may ignore one, as any statement may. */
         bool is_false_condition = lua_isboolean(lua, -2) && !lua_toboolean(lua, -2) && lua_isnil(lua, -1);
         if (is_false_condition) {
-            script_mistake(lua, "the claim's function returned false, but its result is ignored; pass the condition "
-                                "to expect");
+            script_mistake(
+                lua, "the claim's function returned false, but its result is ignored; pass the condition "
+                     "to expect");
         }
 
         block->result = is_claimed ? SCRIPT_CLAIM_HELD : SCRIPT_CLAIM_MATCHES;

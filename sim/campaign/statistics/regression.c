@@ -83,9 +83,12 @@ static void mark_if_requests_fail(struct campaign_change *change, const struct c
 
     double expected_count = (double)earlier->count / (double)earlier->runs.count * (double)metric->runs.count;
     double allowed_loss = expected_count * fmin(limit_percent, 25) / 100;
-    uint64_t failed_count = campaign_count_of(now, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
-    uint64_t failed_before = campaign_count_of(before, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
-    double expected_failures = (double)failed_before / (double)earlier->runs.count * (double)metric->runs.count;
+    uint64_t failed_count =
+        campaign_count_of(now, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
+    uint64_t failed_before =
+        campaign_count_of(before, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
+    double expected_failures =
+        (double)failed_before / (double)earlier->runs.count * (double)metric->runs.count;
 
     bool has_thinned = (double)metric->count < expected_count - allowed_loss;
     if (has_thinned && (double)failed_count > expected_failures + allowed_loss) {
@@ -262,7 +265,8 @@ const struct campaign_change *campaign_first_vanished(const struct campaign_chan
 
 const struct campaign_change *campaign_first_with_failed_requests(const struct campaign_changes *changes)
 {
-    for (const struct campaign_change *change = changes->items; change < changes->items + changes->count; change++) {
+    for (const struct campaign_change *change = changes->items; change < changes->items + changes->count;
+         change++) {
         if (change->failed_request_count > 0) {
             return change;
         }

@@ -238,7 +238,8 @@ void campaign_call_add_recipient(const struct campaign_story *timeline, const st
         sim_text_append(text, size, ", never sent, since the client had no connection");
 
         const struct sent_request *hello = &timeline->calls->hellos[event->machine % HELLO_COUNT];
-        bool is_backing_off = hello->client == event->machine && hello->time_ns + recorder->took_ns < event->time_ns;
+        bool is_backing_off =
+            hello->client == event->machine && hello->time_ns + recorder->took_ns < event->time_ns;
         if (is_backing_off) {
             uint64_t whole_ms = hello->time_ns / 1000000;
             sim_text_append(text, size, "; it last tried to connect at %.3fs", (double)whole_ms / 1e3);

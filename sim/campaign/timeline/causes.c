@@ -12,6 +12,7 @@
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/calls.h"
+#include "sim/campaign/timeline/machine_list.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/trail_rows.h"
@@ -718,7 +719,7 @@ static struct campaign_event event_of_row(struct row *row)
                                    .text = campaign_text_close(&text),
                                    .kind = campaign_row_kind_of_event(&kept->event)};
     uint32_t known = row->machine_count < MACHINES_MAX ? row->machine_count : MACHINES_MAX;
-    campaign_names_machines(row->machines, known, row->machine_count, event.member);
+    campaign_list_machines(row->machines, known, row->machine_count, event.member);
     return event;
 }
 

@@ -128,7 +128,8 @@ static bool learn_disk_wait(struct leadership *leadership, const struct sim_even
     uint64_t began_ns = done->time_ns - took_ns;
     bool has_succeeded = done->fields[1] == 0;
     bool began_as_leader = leadership->from_ns <= began_ns && began_ns < leadership->to_ns;
-    if (took_ns < STALLED_DISK_NS || !has_succeeded || !began_as_leader || leadership->stall_ns == done->time_ns) {
+    if (took_ns < STALLED_DISK_NS || !has_succeeded || !began_as_leader ||
+        leadership->stall_ns == done->time_ns) {
         return false;
     }
 

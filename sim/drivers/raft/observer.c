@@ -129,7 +129,8 @@ static void see_sent(void *context, const struct server_peer_message *message, v
         check_shown_sent(driver_rules_of(observer), &note->message, NULL);
     }
 
-    if (own->kind == CHECK_SHOWN_PRE_VOTE || own->kind == CHECK_SHOWN_VOTE || own->kind == CHECK_SHOWN_APPEND) {
+    if (own->kind == CHECK_SHOWN_PRE_VOTE || own->kind == CHECK_SHOWN_VOTE ||
+        own->kind == CHECK_SHOWN_APPEND) {
         observer->members[message->from].addressed |= driver_bit(message->to);
     }
     if (own->kind >= CHECK_SHOWN_PRE_VOTE && message->decoded.is_from_initiator) {

@@ -39,10 +39,12 @@ void script_slowdown_note(lua_State *lua, sim_machine_number member, uint32_t th
 
 void script_slowdown_conclude(const struct script_run *run)
 {
-    if (run->slowed_member == 0 || sim_fault_slowed_wait_ns(run->world, run->slowed_member) > NOTICEABLE_DELAY_NS) {
+    if (run->slowed_member == 0 ||
+        sim_fault_slowed_wait_ns(run->world, run->slowed_member) > NOTICEABLE_DELAY_NS) {
         return;
     }
 
-    script_warn_at(&run->small_slowdown, "m:slow multiplies CPU times of a few microseconds, so this factor hardly "
-                                         "delays a request; try 1000 or more");
+    script_warn_at(&run->small_slowdown,
+                   "m:slow multiplies CPU times of a few microseconds, so this factor hardly "
+                   "delays a request; try 1000 or more");
 }

@@ -483,7 +483,8 @@ bool script_tasks_accept_unread(const struct script_run *run, struct script_stop
     const struct script_place *place = script_handle_unread_false(run);
     if (!place && run->unfinished_poll.source && script_deadlines_bind(run->scenario)) {
         place = &run->unfinished_poll;
-        text = "eventually: run returned before the condition of this background task was true; await the task";
+        text =
+            "eventually: run returned before the condition of this background task was true; await the task";
     }
     if (!place) {
         return true;

@@ -220,8 +220,8 @@ bool server_damage_add_note(const struct server_exit *exit, struct check_finding
             return false;
         }
 
-        check_finding_note(finding, "%s, but exits.%s of the %s does not declare this message", cause, names[kind],
-                           sim_is_member(exit->node->machine) ? "driver" : "application");
+        check_finding_note(finding, "%s, but exits.%s of the %s does not declare this message", cause,
+                           names[kind], sim_is_member(exit->node->machine) ? "driver" : "application");
         return true;
     }
     return false;

@@ -6,6 +6,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/calls.h"
+#include "sim/campaign/timeline/machine_list.h"
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/witness.h"
@@ -27,7 +28,11 @@ enum evidence_class {
     CLASS_COUNT
 };
 
-enum { QUOTA_MAX = 8, SHARERS_MAX = 8, STEP_NS = 1000000 /* An upper bound on the time to handle a message. */ };
+enum {
+    QUOTA_MAX = 8,
+    SHARERS_MAX = 8,
+    STEP_NS = 1000000 /* An upper bound on the time to handle a message. */
+};
 
 /* How many different events of each class the view gets. */
 static const uint32_t quotas[CLASS_COUNT] = {
@@ -98,7 +103,8 @@ static enum evidence_class classify(const struct choice *choice, const struct ca
     if (kept->is_landmark) {
         return LANDMARK;
     }
-    if (kept->reason == CAMPAIGN_OF_OBJECT && (choice->is_of_cluster || kept->event.kind != SIM_EVENT_APPLY)) {
+    if (kept->reason == CAMPAIGN_OF_OBJECT &&
+        (choice->is_of_cluster || kept->event.kind != SIM_EVENT_APPLY)) {
         return ON_OBJECT;
     }
     if (choice->is_of_cluster && is_relevant_vote(choice->timeline, kept)) {
@@ -191,7 +197,8 @@ static bool has_effect_between(const struct campaign_story *timeline, const stru
 {
     for (const struct campaign_kept *kept = timeline->kept; kept < timeline->kept + timeline->kept_count;
          kept++) {
-        bool is_between = first->event.time_ns < kept->event.time_ns && kept->event.number < second->event.number;
+        bool is_between =
+            first->event.time_ns < kept->event.time_ns && kept->event.number < second->event.number;
         if (is_between && campaign_is_effect(kept)) {
             return true;
         }
@@ -230,7 +237,7 @@ static struct campaign_event make_row(const struct campaign_kept *const *events,
     for (uint32_t slot = 0; slot < count; slot++) {
         machines[slot] = events[slot]->event.machine;
     }
-    campaign_names_machines(machines, count, count, row.member);
+    campaign_list_machines(machines, count, count, row.member);
     return row;
 }
 
