@@ -18,22 +18,22 @@ done
 # status_of TIMEOUT ARGUMENTS [OPTION]
 status_of() {
     status=0
-    "$program" run test.lua --server "$1/driver.lua" --server-args "$2" --fail-fast --jobs 1 ${3:+"$3"} >out 2>&1 || status=$?
+    "$program" run test.lua --server "$1/$driver" --server-args "$2" --fail-fast --jobs 1 ${3:+"$3"} >out 2>&1 || status=$?
     echo $status
 }
 
 # shrink ARGUMENTS: writes test.lua.
 shrink() {
     rm -f test.lua
-    "$program" fuzz --server 300/driver.lua --server-args "$1" --seeds 100 --fail-fast --jobs 1 >out 2>&1 && return 1
+    "$program" fuzz --server "300/$driver" --server-args "$1" --seeds 100 --fail-fast --jobs 1 >out 2>&1 && return 1
     "$program" shrink last -o test.lua --jobs 1 >out 2>&1 || :
     [ -f test.lua ]
 }
 
-# every_fifth FILE COUNT: prints the server's arguments for those flaws.
-every_fifth() { sed -n "s/.*'\(.*\)'\$/\1/p" "$flaws/$1" | awk 'NR % 5 == 0' | head -n "$2"; }
+# every_fifth FILE COUNT: prints the driver and the server's arguments for those flaws.
+every_fifth() { sed -n "s/.*--server \([a-z.]*\) .*'\(.*\)'\$/\1 \2/p" "$flaws/$1" | awk 'NR % 5 == 0' | head -n "$2"; }
 
-every_fifth flaws.csv 9 | while read -r flawed; do
+every_fifth flaws.csv 9 | while read -r driver flawed; do
     fixed=${flawed% *}
     shrink "$flawed" || { echo "$flawed: no test" && continue; }
     echo "$flawed: flawed $(status_of 301 "$flawed") $(status_of 600 "$flawed")," \
@@ -41,7 +41,7 @@ every_fifth flaws.csv 9 | while read -r flawed; do
 done
 
 # The test of a rare failure has hundreds of seeds, so the fixed server runs only fifty.
-every_fifth snapshots.csv 3 | while read -r flawed; do
+every_fifth snapshots.csv 3 | while read -r driver flawed; do
     transport=${flawed%% *} flaw=${flawed##* }
     shrink "$flawed" || { echo "$flawed: no test" && continue; }
     echo "$flawed: flawed $(status_of 300 "$transport snapshot=51 $flaw") $(status_of 300 "$transport snapshot=100 $flaw")," \
