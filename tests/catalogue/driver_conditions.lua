@@ -619,6 +619,16 @@ for _, sign in ipairs(SIGNS_OF_LAG) do
     end)
 end
 
+-- The leader's own lines about its compacted log are no sign that it lags.
+condition("hashicorp", "#697, while a member takes the lead", { step = "lead" }, { step = "converge" }, function(f)
+  local events = {}
+  for time = 97, 99 do
+    table.insert(events, log(time, "m2", "Installed remote snapshot"))
+    table.insert(events, log(time + 0.5, "m1", "failed to get log: log not found"))
+  end
+  return run_of({ member = "m1", step = f.step }, events, 100)
+end)
+
 condition("nats", "abandoned-catch-up, on all members", { second = "m2", cancelled = 50, switched = 50 },
   { second = "m1", cancelled = 70, switched = 70 }, function(f)
     local timeout = "kv] Not switching to candidate, catching up"

@@ -80,6 +80,7 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
         download $name
         gives 0 'nondeterminism: none' server $name
     done
+    gives 0 '#697' list --bugs --server consul
     gives 0 '^A majority [a-z ]* .* [1-9] of [1-9]$' run scenarios/servers/claims --brief --server hashicorp --seeds 1 --json claims.json
     is "hashicorp's rebuilding of a cluster" held "$(claim_verdict claims.json majority.disaster)"
     is "hashicorp's claims with a result" 24 "$(awk '/^(A|The) .* [0-9]+ of [0-9]+$/ { sum += $NF } END { print sum }' out)"

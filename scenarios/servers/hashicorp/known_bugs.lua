@@ -3,6 +3,7 @@ local ISSUES = "https://github.com/hashicorp/raft/issues/"
 local BEHIND = { "progress: mN does not catch up*", "progress: * the members have not converged" }
 local STALLED = { "progress: mN serves no write while a minority is cut off", "progress: mN serves no write" }
 local SIGNS_OF_LAG = { "failed to get .*log not found", "failed to open snapshot", "Installed remote snapshot" }
+local NEEDS_QUORUM = { turn = true, serve = true, lead = true } -- Steps of the audit.
 local REPEATS_MIN, RECENT = 3, 45 -- A leader's backoff reaches 10 s.
 local DORMANT_MAX = 240 -- A lost write may show only in the final reads.
 
@@ -15,7 +16,7 @@ end
 ---A quorum that stalls is reported at its leader, although a follower is the one that cannot catch up.
 ---@type fun(run: table): string
 local function lagging_member(run)
-  if run.finding.step ~= "turn" and run.finding.step ~= "serve" then return run.finding.member end
+  if not NEEDS_QUORUM[run.finding.step] then return run.finding.member end
   local last
   for _, pattern in ipairs(SIGNS_OF_LAG) do
     for _, line in ipairs(run:select("log", pattern)) do
