@@ -298,6 +298,11 @@ const char *linux_emulated_kernel_unsupported(const struct linux_kernel *kernel,
     return slot < LINUX_UNSUPPORTED_MAX ? kernel->unsupported[slot] : NULL;
 }
 
+uint64_t linux_emulated_kernel_busy_until(const struct linux_kernel *kernel)
+{
+    return kernel->scheduler.busy_until_ns;
+}
+
 struct linux_usage linux_emulated_kernel_usage(const struct linux_kernel *kernel)
 {
     struct linux_usage usage = kernel->usage;

@@ -421,6 +421,8 @@ struct linux_usage {
 };
 
 struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel);
+/* The true time at which the processor ends its latest work; 0 for a native kernel. */
+uint64_t linux_kernel_busy_until(const struct linux_kernel *kernel);
 
 /* Both ports of a transmitted packet, which tell apart the connections between two machines. */
 uint32_t linux_packet_flow(struct base_bytes packet);

@@ -239,8 +239,9 @@ struct sim_machine {
     uint64_t held_until_ns;    /* The end of the last hold of a goroutine in this process. */
     uint64_t cpu_event_ns;     /* UINT64_MAX: none under way. */
     uint32_t slow_thousandths; /* SIM_USUAL_PACE unless slowed. */
-    uint64_t slowed_wait_ns;   /* The longest time that a slowed core has worked without a break, */
-    uint64_t busy_since_ns;    /* and the start of its latest work. */
+    uint64_t slowed_wait_ns;   /* The longest time that it has worked without a break while slowed, */
+    uint64_t slowed_since_ns;  /* the start of the latest such work, */
+    uint64_t slowed_until_ns;  /* and its end. */
     struct sim_work *work;
     uint32_t work_first, work_count, work_capacity;
     struct sim_frame *outbox, **outbox_end;

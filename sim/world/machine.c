@@ -15,6 +15,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/world/data/durations.h"
+#include "sim/world/faults/record.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -215,13 +216,10 @@ static void step(struct sim_machine *machine, const struct sim_work *work)
     }
     if (machine->busy_until_ns < machine->world->now_ns) { /* It is later after a cold read. */
         machine->busy_until_ns = machine->world->now_ns;
-        machine->busy_since_ns = machine->world->now_ns;
     }
     machine->busy_until_ns += cost_ns;
-
-    uint64_t busy_ns = machine->busy_until_ns - machine->busy_since_ns;
-    if (machine->slow_thousandths > SIM_USUAL_PACE && busy_ns > machine->slowed_wait_ns) {
-        machine->slowed_wait_ns = busy_ns;
+    if (machine->slow_thousandths > SIM_USUAL_PACE) {
+        sim_fault_note_slowed_work(machine, machine->busy_until_ns);
     }
     sim_stage_charge(machine, stage, cost_ns);
     flush(machine);

@@ -28,6 +28,21 @@ test_case "computation takes time, which cpu and m:slow scale"
 on_etcd 0 '4 held' run "$here/computation.lua" --seeds 1 --jobs 1 --verify
 lacks 'm:slow multiplies'
 
+test_case "without cpu, m:slow warns only if no work queues up"
+cat >slowed.lua <<'END'
+local factor, clients = param("factor", 20), param("clients", 4)
+scenario "slowed" { run = function(c)
+  local leader = c:await_leader()
+  c:load { clients = clients, mix = { put = 1 }, endpoints = leader }
+  sleep(100*ms) -- New connections queue up work of their own.
+  leader:slow(factor)
+  sleep(100*ms)
+end }
+END
+on_etcd 0 'm:slow multiplies' run slowed.lua --seeds 1
+on_etcd 0 held run slowed.lua --seeds 1 --param factor=50 --param clients=64
+lacks 'm:slow multiplies'
+
 test_case "a cluster continues from a snapshot"
 on_etcd 0 held replay "$here/save.lua" --seed 1 --disks disks
 cp "$(find disks -name snapshot.db)" original.db

@@ -10,6 +10,8 @@
 #include "sim/world/faults/record.h"
 
 enum { NOTICEABLE_DELAY_NS = 500000, UNSLOWED_THOUSANDTHS = 1000 };
+/* Every message pays the delay above, but only the unluckiest request waits for the longest queue. */
+enum { NOTICEABLE_QUEUE_NS = 2000000 };
 
 static bool is_called_by_scenario(lua_State *lua, const struct script_run *run)
 {
@@ -40,7 +42,7 @@ void script_slowdown_note(lua_State *lua, sim_machine_number member, uint32_t th
 void script_slowdown_conclude(const struct script_run *run)
 {
     if (run->slowed_member == 0 ||
-        sim_fault_slowed_wait_ns(run->world, run->slowed_member) > NOTICEABLE_DELAY_NS) {
+        sim_fault_slowed_wait_ns(run->world, run->slowed_member) > NOTICEABLE_QUEUE_NS) {
         return;
     }
 

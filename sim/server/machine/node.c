@@ -40,6 +40,7 @@
 #include "sim/server/tls/certificates.h"
 #include "sim/server/trail/trail.h"
 #include "sim/world/date.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/network/retransmission.h"
 
 #include <signal.h>
@@ -471,6 +472,9 @@ void server_wake(struct sim_machine *machine)
     }
     node->due_ns = UINT64_MAX;
     (void)linux_kernel_run(enter(machine)->kernel);
+    if (machine->slow_thousandths > SIM_USUAL_PACE) {
+        sim_fault_note_slowed_work(machine, linux_kernel_busy_until(node->kernel));
+    }
     server_node_plant_exit(node);
     leave(node);
     server_processor_sample(node);

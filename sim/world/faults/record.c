@@ -621,6 +621,23 @@ uint32_t sim_fault_slowdown(const struct sim_world *world, uint32_t machine, uin
     return thousandths == 0 ? SIM_USUAL_PACE : thousandths;
 }
 
+void sim_fault_note_slowed_work(struct sim_machine *machine, uint64_t until_ns)
+{
+    bool had_break = machine->slowed_until_ns < machine->world->now_ns;
+    if (had_break) {
+        machine->slowed_since_ns = machine->world->now_ns;
+        machine->slowed_until_ns = machine->world->now_ns;
+    }
+    if (until_ns > machine->slowed_until_ns) {
+        machine->slowed_until_ns = until_ns;
+    }
+
+    uint64_t worked_ns = machine->slowed_until_ns - machine->slowed_since_ns;
+    if (worked_ns > machine->slowed_wait_ns) {
+        machine->slowed_wait_ns = worked_ns;
+    }
+}
+
 uint64_t sim_fault_slowed_wait_ns(const struct sim_world *world, uint32_t machine)
 {
     return sim_machine_at(world, machine)->slowed_wait_ns;

@@ -140,7 +140,9 @@ bool sim_fault_is_stopping(const struct sim_world *world, uint32_t machine);
 uint32_t sim_fault_incarnation(const struct sim_world *world, uint32_t machine);
 /* In thousandths. `stage` is as for sim_member_slow. */
 uint32_t sim_fault_slowdown(const struct sim_world *world, uint32_t machine, uint32_t stage);
-/* The longest time that a slowed core has worked without a break; 0 for a real program. */
+/* Records that a slowed machine works from now until the given time. */
+void sim_fault_note_slowed_work(struct sim_machine *machine, uint64_t until_ns);
+/* The longest time that the machine has worked without a break while it was slowed. */
 uint64_t sim_fault_slowed_wait_ns(const struct sim_world *world, uint32_t machine);
 
 #endif
