@@ -11,7 +11,7 @@ local rounds = param("rounds", 4)
 -- Drawn per seed. Snapshots range from frequent to never.
 local function cluster()
   return {
-    members = choose(sizes),
+    members = members_for_quorums(choose(sizes)),
     pre_vote = random(2) == 1,
     snapshot_entries = choose { 20, 200, 10000 },
     catchup_entries = choose { 5, 50 },
@@ -50,14 +50,14 @@ end
 trial("a leader crashes, another one takes over", function(c)
   local old = c:leader() or c:await_leader()
   old:crash()
-  c:await_leader { other_than = old }
+  if c:spare() > 0 then c:await_leader { other_than = old } end
   sleep(random(0.0, 2.0))
   old:restart()
 end)
 
 trial("a majority crashes and comes back", function(c)
   local down = shuffle(c:members())
-  for _ = 1, #down // 2 do down[#down] = nil end
+  for _ = 1, c:spare() do down[#down] = nil end
   for _, m in ipairs(down) do
     m:crash()
     sleep(random(0.0, 0.2))
@@ -218,6 +218,8 @@ scenario "a leader fails while its snapshot is on the way to a disk" {
   checks = { commit = false },
   run = function(c)
     local leader = c:await_leader()
+    if c:spare() == 0 then not_applicable("the quorums need all three members") end
+
     local behind = c:followers()[1]
     local cli = c:client { endpoints = { leader }, timeout = 2*s }
     c:isolate(behind)
@@ -248,6 +250,7 @@ scenario "what a client was told stays, though an old leader comes back" {
   run = function(c)
     local old, new = c:await_leader(), nil
     c:client():put("door", "open")
+    if c:spare() == 0 then not_applicable("the quorums need all three members") end
 
     c:isolate(old)
     local isolated = c:client { endpoints = { old }, timeout = 1*s }

@@ -3,6 +3,19 @@ local common = require "common"
 
 local ENTRIES = 5
 
+---@param c faultline.cluster
+---@return faultline.member? follower one without which the others can serve
+local function dispensable_follower(c)
+  for _, follower in ipairs(c:followers()) do
+    local others = {}
+    for _, m in ipairs(c:members()) do
+      if m ~= follower then table.insert(others, m) end
+    end
+    if c:is_quorum(others) then return follower end
+  end
+  return nil
+end
+
 scenario "a member saves a snapshot" {
   seeds = 1, cluster = { members = 1, snapshot_entries = ENTRIES },
   run = function(c)
@@ -18,7 +31,9 @@ scenario "a follower receives a snapshot" {
   cluster = { snapshot_entries = ENTRIES, catchup_entries = offers("model") and 1 or nil },
   run = function(c)
     common.begin(c)
-    local follower = c:followers()[1]
+    local follower = dispensable_follower(c)
+    if not follower then not_applicable("every quorum needs all followers") end
+
     local client = common.client(c, c:leader())
     c:isolate(follower)
     common.write(client, "missed", 3 * ENTRIES)

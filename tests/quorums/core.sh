@@ -21,6 +21,16 @@ done
 gives 0 ' 0 did not' run "$root/scenarios/failures" --seeds 1 --quorums 'elect=all; commit=1'
 has 'assumes majorities'
 
+test_case "shipped scenarios ask whether a member is spare"
+gives 0 '1 held' fuzz --quorums 'elect=4; commit=2' --filter walk --seeds 26..26
+for quorums in 'elect=4; commit=2' 'elect=all; commit=1'; do
+    gives 0 '1 held' run "$root/scenarios/swarm/walk.lua" --quorums "$quorums" --param episode=late_founder --seeds 10
+done
+for quorums in 'elect=all; commit=1' 'elect=2; commit=all'; do
+    gives 0 ' 0 did not, 1 that do not apply' run "$root/scenarios/procedures/snapshots.lua" --quorums "$quorums" --seeds 2
+done
+gives 0 ' 0 did not' run "$root/scenarios/cores/raft.lua" --quorums 'elect=all; commit=1' --seeds 1 --filter leader
+
 test_case "quorums that do not intersect are a finding, and a replay keeps them"
 echo "scenario 'five' { cluster = { members = 5 }, run = function(c) c:await_leader(); c:remove_member(c:followers()[1]) end }" >five.lua
 gives 1 'commit: unsafe quorums: 3 of 5 voters can elect, and 2 of 5 voters can commit without them' \

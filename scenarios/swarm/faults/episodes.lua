@@ -69,15 +69,21 @@ episodes.comeback = {
 episodes.late_founder = {
   needs = "bootstrap", sizes = { 3, 3, 5 }, cluster = { max_message = 1 },
   start = function(c)
-    local late, is_over = choose(c:members()), false
-    local others = setup.others(c:members(), late)
-    c:bootstrap { only = others, member = { [late.id] = { state = "existing" } } }
-    c:client { endpoints = others, timeout = 10 * E }:put("k", "founded")
+    local dispensable = sides.dispensable(c, c:members())
+    local has_spare = #dispensable > 0 -- Otherwise the others cannot found the cluster alone, so all start together.
+    local late, is_over = choose(has_spare and dispensable or c:members()), false
+    if has_spare then
+      local others = setup.others(c:members(), late)
+      c:bootstrap { only = others, member = { [late.id] = { state = "existing" } } }
+      c:client { endpoints = others, timeout = 10 * E }:put("k", "founded")
+    else
+      c:bootstrap {}
+    end
 
     at(choose { "commit", "after:sync" }, { member = late, nth = random(3) }, function()
       if not is_over then c:isolate(late) end
     end)
-    late:start()
+    if has_spare then late:start() end
     sleep(4 * E)
     is_over = true
     c:heal()

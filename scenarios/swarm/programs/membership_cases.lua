@@ -117,7 +117,8 @@ cases["two removals"] = function(on)
 
   local leader = on:leader()
   local others = shuffle(setup.others(on.voters, leader))
-  local near, far = { leader, table.unpack(others, 1, #others // 2 - 1) }, { table.unpack(others, #others // 2) }
+  local near_count = math.max(on.c:spare(#on.voters), 1)
+  local near, far = { leader, table.unpack(others, 1, near_count - 1) }, { table.unpack(others, near_count) }
   local open_count = 2
   on.c:partition(near, far)
   for slot = 1, open_count do
