@@ -4,8 +4,8 @@
 
 #include "reports/text.h"
 #include "sim/base/exhaustion.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/units.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 
 #include <stdlib.h>
 #include <string.h>

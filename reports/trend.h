@@ -4,7 +4,7 @@
 #define REPORTS_TREND_H
 
 #include "reports/db/db.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 #include "reports/regressions.h"
 #include "reports/text.h"
 #include "reports/trend.h"
-#include "sim/campaign/shortfalls.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 
 #include <inttypes.h>
 #include <math.h>

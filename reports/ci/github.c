@@ -8,7 +8,6 @@
 #include "reports/text.h"
 #include "sim/base/affixes.h"
 #include "sim/base/encoding.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
@@ -17,7 +16,8 @@
 #include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/observed.h"
 #include "sim/campaign/modes/table.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/verdict.h"
 #include "sim/check/finding/anchor.h"
 
 #include <inttypes.h>

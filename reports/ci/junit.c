@@ -8,15 +8,15 @@
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/modes/advice.h"
-#include "sim/campaign/shortfalls.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 #include "reports/ci/reason.h"
 
 #include "sim/campaign/counts.h"
-#include "sim/campaign/inputs.h"
-#include "sim/campaign/shortfalls.h"
+#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 
 const struct campaign_failure *report_main_failure(const struct campaign_tally *tally)
 {

@@ -4,11 +4,11 @@
 #include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/text.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/shortfalls.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

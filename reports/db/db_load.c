@@ -13,11 +13,11 @@
 #include "reports/origin.h"
 #include "reports/scripts.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/inputs.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/selection.h"
 #include "sim/campaign/tags.h"
+#include "sim/campaign/verdicts/inputs.h"
 #include "sim/check/signature.h"
 #include "sim/script/lines/lines.h"
 

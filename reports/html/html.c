@@ -17,12 +17,12 @@
 #include "reports/text.h"
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/units.h"
+#include "sim/campaign/verdicts/conclusion.h"
 #include "sim/trace/call_text.h"
 
 #include <ctype.h>

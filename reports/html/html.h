@@ -4,7 +4,7 @@
 #define REPORTS_HTML_HTML_H
 
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <stdio.h>
 

@@ -5,9 +5,9 @@
 #include "reports/html/html.h"
 #include "reports/plot/omissions.h"
 #include "reports/text.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/modes/advice.h"
 #include "sim/campaign/statistics/point_values.h"
+#include "sim/campaign/verdicts/demand.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -8,10 +8,10 @@
 #include "reports/write_error.h"
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/interval.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/demand.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <ctype.h>
 #include <errno.h>

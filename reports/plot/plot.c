@@ -10,12 +10,12 @@
 #include "reports/plot/omissions.h"
 #include "reports/plot/plot_page.h"
 #include "reports/plot/plot_units.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/statistics/interval.h"
 #include "sim/campaign/statistics/series.h"
 #include "sim/campaign/units.h"
+#include "sim/campaign/verdicts/demand.h"
 #include "sim/script/bounds.h"
 
 #include <math.h>

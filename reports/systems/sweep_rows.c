@@ -2,11 +2,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/systems/sweeps.h"
 
-#include "sim/campaign/demand.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/statistics/point_values.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/demand.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -8,11 +8,9 @@ faultline_sources(sim
         claims.c
         command.c
         command_line.c
-        conclusion.c
         confirm.c
         counts.c
         coverage.c
-        demand.c
         evidence.c
         exhaust/listing.c
         exhaust/map.c
@@ -28,7 +26,6 @@ faultline_sources(sim
         finding_json.c
         finding_list.c
         findings.c
-        inputs.c
         known.c
         limits.c
         lock_table.c
@@ -58,13 +55,11 @@ faultline_sources(sim
         progress.c
         reached.c
         recordings.c
-        remedies.c
     result.c
         run_options.c
         sharding.c
     short_failure.c
         short_layout.c
-        shortfalls.c
         recoveries.c
         states.c
         statistics/expect.c
@@ -110,7 +105,12 @@ faultline_sources(sim
         turns.c
         units.c
         varied_options.c
-        verdict.c
+        verdicts/conclusion.c
+        verdicts/demand.c
+        verdicts/inputs.c
+        verdicts/remedies.c
+        verdicts/shortfalls.c
+        verdicts/verdict.c
         workers/copies.c
         workers/cpu_count.c
         workers/memory_fit.c
@@ -123,7 +123,6 @@ faultline_sources(sim
     HEADERS
         arguments.h
         campaign.h
-        demand.h
         files.h
         look.h
         memory.h
@@ -143,7 +142,8 @@ faultline_sources(sim
         timeline/ring.h
         timeline/subject.h
         timeline/timeline.h
-        verdict.h
+        verdicts/demand.h
+        verdicts/verdict.h
         workers/pool.h
         workers/stop.h
         workers/watchdog.h

@@ -6,15 +6,15 @@
 #include "sim/base/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/modes/print.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/text_stream.h"
+#include "sim/campaign/verdicts/demand.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/target/target.h"
 
 #include <inttypes.h>

@@ -4,9 +4,9 @@
 #ifndef SIM_CAMPAIGN_CAMPAIGN_H
 #define SIM_CAMPAIGN_CAMPAIGN_H
 
-#include "sim/campaign/demand.h"
 #include "sim/campaign/plan.h"
 #include "sim/campaign/statistics/tally.h"
+#include "sim/campaign/verdicts/demand.h"
 
 struct campaign;
 

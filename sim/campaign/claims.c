@@ -2,11 +2,11 @@
 #include "sim/campaign/claims.h"
 
 #include "sim/base/console.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/units.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/script/claims.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #define SIM_CAMPAIGN_CLAIMS_H
 
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 #include "sim/script/catalogue/bugs.h"
 
 #include <stdio.h>

@@ -3,10 +3,10 @@
 
 #include "sim/base/text.h"
 #include "sim/campaign/coverage.h"
-#include "sim/campaign/inputs.h"
 #include "sim/campaign/patterns.h"
 #include "sim/campaign/reached.h"
-#include "sim/campaign/shortfalls.h"
+#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/check/evidence.h"
 #include "sim/check/ledger.h"
 #include "sim/script/comparison/comparison.h"

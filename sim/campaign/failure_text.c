@@ -5,7 +5,7 @@
 #include "sim/base/console.h"
 #include "sim/base/text.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/remedies.h"
+#include "sim/campaign/verdicts/remedies.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/prose.h"

@@ -7,7 +7,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/turns.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 #include "sim/check/finding/finding.h"
 #include "sim/script/lock_check/lock_check.h"
 

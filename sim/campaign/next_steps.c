@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/next_steps.h"
 
-#include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/statistics/worst.h"
+#include "sim/campaign/verdicts/inputs.h"
 #include "sim/script/bounds.h"
 #include "sim/script/comparison/comparison.h"
 #include "sim/target/target.h"

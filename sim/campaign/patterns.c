@@ -2,7 +2,7 @@
 #include "sim/campaign/patterns.h"
 
 #include "sim/base/text.h"
-#include "sim/campaign/inputs.h"
+#include "sim/campaign/verdicts/inputs.h"
 #include "sim/script/run/patterns.h"
 
 #include <assert.h>

@@ -5,7 +5,7 @@
 #define SIM_CAMPAIGN_PRINT_H
 
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <stdio.h>
 

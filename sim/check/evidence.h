@@ -26,7 +26,7 @@ struct check_evidence {
     uint64_t count;
 };
 
-/* Whose runs can use an input; sim/campaign/inputs.c has the table. */
+/* Whose runs can use an input; sim/campaign/verdicts/inputs.c has the table. */
 enum check_evidence_scope { CHECK_OF_SCENARIO, CHECK_OF_READERS, CHECK_OF_COMMAND };
 
 /* What follows if the count is 0 in all runs of the scope. Later values are graver. */

@@ -11,10 +11,10 @@
 #include "sim/cmd/last.h"
 
 #include "core/base/hash.h"
-#include "sim/campaign/inputs.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/verdicts/inputs.h"
 #include "sim/cmd/added_programs.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/merging.h"

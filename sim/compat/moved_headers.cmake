@@ -25,6 +25,7 @@ set(moved
     sim/bench/judges.h sim/bench/checkers.h
     sim/campaign/causes.h sim/campaign/timeline/causes.h
     sim/campaign/deal.h sim/campaign/sharding.h
+    sim/campaign/demand.h sim/campaign/verdicts/demand.h
     sim/campaign/expect.h sim/campaign/statistics/expect.h
     sim/campaign/pool.h sim/campaign/workers/pool.h
     sim/campaign/reduce.h sim/shrink/reduce.h
@@ -39,6 +40,7 @@ set(moved
     sim/campaign/subject.h sim/campaign/timeline/subject.h
     sim/campaign/tally.h sim/campaign/statistics/tally.h
     sim/campaign/trial.h sim/shrink/trial.h
+    sim/campaign/verdict.h sim/campaign/verdicts/verdict.h
     sim/campaign/watch.h sim/campaign/workers/watchdog.h
     sim/campaign/worker.h sim/campaign/workers/worker.h
     sim/check/answer.h sim/check/service/answer.h

@@ -4,13 +4,13 @@
 #include "sim/suites/test.h"
 
 #include "sim/base/affixes.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/failure_text.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/remedies.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/remedies.h"
 #include "sim/script/run/inputs.h"
 
 #include <inttypes.h>

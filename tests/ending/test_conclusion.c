@@ -1,8 +1,8 @@
 /* A model gives each scenario of a campaign one known result, and the campaign one known end. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/conclusion.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/exhaust/map.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/demand.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 

@@ -1,7 +1,7 @@
 /* A model records samples whose statistics it knows, and puts a bound at a known distance from them. The verdicts are those
  * of the manual, under "Expectations". */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/demand.h"
+#include "sim/campaign/verdicts/demand.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 

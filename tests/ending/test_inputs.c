@@ -1,6 +1,6 @@
 /* A model gives a scenario an input that it does not use, and knows who else may use or excuse it. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/inputs.h"
+#include "sim/campaign/verdicts/inputs.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 

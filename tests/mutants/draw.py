@@ -8,7 +8,8 @@ from pathlib import Path
 
 # The areas take turns, so that a small one gets as many mutants as a large one.
 AREAS = {
-    "verdicts": ["sim/campaign/conclusion.c", "sim/campaign/demand.c", "sim/campaign/inputs.c", "sim/campaign/verdict.c",
+    "verdicts": ["sim/campaign/verdicts/conclusion.c", "sim/campaign/verdicts/demand.c",
+                 "sim/campaign/verdicts/inputs.c", "sim/campaign/verdicts/verdict.c",
                  "sim/campaign/statistics/expect.c", "sim/check/verdict.c", "sim/world/ending"],
     "checkers": ["sim/check/client", "sim/check/liveness", "sim/check/models", "sim/check/raft", "sim/check/service"],
     "faults": ["sim/disk", "sim/script/faults", "sim/world/faults", "sim/world/network"],

@@ -4,9 +4,9 @@
 #include "reports/ci/github.h"
 #include "reports/db/db.h"
 #include "sim/base/random.h"
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/statistics/regression.h"
+#include "sim/campaign/verdicts/conclusion.h"
 #include "tests/campaign/fixture.h"
 
 #include <criterion/criterion.h>

@@ -1,7 +1,7 @@
 /* The evidence for CHECK_FACT_INPUTS: which inputs of the command a run has used.
  *
  * One run cannot decide this fact, since another scenario or seed may use what it did not. It therefore gets a count
- * (evidence.def) for each input that was given, which is 0 if it was not used. sim/campaign/inputs.h adds them up.
+ * (evidence.def) for each input that was given, which is 0 if it was not used. sim/campaign/verdicts/inputs.h adds them up.
  *
  * Two inputs may come from the scenario instead: its Compose file, and faults for its applications. The target needs
  * both before it is opened, so a command makes a dry run (sim/cmd/dry_run.h), which ends where it asks for one. */

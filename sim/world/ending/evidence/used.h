@@ -2,7 +2,7 @@
  *
  * One run cannot decide that, since another seed may test what it did not. Each therefore gets a count (evidence.def),
  * which is 0 if the run should have given evidence and did not. A run that had an excuse adds no count.
- * sim/campaign/inputs.h treats a sum of 0 as an unused input. */
+ * sim/campaign/verdicts/inputs.h treats a sum of 0 as an unused input. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_EVIDENCE_USED_H
 #define SIM_WORLD_ENDING_EVIDENCE_USED_H

@@ -1,7 +1,7 @@
 /* Finds the inputs that no run has used. A scenario with such an input has not tested what it was asked to. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CAMPAIGN_INPUTS_H
-#define SIM_CAMPAIGN_INPUTS_H
+#ifndef SIM_CAMPAIGN_VERDICTS_INPUTS_H
+#define SIM_CAMPAIGN_VERDICTS_INPUTS_H
 
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/evidence.h"

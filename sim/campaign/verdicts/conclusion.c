@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/conclusion.h"
+#include "sim/campaign/verdicts/conclusion.h"
 
 #include "sim/campaign/counts.h"
-#include "sim/campaign/inputs.h"
 #include "sim/campaign/modes/advice.h"
 #include "sim/campaign/modes/observed.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/statistics/regression.h"
+#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 
 #include <assert.h>
 

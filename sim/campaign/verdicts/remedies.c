@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/remedies.h"
+#include "sim/campaign/verdicts/remedies.h"
 
-#include "sim/campaign/conclusion.h"
 #include "sim/campaign/counts.h"
-#include "sim/campaign/inputs.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/statistics/regression.h"
+#include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/check/verdict.h"
 
 #include <assert.h>

@@ -10,7 +10,7 @@
  * A failure is an excuse because it ends a run early, possibly before the use. No excuse lets a campaign pass. The
  * first row reads nothing of other scenarios, so a scenario's own inputs give it the same verdict in any company. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/inputs.h"
+#include "sim/campaign/verdicts/inputs.h"
 
 #include "sim/campaign/varied_options.h"
 

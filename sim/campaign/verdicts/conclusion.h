@@ -4,11 +4,11 @@
  * whole: each point of a sweep can hold, for example, although none of them meets the objectives. A report lists
  * objections beside the scenarios, so a new kind needs only a row in conclusion.c. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CAMPAIGN_CONCLUSION_H
-#define SIM_CAMPAIGN_CONCLUSION_H
+#ifndef SIM_CAMPAIGN_VERDICTS_CONCLUSION_H
+#define SIM_CAMPAIGN_VERDICTS_CONCLUSION_H
 
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <stdio.h>
 

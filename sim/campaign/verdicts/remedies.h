@@ -1,7 +1,7 @@
 /* What a user can do about each reason for "not judged". Each reason has a section in scenarios/manual/verdicts.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CAMPAIGN_REMEDIES_H
-#define SIM_CAMPAIGN_REMEDIES_H
+#ifndef SIM_CAMPAIGN_VERDICTS_REMEDIES_H
+#define SIM_CAMPAIGN_VERDICTS_REMEDIES_H
 
 #include "sim/campaign/campaign.h"
 

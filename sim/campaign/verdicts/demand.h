@@ -2,8 +2,8 @@
  * of them at least (`sometimes`), that judges and faults had a part (`arms`), that a
  * hazard shows itself (`shows`), that a statistic lies where it should (`expect`). */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CAMPAIGN_DEMAND_H
-#define SIM_CAMPAIGN_DEMAND_H
+#ifndef SIM_CAMPAIGN_VERDICTS_DEMAND_H
+#define SIM_CAMPAIGN_VERDICTS_DEMAND_H
 
 #include "sim/campaign/statistics/expect.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/shortfalls.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 
 #include "sim/base/text.h"
 #include "sim/campaign/evidence.h"
@@ -8,7 +8,7 @@
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/units.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 #include "sim/script/bounds.h"
 
 #include <assert.h>

@@ -1,7 +1,7 @@
 /* The verdict of a scenario or claim over all its seeds. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CAMPAIGN_VERDICT_H
-#define SIM_CAMPAIGN_VERDICT_H
+#ifndef SIM_CAMPAIGN_VERDICTS_VERDICT_H
+#define SIM_CAMPAIGN_VERDICTS_VERDICT_H
 
 #include "sim/campaign/statistics/tally.h"
 

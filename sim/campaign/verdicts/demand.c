@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/demand.h"
+#include "sim/campaign/verdicts/demand.h"
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
-#include "sim/campaign/inputs.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/text.h"
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <assert.h>
 #include <inttypes.h>

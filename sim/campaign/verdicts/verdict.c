@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/verdict.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include "sim/campaign/counts.h"
-#include "sim/campaign/demand.h"
 #include "sim/campaign/exhaust/map.h"
-#include "sim/campaign/shortfalls.h"
 #include "sim/campaign/statistics/worst.h"
+#include "sim/campaign/verdicts/demand.h"
+#include "sim/campaign/verdicts/shortfalls.h"
 
 enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
 {

@@ -10,8 +10,8 @@
  *
  * An input that no run has used at all is the subject of inputs.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CAMPAIGN_SHORTFALLS_H
-#define SIM_CAMPAIGN_SHORTFALLS_H
+#ifndef SIM_CAMPAIGN_VERDICTS_SHORTFALLS_H
+#define SIM_CAMPAIGN_VERDICTS_SHORTFALLS_H
 
 #include "sim/campaign/campaign.h"
 
