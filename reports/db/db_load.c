@@ -18,6 +18,7 @@
 #include "sim/campaign/selection.h"
 #include "sim/campaign/tags.h"
 #include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "sim/check/signature.h"
 #include "sim/script/lines/lines.h"
 
@@ -326,7 +327,7 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
         all->campaign.time_ns += result.outcome.time_ns;
         report_db_result_release(&result);
     }
-    campaign_tally_close(tally);
+    campaign_tally_sort(tally);
     for (size_t i = 0; i < tally->failure_count; i++) {
         load_events(all->handle, scenario->number, &tally->failures[i]);
     }
@@ -421,6 +422,9 @@ struct report_loaded *report_db_load_accepting(const char *path, const char *con
     all->options.functions = all->functions.count > 0 ? &all->functions : NULL;
     report_db_find_gaps(all->handle, &all->campaign);
     campaign_inputs_conclude(&all->campaign);
+    for (size_t i = 0; i < all->count; i++) {
+        campaign_tally_conclude(&all->campaign.tallies[i]);
+    }
     (void)sqlite3_close(all->handle);
     all->handle = NULL;
     return all;

@@ -105,10 +105,13 @@ faultline_sources(sim
         turns.c
         units.c
         varied_options.c
+        verdicts/command_reasons.c
         verdicts/conclusion.c
         verdicts/demand.c
         verdicts/inputs.c
+        verdicts/reasons.c
         verdicts/remedies.c
+        verdicts/scenario_reasons.c
         verdicts/shortfalls.c
         verdicts/verdict.c
         workers/copies.c

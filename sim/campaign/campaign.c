@@ -17,6 +17,7 @@
 #include "sim/campaign/time_left.h"
 #include "sim/campaign/turns.h"
 #include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/memory_fit.h"
 #include "sim/campaign/workers/pool.h"
@@ -244,7 +245,7 @@ static void close_tally(struct campaign *campaign)
 {
     const struct campaign_options *options = campaign->options;
     struct campaign_tally *tally = &campaign->tallies[campaign->closed++];
-    campaign_tally_close(tally);
+    campaign_tally_sort(tally);
     bool is_shown = !options->shows_each_finding_once || !campaign_short_is_left_to_table(campaign, tally);
     if (options->with_events && is_shown &&
         campaign_stop_signal() == 0) { /* Who is told to stop has little time. */
@@ -255,6 +256,7 @@ static void close_tally(struct campaign *campaign)
                                      .seed_ns = seed_ns(options)};
         campaign_look_again(&look, tally);
     }
+    campaign_tally_conclude(tally);
     if (options->scenario_done) {
         options->scenario_done(options->context, campaign, tally);
     }
@@ -525,6 +527,9 @@ static void note_early_end(struct campaign *campaign)
     for (size_t i = 0; i < plan->unit_count; i++) {
         campaign->tallies[i].is_incomplete =
             plan->is_by_seed || campaign->tallies[i].runs < campaign_unit_task_count(plan, &plan->units[i]);
+        if (i < campaign->closed && campaign->tallies[i].is_incomplete) { /* A later run has overtaken one of its own. */
+            campaign_tally_conclude(&campaign->tallies[i]);
+        }
     }
     (void)snprintf(sentence, sizeof sentence, "the campaign was stopped by %s after %" PRIu64 " run%s", cause,
                    campaign->tallied, campaign->tallied == 1 ? "" : "s");

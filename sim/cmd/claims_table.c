@@ -3,6 +3,7 @@
 
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/modes/print.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "sim/target/target.h"
 
 #include <string.h>
@@ -109,6 +110,7 @@ bool cmd_run_model(const struct campaign *server, struct campaign_options *optio
     }
     for (size_t i = 0; i < model->tally_count; i++) {
         campaign_evidence_set_unused(&model->tallies[i], NULL); /* The inputs are meant for the server. */
+        campaign_tally_conclude(&model->tallies[i]);
     }
     bool is_comparable = has_same_scenarios(model, server);
     if (!is_comparable) {

@@ -12,7 +12,7 @@
 #include "sim/campaign/statistics/series.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/units.h"
-#include "sim/campaign/verdicts/remedies.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "sim/check/evidence.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
@@ -73,6 +73,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     for (size_t i = 0; i < tally->finding_count; i++) {
         check_finding_free(tally->findings[i].record);
     }
+    campaign_reasons_free(tally->reasons);
     free(tally->findings);
     free(tally->limits);
     campaign_evidence_release(tally);
@@ -369,6 +370,8 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
 {
     const struct script_outcome *outcome = &result->outcome;
     bool has_parted = result->digest_again[0] != '\0' && strcmp(outcome->digest, result->digest_again) != 0;
+    campaign_reasons_free(tally->reasons); /* A closed tally opens again. */
+    tally->reasons = NULL;
     tally->runs++;
     exhaust_note_result(tally, seed, (struct exhaust_result){.status = EXHAUST_NOT_JUDGED});
     if (!tally->scenario->exhaust) { /* A scenario's figures are about runs without an added fault. */
@@ -422,12 +425,18 @@ void campaign_metric_sort(struct campaign_metric *metric)
     qsort(metric->values, metric->count, sizeof metric->values[0], compare_doubles);
 }
 
-void campaign_tally_close(struct campaign_tally *tally)
+void campaign_tally_sort(struct campaign_tally *tally)
 {
     for (size_t i = 0; i < tally->metric_count; i++) {
         campaign_metric_sort(&tally->metrics[i]);
         tally->metrics[i].declared = campaign_declaration_of(tally, tally->metrics[i].name);
     }
+}
+
+void campaign_tally_close(struct campaign_tally *tally)
+{
+    campaign_tally_sort(tally);
+    campaign_tally_conclude(tally);
 }
 
 /* The smallest value that `percent` of all are not above. */

@@ -215,13 +215,14 @@ struct campaign_tally {
     const struct check_evidence *unused; /* `unused_input`, decoded. */
     const char *experiment;              /* The name that the points of one grid share, or NULL; borrowed. */
     bool is_first_boot; /* As in its unit. */
+    struct campaign_reasons *reasons; /* Why it has not simply held; NULL until the tally is closed. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);
 void campaign_tally_release(struct campaign_tally *tally);
 /* Add a run; seeds come in ascending order. Answers whether it counts as held. */
 bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struct campaign_result *result);
-/* Nothing will be added any more: sort the metrics. */
+/* Nothing will be added any more: sort the metrics, and give the verdict. */
 void campaign_tally_close(struct campaign_tally *tally);
 
 /* Sort its values. */

@@ -22,6 +22,18 @@ bool campaign_shortfall_decides(const struct campaign_shortfall *shortfall)
     return shortfall->is_strict || shortfall->is_gate;
 }
 
+struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall)
+{
+    struct campaign_reason reason = campaign_reason_of(shortfall->kind, shortfall->sentence);
+    reason.check = shortfall->check;
+    reason.covered = shortfall->covered;
+    reason.demanded = shortfall->demanded;
+    if (!campaign_shortfall_decides(shortfall)) {
+        reason.verdict = CAMPAIGN_VERDICT_HELD;
+    }
+    return reason;
+}
+
 /* --- bounds --- */
 
 static bool is_stat(const struct script_expect *row, const char *stat)
@@ -109,10 +121,12 @@ static bool find_missing_values(const struct campaign_tally *tally, const struct
     }
 
     const char *subject = "runs have a value";
+    out->kind = CAMPAIGN_REASON_MISSING_VALUES;
     out->covered = metric->held_run_count;
     out->demanded = tally->held;
     if (request_count > 0) {
         subject = "requests have a latency, since the others failed or never ended";
+        out->kind = CAMPAIGN_REASON_FAILED_REQUESTS;
         out->covered = metric->count;
         out->demanded = metric->count + request_count;
     }
@@ -142,6 +156,7 @@ static bool find_open_gaps(const struct campaign_tally *tally, const struct scri
         return false;
     }
 
+    out->kind = CAMPAIGN_REASON_OPEN_GAPS;
     out->demanded = is_open->count;
     while (is_open->values[out->covered] == 0) {
         out->covered++;
@@ -168,6 +183,7 @@ static bool find_shortfall_in(const struct campaign_tally *tally, const struct s
         return find_open_gaps(tally, row, out) || find_missing_values(tally, row, metric, out);
     }
 
+    out->kind = CAMPAIGN_REASON_NEGATIVE_DURATIONS;
     out->covered = metric->count - negative_count;
     out->demanded = metric->count;
     sim_text_append(out->sentence, sizeof out->sentence,
@@ -219,7 +235,7 @@ static bool find_checker_shortfall(const struct campaign_tally *tallies, size_t 
                                    enum check_judge checker, struct campaign_shortfall *out)
 {
     const char *name = check_info(checker)->name;
-    *out = (struct campaign_shortfall){0};
+    *out = (struct campaign_shortfall){.kind = CAMPAIGN_REASON_IDLE_CHECKER};
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
         bool has_failed_run =
             tally->violated + tally->wrong + tally->unjudged > 0; /* Such a run ends early. */
@@ -255,7 +271,8 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
         return false;
     }
 
-    *out = (struct campaign_shortfall){.check = "--max-regression",
+    *out = (struct campaign_shortfall){.kind = CAMPAIGN_REASON_UNCOMPARED_METRIC,
+                                       .check = "--max-regression",
                                        .covered = changes->compared_count,
                                        .demanded = changes->compared_count + 1,
                                        .is_gate = true};
@@ -276,8 +293,10 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                         " requests of \"%.150s\" have a %.100s, since more fail than in the baseline",
                         out->covered, out->demanded, failing->scenario->name, failing->metric);
     } else if (changes->compared_count == 0) {
+        out->kind = CAMPAIGN_REASON_UNDECIDED_METRIC;
         sim_text_append(out->sentence, sizeof out->sentence, "--max-regression could compare no metric");
     } else if (changes->undecided_count > 0) {
+        out->kind = CAMPAIGN_REASON_UNDECIDED_METRIC;
         out->demanded = changes->compared_count + changes->undecided_count;
         sim_text_append(out->sentence, sizeof out->sentence,
                         "a metric is worse than --max-regression allows, in too few runs to rule out chance");

@@ -13,9 +13,10 @@
 #ifndef SIM_CAMPAIGN_VERDICTS_SHORTFALLS_H
 #define SIM_CAMPAIGN_VERDICTS_SHORTFALLS_H
 
-#include "sim/campaign/campaign.h"
+#include "sim/campaign/verdicts/reasons.h"
 
 struct campaign_shortfall {
+    enum campaign_reason_kind kind;
     char check[160]; /* As the user has demanded it. */
     uint64_t covered, demanded;
     bool is_strict; /* Of a strict scenario. */
@@ -25,6 +26,9 @@ struct campaign_shortfall {
 
 /* Whether the result is "not judged". Otherwise the shortfall is a warning. */
 bool campaign_shortfall_decides(const struct campaign_shortfall *shortfall);
+
+/* The result borrows the shortfall's texts. */
+struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall);
 
 /* These iterate over the shortfalls; `*slot` starts at 0. The second has those that belong to no single scenario. */
 bool campaign_next_shortfall(const struct campaign_tally *tally, size_t *slot,

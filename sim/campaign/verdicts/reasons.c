@@ -1,0 +1,129 @@
+/* The table of kinds, and the list. Lists are short, so they are kept sorted by insertion. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/verdicts/reasons.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/verdicts/conclusion.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+static const struct campaign_reason_row rows[CAMPAIGN_REASON_KIND_COUNT] = {
+#define REASON(kind, text, ...) [CAMPAIGN_REASON_##kind] = {.name = (text), __VA_ARGS__},
+#include "sim/campaign/verdicts/reasons.def"
+};
+
+const struct campaign_reason_row *campaign_reason_row(enum campaign_reason_kind kind)
+{
+    assert(kind < CAMPAIGN_REASON_KIND_COUNT);
+    return &rows[kind];
+}
+
+struct campaign_reason campaign_reason_of(enum campaign_reason_kind kind, const char *sentence)
+{
+    const struct campaign_reason_row *row = campaign_reason_row(kind);
+    return (struct campaign_reason){.kind = kind,
+                                    .verdict = row->verdict,
+                                    .needs_all_seeds = row->needs_all_seeds,
+                                    .remedy = &row->remedy,
+                                    .sentence = sentence};
+}
+
+const char *campaign_reason_label(const struct campaign_reason *reason)
+{
+    if (reason->verdict == CAMPAIGN_VERDICT_HELD) {
+        return rows[reason->kind].label;
+    }
+    return campaign_verdict_word(reason->verdict);
+}
+
+bool campaign_reason_fails(const struct campaign_reason *reason)
+{
+    return campaign_verdict_fails(reason->verdict);
+}
+
+bool campaign_reason_is_warning(const struct campaign_reason *reason)
+{
+    return rows[reason->kind].form == CAMPAIGN_FORM_WARNING && !campaign_reason_fails(reason);
+}
+
+/* --- lists --- */
+
+static int gravity_of(enum campaign_verdict verdict)
+{
+    static const int gravities[CAMPAIGN_VERDICT_DIFFERS + 1] = {[CAMPAIGN_VERDICT_NOT_JUDGED] = 1,
+                                                                [CAMPAIGN_VERDICT_WRONG] = 2,
+                                                                [CAMPAIGN_VERDICT_VIOLATED] = 3,
+                                                                [CAMPAIGN_VERDICT_NOT_FIT] = 4};
+    return gravities[verdict];
+}
+
+struct campaign_reasons *campaign_reasons_new(void)
+{
+    return campaign_alloc(sizeof(struct campaign_reasons));
+}
+
+void campaign_reasons_add(struct campaign_reasons *list, struct campaign_reason reason)
+{
+    assert(reason.remedy->advice);
+    assert(campaign_reason_label(&reason));
+    reason.sentence = campaign_text_copy(reason.sentence);
+    if (reason.check) {
+        reason.check = campaign_text_copy(reason.check);
+    }
+
+    list->items = campaign_grow(list->items, list->count, sizeof reason);
+    size_t slot = list->count++;
+    while (slot > 0 && gravity_of(list->items[slot - 1].verdict) < gravity_of(reason.verdict)) {
+        list->items[slot] = list->items[slot - 1];
+        slot--;
+    }
+    list->items[slot] = reason;
+}
+
+bool campaign_reasons_next(const struct campaign_reasons *list, const struct campaign_reason **at)
+{
+    size_t slot = 0;
+    if (*at) {
+        slot = (size_t)(*at - list->items) + 1;
+    }
+    if (!list || slot == list->count) {
+        return false;
+    }
+
+    *at = &list->items[slot];
+    return true;
+}
+
+const struct campaign_reason *campaign_reasons_find(const struct campaign_reasons *list,
+                                                    enum campaign_reason_kind kind)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+        if (reason->kind == kind) {
+            return reason;
+        }
+    }
+    return NULL;
+}
+
+enum campaign_verdict campaign_reasons_verdict(const struct campaign_reasons *list)
+{
+    if (!list || list->count == 0) {
+        return CAMPAIGN_VERDICT_HELD;
+    }
+    return list->items[0].verdict;
+}
+
+void campaign_reasons_free(struct campaign_reasons *list)
+{
+    if (!list) {
+        return;
+    }
+
+    for (size_t slot = 0; slot < list->count; slot++) {
+        free((void *)(uintptr_t)list->items[slot].sentence);
+        free((void *)(uintptr_t)list->items[slot].check);
+    }
+    free(list->items);
+    free(list);
+}
