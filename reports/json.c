@@ -13,6 +13,7 @@
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
  *     not_tested    true if every run has skipped its subject; `verdict` is then still "held"
+ *     reasons       [{kind verdict sentence remedy needs_all_seeds}], the gravest first; the report has those of its command
  *     shortfalls    if there are any: [{check covered demanded decides text}]; the report has those of its options
  *     seeds         runs held violated shown wrong not_judged not_deterministic
  *     metrics       by name: count min median mean p90 p99 max; unit and better, if `record` declared them
@@ -60,9 +61,9 @@
 #include "sim/campaign/recoveries.h"
 #include "sim/campaign/states.h"
 #include "sim/campaign/timeline/script/print.h"
+#include "sim/campaign/verdicts/command_reasons.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/check/evidence.h"
 #include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
@@ -448,26 +449,32 @@ static json_t *evidence(const struct campaign_tally *tally)
     return all;
 }
 
-static void add_shortfall(json_t *object, const struct campaign_shortfall *shortfall)
+static void add_shortfall(json_t *object, const struct campaign_reason *reason)
 {
     if (!json_object_get(object, "shortfalls")) {
         json_object_set_new(object, "shortfalls", json_array());
     }
     json_array_append_new(json_object_get(object, "shortfalls"),
-                          json_pack("{s:o, s:o, s:o, s:b, s:o}", "check", text(shortfall->check), "covered",
-                                    number(shortfall->covered), "demanded", number(shortfall->demanded), "decides",
-                                    campaign_shortfall_decides(shortfall), "text", text(shortfall->sentence)));
+                          json_pack("{s:o, s:o, s:o, s:b, s:o}", "check", text(reason->check), "covered",
+                                    number(reason->covered), "demanded", number(reason->demanded), "decides",
+                                    campaign_reason_fails(reason), "text", text(reason->sentence)));
 }
 
-static void add_option_shortfalls(json_t *document, const struct campaign *campaign)
+static void add_reasons(json_t *object, const struct campaign_reasons *list)
 {
-    struct campaign_shortfall shortfall;
-    for (size_t slot = 0; campaign_next_checker_shortfall(campaign->tallies, campaign->tally_count, &slot, &shortfall);) {
-        add_shortfall(document, &shortfall);
+    json_t *all = json_array();
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+        if (reason->check) {
+            add_shortfall(object, reason);
+        }
+        if (!reason->is_restated) {
+            json_array_append_new(all, json_pack("{s:s, s:s, s:o, s:s, s:b}", "kind", campaign_reason_row(reason->kind)->name,
+                                                 "verdict", campaign_verdict_word(reason->verdict), "sentence",
+                                                 text(reason->sentence), "remedy", reason->remedy->advice,
+                                                 "needs_all_seeds", reason->needs_all_seeds));
+        }
     }
-    if (campaign_regression_shortfall(campaign->changes, &shortfall)) {
-        add_shortfall(document, &shortfall);
-    }
+    json_object_set_new(object, "reasons", all);
 }
 
 static json_t *unused_known(const struct campaign *campaign)
@@ -504,10 +511,7 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
     if (campaign_is_untested(tally)) {
         json_object_set_new(one, "not_tested", json_true());
     }
-    struct campaign_shortfall shortfall;
-    for (size_t slot = 0; campaign_next_shortfall(tally, &slot, &shortfall);) {
-        add_shortfall(one, &shortfall);
-    }
+    add_reasons(one, tally->reasons);
     json_object_set_new(one, "seeds", seeds(tally));
     json_object_set_new(one, "metrics", metrics(tally));
     json_object_set_new(one, "demands", demands(tally));
@@ -719,7 +723,9 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "claims", claims_of(campaign));
     json_object_set_new(document, "failure_modes", report_modes_json(campaign));
     json_object_set_new(document, "findings", findings_of(campaign));
-    add_option_shortfalls(document, campaign);
+    struct campaign_reasons *of_command = campaign_command_reasons(campaign);
+    add_reasons(document, of_command);
+    campaign_reasons_free(of_command);
     json_object_set_new(document, "unused_known", unused_known(campaign));
     json_object_set_new(document, "scenarios", all);
     if (campaign->changes) {

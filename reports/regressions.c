@@ -5,7 +5,7 @@
 #include "reports/text.h"
 #include "sim/base/exhaustion.h"
 #include "sim/campaign/units.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/command_reasons.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -74,7 +74,28 @@ void report_regressions_print(const struct campaign_changes *changes, FILE *out)
     }
 }
 
-/* The console's text, for free(). */
+enum campaign_verdict report_regressions_verdict(const struct campaign_changes *changes)
+{
+    struct campaign_reasons *list = campaign_regression_reasons(changes);
+    enum campaign_verdict verdict = campaign_reasons_verdict(list);
+    campaign_reasons_free(list);
+    return verdict;
+}
+
+static void print_failing_reasons(const struct campaign_changes *changes, FILE *out)
+{
+    struct campaign_reasons *list = campaign_regression_reasons(changes);
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+        if (campaign_reason_fails(reason)) {
+            char *sentence = report_text_clean(reason->sentence);
+            fprintf(out, "%s: %s\n", campaign_reason_label(reason), sentence);
+            free(sentence);
+        }
+    }
+    campaign_reasons_free(list);
+}
+
+/* The console's text and the reasons, for free(). */
 static char *text_of(const struct campaign_changes *changes)
 {
     char *text = NULL;
@@ -84,6 +105,10 @@ static char *text_of(const struct campaign_changes *changes)
         sim_out_of_memory();
     }
     report_regressions_print(changes, out);
+    if (changes->compared_count > 0 ||
+        campaign_first_vanished(changes)) { /* Otherwise the first line is the reason. */
+        print_failing_reasons(changes, out);
+    }
     if (fclose(out) != 0) {
         sim_out_of_memory();
     }
@@ -101,8 +126,8 @@ void report_regressions_html(const struct campaign_changes *changes, FILE *out)
 
 void report_regressions_junit(const struct campaign_changes *changes, struct report_xml *xml)
 {
-    bool has_failed = changes->regressed_count > 0;
-    bool has_error = campaign_changes_status(changes) == 3;
+    bool has_failed = report_regressions_verdict(changes) == CAMPAIGN_VERDICT_VIOLATED;
+    bool has_error = report_regressions_verdict(changes) == CAMPAIGN_VERDICT_NOT_JUDGED;
     char *text = text_of(changes);
     report_xml_open(xml, "testsuite");
     report_xml_attribute(xml, "name", "--max-regression");
@@ -127,7 +152,8 @@ void report_regressions_junit(const struct campaign_changes *changes, struct rep
 void report_regressions_tap(const struct campaign_changes *changes, size_t number, FILE *out)
 {
     char *text = text_of(changes);
-    fprintf(out, "%s %zu - " TEST_NAME "\n", campaign_changes_status(changes) == 0 ? "ok" : "not ok", number);
+    fprintf(out, "%s %zu - " TEST_NAME "\n",
+            report_regressions_verdict(changes) == CAMPAIGN_VERDICT_HELD ? "ok" : "not ok", number);
     char *rest = NULL;
     for (const char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         fprintf(out, "# %s\n", line);

@@ -5,9 +5,12 @@
 
 #include "reports/xml.h"
 #include "sim/campaign/statistics/regression.h"
+#include "sim/campaign/verdicts/verdict.h"
 
 #include <jansson.h>
 
+/* "Held" for NULL. */
+enum campaign_verdict report_regressions_verdict(const struct campaign_changes *changes);
 void report_regressions_print(const struct campaign_changes *changes, FILE *out);
 void report_regressions_html(const struct campaign_changes *changes, FILE *out);
 /* These two add one test. */

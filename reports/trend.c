@@ -4,6 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/trend.h"
 
+#include "reports/ci/reason.h"
 #include "reports/html/html.h"
 #include "reports/text.h"
 #include "sim/campaign/command_line.h"
@@ -100,28 +101,23 @@ static struct report_trend_point median_of(const struct campaign_metric *metric)
         struct report_trend_point){.value = all.median, .low = all.median - half, .high = all.median + half};
 }
 
-/* The reason for failing: a failed seed or an unmet requirement. */
-static char *failure_reason(const struct campaign_tally *tally)
+/* The scenario's gravest reason, after the name of its run if it has one. */
+static char *describe_gravest(const struct campaign_tally *tally)
 {
-    for (size_t i = 0; i < tally->failure_count; i++) {
-        if (tally->failures[i].kind != CAMPAIGN_SHOWN) {
-            char *what = report_text_failure(&tally->failures[i]);
-            size_t size = strlen(what) + 40;
-            char *text = campaign_alloc(size);
-            (void)snprintf(text, size, "%s: %s",
-                           exhaust_run_name(tally->scenario, tally->failures[i].seed).text, what);
-            free(what);
-            return text;
-        }
+    const struct campaign_reason *reason = NULL;
+    if (!campaign_reasons_next(tally->reasons, &reason) || !campaign_reason_fails(reason)) {
+        return campaign_text_copy("");
     }
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        struct campaign_demand demand;
-        campaign_demand_get(tally, i, &demand);
-        if (demand.state == CAMPAIGN_UNMET) {
-            return report_text_clean(demand.sentence);
-        }
+
+    char *what = report_reason_text(reason);
+    if (!reason->failure) {
+        return what;
     }
-    return campaign_text_copy("");
+    size_t size = strlen(what) + 40;
+    char *text = campaign_alloc(size);
+    (void)snprintf(text, size, "%s: %s", exhaust_run_name(tally->scenario, reason->failure->seed).text, what);
+    free(what);
+    return text;
 }
 
 /* The mean over the runs that held. */
@@ -148,7 +144,7 @@ static void add_tally(struct report_trend *trend, size_t slot, const struct camp
     }
     row->number = number;
     free(row->why); /* The latest campaign wins. */
-    row->why = is_red(&row->points[slot]) ? failure_reason(tally) : campaign_text_copy("");
+    row->why = is_red(&row->points[slot]) ? describe_gravest(tally) : campaign_text_copy("");
     for (size_t i = 0; i < tally->metric_count; i++) {
         row = row_of(trend, scenario, REPORT_METRIC, tally->metrics[i].name, "");
         row->declared = tally->metrics[i].declared;

@@ -3,7 +3,6 @@
 #include "reports/regressions.h"
 #include "reports/text.h"
 #include "reports/trend.h"
-#include "sim/campaign/verdicts/shortfalls.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -87,7 +86,7 @@ void report_trend_print(const struct report_trend *trend, FILE *out)
             fprintf(out, "               and %zu more\n", alike + 1 - NAMES_SHOWN);
         }
     }
-    if (changed == 0 && campaign_changes_status(trend->changes) == 0) {
+    if (changed == 0 && report_regressions_verdict(trend->changes) == CAMPAIGN_VERDICT_HELD) {
         fputs("  no significant changes\n", out);
     }
     if (trend->changes) {

@@ -18,6 +18,7 @@
 #include "sim/campaign/modes/table.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/verdict.h"
+#include "sim/campaign/verdicts/warnings.h"
 #include "sim/check/finding/anchor.h"
 
 #include <inttypes.h>
@@ -25,26 +26,17 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { ANNOTATIONS_MAX = 10, ROWS_MAX = 200, TIMELINES_MAX = 20, TIMELINE_BYTES_MAX = 20000 };
+enum {
+    ANNOTATIONS_MAX = 10,
+    ROWS_MAX = 200,
+    REMARKS_MAX = 20,
+    TIMELINES_MAX = 20,
+    TIMELINE_BYTES_MAX = 20000
+};
 
 static bool is_bad(const struct campaign_tally *tally)
 {
     return campaign_verdict_fails(campaign_verdict_of(tally));
-}
-
-/* The reason for the failure, sanitised, for free(). */
-static char *failure_reason(const struct campaign_tally *tally)
-{
-    const struct campaign_failure *failure = report_main_failure(tally);
-    struct campaign_demand demand = {0};
-    for (size_t i = 0; !failure && i < campaign_demand_count(tally); i++) {
-        campaign_demand_get(tally, i, &demand);
-        if (demand.state == CAMPAIGN_UNMET) {
-            return report_text_clean(demand.sentence);
-        }
-    }
-    char text[SCRIPT_TEXT_MAX];
-    return failure ? report_text_failure(failure) : report_text_clean(report_why_empty(tally, text));
 }
 
 /* Escapes the delimiters of GitHub's workflow commands. */
@@ -82,8 +74,8 @@ static struct report_annotation place_of(const struct campaign_tally *tally,
 static void put_annotation(const struct campaign *campaign, const struct campaign_tally *tally,
                            const struct report_annotation *own, FILE *log)
 {
-    const struct campaign_failure *failure = report_main_failure(tally);
-    char *reason = failure_reason(tally);
+    const struct campaign_failure *failure = tally->reasons->items[0].failure;
+    char *reason = report_reason_text(&tally->reasons->items[0]);
     char *name = report_text_clean(tally->scenario->name);
     struct report_annotation place = own->file ? *own : place_of(tally, failure);
     char *file = report_text_clean(place.file);
@@ -107,7 +99,7 @@ static void put_annotation(const struct campaign *campaign, const struct campaig
 
 static void put_row(const struct campaign_tally *tally, FILE *out)
 {
-    char *reason = failure_reason(tally);
+    char *reason = report_reason_text(&tally->reasons->items[0]);
     fputs("| ", out);
     report_text_markdown(out, tally->scenario->name);
     fprintf(out, " | %s | %" PRIu64 " of %" PRIu64 " | ", campaign_verdict_word(campaign_verdict_of(tally)),
@@ -115,6 +107,55 @@ static void put_row(const struct campaign_tally *tally, FILE *out)
     report_text_markdown(out, reason);
     fputs(" |\n", out);
     free(reason);
+}
+
+/* The table has room for one reason of each failed scenario. Warnings and missing seeds have their own lines. */
+static bool is_remark(const struct campaign_tally *tally, const struct campaign_reason *reason)
+{
+    bool is_in_table = is_bad(tally) && reason == tally->reasons->items;
+    return !is_in_table && !reason->is_restated && !campaign_reason_is_warning(reason) &&
+           reason->kind != CAMPAIGN_REASON_MISSING_SEEDS;
+}
+
+/* `*count` counts the remarks, also those beyond the limit. */
+static void put_remarks_of(const struct campaign_tally *tally, size_t *count, FILE *out)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (is_remark(tally, reason) && (*count)++ < REMARKS_MAX) {
+            char *text = report_reason_text(reason);
+            fputs(*count == 1 ? "\n- " : "- ", out);
+            report_text_markdown(out, tally->scenario->name);
+            fprintf(out, ": %s: ", campaign_reason_label(reason));
+            report_text_markdown(out, text);
+            fputc('\n', out);
+            free(text);
+        }
+    }
+}
+
+/* Scenarios that do not apply come last, since a target may have dozens. */
+static void put_remarks(const struct campaign *campaign, FILE *out)
+{
+    size_t count = 0;
+    for (int wants_unfit = 0; wants_unfit <= 1; wants_unfit++) {
+        for (size_t i = 0; i < campaign->tally_count; i++) {
+            if ((campaign_verdict_of(&campaign->tallies[i]) == CAMPAIGN_VERDICT_NOT_FIT) == wants_unfit) {
+                put_remarks_of(&campaign->tallies[i], &count, out);
+            }
+        }
+    }
+    if (count > REMARKS_MAX) {
+        fprintf(out, "- %zu further remarks are in the JSON report\n", count - REMARKS_MAX);
+    }
+}
+
+static void put_lines(const struct campaign_count_lines *lines, FILE *out)
+{
+    for (size_t i = 0; i < lines->count; i++) {
+        fputs("\n- ", out);
+        report_text_markdown(out, lines->items[i]);
+        fputc('\n', out);
+    }
 }
 
 static void put_timeline(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
@@ -259,11 +300,9 @@ static void put_summary(const struct campaign *campaign, const struct campaign_c
     }
     struct campaign_count_lines lines;
     campaign_count_lines(campaign->tallies, campaign->tally_count, &lines);
-    for (size_t i = 0; i < lines.count; i++) {
-        fputs("\n- ", out);
-        report_text_markdown(out, lines.items[i]);
-        fputc('\n', out);
-    }
+    put_lines(&lines, out);
+    campaign_warning_lines(campaign, false, &lines);
+    put_lines(&lines, out);
     size_t limit_count = 0;
     struct campaign_limit *limits = campaign_limits(campaign->tallies, campaign->tally_count, &limit_count);
     for (size_t i = 0; i < limit_count; i++) {
@@ -286,6 +325,7 @@ static void put_summary(const struct campaign *campaign, const struct campaign_c
     if (bad > shown) {
         fprintf(out, "\nand %zu more\n", bad - shown);
     }
+    put_remarks(campaign, out);
     shown = 0;
     for (size_t i = 0; i < campaign->tally_count && shown < TIMELINES_MAX; i++) {
         if (is_bad(&campaign->tallies[i])) {

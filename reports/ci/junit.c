@@ -8,14 +8,12 @@
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
-#include "sim/campaign/counts.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/modes/advice.h"
+#include "sim/campaign/verdicts/command_reasons.h"
 #include "sim/campaign/verdicts/conclusion.h"
-#include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/campaign/verdicts/verdict.h"
 
 #include <inttypes.h>
@@ -70,25 +68,30 @@ static void write_failure(struct report_xml *writer, const struct campaign *camp
     free(what);
 }
 
-static void write_unmet(struct report_xml *writer, const struct campaign *campaign, const struct campaign_tally *tally)
+/* A reason that belongs to no single run. */
+static void write_reason(struct report_xml *writer, const struct campaign *campaign,
+                         const struct campaign_tally *tally, const struct campaign_reason *reason)
 {
-    char *replay = report_next_step(&campaign->options->plan, tally, NULL, CAMPAIGN_STEP_REPLAY);
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        struct campaign_demand demand;
-        campaign_demand_get(tally, i, &demand);
-        if (demand.state == CAMPAIGN_UNMET) {
-            report_xml_open(writer, "failure");
-            report_xml_attribute(writer, "message", demand.sentence);
-            report_xml_attribute(writer, "type", "unmet");
-            if (replay) {
-                report_xml_text(writer, "replay it with\n  ");
-                report_xml_text(writer, replay);
-                report_xml_text(writer, "\n");
-            }
-            report_xml_close(writer);
-        }
+    bool is_unmet = reason->verdict == CAMPAIGN_VERDICT_VIOLATED;
+    report_xml_open(writer, is_unmet ? "failure" : "error");
+    report_xml_attribute(writer, "message", reason->sentence);
+    report_xml_attribute(writer, "type", is_unmet ? "unmet" : "not judged");
+    char *replay = is_unmet ? report_next_step(&campaign->options->plan, tally, NULL, CAMPAIGN_STEP_REPLAY) : NULL;
+    if (replay) {
+        report_xml_text(writer, "replay it with\n  ");
+        report_xml_text(writer, replay);
+        report_xml_text(writer, "\n");
     }
     free(replay);
+    report_xml_close(writer);
+}
+
+static void write_reason_as_text(struct report_xml *writer, const struct campaign_reason *reason)
+{
+    report_xml_text(writer, "\n");
+    report_xml_text(writer, campaign_reason_label(reason));
+    report_xml_text(writer, ": ");
+    report_xml_text(writer, reason->sentence);
 }
 
 /* How many seeds, and what they measured. */
@@ -113,10 +116,10 @@ static void write_figures(struct report_xml *writer, const struct campaign *camp
         (void)snprintf(text, sizeof text, ": median %.6g, p99 %.6g, max %.6g", all.median, all.p99, all.max);
         report_xml_text(writer, text);
     }
-    struct campaign_shortfall shortfall;
-    for (size_t slot = 0; campaign_next_shortfall(tally, &slot, &shortfall);) {
-        report_xml_text(writer, "\n");
-        report_xml_text(writer, shortfall.sentence);
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (campaign_reason_row(reason->kind)->form != CAMPAIGN_FORM_RUNS && reason->verdict != CAMPAIGN_VERDICT_VIOLATED) {
+            write_reason_as_text(writer, reason);
+        }
     }
     for (size_t i = 0; i < tally->finding_count; i++) {
         char finding[SCRIPT_TEXT_MAX];
@@ -147,20 +150,6 @@ static bool is_skipped(const struct campaign_tally *tally)
     return tally->runs == tally->inapplicable || (campaign_is_untested(tally) && !is_cut_short(tally));
 }
 
-static bool is_empty(const struct campaign_tally *tally)
-{
-    bool has_no_failed_run = campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_JUDGED && !report_main_failure(tally);
-    return tally->unused || campaign_lacks_faults(tally) || has_no_failed_run;
-}
-
-static const char *why_not_judged(const struct campaign_tally *tally, char text[SCRIPT_TEXT_MAX])
-{
-    if (is_cut_short(tally)) {
-        return "the campaign ended before all seeds had run";
-    }
-    return report_why_empty(tally, text);
-}
-
 static bool is_failed(const struct campaign_tally *tally)
 {
     return campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED;
@@ -179,11 +168,18 @@ static void write_errors_as_text(struct report_xml *writer, const struct campaig
             free(story);
         }
     }
-    if (is_empty(tally)) {
-        char text[SCRIPT_TEXT_MAX];
-        report_xml_text(writer, "\n");
-        report_xml_text(writer, why_not_judged(tally, text));
+}
+
+/* A warning is no test, so those of the command line join the output of the first case. */
+static void write_command_warnings(struct report_xml *writer, const struct campaign *campaign)
+{
+    struct campaign_reasons *list = campaign_command_reasons(campaign);
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+        if (campaign_reason_is_warning(reason) && !reason->is_restated) {
+            write_reason_as_text(writer, reason);
+        }
     }
+    campaign_reasons_free(list);
 }
 
 static void write_case(struct report_xml *writer, const struct campaign *campaign,
@@ -206,20 +202,20 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
             write_failure(writer, campaign, tally, &tally->failures[i]);
         }
     }
-    if (is_failed(tally)) {
-        write_unmet(writer, campaign, tally);
-    }
-    if (!is_failed(tally) && (is_cut_short(tally) || is_empty(tally))) {
-        report_xml_open(writer, "error");
-        char text[SCRIPT_TEXT_MAX];
-        report_xml_attribute(writer, "message", why_not_judged(tally, text));
-        report_xml_attribute(writer, "type", "not judged");
-        report_xml_close(writer);
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        bool is_element = is_failed(tally) ? reason->verdict == CAMPAIGN_VERDICT_VIOLATED : campaign_reason_fails(reason);
+        bool is_gap = reason->kind == CAMPAIGN_REASON_MISSING_SEEDS && is_cut_short(tally);
+        if ((is_element && !reason->failure) || is_gap) {
+            write_reason(writer, campaign, tally, reason);
+        }
     }
     report_xml_open(writer, "system-out");
     write_figures(writer, campaign, tally);
     if (is_failed(tally)) {
         write_errors_as_text(writer, campaign, tally);
+    }
+    if (tally == campaign->tallies) {
+        write_command_warnings(writer, campaign);
     }
     report_xml_close(writer);
     report_xml_close(writer);

@@ -1,37 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/ci/reason.h"
 
-#include "sim/campaign/counts.h"
-#include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "reports/text.h"
 
 const struct campaign_failure *report_main_failure(const struct campaign_tally *tally)
 {
-    const struct campaign_failure *first = NULL;
-    for (size_t i = 0; i < tally->failure_count; i++) {
-        const struct campaign_failure *failure = &tally->failures[i];
-        if (failure->kind == CAMPAIGN_VIOLATED) {
-            return failure;
-        }
-        if (!first && failure->kind != CAMPAIGN_SHOWN) {
-            first = failure;
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (reason->failure) {
+            return reason->failure;
         }
     }
-    return first;
+    return NULL;
 }
 
-const char *report_why_empty(const struct campaign_tally *tally, char text[SCRIPT_TEXT_MAX])
+char *report_reason_text(const struct campaign_reason *reason)
 {
-    if (tally->unused) {
-        return campaign_input_text(tally->unused, text);
+    if (reason->failure) {
+        return report_text_failure(reason->failure);
     }
-    if (campaign_lacks_faults(tally)) {
-        return CAMPAIGN_NO_FAULT;
-    }
-
-    struct campaign_shortfall shortfall;
-    if (campaign_deciding_shortfall(tally, &shortfall)) {
-        return memcpy(text, shortfall.sentence, SCRIPT_TEXT_MAX);
-    }
-    return "steps were left, or each cut the script short"; /* Only --exhaust has another reason. */
+    return report_text_clean(reason->sentence);
 }

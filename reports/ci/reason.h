@@ -3,11 +3,11 @@
 #ifndef REPORTS_CI_REASON_H
 #define REPORTS_CI_REASON_H
 
-#include "sim/campaign/campaign.h"
+#include "sim/campaign/verdicts/reasons.h"
 
-/* A violation if there is one. Skips expected hazards. Returns NULL if no single run is the reason. */
+/* The gravest failed run. Skips expected hazards. Returns NULL if no single run is a reason. */
 const struct campaign_failure *report_main_failure(const struct campaign_tally *tally);
-/* Why a scenario without a failed run is not judged. The result may be `text`. */
-const char *report_why_empty(const struct campaign_tally *tally, char text[SCRIPT_TEXT_MAX]);
+/* The sentence, sanitised, for free(). That of a failed run begins with its checker or kind. */
+char *report_reason_text(const struct campaign_reason *reason);
 
 #endif

@@ -6,8 +6,8 @@
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/verdicts/command_reasons.h"
 #include "sim/campaign/verdicts/conclusion.h"
-#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/campaign/verdicts/verdict.h"
 
 #include <inttypes.h>
@@ -44,6 +44,27 @@ static void print_string(FILE *out, const char *key, const char *text)
     fputs("\"\n", out);
 }
 
+/* The first reason that is no demand becomes the message, unless a run has failed. */
+static void print_failing_reasons(FILE *out, const struct campaign_tally *tally, const struct campaign_failure *shown)
+{
+    size_t count = shown != NULL;
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (!campaign_reason_fails(reason) || (shown && reason->failure == shown)) {
+            continue;
+        }
+
+        char key[40] = "message";
+        if (campaign_reason_row(reason->kind)->form == CAMPAIGN_FORM_DEMAND) {
+            (void)snprintf(key, sizeof key, "unmet_%zu", reason->demand_slot + 1);
+        } else if (++count > 1) {
+            (void)snprintf(key, sizeof key, "message_%zu", count);
+        }
+        char *what = report_reason_text(reason);
+        print_string(out, key, what);
+        free(what);
+    }
+}
+
 static void print_failure(FILE *out, const struct campaign *campaign, const struct campaign_tally *tally)
 {
     const struct campaign_failure *failure = report_main_failure(tally);
@@ -57,26 +78,32 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
         free(what);
         free(replay);
     }
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        struct campaign_demand demand;
-        campaign_demand_get(tally, i, &demand);
-        if (demand.state == CAMPAIGN_UNMET) {
-            char *what = report_text_clean(demand.sentence);
-            char key[40];
-            (void)snprintf(key, sizeof key, "unmet_%zu", i + 1);
-            print_string(out, key, what);
-            free(what);
-        }
-    }
+    print_failing_reasons(out, tally, failure);
     char *unmet_replay = failure ? NULL : report_next_step(&campaign->options->plan, tally, NULL, CAMPAIGN_STEP_REPLAY);
     if (unmet_replay) {
         print_string(out, "replay", unmet_replay);
     }
     free(unmet_replay);
-    if (tally->is_incomplete) {
-        print_string(out, "incomplete", "the campaign ended before all seeds had run");
+    const struct campaign_reason *missing = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_MISSING_SEEDS);
+    if (missing) {
+        print_string(out, "incomplete", missing->sentence);
     }
     fprintf(out, "  ...\n");
+}
+
+/* A reason that fails no test is a comment. */
+static void print_remarks(FILE *out, const struct campaign_reasons *list)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+        if (!campaign_reason_fails(reason) && !reason->is_restated && reason->kind != CAMPAIGN_REASON_MISSING_SEEDS) {
+            char *what = report_reason_text(reason);
+            for (char *end = strchr(what, '\n'); end; end = strchr(end, '\n')) {
+                *end = ' ';
+            }
+            fprintf(out, "# %s: %s\n", campaign_reason_label(reason), what);
+            free(what);
+        }
+    }
 }
 
 /* Regressions have a test of their own, and an unfinished campaign bails out. */
@@ -131,6 +158,7 @@ void report_tap(const struct campaign *campaign, FILE *out)
         if (!is_good) {
             print_failure(out, campaign, tally);
         }
+        print_remarks(out, tally->reasons);
         for (size_t j = 0; j < tally->limit_count; j++) {
             char limit[SCRIPT_TEXT_MAX];
             fprintf(out, "# %s\n", campaign_limit_text(&tally->limits[j], limit));
@@ -140,6 +168,9 @@ void report_tap(const struct campaign *campaign, FILE *out)
         report_regressions_tap(campaign->changes, campaign->tally_count + 1, out);
     }
     print_objections(out, &conclusion, fixed_count);
+    struct campaign_reasons *of_command = campaign_command_reasons(campaign);
+    print_remarks(out, of_command);
+    campaign_reasons_free(of_command);
     if (!has_failure && campaign->gap_count > 0) {
         fputs("Bail out! ", out);
         print_description(out, campaign->gaps[0]);

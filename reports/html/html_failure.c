@@ -12,6 +12,7 @@
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/script/print.h"
+#include "sim/campaign/verdicts/reasons.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -140,17 +141,27 @@ static void write_seeds(const struct campaign_tally *tally, FILE *out)
     fprintf(out, "%s</p>\n", tally->failed_seed_count > SEEDS ? " …" : "");
 }
 
-static void write_unmet(const struct campaign_tally *tally, FILE *out)
+/* All that fails the scenario, beside the run that its card shows. */
+static void write_failing_reasons(const struct campaign_tally *tally, const struct campaign_failure *shown,
+                                  FILE *out)
 {
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        struct campaign_demand demand;
-        campaign_demand_get(tally, i, &demand);
-        if (demand.state == CAMPAIGN_UNMET) {
-            fputs("<p class=\"sentence\"><b>unmet:</b> ", out);
-            report_text_escape(out, demand.sentence);
-            fputs("</p>\n", out);
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (!campaign_reason_fails(reason) || (shown && reason->failure == shown)) {
+            continue;
+        }
+
+        bool is_unmet = campaign_reason_row(reason->kind)->form == CAMPAIGN_FORM_DEMAND;
+        fprintf(out, "<p class=\"sentence\"><b>%s:</b> ", is_unmet ? "unmet" : campaign_reason_label(reason));
+        report_text_escape(out, reason->sentence);
+        fputs("</p>\n", out);
+        if (reason->verdict == CAMPAIGN_VERDICT_NOT_JUDGED) {
+            fprintf(out, "<p class=\"soft\">What to do: %s.</p>\n", reason->remedy->advice);
         }
     }
+}
+
+static void write_untrue_conditions(const struct campaign_tally *tally, FILE *out)
+{
     for (size_t i = 0; i < tally->sometimes_count; i++) {
         const struct campaign_failure *instead = tally->sometimes[i].instead;
         if (instead && instead->event_count > 0) {
@@ -202,7 +213,8 @@ void report_html_failures(const struct campaign *campaign, FILE *out)
             }
             write_seeds(tally, out);
         }
-        write_unmet(tally, out);
+        write_failing_reasons(tally, first, out);
+        write_untrue_conditions(tally, out);
         fprintf(out, "<p><a href=\"#s%zu\">scenario details</a></p></details>\n", i + 1);
     }
 }

@@ -6,6 +6,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/reached.h"
+#include "sim/campaign/verdicts/warnings.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -64,6 +65,10 @@ void report_html_limits(const struct campaign *campaign, FILE *out)
     const char *counts_heading = "<h2 id=\"counts\">What the runs did</h2>\n";
     struct campaign_count_lines lines;
     campaign_count_lines(campaign->tallies, campaign->tally_count, &lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        write_note(&counts_heading, lines.items[i], out);
+    }
+    campaign_warning_lines(campaign, false, &lines);
     for (size_t i = 0; i < lines.count; i++) {
         write_note(&counts_heading, lines.items[i], out);
     }

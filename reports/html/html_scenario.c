@@ -8,6 +8,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/verdicts/reasons.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -29,16 +30,26 @@ static void write_words(const char *what, const char *const *words, FILE *out)
     fputs("</p>\n", out);
 }
 
-static void write_demands(const struct campaign_tally *tally, FILE *out)
+static void write_tagged(const char *colour, const char *label, const char *sentence, FILE *out)
 {
-    static const char *const classes[] = {"good", "bad", "open", "open"}; /* Indexed by state. */
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        struct campaign_demand demand;
-        campaign_demand_get(tally, i, &demand);
-        fprintf(out, "<p><span class=\"tag %s\">%s</span> ", classes[demand.state],
-                campaign_demand_verdict(demand.state));
-        report_text_escape(out, demand.sentence);
-        fputs("</p>\n", out);
+    fprintf(out, "<p><span class=\"tag %s\">%s</span> ", colour, label);
+    report_text_escape(out, sentence);
+    fputs("</p>\n", out);
+}
+
+/* Failed runs follow in full. */
+static void write_reasons(const struct campaign_tally *tally, FILE *out)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (!reason->failure) {
+            write_tagged(campaign_reason_fails(reason) ? "bad" : "open", campaign_reason_label(reason),
+                         reason->sentence, out);
+        }
+    }
+
+    struct campaign_demand demand;
+    for (size_t slot = 0; campaign_next_met_demand(tally, &slot, &demand);) {
+        write_tagged("good", campaign_demand_verdict(demand.state), demand.sentence, out);
     }
 }
 
@@ -159,7 +170,7 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
     }
     write_words("claims", tally->scenario->claims, out);
     write_words("tags", tally->scenario->tags, out);
-    write_demands(tally, out);
+    write_reasons(tally, out);
     write_metrics(tally, out);
     for (size_t i = 0; i < tally->finding_count; i++) {
         char finding[SCRIPT_TEXT_MAX];

@@ -114,6 +114,7 @@ faultline_sources(sim
         verdicts/scenario_reasons.c
         verdicts/shortfalls.c
         verdicts/verdict.c
+        verdicts/warnings.c
         workers/copies.c
         workers/cpu_count.c
         workers/memory_fit.c

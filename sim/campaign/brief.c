@@ -14,7 +14,7 @@
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/verdicts/demand.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/reasons.h"
 #include "sim/target/target.h"
 
 #include <inttypes.h>
@@ -382,14 +382,14 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
         } else {
             print_abridged(printer->out, start, start, tally->scenario->name);
         }
-        for (size_t slot = 0; slot < campaign_demand_count(tally); slot++) {
-            struct campaign_demand demand;
-            campaign_demand_get(tally, slot, &demand);
-            if (demand.state == CAMPAIGN_OPEN) {
-                int used = fprintf(line.out, "    %s: ", campaign_demand_verdict(demand.state));
-                sim_console_fill(line.out, used, 6, demand.sentence);
-                break;
-            }
+        const struct campaign_reason *open =
+            campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_OPEN_DEMAND);
+        if (!open) {
+            open = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNDECIDED_POINT);
+        }
+        if (open) {
+            int used = fprintf(line.out, "    %s: ", campaign_reason_label(open));
+            sim_console_fill(line.out, used, 6, open->sentence);
         }
     }
 }

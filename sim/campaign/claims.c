@@ -6,7 +6,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/units.h"
 #include "sim/campaign/verdicts/conclusion.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/reasons.h"
 #include "sim/script/claims.h"
 
 #include <stdlib.h>

@@ -6,7 +6,6 @@
 #include "sim/campaign/patterns.h"
 #include "sim/campaign/reached.h"
 #include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/check/evidence.h"
 #include "sim/check/ledger.h"
 #include "sim/script/comparison/comparison.h"
@@ -231,38 +230,11 @@ static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
     }
 }
 
-/* Those that decide a verdict are printed with it. */
-static void add_shortfalls(const struct campaign_tally *tallies, size_t tally_count,
-                           struct campaign_count_lines *out)
-{
-    enum { SHOWN_MAX = 4 };
-    struct campaign_shortfall shortfall;
-    size_t count = 0;
-    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
-        for (size_t slot = 0; campaign_next_shortfall(tally, &slot, &shortfall);) {
-            if (!campaign_shortfall_decides(&shortfall) && count++ < SHOWN_MAX) {
-                sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "warning: \"%.200s\": %s",
-                                tally->scenario->name, shortfall.sentence);
-            }
-        }
-    }
-    for (size_t slot = 0; campaign_next_checker_shortfall(tallies, tally_count, &slot, &shortfall);) {
-        if (!campaign_shortfall_decides(&shortfall) && count++ < SHOWN_MAX) {
-            sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "warning: %s", shortfall.sentence);
-        }
-    }
-    if (count > SHOWN_MAX) {
-        sim_text_append(new_line(out), SCRIPT_TEXT_MAX,
-                        "warning: %zu more checks covered only a part; --json lists them", count - SHOWN_MAX);
-    }
-}
-
 void campaign_objectives_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
 {
     struct campaign_count_lines lines = {0};
     add_listed(tallies, tally_count, CHECK_EVIDENCE_IDLE_OBJECTIVE, false, &lines);
     add_listed(tallies, tally_count, CHECK_EVIDENCE_PREEMPTED_ASSERTION, false, &lines);
-    add_shortfalls(tallies, tally_count, &lines);
     for (size_t i = 0; i < lines.count; i++) {
         fprintf(out, "%s\n", lines.items[i]);
     }
@@ -335,17 +307,6 @@ static void add_totals(const struct campaign_tally *tallies, size_t tally_count,
     }
 }
 
-static bool has_unused_input(const struct campaign_tally *tallies, size_t tally_count)
-{
-    for (size_t slot = 0; slot < tally_count; slot++) {
-        if (tallies[slot].unused) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* In the short layout, a scenario's row has named its unused input already. */
 static void add_warnings(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
                          struct campaign_count_lines *out)
 {
@@ -353,18 +314,11 @@ static void add_warnings(const struct campaign_tally *tallies, size_t tally_coun
     if (warning) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "%s", warning);
     }
-    const struct check_evidence *unused = campaign_unused_input(tallies, tally_count);
-    if (unused && !(is_short && has_unused_input(tallies, tally_count))) {
-        char text[SCRIPT_TEXT_MAX];
-        sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "unused input: %s",
-                        campaign_input_text(unused, text));
-    }
     for (enum check_evidence_kind kind = 0; kind < CHECK_EVIDENCE_KIND_COUNT; kind++) {
         if (check_evidence_row(kind)->if_unused == CHECK_UNUSED_LISTED) {
             add_listed(tallies, tally_count, kind, is_short, out);
         }
     }
-    add_shortfalls(tallies, tally_count, out);
     campaign_patterns_add(tallies, tally_count, out);
     add_plants(tallies, tally_count, out);
 }

@@ -4,7 +4,7 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/statistics/worst.h"
-#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/reasons.h"
 #include "sim/script/bounds.h"
 #include "sim/script/comparison/comparison.h"
 #include "sim/target/target.h"
@@ -131,7 +131,8 @@ static struct campaign_steps steps_of_requirements(const struct campaign_plan_op
     }
 
     /* The condition was true in no run, so the first will do. A run of --exhaust has a trial in place of a seed. */
-    if (steps.count == 0 && campaign_lacks_sometimes(tally) && !tally->scenario->exhaust) {
+    bool is_untrue = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTRUE_CONDITION) != NULL;
+    if (steps.count == 0 && is_untrue && !tally->scenario->exhaust) {
         uint64_t seed = plan->has_seeds ? plan->seed_first : 1;
         add_step(&steps, CAMPAIGN_STEP_REPLAY, campaign_command_replay(plan, tally->scenario, seed, NULL));
     }

@@ -31,10 +31,10 @@
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
-#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/reasons.h"
 #include "sim/campaign/verdicts/remedies.h"
-#include "sim/campaign/verdicts/shortfalls.h"
 #include "sim/campaign/verdicts/verdict.h"
+#include "sim/campaign/verdicts/warnings.h"
 #include "sim/check/finding/prose.h"
 #include "sim/script/bounds.h"
 #include "sim/script/unconfirmed.h"
@@ -238,7 +238,8 @@ static void suggest_figure_metrics(FILE *out, const struct campaign_tally *tally
 {
     const struct script_scenario *declared =
         tally->file ? script_get(tally->file, tally->scenario->number) : tally->scenario;
-    for (uint32_t i = 0; campaign_lacks_metric(tally) && i < declared->figure_count; i++) {
+    bool lacks_metric = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_MISSING_METRIC) != NULL;
+    for (uint32_t i = 0; lacks_metric && i < declared->figure_count; i++) {
         const char *name = script_figure_metric(&declared->figures[i]);
         const char *nearest = campaign_nearest_metric(tally, name);
         if (nearest && !campaign_tally_metric(tally, name)) {
@@ -248,20 +249,57 @@ static void suggest_figure_metrics(FILE *out, const struct campaign_tally *tally
     }
 }
 
-static void print_demands(const struct campaign_printer *printer, const struct campaign_tally *tally)
+/* Failed runs follow in full, and warnings at the end of the campaign. */
+static bool stands_beside_verdict(const struct campaign_reason *reason)
 {
-    bool has_shortfall = campaign_deciding_shortfall(tally, &(struct campaign_shortfall){0});
-    struct campaign_demand demand;
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        campaign_demand_get(tally, i, &demand);
-        if ((printer->is_short && demand.is_unused_input) || (demand.state == CAMPAIGN_MET && has_shortfall)) {
+    enum campaign_reason_form form = campaign_reason_row(reason->kind)->form;
+    return form == CAMPAIGN_FORM_PLAIN || (form == CAMPAIGN_FORM_WARNING && campaign_reason_fails(reason));
+}
+
+static void print_reasons(FILE *out, const struct campaign_tally *tally)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (stands_beside_verdict(reason)) {
+            fprintf(out, "              %s\n", reason->sentence);
+        }
+    }
+}
+
+/* Only "not judged" gets a remedy here: a violation has its replay line, and a mistake its place. */
+static void print_remedy(const struct campaign_printer *printer, const struct campaign_tally *tally)
+{
+    const struct campaign_reason *reason = NULL;
+    while (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_JUDGED && campaign_reasons_next(tally->reasons, &reason)) {
+        const struct campaign_reason_row *row = campaign_reason_row(reason->kind);
+        if (!stands_beside_verdict(reason) || !campaign_reason_fails(reason) || row->is_usage_error) {
             continue;
         }
-        if (demand.state != CAMPAIGN_MET || printer->with_demands || printer->volume == CAMPAIGN_LOUD) {
-            const char *sentence = demand.sentence + (printer->is_short && demand.state == CAMPAIGN_OPEN ? demand.plain_at : 0);
-            (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_demand_verdict(demand.state),
-                                    sentence);
+
+        if (row->has_advice && printer->is_short) {
+            fprintf(printer->out, "              see faultline help verdicts#%s\n", reason->remedy->section);
+        } else {
+            campaign_remedy_print(printer->out, 14, reason->remedy);
         }
+        return;
+    }
+}
+
+static void print_requirements(const struct campaign_printer *printer, const struct campaign_tally *tally)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (campaign_reason_row(reason->kind)->form != CAMPAIGN_FORM_DEMAND || (printer->is_short && reason->is_restated)) {
+            continue;
+        }
+        bool is_plain = printer->is_short && reason->kind == CAMPAIGN_REASON_OPEN_DEMAND;
+        (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_reason_label(reason),
+                                reason->sentence + (is_plain ? reason->plain_at : 0));
+    }
+
+    bool wants_met = printer->with_demands || printer->volume == CAMPAIGN_LOUD;
+    struct campaign_demand demand;
+    for (size_t slot = 0; wants_met && campaign_next_met_demand(tally, &slot, &demand);) {
+        (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_demand_verdict(demand.state),
+                                demand.sentence);
     }
 }
 
@@ -397,12 +435,12 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         fprintf(out, "%s\n", printer->is_short ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
         printer->file = tally->scenario->file;
     }
-    const char *reservation = campaign_reservation_word(tally);
-    if (!printer->is_short && campaign_point_reservation(tally) == CAMPAIGN_PARTS) {
-        reservation = NULL; /* Scripts read the verdicts of the full layout, and this one was decided. */
+    const struct campaign_reason *qualifying = campaign_qualifying_reason(tally);
+    if (qualifying && qualifying->kind == CAMPAIGN_REASON_KNOWN_DEVIATION && !printer->is_short) {
+        qualifying = NULL; /* Scripts read the verdicts of the full layout, and this one was decided. */
     }
-    if (reservation) {
-        print_word(printer, reservation, YELLOW, VERDICT_COLUMNS);
+    if (qualifying) {
+        print_word(printer, campaign_reason_row(qualifying->kind)->qualifier, YELLOW, VERDICT_COLUMNS);
     } else {
         campaign_print_verdict(printer, verdict);
     }
@@ -417,34 +455,16 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         print_point_values(out, tally);
     }
     fputc('\n', out);
-    if (verdict == CAMPAIGN_VERDICT_NOT_FIT) {
-        fprintf(out, "              %s\n", tally->needs);
-    }
+    print_reasons(out, tally);
     if (tally->runs == tally->inapplicable) {
         (void)fflush(out);
         return; /* Of nothing there is nothing to say. */
     }
-    if (tally->unused) {
-        char text[SCRIPT_TEXT_MAX];
-        fprintf(out, "              %s\n", campaign_input_text(tally->unused, text));
-    }
-    struct campaign_shortfall shortfall;
-    if (verdict == CAMPAIGN_VERDICT_NOT_JUDGED && campaign_deciding_shortfall(tally, &shortfall)) {
-        fprintf(out, "              %s\n", shortfall.sentence);
-    }
-    if (campaign_lacks_faults(tally)) {
-        fprintf(out, "              %s\n", CAMPAIGN_NO_FAULT);
-    }
     if (tally->scenario->exhaust && !is_one_failure) {
         exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
-    const struct campaign_remedy *remedy = campaign_remedy_of_scenario(tally);
-    if (remedy && tally->unused && printer->is_short) { /* The input's sentence has its own advice. */
-        fprintf(out, "              see faultline help verdicts#%s\n", remedy->section);
-    } else {
-        campaign_remedy_print(out, 14, remedy);
-    }
-    print_demands(printer, tally);
+    print_remedy(printer, tally);
+    print_requirements(printer, tally);
     print_worst(out, &campaign->options->plan, tally);
     suggest_figure_metrics(out, tally);
     bool has_failed_run = tally->violated + tally->wrong + tally->unjudged > 0;
@@ -565,13 +585,16 @@ static void print_unarmed(FILE *out, const struct campaign *campaign, uint64_t a
 /* The summary line keeps its form, in which these points count as held. */
 static void print_reservations(FILE *out, const struct campaign *campaign)
 {
-    size_t counts[CAMPAIGN_PARTS + 1] = {0};
+    size_t open = 0;
+    size_t known = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
-        counts[campaign_point_reservation(&campaign->tallies[i])] += !campaign->tallies[i].is_shard;
+        const struct campaign_reason *qualifying = campaign_qualifying_reason(&campaign->tallies[i]);
+        if (qualifying && !campaign->tallies[i].is_shard) {
+            open += qualifying->kind == CAMPAIGN_REASON_UNDECIDED_POINT;
+            known += qualifying->kind == CAMPAIGN_REASON_KNOWN_DEVIATION;
+        }
     }
 
-    size_t open = counts[CAMPAIGN_OPEN];
-    size_t known = counts[CAMPAIGN_PARTS];
     if (open > 0) {
         fprintf(out,
                 "undecided: %zu point%s; run more seeds or use --until-sure, or demand a decision with "
@@ -613,8 +636,10 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
         campaign_short_print_remarks(printer, campaign);
     } else if (is_plain || campaign->options->plan.plant) {
         campaign_counts_print(out, campaign->tallies, campaign->tally_count);
+        campaign_warnings_print(out, campaign, false);
     } else {
         campaign_objectives_print(out, campaign->tallies, campaign->tally_count);
+        campaign_warnings_print(out, campaign, true);
     }
     if (printer->volume != CAMPAIGN_QUIET &&
         ((!printer->is_brief && !printer->is_short) || campaign_checkers_disabled(checkers) != 0)) {

@@ -11,8 +11,8 @@
 #include "sim/campaign/reached.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/verdicts/conclusion.h"
-#include "sim/campaign/verdicts/demand.h"
-#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/reasons.h"
+#include "sim/campaign/verdicts/warnings.h"
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/inputs.h"
@@ -129,25 +129,19 @@ void campaign_short_print_subject(struct campaign_printer *printer,
 
 /* --- scenarios --- */
 
-static size_t count_demands(const struct campaign_tally *tally, enum campaign_demand_state state)
-{
-    size_t count = 0;
-    for (size_t slot = 0; slot < campaign_demand_count(tally); slot++) {
-        struct campaign_demand demand;
-        campaign_demand_get(tally, slot, &demand);
-        count += demand.state == state;
-    }
-    return count;
-}
-
 static bool misses_only_objectives(const struct campaign_tally *tally)
 {
     size_t missed = 0;
     for (size_t id = 0; id < CAMPAIGN_OBJECTIVE_COUNT; id++) {
         missed += campaign_objective_is_missed(tally, &campaign_objectives[id]);
     }
-    bool have_runs_held = tally->held + tally->inapplicable == tally->runs && !tally->unused;
-    return have_runs_held && missed > 0 && missed == count_demands(tally, CAMPAIGN_UNMET);
+
+    /* A missed objective is an unmet demand. A shortfall adds nothing to that. */
+    size_t failing = 0;
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        failing += campaign_reason_fails(reason) && !reason->check;
+    }
+    return tally->held + tally->inapplicable == tally->runs && missed > 0 && missed == failing;
 }
 
 static bool is_unlisted(const struct campaign *campaign, const struct campaign_tally *tally)
@@ -299,8 +293,8 @@ static void print_undecided(FILE *out, const struct campaign *campaign)
     size_t count = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
-        bool has_run = tally->runs > tally->inapplicable;
-        count += has_run && is_unlisted(campaign, tally) && count_demands(tally, CAMPAIGN_OPEN) > 0;
+        count += is_unlisted(campaign, tally) &&
+                 campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_OPEN_DEMAND);
     }
     if (count > 0) {
         fprintf(out, "%s: some requirements of %zu scenario%s; -v lists them\n",
@@ -322,16 +316,6 @@ static bool needs_list_of_findings(const struct campaign *campaign)
            plan->base_binaries[0];
 }
 
-/* The user may believe that the parameter has cured the flaw, and that the cure has failed. */
-static void print_unused_parameter(FILE *out, const struct campaign *campaign)
-{
-    const struct check_evidence *unused = campaign_unused_input(campaign->tallies, campaign->tally_count);
-    if (unused && unused->kind == CHECK_EVIDENCE_USED_PARAM) {
-        char text[SCRIPT_TEXT_MAX];
-        fprintf(out, "unused input: %s\n", campaign_input_text(unused, text));
-    }
-}
-
 void campaign_short_print_remarks(const struct campaign_printer *printer, const struct campaign *campaign)
 {
     FILE *out = printer->out;
@@ -349,9 +333,8 @@ void campaign_short_print_remarks(const struct campaign_printer *printer, const 
     /* A violation ends a run early, so it is no news that something was not tested. */
     if (verdict != CAMPAIGN_VERDICT_VIOLATED || campaign->options->plan.plant) {
         campaign_counts_print_short(out, campaign->tallies, campaign->tally_count, has_held && !has_advice);
-    } else {
-        print_unused_parameter(out, campaign);
     }
+    campaign_warnings_print(out, campaign, true);
     print_undecided(out, campaign);
 
     /* Random faults are expected to miss now and then. */

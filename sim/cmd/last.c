@@ -14,7 +14,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/campaign/print.h"
-#include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/reasons.h"
 #include "sim/cmd/added_programs.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/merging.h"
@@ -179,11 +179,16 @@ static bool is_violated(const struct campaign_tally *tally)
     return campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED;
 }
 
+static bool has_untrue_condition(const struct campaign_tally *tally)
+{
+    return campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTRUE_CONDITION) != NULL;
+}
+
 /* Requirements are checked over all runs, so the run that shows an unmet one is not among a tally's failures. If a
  * scenario fails without such a run, an older failure must not pass for its own. */
 static void remember_unmet_requirement(const struct campaign *campaign)
 {
-    bool (*const by_gravity[])(const struct campaign_tally *) = {is_violated, campaign_lacks_sometimes};
+    bool (*const by_gravity[])(const struct campaign_tally *) = {is_violated, has_untrue_condition};
     bool has_failed = false;
     for (size_t rank = 0; rank < sizeof by_gravity / sizeof by_gravity[0] && !has_failed; rank++) {
         for (const struct campaign_tally *tally = campaign->tallies;

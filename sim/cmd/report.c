@@ -21,6 +21,7 @@
 #include "sim/campaign/reached.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/verdicts/conclusion.h"
+#include "sim/campaign/verdicts/warnings.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/plan.h"
@@ -151,6 +152,7 @@ static int print_verdict(const struct campaign *campaign)
         campaign_print_sum(&printer, campaign);
     } else {
         print_known(campaign);
+        campaign_warnings_print(stderr, campaign, true);
     }
     for (size_t i = 0; i < campaign->gap_count; i++) {
         fprintf(stderr, "not judged: %s\n",

@@ -17,15 +17,6 @@ WRITE = 'c:await_healthy() expect(c:client():put("k", "v"))'
 STALL = "for _, m in ipairs(c:members()) do m:pause() end"
 BOUND = 'expect = { { of = "a_time", stat = "max", max = 1 } },'
 LATENCY = 'expect = { { of = "latency", stat = "max", max = 0.1 } },'
-GAPS = {  # Where the sentence is still missing.
-    **dict.fromkeys(["missing metric", "unused option", "unused input", "untrue condition", "unfinished steps"], ["tap"]),
-    **dict.fromkeys(["failed requests", "missing values", "negative durations", "open gaps"], ["tap", "html"]),
-    **dict.fromkeys(["undecided point", "known deviation"], ["junit", "github", "stored"]),
-    "no fault": ["json", "tap", "html"],
-    "not applicable": FORMATS[2:],
-    "open demand": ["junit", "tap", "github", "stored"],
-    "uncompared metric": ["junit", "tap", "stored"],
-}
 
 
 @dataclass
@@ -141,7 +132,7 @@ def main():
         missing = [name for name in FORMATS if name in texts and case.sentence not in texts[name]]
         cells = ["missing" if name in missing else "yes" if name in texts else "-" for name in FORMATS]
         print(f"{case.kind:24}{' '.join(f'{cell:8}' for cell in cells)}")
-        if statuses != {case.status} or missing != GAPS.get(case.kind, []):
+        if statuses != {case.status} or missing:
             problems.append(f"FAIL: {case.kind}: statuses {statuses}, missing in {missing}\n{texts['console']}")
 
     print(*problems, sep="\n")

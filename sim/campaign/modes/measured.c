@@ -2,7 +2,7 @@
 #include "sim/campaign/modes/measured.h"
 
 #include "sim/campaign/findings.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/reasons.h"
 
 #include <inttypes.h>
 #include <math.h>

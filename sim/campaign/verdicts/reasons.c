@@ -127,3 +127,43 @@ void campaign_reasons_free(struct campaign_reasons *list)
     free(list->items);
     free(list);
 }
+
+/* --- what a scenario's list says --- */
+
+const struct campaign_reason *campaign_qualifying_reason(const struct campaign_tally *tally)
+{
+    static const enum campaign_reason_kind by_weight[] = {CAMPAIGN_REASON_UNTESTED_SUBJECT,
+                                                          CAMPAIGN_REASON_UNDECIDED_POINT,
+                                                          CAMPAIGN_REASON_KNOWN_DEVIATION};
+    if (campaign_verdict_of(tally) != CAMPAIGN_VERDICT_HELD) {
+        return NULL;
+    }
+
+    const struct campaign_reason *reason = NULL;
+    for (size_t slot = 0; slot < sizeof by_weight / sizeof by_weight[0] && !reason; slot++) {
+        reason = campaign_reasons_find(tally->reasons, by_weight[slot]);
+    }
+    return reason;
+}
+
+bool campaign_is_untested(const struct campaign_tally *tally)
+{
+    return campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTESTED_SUBJECT) != NULL;
+}
+
+bool campaign_next_met_demand(const struct campaign_tally *tally, size_t *slot, struct campaign_demand *out)
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (reason->check && campaign_reason_fails(reason)) {
+            return false;
+        }
+    }
+
+    while (*slot < campaign_demand_count(tally)) {
+        campaign_demand_get(tally, (*slot)++, out);
+        if (out->state == CAMPAIGN_MET) {
+            return true;
+        }
+    }
+    return false;
+}

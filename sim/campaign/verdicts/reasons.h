@@ -83,4 +83,14 @@ const struct campaign_reason *campaign_reasons_find(const struct campaign_reason
 enum campaign_verdict campaign_reasons_verdict(const struct campaign_reasons *list);
 void campaign_reasons_free(struct campaign_reasons *list);
 
+/* --- what a scenario's list says --- */
+
+/* The reason whose qualifier replaces the word "held", or NULL. */
+const struct campaign_reason *campaign_qualifying_reason(const struct campaign_tally *tally);
+/* Whether the scenario has held without testing its subject. That fails no campaign, and no report counts it as held. */
+bool campaign_is_untested(const struct campaign_tally *tally);
+/* Iterates over the demands that are met, from `*slot` = 0. There are none if a shortfall decides, since a bound that has
+ * covered only a part has not held. */
+bool campaign_next_met_demand(const struct campaign_tally *tally, size_t *slot, struct campaign_demand *out);
+
 #endif

@@ -264,6 +264,4 @@ void campaign_tally_conclude(struct campaign_tally *tally)
     enum campaign_verdict verdict = campaign_verdict_of(tally);
     bool has_passed = verdict == CAMPAIGN_VERDICT_KNOWN || verdict == CAMPAIGN_VERDICT_NOT_RUN;
     assert(listed == verdict || (listed == CAMPAIGN_VERDICT_HELD && has_passed));
-    assert(campaign_is_untested(tally) ==
-           (campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTESTED_SUBJECT) != NULL));
 }

@@ -3,7 +3,6 @@
 
 #include "sim/base/text.h"
 #include "sim/campaign/evidence.h"
-#include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/statistics/expect.h"
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/statistics/worst.h"
@@ -314,38 +313,4 @@ int campaign_changes_status(const struct campaign_changes *changes)
         return 3;
     }
     return 0;
-}
-
-/* --- subjects that were not tested --- */
-
-/* Has every run called not_tested for one subject? */
-static bool has_skipped_subject(const struct campaign_tally *tally)
-{
-    const struct check_evidence *subject = NULL;
-    while (campaign_evidence_next(tally, CHECK_EVIDENCE_SKIPPED_SUBJECT, &subject)) {
-        if (campaign_evidence_runs(tally, subject->kind, subject) >= tally->runs - tally->inapplicable) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The time of a fuzz campaign may end after the run that lists the steps. */
-static bool has_tried_no_step(const struct campaign_tally *tally)
-{
-    if (!tally->scenario->exhaust) {
-        return false;
-    }
-
-    struct exhaust_map map;
-    exhaust_map_init(&map, tally);
-    bool has_tried_none = map.levels[0].total > 0 && map.levels[0].tried == 0;
-    exhaust_map_release(&map);
-    return has_tried_none;
-}
-
-bool campaign_is_untested(const struct campaign_tally *tally)
-{
-    return campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD &&
-           (has_skipped_subject(tally) || has_tried_no_step(tally));
 }

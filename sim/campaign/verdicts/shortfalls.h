@@ -42,8 +42,4 @@ int campaign_changes_status(const struct campaign_changes *changes);
 /* The first shortfall that leaves the scenario not judged. */
 bool campaign_deciding_shortfall(const struct campaign_tally *tally, struct campaign_shortfall *out);
 
-/* Whether the scenario has held, but every run has said that it did not test its subject. Such a scenario does not fail a
- * campaign, and no report counts it as held. */
-bool campaign_is_untested(const struct campaign_tally *tally);
-
 #endif
