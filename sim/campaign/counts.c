@@ -8,7 +8,6 @@
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/check/evidence.h"
 #include "sim/check/ledger.h"
-#include "sim/script/comparison/comparison.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/ending/evidence/used.h"
 #include "sim/world/faults/counts.h"
@@ -50,19 +49,6 @@ size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_
         }
     }
     return count;
-}
-
-bool campaign_lacks_faults(const struct campaign_tally *tally)
-{
-    uint64_t judged = tally->runs - tally->inapplicable;
-    /* The shipped comparison draws its steps, and only_steps selects some. Either may happen to leave out all faults. */
-    bool has_chosen_steps =
-        script_scenario_is_fuzzer(tally->scenario) ||
-        campaign_count_of(tally, 1, CHECK_EVIDENCE_USED_PARAM, SCRIPT_STEPS_PARAM, NULL) > 0;
-    bool is_excused =
-        has_chosen_steps && campaign_count_of(tally, 1, CHECK_EVIDENCE_OBSERVATIONS_COMPARED, "", NULL) > 0;
-    return judged > 0 && !is_excused && tally->held + tally->known + tally->shown == judged &&
-           campaign_count_of(tally, 1, CHECK_EVIDENCE_RUNS_WITHOUT_FAULT, "", NULL) >= judged;
 }
 
 bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_count)

@@ -7,8 +7,6 @@
 
 #include <stdio.h>
 
-#define CAMPAIGN_NO_FAULT "no fault took effect in any run, so none was tested"
-
 enum { CAMPAIGN_FAULT_KINDS_MAX = 48, CAMPAIGN_COUNT_LINES_MAX = 32 };
 
 struct campaign_fault_count {
@@ -26,8 +24,6 @@ size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_
                              struct campaign_fault_count out[CAMPAIGN_FAULT_KINDS_MAX]);
 /* Of all kinds. */
 uint64_t campaign_fault_sum(const struct campaign_tally *tallies, size_t tally_count);
-/* Was it fuzzed, and did no run have a fault? */
-bool campaign_lacks_faults(const struct campaign_tally *tally);
 /* Was --plant given, and did no run plant a failure? */
 bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_count);
 uint64_t campaign_exempt_operations(const struct campaign_tally *tally);

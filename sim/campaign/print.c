@@ -31,6 +31,7 @@
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/reasons.h"
 #include "sim/campaign/verdicts/remedies.h"
 #include "sim/campaign/verdicts/verdict.h"
@@ -655,7 +656,11 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (is_plain) {
         campaign_print_lack_of_faults(out, campaign);
     }
-    campaign_remedy_print(out, 0, campaign_remedy_of_campaign(campaign));
+    struct campaign_conclusion conclusion = campaign_conclude(campaign);
+    const struct campaign_objection *objection = campaign_deciding_objection(&conclusion);
+    if (objection && objection->verdict == CAMPAIGN_VERDICT_NOT_JUDGED) {
+        campaign_remedy_print(out, 0, &objection->remedy);
+    }
     campaign_print_timeouts(out, campaign);
     print_reservations(out, campaign);
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Keeps C programs written for earlier releases working; tests/compat checks it.
 include(${CMAKE_CURRENT_LIST_DIR}/moved_headers.cmake)
-faultline_sources(sim SOURCES sim/compat/v0_1.c sim/compat/v0_13.c
-    HEADERS sim/compat/v0_1.h sim/compat/v0_2.h sim/compat/v0_13.h)
+faultline_sources(sim SOURCES sim/compat/v0_1.c sim/compat/v0_13.c sim/compat/v0_14.c
+    HEADERS sim/compat/v0_1.h sim/compat/v0_2.h sim/compat/v0_13.h sim/compat/v0_14.h)
 faultline_sources(sim SOURCES sim/compat/shrink/reduce.c sim/compat/shrink/schedule.c sim/compat/shrink/setup.c
     sim/compat/shrink/pins.c sim/compat/shrink/trial.c)
 
@@ -26,6 +26,7 @@ endfunction()
 foreach(header campaign/names.h check/service/overheard.h check/service/watch.h disk/disk.h script/api.h)
     faultline_append_include(sim/${header} sim/compat/v0_1.h)
 endforeach()
+faultline_append_include(sim/campaign/verdicts/demand.h sim/compat/v0_14.h)
 faultline_append_include(sim/world/inside.h sim/compat/v0_13.h)
 # sim/world/inside.h includes this one before it declares the machine.
 faultline_append_include(sim/world/stage.h sim/compat/v0_2.h)

@@ -127,9 +127,10 @@ has 'what to do: try --server etcd'
 is "the last line" "not judged: no scenario applies to this target" "$(tail -n 1 out)"
 
 test_case "the manual has each remedy's section"
-sed -n '/^## The cluster did not serve/,/^## A check covered only a part/s/^## //p' \
+sed -n '/^## The cluster did not serve/,/^## Too few runs to tell/s/^## //p' \
     "$("$faultline" help scenarios/manual/verdicts.md)" | tr 'A-Z ' 'a-z-' | sort >sections
-tr -d '\n' <"$root/sim/campaign/verdicts/remedies.c" | grep -o '", *"[a-z]*-[-a-z]*"}' | cut -d '"' -f 3 | sort -u >named
+(cd "$root/sim/campaign/verdicts" && cat remedies.c reasons.def conclusion.c) | tr -d '\n' |
+    grep -o ', *"[a-z]*-[-a-z]*"}' | cut -d '"' -f 2 | sort -u >named
 is "sections" "$(cat sections)" "$(cat named)"
 
 test_case "messages name a page by a command that finds it, and never by its path in the source"

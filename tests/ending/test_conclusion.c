@@ -3,6 +3,7 @@
 #include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/demand.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 
@@ -90,6 +91,7 @@ Test(ending_conclusion, the_lowest_failing_status_wins_in_any_order)
         for (size_t slot = 0; slot < RIG_COUNT; slot++) {
             enum result result = law_below(RESULTS);
             play(slot, result);
+            campaign_tally_conclude(&rig.tallies[slot]);
             LAW_READS(truths[result].verdict, campaign_verdict_word(campaign_verdict_of(&rig.tallies[slot])));
             statuses |= 1U << truths[result].status;
             has_checked |= result != UNFIT && result != NOT_RUN;

@@ -2,6 +2,7 @@
  * of the manual, under "Expectations". */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/demand.h"
+#include "sim/compat/v0_14.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 

@@ -1,6 +1,7 @@
 /* A model gives a scenario an input that it does not use, and knows who else may use or excuse it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/inputs.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 
@@ -77,7 +78,8 @@ Test(ending_inputs, the_scope_of_an_input_decides_whose_runs_use_or_excuse_it)
 
         LAW_IS(story < first_excuses[input], campaign_inputs_are_open(&rig.campaign, own));
         LAW_IS(story < first_excuses[input], is_blamed());
-        LAW_IS(false, campaign_lacks_sometimes(own));
+        campaign_tally_conclude(own);
+        LAW_IS(true, !campaign_reasons_find(own->reasons, CAMPAIGN_REASON_UNTRUE_CONDITION));
     }
 }
 

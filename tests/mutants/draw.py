@@ -10,6 +10,7 @@ from pathlib import Path
 AREAS = {
     "verdicts": ["sim/campaign/verdicts/conclusion.c", "sim/campaign/verdicts/demand.c",
                  "sim/campaign/verdicts/inputs.c", "sim/campaign/verdicts/verdict.c",
+                 "sim/campaign/verdicts/reasons.c", "sim/campaign/verdicts/scenario_reasons.c",
                  "sim/campaign/statistics/expect.c", "sim/check/verdict.c", "sim/world/ending"],
     "checkers": ["sim/check/client", "sim/check/liveness", "sim/check/models", "sim/check/raft", "sim/check/service"],
     "faults": ["sim/disk", "sim/script/faults", "sim/world/faults", "sim/world/network"],

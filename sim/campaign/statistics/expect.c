@@ -5,6 +5,7 @@
 #include "sim/campaign/statistics/interval.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/units.h"
+#include "sim/check/evidence.h"
 #include "sim/script/bounds.h"
 
 #include <inttypes.h>
@@ -175,6 +176,11 @@ void campaign_ratio_points(const struct campaign_tally *tally, const struct scri
 
 /* --- verdicts --- */
 
+static bool has_unrecorded_metric(const struct campaign_tally *tally)
+{
+    return tally->unused && tally->unused->kind == CHECK_EVIDENCE_USED_METRIC;
+}
+
 /* Does the confidence interval also allow the opposite verdict? */
 static bool may_be_chance(const struct campaign_tally *tally, const struct script_expect *expect,
                           bool is_right)
@@ -226,7 +232,7 @@ enum campaign_demand_state campaign_expect_state(const struct campaign_tally *ta
     double low;
     double high;
     script_bound_limits(expect, &low, &high);
-    if ((campaign_lacks_metric(tally) || tally->wrong > 0) && !campaign_tally_metric(tally, expect->of)) {
+    if ((has_unrecorded_metric(tally) || tally->wrong > 0) && !campaign_tally_metric(tally, expect->of)) {
         return CAMPAIGN_OPEN; /* The mistake is the scenario's. */
     }
     if (script_bound_is_broken(expect, value) &&
@@ -418,7 +424,7 @@ void campaign_expect_say(const struct campaign_tally *tally, const struct script
     }
     const char *nearest =
         campaign_tally_metric(tally, expect->of) ? NULL : campaign_nearest_metric(tally, expect->of);
-    if (nearest && campaign_lacks_metric(tally)) {
+    if (nearest && has_unrecorded_metric(tally)) {
         sim_text_add(&sentence, "; did you mean \"%s\"?", nearest);
     }
 }

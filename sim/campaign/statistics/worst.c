@@ -56,11 +56,6 @@ const struct campaign_point *campaign_worst_of(const struct campaign_tally *tall
     return NULL;
 }
 
-bool campaign_lacks_metric(const struct campaign_tally *tally)
-{
-    return tally->unused && tally->unused->kind == CHECK_EVIDENCE_USED_METRIC;
-}
-
 const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name)
 {
     const char **names = campaign_alloc((tally->metric_count + 1) * sizeof *names);

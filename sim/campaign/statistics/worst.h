@@ -12,8 +12,6 @@ void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struc
 /* Returns NULL if no single run breaks the row. */
 const struct campaign_point *campaign_worst_of(const struct campaign_tally *tally,
                                                const struct script_expect *row);
-/* Is the tally's unused input a metric? */
-bool campaign_lacks_metric(const struct campaign_tally *tally);
 /* The recorded metric whose name is closest, or NULL. */
 const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name);
 

@@ -30,7 +30,10 @@ static void add_idle_checkers(struct campaign_reasons *list, const struct campai
     struct campaign_shortfall shortfall;
     size_t slot = 0;
     while (campaign_next_checker_shortfall(campaign->tallies, campaign->tally_count, &slot, &shortfall)) {
-        campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
+        struct campaign_reason reason = campaign_shortfall_reason(&shortfall);
+        if (!campaign->tallies[0].is_shard || !reason.needs_all_seeds) { /* `faultline merge` decides. */
+            campaign_reasons_add(list, reason);
+        }
     }
 }
 

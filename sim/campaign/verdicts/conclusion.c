@@ -4,9 +4,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/modes/advice.h"
 #include "sim/campaign/modes/observed.h"
-#include "sim/campaign/statistics/regression.h"
-#include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/command_reasons.h"
 
 #include <assert.h>
 
@@ -38,10 +36,11 @@ static void add_scenario(struct campaign_conclusion *conclusion, const struct ca
     conclusion->failed_count += campaign_verdict_fails(verdict);
     worsen(&conclusion->of_scenarios, verdict);
 
-    /* The scenario is only not judged, since the mistake is in the command line. */
-    if (tally->unused && campaign_input_is_mistake(tally->unused)) {
-        assert(campaign_verdict_fails(verdict));
-        worsen(&conclusion->of_scenarios, CAMPAIGN_VERDICT_WRONG);
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        if (campaign_reason_row(reason->kind)->is_usage_error) {
+            assert(campaign_verdict_fails(verdict));
+            worsen(&conclusion->of_scenarios, CAMPAIGN_VERDICT_WRONG);
+        }
     }
 }
 
@@ -73,16 +72,45 @@ bool campaign_is_unfinished(const struct campaign *campaign)
     return campaign->stopped != 0 || (campaign->gap_count > 0 && !has_ended_as_asked);
 }
 
+/* The first of the command's failing reasons among the kinds from `first` to `last`, as an objection; it has held if there is none.
+ * The objection borrows `sentence`. */
+static struct campaign_objection objection_from(const struct campaign_reasons *list,
+                                                enum campaign_reason_kind first,
+                                                enum campaign_reason_kind last,
+                                                char sentence[SCRIPT_TEXT_MAX])
+{
+    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+        if (reason->kind >= first && reason->kind <= last && campaign_reason_fails(reason)) {
+            (void)snprintf(sentence, SCRIPT_TEXT_MAX, "%s", reason->sentence);
+            return (struct campaign_objection){.verdict = reason->verdict,
+                                               .sentence = sentence,
+                                               .remedy = *reason->remedy};
+        }
+    }
+    return (struct campaign_objection){.verdict = CAMPAIGN_VERDICT_HELD};
+}
+
+static const char *advice_without_runs(const struct campaign *campaign)
+{
+    if (campaign->tallied == 0) {
+        return "allow more time";
+    }
+    if (campaign->tallies[0].is_server) {
+        return "choose other scenarios, or another target";
+    }
+    return "try --server etcd, or choose other scenarios";
+}
+
 static void add_objections(struct campaign_conclusion *conclusion, const struct campaign *campaign)
 {
-    static struct campaign_shortfall uncompared; /* The objections borrow these sentences. */
-    static struct campaign_shortfall idle_checker;
-    bool has_regressed = campaign->changes && campaign->changes->regressed_count > 0;
-    bool is_uncompared = !has_regressed && campaign_regression_shortfall(campaign->changes, &uncompared) &&
-                         campaign_shortfall_decides(&uncompared);
-    bool has_idle_checker = campaign_next_checker_shortfall(campaign->tallies, campaign->tally_count,
-                                                            &(size_t){0}, &idle_checker) &&
-                            campaign_shortfall_decides(&idle_checker);
+    static char sentences[2][SCRIPT_TEXT_MAX];
+    struct campaign_reasons *of_command = campaign_command_reasons(campaign);
+    struct campaign_objection metric = objection_from(of_command, CAMPAIGN_REASON_REGRESSION,
+                                                      CAMPAIGN_REASON_UNDECIDED_METRIC, sentences[0]);
+    struct campaign_objection checker =
+        objection_from(of_command, CAMPAIGN_REASON_IDLE_CHECKER, CAMPAIGN_REASON_IDLE_CHECKER, sentences[1]);
+    campaign_reasons_free(of_command);
+
     bool is_unfinished = campaign_is_unfinished(campaign);
     const char *const *problems = campaign_cluster_problems(campaign);
     struct script_diagnosis diagnosis = campaign_cluster_diagnosis(campaign);
@@ -92,37 +120,53 @@ static void add_objections(struct campaign_conclusion *conclusion, const struct 
     } rows[] = {
         {problems[0] != NULL,
          {CAMPAIGN_OBJECTION_BROKEN, CAMPAIGN_VERDICT_VIOLATED, "your cluster works", diagnosis.headline,
-          diagnosis.sentence}},
+          .sentence = diagnosis.sentence}},
         {campaign_lacks_timeouts(campaign),
          {CAMPAIGN_OBJECTION_OBJECTIVES, CAMPAIGN_VERDICT_VIOLATED, "a setting meets the objectives",
-          "No timeouts met the objectives", "each pair of timeouts missed an objective in some run"}},
-        {has_regressed,
-         {CAMPAIGN_OBJECTION_REGRESSION, CAMPAIGN_VERDICT_VIOLATED, "no metric has regressed",
-          "Metrics regressed", "a metric regressed by more than --max-regression allows"}},
-        {is_uncompared,
-         {CAMPAIGN_OBJECTION_REGRESSION, CAMPAIGN_VERDICT_NOT_JUDGED, "no metric has regressed",
-          "Metrics could not be compared", uncompared.sentence}},
+          "No timeouts met the objectives",
+          .sentence = "each pair of timeouts missed an objective in some run"}},
+        {metric.verdict == CAMPAIGN_VERDICT_VIOLATED,
+         {CAMPAIGN_OBJECTION_REGRESSION, metric.verdict, "no metric has regressed", "Metrics regressed",
+          metric.sentence, metric.remedy}},
+        {metric.verdict == CAMPAIGN_VERDICT_NOT_JUDGED,
+         {CAMPAIGN_OBJECTION_REGRESSION, metric.verdict, "no metric has regressed",
+          "Metrics could not be compared", metric.sentence, metric.remedy}},
         {is_unfinished,
          {CAMPAIGN_OBJECTION_UNFINISHED, CAMPAIGN_VERDICT_NOT_JUDGED, "all seeds have run",
-          "Incomplete campaign", campaign->gap_count > 0 ? campaign->gaps[0] : "the campaign was stopped"}},
+          "Incomplete campaign", campaign->gap_count > 0 ? campaign->gaps[0] : "the campaign was stopped",
+          campaign_reason_row(CAMPAIGN_REASON_MISSING_SEEDS)->remedy}},
         {!is_unfinished && has_checked_nothing(campaign),
-         {CAMPAIGN_OBJECTION_NO_RUN, CAMPAIGN_VERDICT_NOT_JUDGED, "a scenario has run", "Nothing was checked",
-          campaign->tallied > 0 ? "no scenario applies to this target" : "no run finished"}},
-        {has_idle_checker,
-         {CAMPAIGN_OBJECTION_IDLE_CHECKER, CAMPAIGN_VERDICT_NOT_JUDGED,
-          "each named checker has examined something", "A checker examined nothing", idle_checker.sentence}},
+         {CAMPAIGN_OBJECTION_NO_RUN,
+          CAMPAIGN_VERDICT_NOT_JUDGED,
+          "a scenario has run",
+          "Nothing was checked",
+          campaign->tallied > 0 ? "no scenario applies to this target" : "no run finished",
+          {advice_without_runs(campaign), "nothing-was-checked"}}},
+        {checker.verdict == CAMPAIGN_VERDICT_NOT_JUDGED,
+         {CAMPAIGN_OBJECTION_IDLE_CHECKER, checker.verdict, "each named checker has examined something",
+          "A checker examined nothing", checker.sentence, checker.remedy}},
         {campaign_lacks_plants(campaign->tallies, campaign->tally_count),
-         {CAMPAIGN_OBJECTION_NO_PLANT, CAMPAIGN_VERDICT_NOT_JUDGED, "a failure was planted",
-          "Nothing was planted", "no failure could be planted"}},
+         {CAMPAIGN_OBJECTION_NO_PLANT,
+          CAMPAIGN_VERDICT_NOT_JUDGED,
+          "a failure was planted",
+          "Nothing was planted",
+          "no failure could be planted",
+          {"add a workload, or run more seeds", "nothing-was-checked"}}},
         {diagnosis.doubts[0] != NULL,
-         {CAMPAIGN_OBJECTION_UNPROVEN, CAMPAIGN_VERDICT_NOT_JUDGED, "your cluster works", diagnosis.headline,
-          diagnosis.sentence}},
+         {CAMPAIGN_OBJECTION_UNPROVEN,
+          CAMPAIGN_VERDICT_NOT_JUDGED,
+          "your cluster works",
+          diagnosis.headline,
+          diagnosis.sentence,
+          {"give whole logs, and metrics", "the-logs-prove-too-little"}}},
         {campaign_find_contradicted(campaign) != NULL,
-         {CAMPAIGN_OBJECTION_OBSERVED, CAMPAIGN_VERDICT_NOT_JUDGED,
-          "the simulation explains the leader changes", "Unexplained leader changes",
+         {CAMPAIGN_OBJECTION_OBSERVED,
+          CAMPAIGN_VERDICT_NOT_JUDGED,
+          "the simulation explains the leader changes",
+          "Unexplained leader changes",
           "the real cluster changes its leader more often than the objective allows, and its disks do not "
-          "explain "
-          "that"}},
+          "explain that",
+          {"find the cause in the members' logs", "the-real-cluster-has-more-elections"}}},
     };
 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

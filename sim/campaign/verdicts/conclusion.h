@@ -2,13 +2,13 @@
  *
  * It is the worst of the scenarios' verdicts and of the objections. An objection is a failure of the campaign as a
  * whole: each point of a sweep can hold, for example, although none of them meets the objectives. A report lists
- * objections beside the scenarios, so a new kind needs only a row in conclusion.c. */
+ * objections beside the scenarios, so a new kind needs only a row in conclusion.c. The reasons of the command line
+ * (command_reasons.h) become objections if they fail. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_VERDICTS_CONCLUSION_H
 #define SIM_CAMPAIGN_VERDICTS_CONCLUSION_H
 
-#include "sim/campaign/campaign.h"
-#include "sim/campaign/verdicts/verdict.h"
+#include "sim/campaign/verdicts/reasons.h"
 
 #include <stdio.h>
 
@@ -32,6 +32,7 @@ struct campaign_objection {
     const char *requirement;       /* The name of the test that has failed. */
     const char *headline;
     const char *sentence;
+    struct campaign_remedy remedy; /* If it is not judged. */
 };
 
 struct campaign_conclusion {

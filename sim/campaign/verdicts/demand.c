@@ -4,9 +4,7 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/text.h"
-#include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
-#include "sim/campaign/verdicts/verdict.h"
+#include "sim/check/evidence.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -158,7 +156,7 @@ void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct
     }
     if (slot < tally->sometimes_count) {
         judge_sometimes(tally, &tally->sometimes[slot], out);
-        out->is_unused_input = campaign_lacks_sometimes(tally) &&
+        out->is_unused_input = tally->unused && tally->unused->kind == CHECK_EVIDENCE_USED_SOMETIMES &&
                                strcmp(tally->unused->subject, tally->sometimes[slot].name) == 0;
         return;
     }
@@ -173,43 +171,6 @@ void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct
     const struct script_expect *expect = &tally->scenario->expects[slot];
     out->state = campaign_expect_state(tally, expect);
     campaign_expect_say(tally, expect, out->sentence, sizeof out->sentence);
-}
-
-bool campaign_demand_fails(const struct campaign_tally *tally)
-{
-    struct campaign_demand demand;
-    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
-        campaign_demand_get(tally, i, &demand);
-        if (demand.state == CAMPAIGN_UNMET) {
-            return true;
-        }
-    }
-    return false;
-}
-
-enum campaign_demand_state campaign_point_reservation(const struct campaign_tally *tally)
-{
-    if (!tally->scenario->is_experiment || campaign_verdict_of(tally) != CAMPAIGN_VERDICT_HELD) {
-        return CAMPAIGN_MET;
-    }
-
-    enum campaign_demand_state reservation = CAMPAIGN_MET;
-    for (uint32_t i = 0; i < tally->scenario->expect_count && reservation != CAMPAIGN_OPEN; i++) {
-        enum campaign_demand_state state = campaign_expect_state(tally, &tally->scenario->expects[i]);
-        assert(state != CAMPAIGN_UNMET);
-        reservation = state == CAMPAIGN_MET ? reservation : state;
-    }
-    return reservation;
-}
-
-const char *campaign_reservation_word(const struct campaign_tally *tally)
-{
-    if (campaign_is_untested(tally)) {
-        return "not tested";
-    }
-
-    static const char *const words[] = {[CAMPAIGN_OPEN] = "undecided", [CAMPAIGN_PARTS] = "known"};
-    return words[campaign_point_reservation(tally)];
 }
 
 bool campaign_demand_is_sure(const struct campaign_tally *tally)

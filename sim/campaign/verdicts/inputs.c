@@ -216,11 +216,6 @@ bool campaign_input_is_mistake(const struct check_evidence *input)
     return check_evidence_row(input->kind)->if_unused == CHECK_UNUSED_MISTAKE;
 }
 
-bool campaign_lacks_sometimes(const struct campaign_tally *tally)
-{
-    return tally->unused && tally->unused->kind == CHECK_EVIDENCE_USED_SOMETIMES;
-}
-
 const char *campaign_input_text(const struct check_evidence *input, char out[SCRIPT_TEXT_MAX])
 {
     return check_evidence_sentence(input, out, SCRIPT_TEXT_MAX);

@@ -21,8 +21,6 @@ void campaign_inputs_conclude(struct campaign *campaign);
 
 /* Is the command line wrong? Otherwise, more seeds may use the input. */
 bool campaign_input_is_mistake(const struct check_evidence *input);
-/* Is the scenario not judged because a `sometimes` was never true, in too few runs for a violation? */
-bool campaign_lacks_sometimes(const struct campaign_tally *tally);
 /* Says that the input was not used, and what to do. Returns `out`. */
 const char *campaign_input_text(const struct check_evidence *input, char out[SCRIPT_TEXT_MAX]);
 

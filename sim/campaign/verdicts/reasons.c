@@ -139,8 +139,10 @@ const struct campaign_reason *campaign_qualifying_reason(const struct campaign_t
         return NULL;
     }
 
+    /* A bound qualifies only the verdict of a point, whose row is read as agreement with it. */
+    size_t count = tally->scenario->is_experiment ? sizeof by_weight / sizeof by_weight[0] : 1;
     const struct campaign_reason *reason = NULL;
-    for (size_t slot = 0; slot < sizeof by_weight / sizeof by_weight[0] && !reason; slot++) {
+    for (size_t slot = 0; slot < count && !reason; slot++) {
         reason = campaign_reasons_find(tally->reasons, by_weight[slot]);
     }
     return reason;

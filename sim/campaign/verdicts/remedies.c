@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/remedies.h"
 
-#include "sim/campaign/counts.h"
-#include "sim/campaign/statistics/regression.h"
-#include "sim/campaign/verdicts/conclusion.h"
-#include "sim/campaign/verdicts/inputs.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/check/evidence.h"
 #include "sim/check/verdict.h"
 
 #include <assert.h>
@@ -37,27 +33,6 @@ static const struct {
 static const struct campaign_remedy of_other = {"see where it stops, with replay -v",
                                                 "the-run-did-not-finish"};
 static const struct campaign_remedy of_divergence = {"remove the source of randomness", "two-runs-differ"};
-static const struct campaign_remedy of_no_fault = {
-    "call c:nemesis, or start an application without fuzz = false", "no-fault-took-effect"};
-static const struct campaign_remedy of_shortfall = {"give the check all that it demands",
-                                                    "a-check-covered-only-a-part"};
-static const struct campaign_remedy of_trials = {"let all crash runs finish", "the-campaign-is-incomplete"};
-
-static const struct campaign_remedy of_unfit_core = {"try --server etcd, or choose other scenarios",
-                                                     "nothing-was-checked"};
-static const struct campaign_remedy of_unfit_server = {"choose other scenarios, or another target",
-                                                       "nothing-was-checked"};
-
-static const struct campaign_remedy of_objections[CAMPAIGN_OBJECTION_KIND_COUNT] = {
-    [CAMPAIGN_OBJECTION_REGRESSION] = {"run more seeds in both campaigns", "nothing-was-checked"},
-    [CAMPAIGN_OBJECTION_UNFINISHED] = {"run the missing seeds", "the-campaign-is-incomplete"},
-    [CAMPAIGN_OBJECTION_NO_RUN] = {"allow more time", "nothing-was-checked"},
-    [CAMPAIGN_OBJECTION_NO_PLANT] = {"add a workload, or run more seeds", "nothing-was-checked"},
-    [CAMPAIGN_OBJECTION_OBSERVED] = {"find the cause in the members' logs",
-                                     "the-real-cluster-has-more-elections"},
-    [CAMPAIGN_OBJECTION_IDLE_CHECKER] = {"add a workload for that checker", "a-check-covered-only-a-part"},
-    [CAMPAIGN_OBJECTION_UNPROVEN] = {"give whole logs, and metrics", "the-logs-prove-too-little"},
-};
 
 const struct campaign_remedy *campaign_remedy_of_run(enum campaign_failure_kind kind,
                                                      const struct script_outcome *outcome)
@@ -78,42 +53,6 @@ const struct campaign_remedy *campaign_remedy_of_run(enum campaign_failure_kind 
         }
     }
     return &of_other;
-}
-
-const struct campaign_remedy *campaign_remedy_of_scenario(const struct campaign_tally *tally)
-{
-    if (campaign_verdict_of(tally) != CAMPAIGN_VERDICT_NOT_JUDGED) {
-        return NULL;
-    }
-    if (tally->unused) {
-        return campaign_input_is_mistake(tally->unused) ? NULL : &of_facts[CHECK_FACT_INPUTS];
-    }
-    if (campaign_lacks_faults(tally)) {
-        return &of_no_fault;
-    }
-    if (campaign_deciding_shortfall(tally, &(struct campaign_shortfall){0})) {
-        return &of_shortfall;
-    }
-    return tally->unjudged + tally->parted == 0 ? &of_trials : NULL;
-}
-
-const struct campaign_remedy *campaign_remedy_of_campaign(const struct campaign *campaign)
-{
-    struct campaign_conclusion conclusion = campaign_conclude(campaign);
-    const struct campaign_objection *objection = campaign_deciding_objection(&conclusion);
-    if (!objection || objection->verdict != CAMPAIGN_VERDICT_NOT_JUDGED) {
-        return NULL;
-    }
-    if (objection->kind == CAMPAIGN_OBJECTION_NO_RUN && campaign->tallied > 0) {
-        return campaign->tallies[0].is_server ? &of_unfit_server : &of_unfit_core;
-    }
-    if (objection->kind == CAMPAIGN_OBJECTION_REGRESSION &&
-        (campaign_first_vanished(campaign->changes) ||
-         campaign_first_with_failed_requests(campaign->changes))) {
-        return &of_shortfall;
-    }
-    assert(of_objections[objection->kind].advice);
-    return &of_objections[objection->kind];
 }
 
 void campaign_remedy_print(FILE *out, int indent, const struct campaign_remedy *remedy)

@@ -259,9 +259,4 @@ void campaign_tally_conclude(struct campaign_tally *tally)
 {
     campaign_reasons_free(tally->reasons);
     tally->reasons = campaign_scenario_reasons(tally);
-
-    enum campaign_verdict listed = campaign_reasons_verdict(tally->reasons);
-    enum campaign_verdict verdict = campaign_verdict_of(tally);
-    bool has_passed = verdict == CAMPAIGN_VERDICT_KNOWN || verdict == CAMPAIGN_VERDICT_NOT_RUN;
-    assert(listed == verdict || (listed == CAMPAIGN_VERDICT_HELD && has_passed));
 }

@@ -7,7 +7,6 @@
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/units.h"
-#include "sim/campaign/verdicts/verdict.h"
 #include "sim/script/bounds.h"
 
 #include <assert.h>
@@ -15,19 +14,14 @@
 #include <math.h>
 #include <string.h>
 
-bool campaign_shortfall_decides(const struct campaign_shortfall *shortfall)
-{
-    assert(shortfall->covered < shortfall->demanded);
-    return shortfall->is_strict || shortfall->is_gate;
-}
-
 struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall)
 {
+    assert(shortfall->covered < shortfall->demanded);
     struct campaign_reason reason = campaign_reason_of(shortfall->kind, shortfall->sentence);
     reason.check = shortfall->check;
     reason.covered = shortfall->covered;
     reason.demanded = shortfall->demanded;
-    if (!campaign_shortfall_decides(shortfall)) {
+    if (!shortfall->decides) {
         reason.verdict = CAMPAIGN_VERDICT_HELD;
     }
     return reason;
@@ -175,7 +169,7 @@ static bool find_shortfall_in(const struct campaign_tally *tally, const struct s
         return false;
     }
 
-    *out = (struct campaign_shortfall){.is_strict = campaign_has_strict_bounds(tally)};
+    *out = (struct campaign_shortfall){.decides = campaign_has_strict_bounds(tally)};
     sim_text_append(out->check, sizeof out->check, "expect %s of %s", row->stat, row->of);
     uint64_t negative_count = count_negative_durations(tally, row, metric);
     if (negative_count == 0) {
@@ -209,19 +203,8 @@ static bool find_bound_shortfall(const struct campaign_tally *tally, const struc
 
 bool campaign_next_shortfall(const struct campaign_tally *tally, size_t *slot, struct campaign_shortfall *out)
 {
-    /* `faultline merge` decides for shards. */
-    while (!tally->is_shard && *slot < tally->scenario->expect_count) {
+    while (*slot < tally->scenario->expect_count) {
         if (find_bound_shortfall(tally, &tally->scenario->expects[(*slot)++], out)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool campaign_deciding_shortfall(const struct campaign_tally *tally, struct campaign_shortfall *out)
-{
-    for (size_t slot = 0; campaign_next_shortfall(tally, &slot, out);) {
-        if (campaign_shortfall_decides(out)) {
             return true;
         }
     }
@@ -239,11 +222,11 @@ static bool find_checker_shortfall(const struct campaign_tally *tallies, size_t 
         bool has_failed_run =
             tally->violated + tally->wrong + tally->unjudged > 0; /* Such a run ends early. */
         bool has_examined = tally->armed[checker] > 0 && (tally->checkers.running >> checker & 1) != 0;
-        if (has_examined || tally->is_shard || has_failed_run) {
+        if (has_examined || has_failed_run) {
             return false;
         }
         out->demanded += campaign_count_of(tally, 1, CHECK_EVIDENCE_NAMED_CHECKER, name, NULL);
-        out->is_strict |= campaign_count_of(tally, 1, CHECK_EVIDENCE_STRICT_CHECKERS, "", NULL) > 0;
+        out->decides |= campaign_count_of(tally, 1, CHECK_EVIDENCE_STRICT_CHECKERS, "", NULL) > 0;
     }
 
     sim_text_append(out->check, sizeof out->check, "--checks %s", name);
@@ -274,7 +257,7 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                                        .check = "--max-regression",
                                        .covered = changes->compared_count,
                                        .demanded = changes->compared_count + 1,
-                                       .is_gate = true};
+                                       .decides = true};
     const struct campaign_change *vanished = campaign_first_vanished(changes);
     const struct campaign_change *failing = campaign_first_with_failed_requests(changes);
     if (vanished) {
@@ -301,16 +284,4 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                         "a metric is worse than --max-regression allows, in too few runs to rule out chance");
     }
     return out->sentence[0] != '\0';
-}
-
-int campaign_changes_status(const struct campaign_changes *changes)
-{
-    struct campaign_shortfall shortfall;
-    if (changes && changes->regressed_count > 0) {
-        return 1;
-    }
-    if (campaign_regression_shortfall(changes, &shortfall) && campaign_shortfall_decides(&shortfall)) {
-        return 3;
-    }
-    return 0;
 }

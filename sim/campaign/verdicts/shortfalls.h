@@ -1,5 +1,5 @@
 /* A check that a user demands must cover what it claims. Each such check says here how much it has covered of how much was
- * demanded, and campaign_shortfall_decides alone says what follows:
+ * demanded. That decides in a strict scenario and under --max-regression:
  *
  *     check               covered                              of
  *     a bound             runs with a value of its metric      the runs that held
@@ -19,13 +19,9 @@ struct campaign_shortfall {
     enum campaign_reason_kind kind;
     char check[160]; /* As the user has demanded it. */
     uint64_t covered, demanded;
-    bool is_strict; /* Of a strict scenario. */
-    bool is_gate;   /* Of an option that serves only to fail a campaign. */
+    bool decides; /* It leaves its scenario or campaign not judged. Otherwise it is a warning. */
     char sentence[SCRIPT_TEXT_MAX];
 };
-
-/* Whether the result is "not judged". Otherwise the shortfall is a warning. */
-bool campaign_shortfall_decides(const struct campaign_shortfall *shortfall);
 
 /* The result borrows the shortfall's texts. */
 struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall);
@@ -36,10 +32,5 @@ bool campaign_next_shortfall(const struct campaign_tally *tally, size_t *slot,
 bool campaign_next_checker_shortfall(const struct campaign_tally *tallies, size_t tally_count, size_t *slot,
                                      struct campaign_shortfall *out);
 bool campaign_regression_shortfall(const struct campaign_changes *changes, struct campaign_shortfall *out);
-/* The exit status of --max-regression: 1 with a regression, 3 with a shortfall, and otherwise 0. Accepts NULL. */
-int campaign_changes_status(const struct campaign_changes *changes);
-
-/* The first shortfall that leaves the scenario not judged. */
-bool campaign_deciding_shortfall(const struct campaign_tally *tally, struct campaign_shortfall *out);
 
 #endif

@@ -1,39 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/verdict.h"
 
-#include "sim/campaign/counts.h"
-#include "sim/campaign/exhaust/map.h"
-#include "sim/campaign/statistics/worst.h"
-#include "sim/campaign/verdicts/demand.h"
-#include "sim/campaign/verdicts/shortfalls.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
+
+/* An open tally has no list yet, so it gets the verdict of its runs so far. */
+static enum campaign_verdict gravest_effect(const struct campaign_tally *tally)
+{
+    if (tally->reasons) {
+        return campaign_reasons_verdict(tally->reasons);
+    }
+
+    struct campaign_reasons *list = campaign_scenario_reasons(tally);
+    enum campaign_verdict verdict = campaign_reasons_verdict(list);
+    campaign_reasons_free(list);
+    return verdict;
+}
 
 enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
 {
-    if (tally->runs > 0 && tally->inapplicable == tally->runs) {
-        return CAMPAIGN_VERDICT_NOT_FIT;
+    enum campaign_verdict verdict = gravest_effect(tally);
+    if (verdict != CAMPAIGN_VERDICT_HELD) {
+        return verdict;
     }
-    if (tally->violated > 0 || campaign_demand_fails(tally)) {
-        return CAMPAIGN_VERDICT_VIOLATED;
-    }
-    if (tally->wrong > 0 || campaign_lacks_metric(tally)) {
-        return CAMPAIGN_VERDICT_WRONG;
-    }
-    if (tally->unjudged > 0 || tally->parted > 0 || tally->unused_input || campaign_lacks_faults(tally)) {
-        return CAMPAIGN_VERDICT_NOT_JUDGED;
-    }
-    if (campaign_deciding_shortfall(tally, &(struct campaign_shortfall){0})) {
-        return CAMPAIGN_VERDICT_NOT_JUDGED;
-    }
-    if (exhaust_is_whole(tally->scenario) && tally->is_incomplete && tally->runs > 0) {
-        return CAMPAIGN_VERDICT_NOT_JUDGED; /* Its result would be read as one about every step. */
-    }
-    if (exhaust_is_whole(tally->scenario) && exhaust_is_all_cut_short(tally)) {
-        return CAMPAIGN_VERDICT_NOT_JUDGED;
+
+    /* Nothing stands against the scenario, but it has held only if one of its runs has. */
+    if (tally->runs == 0) {
+        return CAMPAIGN_VERDICT_NOT_RUN;
     }
     if (tally->known > 0 && tally->held + tally->shown == 0) {
         return CAMPAIGN_VERDICT_KNOWN;
     }
-    return tally->runs == 0 ? CAMPAIGN_VERDICT_NOT_RUN : CAMPAIGN_VERDICT_HELD;
+    return CAMPAIGN_VERDICT_HELD;
 }
 
 const char *campaign_verdict_word(enum campaign_verdict verdict)
