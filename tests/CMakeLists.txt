@@ -282,6 +282,7 @@ faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR}
 faultline_test_script(installed "core;layering" install/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(selection "scenarios;unsanitized" selection/test.sh ${PROJECT_BINARY_DIR})
+faultline_test_script(mutant_samples "scenarios;unsanitized" mutants/samples_test.sh $<TARGET_FILE:faultline>)
 faultline_test_script(mutant_switches "scenarios;unsanitized" mutants/switches_test.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER}
     ${FAULTLINE_LUA_CFLAGS} ${FAULTLINE_LUA_LDFLAGS})
 faultline_test_script(released_inputs "campaign;unsanitized" compat/inputs.sh $<TARGET_FILE:faultline>)

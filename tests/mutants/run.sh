@@ -16,12 +16,19 @@ usage: sh tests/mutants/run.sh [--build FOLDER] [--only ID]… [--file F]… [--
            [--random N [--key TEXT]] [--quick] [--record FILE]
            [-- OPTION OF faultline run…]
        sh tests/mutants/run.sh --score [--build FOLDER] [--key TEXT] [--seconds N]
+       sh tests/mutants/run.sh --score --samples FOLDER --random N [--key TEXT] [--commit COMMIT]
+       sh tests/mutants/run.sh --score --samples FOLDER --screen PROGRAM [--survivors N] [--seconds N]
+       sh tests/mutants/run.sh --score --samples FOLDER --measure PROGRAM [--name NAME] [--survivors N] [--seconds N]
        sh tests/mutants/run.sh --verdicts --build FOLDER [--random N] [--key TEXT] [--only PATH[:LINE]]… [--seconds N]
        sh tests/mutants/run.sh --apply
 END
     exit 2
 }
 [ "$*" != --apply ] || exec perl "$here/apply.pl" --check "$root" "$here"/*/*.mutant
+if [ "${1:-} ${2:-}" = "--score --samples" ]; then
+    shift
+    exec python3 -B "$here/sample_score.py" "$@"
+fi
 while [ $# -gt 0 ]; do
     option=$1
     shift

@@ -42,24 +42,36 @@ def session_seconds(session):
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
-def fuzz(program, folder, number, budget):
-    """Returns the exit status (None if the budget ran out), the CPU-seconds, the output and the triggered mutants."""
-    triggers, log = folder / "triggers", folder / "fuzz.log"
-    triggers.write_bytes(bytes(4096))
-    environment = dict(os.environ, MUTANT=str(number), MUTANT_TRIGGERS=str(triggers), FAULTLINE_OUTPUT="full")
+def run_campaign(command: list[str], folder: Path, budget: float, **variables: str) -> tuple[int | None, float, str]:
+    """Returns the exit status (None if the budget ran out), the CPU-seconds and the output."""
+    log = folder / "fuzz.log"
+    environment = dict(os.environ, FAULTLINE_OUTPUT="full", **variables)
     with log.open("w") as out:
-        process = subprocess.Popen([program, "fuzz", "--fail-fast", "--jobs", "1"], cwd=folder, env=environment, stdout=out, stderr=out, start_new_session=True,
+        process = subprocess.Popen(command, cwd=folder, env=environment, stdout=out, stderr=out, start_new_session=True,
                                    preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES)))
-    seconds = 0
-    while process.poll() is None and seconds < budget:
-        time.sleep(0.2)
-        seconds = max(seconds, session_seconds(process.pid))
+    seconds = 0.0
+    try:
+        while process.poll() is None and seconds < budget:
+            time.sleep(0.2)
+            seconds = max(seconds, session_seconds(process.pid))
+    finally:
+        status = process.poll()
+        if status is None:
+            os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+    return status, seconds, log.read_text(errors="replace")
 
-    status = process.poll()
-    if status is None:
-        os.killpg(process.pid, signal.SIGKILL)
-        process.wait()
-    return status, seconds, log.read_text(errors="replace"), {slot for slot, byte in enumerate(triggers.read_bytes()) if byte}
+
+def first_checker(printed: str) -> str:
+    return "".join(re.findall(r"^scenario .*, seed .*\n([a-z-]+): ", printed, re.M)[:1])
+
+
+def fuzz(program, folder, number, budget):
+    """Returns what `run_campaign` does, and the triggered mutants."""
+    triggers = folder / "triggers"
+    triggers.write_bytes(bytes(4096))
+    ending = run_campaign([program, "fuzz", "--fail-fast", "--jobs", "1"], folder, budget, MUTANT=str(number), MUTANT_TRIGGERS=str(triggers))
+    return *ending, {slot for slot, byte in enumerate(triggers.read_bytes()) if byte}
 
 
 def main(build, folder, key, budget):
@@ -82,7 +94,7 @@ def main(build, folder, key, budget):
                 status, spent, printed, _ = fuzz(program, folder, number, budget)
                 result = {1: "found", None: "not found", 0: "not found"}.get(status, f"status {status}")
                 seconds = f"{spent:.1f}"
-                checker = "".join(re.findall(r"^scenario .*, seed .*\n([a-z-]+): ", printed, re.M)[:1])
+                checker = first_checker(printed)
             rows.writerow([site.area, site.file, site.line, " ".join(site.old.split()), site.change, result, seconds, checker])
             results[result] += 1
 
