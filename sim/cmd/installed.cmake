@@ -11,6 +11,7 @@ install(FILES ${generated}/bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-comple
 install(FILES ${generated}/zsh DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions RENAME _faultline)
 install(FILES ${generated}/fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d RENAME faultline.fish)
 install(DIRECTORY scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline
+    USE_SOURCE_PERMISSIONS # A driver may start a script beside it.
     REGEX "/scenarios/[a-z]+\\.sh$" EXCLUDE
     REGEX "/manual/site$" EXCLUDE
     REGEX "\\.(gitignore|so|o)$" EXCLUDE

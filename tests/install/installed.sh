@@ -12,6 +12,7 @@ while read -r link; do
     [ -e "$docs/$link" ] || fail "the README's link to $link is dead"
 done <links
 
+[ -x usr/share/faultline/scenarios/servers/ovsdb/start.sh ] || fail "a script of a driver is not executable"
 cd usr/share/faultline/scenarios/manual
 grep -oh '](\([^)#]*\.md\)' ./*.md | cut -c 3- | sort -u >"$work/links"
 while read -r link; do
