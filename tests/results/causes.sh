@@ -15,7 +15,7 @@ static void stop(int signal) { _exit(1); }
 int main(int argc, char **argv) {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
-    if (argc > 1) syscall(SYS_userfaultfd, 1, 0);
+    if (argc > 1) syscall(SYS_msgget, 1, 0);
     signal(SIGTERM, stop);
     if (bind(listener, (struct sockaddr *)&address, sizeof address) || listen(listener, 8)) return 2;
     for (;;) {
@@ -57,12 +57,12 @@ test_case 'an unsupported call comes last'
 set -- --server d.lua --server-args unsupported
 gives 3 '' run case.lua "$@" --db r.db --junit r.xml --html r.html
 starts "unconfirmed failure: $rule" "$cause"
-has '^not judged: .*userfaultfd'
+has '^not judged: .*msgget'
 gives 3 '' replay case.lua --seed 1 "$@"
 starts "unconfirmed failure: $rule" "$cause"
 gives 3 '' report r.db -o stored.html
 for file in r.xml r.html stored.html; do
-    has "exit status 1; likely cause: $cause; .*userfaultfd" $file
+    has "exit status 1; likely cause: $cause; .*msgget" $file
 done
 
 test_case 'server gives the cause in place of its general hint'

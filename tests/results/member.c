@@ -43,7 +43,7 @@ int main(int argc, char **argv)
 {
     const char *mode = argc > 1 ? argv[1] : "";
     if (strcmp(mode, "unsupported") == 0) {
-        return syscall(SYS_userfaultfd, 0, 0) >= 0;
+        return syscall(SYS_msgget, 1, 0) >= 0;
     }
     if (strcmp(mode, "write") == 0) { /* Without a sync. */
         FILE *file = fopen(argv[2], "w");

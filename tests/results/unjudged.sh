@@ -6,7 +6,7 @@ set -eu
 . "$(dirname "$0")/common.sh"
 
 shows_failure() {
-    has '^not judged: .*unsupported system call (userfaultfd).*emulation.s$'
+    has '^not judged: .*unsupported system call (msgget).*emulation.s$'
     has '^unconfirmed failure: expect: case.lua:2: .*the answer is 42'
     has '^at 2\.[0-9]*s of simulated time'
     has 'print("about to check")'

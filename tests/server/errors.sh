@@ -28,7 +28,7 @@ impostor 1 'm1 exited unexpectedly: panic: broken' 'fputs("panic: broken\nmain.g
 has 'log: main.go:7'
 impostor 1 'exit status 0' ''
 impostor 1 'signal 6' 'abort();'
-impostor 3 'unsupported system call (userfaultfd)' 'if (syscall(SYS_userfaultfd, 0, 0) < 0) abort();'
+impostor 3 'unsupported system call (msgget)' 'if (syscall(SYS_msgget, 1, 0) < 0) abort();'
 if grep -q rdrand /proc/cpuinfo; then
     impostor 3 'diverged' 'long r; __asm__ volatile("rdrand %0" : "=r"(r)); printf("%ld\n", r);'
 fi

@@ -78,9 +78,9 @@ has 'after 20 simulated seconds'
 has wait_for_ever
 
 test_case "an unsupported request is not blamed on the test"
-once 3 '^subject is not judged in 1 of 1 seed.*userfaultfd.*--optional-call' -- ./subject unsupported
+once 3 '^subject is not judged in 1 of 1 seed.*msgget.*--optional-call' -- ./subject unsupported
 lacks 'subject fails'
-once 1 '^subject fails' --optional-call userfaultfd -- ./subject unsupported
+once 1 '^subject fails' --optional-call msgget -- ./subject unsupported
 
 test_case "secrets stay out of replay lines, reports and the cache"
 export API_TOKEN=hunter2-given GOPROXY=https://user:hunter2-proxy@proxy.invalid

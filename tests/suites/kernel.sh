@@ -17,7 +17,7 @@ lacks 'not judged\|refused'
 gives 1 'refused these calls.*io_uring_setup' test --seeds 1 -- sh -c './probe; exit 1'
 
 test_case "an unsupported request of a passing seed voids no failure"
-sed -i s/SYS_io_uring_setup/SYS_userfaultfd/ probe.c
+sed -i s/SYS_io_uring_setup/SYS_msgget/ probe.c
 "$compiler" -g -pthread probe.c -o probe
 gives 1 "$race" test -- ./probe
 lacks 'not judged'
@@ -28,7 +28,7 @@ set -- --seeds 4 --delays none
 gives 1 '^sh fails in 2 of 4' test "$@" --db ../probe.db -- sh -c './probe; [ "$(nproc)" != 2 ]'
 gives 1 'exit status 1' replay last
 gives 1 'fails in 2 of 4' test --db ../probe.db --resume
-gives 3 'not judged in 2 of 4.*userfaultfd' test "$@" -- sh -c '[ "$(nproc)" != 2 ] || ! ./probe'
+gives 3 'not judged in 2 of 4.*msgget' test "$@" -- sh -c '[ "$(nproc)" != 2 ] || ! ./probe'
 gives 1 '^sh fails' test "$@" --shard 2/2 -- sh -c './probe; [ "$(nproc)" = 2 ]'
 
 test_case "epoll keeps Linux's order, unless that is a seed's disturbance"

@@ -47,7 +47,7 @@ int main(int argc, char **argv)
         wait_for_ever();
     }
     if (argc > 1 && strcmp(argv[1], "unsupported") == 0) {
-        return syscall(SYS_userfaultfd, 0) < 0;
+        return syscall(SYS_msgget, 1, 0) < 0;
     }
     return race();
 }
