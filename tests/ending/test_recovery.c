@@ -171,6 +171,20 @@ Test(ending_recovery, a_member_owes_only_what_its_role_serves)
     }
 }
 
+Test(ending_recovery, a_newcomer_owes_what_every_founder_serves)
+{
+    while (next_cluster()) {
+        bool has_witness = law_coin() && facts.member_count > 3;
+        uint64_t witness = has_witness ? ending_bit(peer) : 0;
+        facts.added = ending_bit(victim);
+        play(ending_bit(victim) | witness, kind, REPAIRED_NS, DEAD);
+        play(~(ending_bit(victim) | witness), kind, REPAIRED_NS, STEADY);
+        play(UINT64_MAX, other_kind, REPAIRED_NS, STEADY);
+
+        LAW_IS(has_witness, expect_blamed(!has_witness).has_unchecked_member[kind]);
+    }
+}
+
 Test(ending_recovery, a_sole_primary_may_pass_its_role_on)
 {
     static const char *const silences[] = {DEAD, DEAD "?", "??", ""};

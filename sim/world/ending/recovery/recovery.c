@@ -141,6 +141,19 @@ void sim_recovery_note_attempt(struct sim_world *world, enum base_status status)
     ending_record_attempt(&world->served->recovery->record, status, sim_fault_total(world) == 0);
 }
 
+/* Only a driver's members differ in what they serve, so other targets need no such set. */
+static uint64_t added_members(const struct sim_world *world)
+{
+    uint64_t added = 0;
+    for (uint32_t number = world->options.cluster.members + 1;
+         world->target->hooks && number <= world->member_count; number++) {
+        if (world->target->removal(world->machines[number]) == SIM_NOT_REMOVED) {
+            added |= ending_bit(number);
+        }
+    }
+    return added;
+}
+
 struct ending_recovery recovery_observe(const struct sim_world *world)
 {
     return (struct ending_recovery){.record = &world->served->recovery->record,
@@ -148,7 +161,8 @@ struct ending_recovery recovery_observe(const struct sim_world *world)
                                     .election_ns = sim_longest_election_ns(world),
                                     .does_each_serve_all = sim_world_can(world, SIM_CAN_REVISIONS),
                                     .has_final_reads = sim_needs_final_reads(world),
-                                    .may_end_early = world->served->recovery->may_end_early};
+                                    .may_end_early = world->served->recovery->may_end_early,
+                                    .added = added_members(world)};
 }
 
 struct sim_recovery_answer sim_recovery_ask(const struct sim_world *world,

@@ -121,11 +121,23 @@ static bool has_got_worse(const struct ending_recovery *facts, enum sim_access a
     return chance < chance_max && !record->has_retried_before;
 }
 
+/* An added member may never have had a request. It must serve this kind if all other members have served it. If one of
+ * those has not, the server may have witnesses. */
+static uint64_t with_newcomers(const struct ending_recovery *facts, struct sim_recovery_question question,
+                               uint64_t served)
+{
+    uint64_t founders = question.members & ~facts->added;
+    if ((founders & ~served) != 0) {
+        return question.members & served;
+    }
+    return question.members;
+}
+
 /* Which members must serve this kind of request. The first row that applies decides:
  *
  *   etcd, a core, or reads that the final reads need   each, unless it served only the other kind before
- *   several members serve it now                       each that has ever served it
- *   several members served it before the fault         each of those
+ *   several members serve it now                       each that has ever served it, and newcomers
+ *   several members served it before the fault         each of those, and newcomers
  *   otherwise                                          any one member
  *
  * If requests were unreliable anyway, only a whole window of failures is a lapse. */
@@ -156,9 +168,9 @@ static struct demand demand_of(const struct ending_recovery *facts, struct sim_r
      * several serve now, no role is needed. */
     uint64_t served = own.served != 0 ? own.served : facts->record->served_before[access];
     if (__builtin_popcountll(serving_now(facts, question, access)) > 1) {
-        demand.each = question.members & served_ever;
+        demand.each = with_newcomers(facts, question, served_ever);
     } else if (__builtin_popcountll(served) > 1) {
-        demand.each = question.members & served;
+        demand.each = with_newcomers(facts, question, served);
     }
     return demand;
 }

@@ -26,6 +26,7 @@ struct ending_recovery {
     bool does_each_serve_all; /* As in etcd and in cores. */
     bool has_final_reads;
     bool may_end_early;
+    uint64_t added; /* The members whose addition has succeeded. */
 };
 
 /* Whether a tenth of the period suffices. */
