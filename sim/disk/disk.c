@@ -145,6 +145,7 @@ static void ask_write(struct sim_disk *disk, const char *verb, bool is_log, uint
 {
     uint64_t latency = sim_dist_draw(&disk->behaviour.write, disk->random);
     struct disk_operation *operation = ask(disk, is_log, token, latency, status);
+    sim_disk_note_write_status(disk, status);
     operation->verb = verb;
     operation->name = disk->change_name;
     operation->new_name = disk->change_new_name;
@@ -441,6 +442,20 @@ static size_t partial(uint64_t draw, size_t size)
     return (size_t)sim_random_below(&random, (uint64_t)size + 1);
 }
 
+/* Linux copies whole pages into its cache. So a write over existing data that fails has stopped between two pages, and
+ * a program may rely on a small record that it overwrites in place. */
+static size_t stop_between_pages(const struct sim_disk *disk, const struct disk_inode *inode, uint64_t offset,
+                                 size_t size)
+{
+    uint64_t end = offset + size;
+    if (!disk->has_journal || end >= inode->data_end) {
+        return size;
+    }
+
+    uint64_t page_start = end - end % DISK_PAGE_BYTES;
+    return page_start > offset ? (size_t)(page_start - offset) : 0;
+}
+
 /* How much more space a file needs to hold a range. */
 static uint64_t space_needed(struct sim_disk *disk, const struct disk_inode *inode, uint64_t from,
                              uint64_t end)
@@ -483,7 +498,8 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
         uint64_t lacking = is_full ? disk->used_bytes + more - behaviour->full_bytes : 0;
         lacking = inode->is_sparse ? disk_least(lacking, more) : lacking;
         size_t fitting = lacking < bytes.size ? bytes.size - (size_t)lacking : 0;
-        size_t size = fails ? sim_disk_choose_data(disk, partial(draw, fitting), 0, fitting) : fitting;
+        size_t drawn = stop_between_pages(disk, inode, offset, partial(draw, fitting));
+        size_t size = fails ? sim_disk_choose_data(disk, drawn, 0, fitting) : fitting;
         disk->last_written_bytes = size;
         if (size > 0) {
             sim_disk_file_write(disk, inode, offset, (struct base_bytes){bytes.data, size}, 0);

@@ -168,6 +168,9 @@ struct sim_disk_damage {
     char places[160]; /* Of the latest corruption: "wal/0 at byte 7, db at byte 4100"; or "". */
     uint64_t failed_sync_count;
     bool has_corruption; /* has_bad_data has another reason than those syncs. */
+    /* The errors of all operations but reads and syncs, and the time of the last one. */
+    uint64_t failed_write_count;
+    uint64_t failed_write_ns;
 };
 
 const struct sim_disk_damage *sim_disk_damage(const struct sim_disk *disk);

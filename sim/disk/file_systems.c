@@ -15,6 +15,7 @@
 
 #include "sim/base/memory.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -95,6 +96,7 @@ static bool add_loss(struct sim_name_loss *sum, const struct sim_name_loss *part
     }
     sum->count += part->count;
     sum->excluded |= part->excluded;
+    sum->limited_count += part->limited_count;
     return is_example;
 }
 
@@ -119,37 +121,110 @@ static void see_survivor(uint64_t *ends, uint64_t number, bool is_in_btrfs_log)
     advance(&ends[SIM_BTRFS], is_in_btrfs_log ? 0 : number);
 }
 
-static void see_truncations(struct sim_disk *disk, uint64_t *ends, uint64_t truncation_end)
+/* Walks through the truncations that are not durable yet. Set only `disk`. */
+struct truncations {
+    const struct sim_disk *disk;
+    uint32_t inode_slot;
+    uint32_t change_slot; /* That of the next change. */
+    uint64_t number;      /* The truncation's place in the journal. */
+    const char *name;     /* Empty if the file has none. */
+};
+
+static bool next_truncation(struct truncations *walk)
 {
-    for (uint32_t slot = 0; slot < disk->inode_count; slot++) {
-        const struct disk_inode *inode = &disk->inodes[slot];
-        for (uint32_t i = 0; inode->reference_count > 0 && i < inode->change_count; i++) {
-            const struct disk_change *change = &inode->changes[i];
-            if (change->kind != DISK_CHANGE_TRUNCATE) {
-                continue;
-            }
-            if (change->journal_at < truncation_end) {
-                see_survivor(ends, change->journal_at, false);
-            } else if (sim_disk_name(disk, slot + 1)[0] != '\0') {
-                add_change(disk, ends, change->journal_at, false, "truncation",
-                           sim_disk_name(disk, slot + 1));
+    for (; walk->inode_slot < walk->disk->inode_count; walk->inode_slot++, walk->change_slot = 0) {
+        const struct disk_inode *inode = &walk->disk->inodes[walk->inode_slot];
+        while (inode->reference_count > 0 && walk->change_slot < inode->change_count) {
+            const struct disk_change *change = &inode->changes[walk->change_slot++];
+            if (change->kind == DISK_CHANGE_TRUNCATE) {
+                walk->number = change->journal_at;
+                walk->name = sim_disk_name(walk->disk, walk->inode_slot + 1);
+                return true;
             }
         }
     }
+    return false;
+}
+
+/* Finds for each file system before which number it must have committed everything, given what survives. */
+static void find_ends(const struct sim_disk *disk, const bool *is_kept, uint64_t truncation_end,
+                      uint64_t ends[SIM_FILE_SYSTEM_COUNT])
+{
+    ends[SIM_EXT4] = disk->strict->ext4_end;
+    ends[SIM_XFS] = disk->strict->xfs_end;
+    ends[SIM_BTRFS] = 0;
+
+    for (uint32_t slot = 0; slot < disk->name_change_count; slot++) {
+        if (is_kept[slot]) {
+            see_survivor(ends, disk->name_changes[slot].number, disk->name_changes[slot].is_in_btrfs_log);
+        }
+    }
+    for (struct truncations walk = {.disk = disk}; next_truncation(&walk);) {
+        if (walk.number < truncation_end) {
+            see_survivor(ends, walk.number, false);
+        }
+    }
+}
+
+static bool must_keep(const struct disk_name_change *change, enum sim_file_system system, uint64_t end)
+{
+    return change->number < end || (system == SIM_BTRFS && change->is_in_btrfs_log);
+}
+
+/* How many of the lost changes this file system would have kept. */
+static uint32_t count_forbidden(const struct sim_disk *disk, const bool *is_kept, uint64_t truncation_end,
+                                enum sim_file_system system, uint64_t end)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < disk->name_change_count; slot++) {
+        count += !is_kept[slot] && must_keep(&disk->name_changes[slot], system, end);
+    }
+    for (struct truncations walk = {.disk = disk}; next_truncation(&walk);) {
+        count += walk.number >= truncation_end && walk.number < end && walk.name[0] != '\0';
+    }
+    return count;
+}
+
+void sim_disk_systems_limit_loss(struct sim_disk *disk, bool *is_kept, uint64_t *truncation_end)
+{
+    uint64_t ends[SIM_FILE_SYSTEM_COUNT];
+    find_ends(disk, is_kept, *truncation_end, ends);
+
+    /* A disk has one file system, so its earlier losses narrow the choice. Those of another volume may exclude all. */
+    uint32_t excluded = disk->strict->loss.excluded % SIM_ALL_FILE_SYSTEMS;
+    enum sim_file_system nearest = SIM_FILE_SYSTEM_COUNT;
+    uint32_t fewest = UINT32_MAX;
+    for (enum sim_file_system system = 0; system < SIM_FILE_SYSTEM_COUNT; system++) {
+        uint32_t count = count_forbidden(disk, is_kept, *truncation_end, system, ends[system]);
+        if ((excluded >> system & 1) == 0 && count < fewest) {
+            nearest = system;
+            fewest = count;
+        }
+    }
+    assert(nearest < SIM_FILE_SYSTEM_COUNT);
+    if (fewest == 0) {
+        return;
+    }
+
+    for (uint32_t slot = 0; slot < disk->name_change_count; slot++) {
+        is_kept[slot] |= must_keep(&disk->name_changes[slot], nearest, ends[nearest]);
+    }
+    advance(truncation_end, ends[nearest]);
+    disk->strict->loss.limited_count++;
 }
 
 void sim_disk_systems_see_loss(struct sim_disk *disk, const bool *is_kept, uint64_t truncation_end)
 {
     static const char *const operations[] = {
         [DISK_NAME_CREATE] = "creation", [DISK_NAME_RENAME] = "rename", [DISK_NAME_REMOVE] = "removal"};
-    uint64_t ends[SIM_FILE_SYSTEM_COUNT] = {
-        [SIM_EXT4] = disk->strict->ext4_end, [SIM_XFS] = disk->strict->xfs_end};
-    for (uint32_t slot = 0; slot < disk->name_change_count; slot++) {
-        if (is_kept[slot]) {
-            see_survivor(ends, disk->name_changes[slot].number, disk->name_changes[slot].is_in_btrfs_log);
+    uint64_t ends[SIM_FILE_SYSTEM_COUNT];
+    find_ends(disk, is_kept, truncation_end, ends);
+
+    for (struct truncations walk = {.disk = disk}; next_truncation(&walk);) {
+        if (walk.number >= truncation_end && walk.name[0] != '\0') {
+            add_change(disk, ends, walk.number, false, "truncation", walk.name);
         }
     }
-    see_truncations(disk, ends, truncation_end);
     for (uint32_t slot = 0; slot < disk->name_change_count; slot++) {
         const struct disk_name_change *change = &disk->name_changes[slot];
         if (!is_kept[slot]) {

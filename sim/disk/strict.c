@@ -23,6 +23,13 @@ void sim_disk_set_strict(struct sim_disk *disk, bool is_strict)
     }
 }
 
+void sim_disk_limit_to_linux(struct sim_disk *disk, bool is_limited)
+{
+    if (disk->strict) {
+        disk->strict->is_limited_to_linux = is_limited;
+    }
+}
+
 struct disk_place sim_disk_place_of(const struct sim_disk *disk, const char *name)
 {
     char path[DISK_NAME_MAX];
@@ -259,6 +266,9 @@ void sim_disk_strict_lose(struct sim_disk *disk, struct sim_random *random)
                         .paths = sim_allocate(capacity * sizeof *tree.paths)};
     bool *is_kept = sim_allocate(disk->name_change_count + 1);
     uint64_t truncation_end = choose(disk, random, is_kept);
+    if (disk->strict->is_limited_to_linux) {
+        sim_disk_systems_limit_loss(disk, is_kept, &truncation_end);
+    }
     if (build_tree(&tree, disk, is_kept)) {
         sim_disk_systems_see_loss(disk, is_kept, truncation_end);
         replace_names(disk, &tree);

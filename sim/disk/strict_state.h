@@ -9,6 +9,7 @@
 struct disk_strict {
     uint64_t ext4_end; /* These file systems would have committed the changes before this number. */
     uint64_t xfs_end;
+    bool is_limited_to_linux;
     struct sim_name_loss loss;
 };
 
@@ -27,6 +28,8 @@ void sim_disk_strict_lose(struct sim_disk *disk, struct sim_random *random);
 void sim_disk_systems_see_write(struct disk_inode *inode, uint64_t offset, uint64_t size);
 /* Call before the sync takes effect. */
 void sim_disk_systems_see_sync(struct sim_disk *disk, const struct disk_operation *sync);
+/* Adds to the outcome of a power loss until a file system permits it. */
+void sim_disk_systems_limit_loss(struct sim_disk *disk, bool *is_kept, uint64_t *truncation_end);
 /* A power loss is about to keep these name changes, and the truncations before that number. */
 void sim_disk_systems_see_loss(struct sim_disk *disk, const bool *is_kept, uint64_t truncation_end);
 

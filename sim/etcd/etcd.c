@@ -86,7 +86,8 @@ const struct server_driver etcd_driver = {
     .capabilities = SIM_ETCD_SERVICE | SIM_CAN(CHANGE) | SIM_CAN(TRANSFER) | SIM_CAN(BOOTSTRAP) |
                     SIM_CAN(BACKUP) | SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) |
                     SIM_CAN(ETCD) | SIM_CAN(STABLE_LEADER) | SIM_CAN(TLS) | SIM_CAN(AUTH) |
-                    SIM_CAN(DISCOVERY) | SIM_CAN(LEARNERS) | SIM_CAN(FORCE) | SIM_CAN(TOKEN),
+                    SIM_CAN(DISCOVERY) | SIM_CAN(LEARNERS) | SIM_CAN(FORCE) | SIM_CAN(TOKEN) |
+                    SIM_CAN(DISK_ERRORS),
     .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS | CHECK_SEES_SYNCS,
     .syncs_writes = true,
     .syncs_renames = true,

@@ -272,6 +272,7 @@ void linux_emulated_kernel_behave(struct linux_kernel *kernel, const struct linu
     if (kernel->options.disk) {
         sim_disk_set_ordered(kernel->options.disk, behaviour->has_ordered_names);
         sim_disk_set_strict(kernel->options.disk, behaviour->has_strict_names);
+        sim_disk_limit_to_linux(kernel->options.disk, behaviour->has_linux_names);
     }
     if (kernel->files) {
         linux_root_behave(kernel->files);

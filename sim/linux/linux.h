@@ -236,6 +236,7 @@ struct linux_behaviour {
     uint64_t memory_bytes;   /* The machine's memory, which also limits a process; 0 means 4 GiB. */
     bool has_ordered_names;  /* See sim_disk_set_ordered. */
     bool has_strict_names;   /* See sim/disk/strict.h. */
+    bool has_linux_names;    /* With those; see sim_disk_limit_to_linux. */
     bool has_ordered_events; /* epoll reports in Linux's order, instead of the seed's. */
     /* How long computation takes, relative to the reference processor; 0: no time. See process/computation.h. */
     uint64_t work_thousandths;

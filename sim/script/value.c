@@ -334,7 +334,7 @@ static _Noreturn void refuse_key(lua_State *lua, int index, const struct script_
                                  const struct script_key *keys, size_t key_count)
 {
     const char *names[SCRIPT_KEYS_MAX] = {NULL};
-    char known[768];
+    char known[832];
     char found[96];
     char name[256];
     assert(key_count <= SCRIPT_KEYS_MAX);

@@ -26,7 +26,8 @@ VALUES = dict(item.split("=") for item in """
     compact_revisions=5 progress_notify=1*s lease_checkpoint=true lease_checkpoint_interval=1*s watch_batch=1 apply_batch=1
     lease_fencing=false strict_reconfig=false read='lease'
     token='other' binary='other' args='--enable-pprof' thread_delay=1*ms tcp_split=0.5 socket_buffer=64*KiB
-    ordered_names=true strict_names=true compaction_batch=5 tls=true client_tls=true peer_tls=true auth=true
+    ordered_names=true strict_names=true linux_names=true
+    compaction_batch=5 tls=true client_tls=true peer_tls=true auth=true
     auth_token='jwt' auth_ttl=1*min start='none' date='2026-02-28' memory=1*GiB
     network.latency=3*ms network.loss=0.01 network.duplicate=0.3 network.reorder=0.3 network.corrupt=0.001
     network.bandwidth=1*MiB network.queue=100 network.window=100 network.mtu=1500 network.tcp=true network.read_timeout=1*s

@@ -129,3 +129,67 @@ Test(linux_strict, only_the_names_of_synced_files_are_forgiven)
     cr_expect_eq(permitted("mkdir d; create d/a; fsync d/a; create b; forgive", "d/a", NULL), NEVER);
     cr_expect_eq(permitted("mkdir d; create d/a; fsync d/a; create b; forgive", "b", NULL), ALL);
 }
+
+/* Performs a random step on a few names in two folders. One that the disk would refuse is skipped. */
+static void perform_random_step(struct rig *rig, struct sim_disk *disk, uint64_t draw)
+{
+    static const char *const verbs[] = {"create", "create", "rename", "remove",  "append",
+                                        "fsync",  "fsync",  "age",    "syncdir", "fdatasync"};
+    static const char *const names[] = {"a", "b", "d/a", "d/b"};
+    const char *verb = verbs[draw % 10];
+    const char *name = names[draw / 10 % 4];
+    const char *new_name = names[draw / 40 % 4];
+    bool exists = sim_disk_find(disk, name) != 0;
+
+    if (strcmp(verb, "syncdir") == 0) {
+        perform(disk, verb, name[0] == 'd' ? "d" : "", "");
+    } else if (exists != (strcmp(verb, "create") == 0) && strcmp(name, new_name) != 0) {
+        perform(disk, verb, name, new_name);
+    }
+    sim_disk_settle(disk);
+    rig_run(rig, NULL, RIG_SECOND);
+}
+
+static struct sim_name_loss lose_after_random_steps(uint64_t seed, bool is_limited)
+{
+    struct rig *rig = rig_new((struct linux_options){.seed = seed});
+    struct sim_disk *disk = rig->machines[1].disk;
+    sim_disk_set_strict(disk, true);
+    sim_disk_limit_to_linux(disk, is_limited);
+    perform(disk, "mkdir", "d", "");
+    perform(disk, "age", "", "");
+
+    uint64_t state = seed;
+    for (int step = 0; step < 12; step++) {
+        state = state * UINT64_C(6364136223846793005) + 1;
+        perform_random_step(rig, disk, state >> 33);
+    }
+    sim_disk_power_loss(disk, &rig->random);
+
+    struct sim_name_loss loss = {0};
+    (void)sim_disk_add_name_loss(disk, &loss);
+    rig_free(rig);
+    return loss;
+}
+
+Test(linux_strict, a_limited_disk_changes_exactly_the_losses_that_no_file_system_permits)
+{
+    int changed_count = 0;
+    int unchanged_count = 0;
+    for (uint64_t seed = 1; seed <= 10 * SEED_COUNT; seed++) {
+        struct sim_name_loss posix = lose_after_random_steps(seed, false);
+        struct sim_name_loss limited = lose_after_random_steps(seed, true);
+        cr_assert_neq(limited.excluded, ALL, "seed %d", (int)seed);
+        cr_assert_eq(limited.limited_count, posix.excluded == ALL, "seed %d", (int)seed);
+
+        if (limited.limited_count == 0) {
+            cr_assert_eq(limited.count, posix.count, "seed %d", (int)seed);
+            unchanged_count += limited.count > 0;
+        } else {
+            cr_assert_lt(limited.count, posix.count, "seed %d", (int)seed);
+            changed_count++;
+        }
+    }
+    cr_expect_gt(changed_count, 20);
+    cr_expect_gt(unchanged_count, 20);
+}

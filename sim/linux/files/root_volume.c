@@ -42,6 +42,7 @@ void linux_root_behave(struct linux_files *files)
     const struct linux_behaviour *behaviour = &files->root.kernel->behaviour;
     sim_disk_set_ordered(files->root.disk, behaviour->has_ordered_names);
     sim_disk_set_strict(files->root.disk, behaviour->has_strict_names);
+    sim_disk_limit_to_linux(files->root.disk, behaviour->has_linux_names);
 }
 
 void linux_root_power_off(struct linux_files *files)

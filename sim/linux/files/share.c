@@ -123,6 +123,7 @@ void linux_shares_enter(struct linux_kernel *kernel)
         sim_disk_watch(view->disk, sim_disk_watcher_of(kernel->options.disk));
         sim_disk_set_ordered(view->disk, kernel->behaviour.has_ordered_names);
         sim_disk_set_strict(view->disk, kernel->behaviour.has_strict_names);
+        sim_disk_limit_to_linux(view->disk, kernel->behaviour.has_linux_names);
         if (linux_volume_is_layer(view)) {
             continue;
         }

@@ -7,6 +7,9 @@
  *               recovery that is the first to meet its effects
  *   lost data   while this machine or any member has lost synced data or its directory
  *
+ * A failed write needs no message from a driver's member. The fuzzer lets writes fail on every server, and a program that
+ * meets a short write has no error code to print.
+ *
  * An injected error that no call has met excuses nothing. An invalid memory access is never a proper reaction to
  * an error code, so only lost or corrupted data on the process's own disk can excuse one. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -193,6 +196,15 @@ static bool is_declared(const struct server_exit *exit, enum sim_damage_kind kin
            (!exit->has_message && line_ns != 0 && is_recent(node, line_ns));
 }
 
+static bool follows_failed_write(const struct server_exit *exit)
+{
+    const struct server_node *node = exit->node;
+    const struct sim_disk_damage *damage = damage_of(node);
+    bool is_of_driver = node->world->target->hooks && sim_is_member(node->machine);
+    bool has_met_error = damage->failed_write_count > node->evidence.failed_write_count_at_start;
+    return is_of_driver && has_met_error && is_recent(node, damage->failed_write_ns) && !exit->is_bad_access;
+}
+
 const char *server_damage_explaining(const struct server_exit *exit)
 {
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
@@ -200,6 +212,10 @@ const char *server_damage_explaining(const struct server_exit *exit)
         if (cause && is_declared(exit, (enum sim_damage_kind)kind)) {
             return cause;
         }
+    }
+
+    if (follows_failed_write(exit)) {
+        return "a write to its disk failed";
     }
     return NULL;
 }

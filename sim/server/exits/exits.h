@@ -58,6 +58,7 @@ struct server_exit_evidence {
     bool has_outlived_scenario; /* It ran until the end of the scenario. */
     bool has_completed; /* It has exited with status 0, unasked. final.c decides whether it may stay down. */
     uint64_t error_count_at_start;                    /* Of its disk. */
+    uint64_t failed_write_count_at_start;             /* Likewise. */
     uint64_t declared_line_ns[SIM_DAMAGE_KIND_COUNT]; /* When it last printed such a message; 0: never. */
     uint64_t paused_ns;                               /* The start of its last pause, */
     uint64_t resumed_ns;                              /* and the end. */

@@ -344,10 +344,11 @@ void server_exits_start(struct server_node *node)
     assert(!node->has_exited);
     node->last_line[0] = '\0';
     node->crash = (struct server_crash){0};
-    node->evidence =
-        (struct server_exit_evidence){.started_ns = node->world->now_ns,
-                                      .error_count_at_start =
-                                          sim_disk_damage(server_host_of(node)->machine->disk)->error_count};
+
+    const struct sim_disk_damage *damage = sim_disk_damage(server_host_of(node)->machine->disk);
+    node->evidence = (struct server_exit_evidence){.started_ns = node->world->now_ns,
+                                                   .error_count_at_start = damage->error_count,
+                                                   .failed_write_count_at_start = damage->failed_write_count};
 }
 
 void server_exits_expect_refusal(struct server_node *node, struct server_refusal refusal)

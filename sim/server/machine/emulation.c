@@ -43,12 +43,14 @@ void server_node_behave(const struct server_node *node)
     const struct sim_cluster_options *options = &node->world->options.cluster;
     const struct sim_app_options *app =
         node->machine->role == SIM_ROLE_APPLICATION ? node->machine->as_app.options : NULL;
+    bool has_strict_names = options->has_strict_names || options->has_linux_names;
     linux_kernel_behave(node->kernel,
                         &(struct linux_behaviour){.split_ppm = options->tcp_split_ppm,
                                                   .buffer_bytes = (uint32_t)options->socket_buffer_bytes,
                                                   .memory_bytes = options->memory_bytes,
                                                   .has_ordered_names = options->has_ordered_names,
-                                                  .has_strict_names = options->has_strict_names,
+                                                  .has_strict_names = has_strict_names,
+                                                  .has_linux_names = !options->has_strict_names,
                                                   .has_ordered_events = app && app->has_ordered_events,
                                                   .work_thousandths = server_work_thousandths(node)});
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/lost_names.h"
 
+#include "sim/check/evidence.h"
 #include "sim/check/finding/cause.h"
 #include "sim/disk/strict.h"
 #include "sim/server/state.h"
@@ -22,18 +23,37 @@ static const char *const permissions[1 << SIM_FILE_SYSTEM_COUNT] = {
     [EXT4 | XFS | BTRFS] = "POSIX permits that, but not ext4, XFS or btrfs",
 };
 
+/* Each machine may have its own file system. */
+static const char *permission_for(const struct sim_world *world, const struct sim_name_loss *loss)
+{
+    if (loss->excluded == SIM_ALL_FILE_SYSTEMS && !world->options.cluster.has_strict_names) {
+        return "ext4, XFS or btrfs permits the losses of each machine";
+    }
+    return permissions[loss->excluded];
+}
+
 void server_explain_lost_names(struct sim_world *world)
 {
-    if (!world->options.cluster.has_strict_names ||
-        (!check_first(world->check) && !check_first_known(world->check))) {
+    const struct sim_cluster_options *options = &world->options.cluster;
+    if (!options->has_strict_names && !options->has_linux_names) {
         return;
     }
+
     struct sim_name_loss loss = {0};
     const struct sim_machine *example = NULL;
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         if (machine->disk && sim_disk_add_name_loss(machine->disk, &loss)) {
             example = machine;
         }
+    }
+    if (loss.limited_count > 0) {
+        check_evidence_count(world->check, CHECK_EVIDENCE_LIMITED_NAMES, "", loss.limited_count);
+    }
+
+    /* Nobody has asked about names in a run with only linux_names, so their absence is no news. */
+    bool has_finding = check_first(world->check) || check_first_known(world->check);
+    if (!has_finding || (!example && !options->has_strict_names)) {
+        return;
     }
     if (!example) {
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
@@ -42,7 +62,7 @@ void server_explain_lost_names(struct sim_world *world)
     }
     /* A known finding gets only this note. */
     check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "a run with a finding lost unsynced names; %s",
-                permissions[loss.excluded]);
+                permission_for(world, &loss));
     char others[48] = "";
     if (loss.count > 1) {
         (void)snprintf(others, sizeof others, " and %" PRIu32 " other change%s", loss.count - 1,
@@ -50,6 +70,6 @@ void server_explain_lost_names(struct sim_world *world)
     }
     char text[sizeof loss.name + 200];
     (void)snprintf(text, sizeof text, "a power loss undid the %s of \"%s\"%s; %s", loss.operation, loss.name,
-                   others, permissions[loss.excluded]);
+                   others, permission_for(world, &loss));
     check_prefer_cause(world->check, example->name, text);
 }
