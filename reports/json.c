@@ -9,6 +9,7 @@
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/formats.md describes `finding`
  *   unused_known a list: {file line pattern}, and perhaps `cause`, of the known-findings files
+ *   not_tried    of a default fuzz campaign, a list: {name remedy}, and `reason` if the campaign leaves it out on purpose
  *   functions    with --coverage, a list: {package functions reached never_reached}
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
@@ -62,6 +63,7 @@
 #include "sim/campaign/states.h"
 #include "sim/campaign/timeline/script/print.h"
 #include "sim/campaign/verdicts/command_reasons.h"
+#include "sim/campaign/untried.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/check/evidence.h"
@@ -659,6 +661,22 @@ static json_t *findings_of(const struct campaign *campaign)
     return all;
 }
 
+static json_t *not_tried(const struct campaign *campaign)
+{
+    size_t count = 0;
+    struct campaign_untried *items = campaign_untried_list(campaign, &count);
+    json_t *all = json_array();
+    for (size_t i = 0; i < count; i++) {
+        json_t *one = json_pack("{soso}", "name", text(items[i].name), "remedy", text(items[i].remedy));
+        if (items[i].reason) {
+            json_object_set_new(one, "reason", text(items[i].reason));
+        }
+        json_array_append_new(all, one);
+    }
+    free(items);
+    return all;
+}
+
 static json_t *unfinished(const struct campaign *campaign)
 {
     json_t *all = json_array();
@@ -728,6 +746,9 @@ void report_json(const struct campaign *campaign, FILE *out)
     campaign_reasons_free(of_command);
     json_object_set_new(document, "unused_known", unused_known(campaign));
     json_object_set_new(document, "scenarios", all);
+    if (campaign_has_inventory(campaign->tallies, campaign->tally_count)) {
+        json_object_set_new(document, "not_tried", not_tried(campaign));
+    }
     if (campaign->changes) {
         json_object_set_new(document, "regressions", report_regressions_json(campaign->changes));
     }

@@ -174,6 +174,7 @@
 ---@field socket_buffer? faultline.size `socket_buffer = 1*MiB`: with --server: the initial size of a TCP socket's buffers
 ---@field ordered_names? boolean `ordered_names = false`: with --server: a sync also commits earlier creations, renames and removals of other files
 ---@field strict_names? boolean `strict_names = false`: with real programs: only its directory's sync makes a name durable, despite ordered_names; --param strict_names=true sets it in any scenario
+---@field linux_names? boolean `linux_names = false`: with real programs: as strict_names, but a power loss undoes only what ext4, XFS or btrfs could undo
 ---@field compaction_batch? integer `compaction_batch = nil`: revisions deleted in one step of a compaction; nil: 1000
 ---@field tls? boolean `tls = false`: with --server: mutual TLS for clients and peers
 ---@field client_tls? boolean `client_tls = false`: with --server: mutual TLS for clients
@@ -1031,6 +1032,10 @@ function member:disk(options) end
 ---@return boolean, faultline.error?
 function member:defrag() end
 
+---`m:compact()`: with a driver: ask this member to take a snapshot and compact its log
+---@return boolean, faultline.error?
+function member:compact() end
+
 ---`m:clock{drift=, freeze=, skew=, jump=}`: inject clock faults
 ---@param options? faultline.member_clock_options
 function member:clock(options) end
@@ -1627,7 +1632,7 @@ function empirical(durations, shares) end
 ---@return faultline.duration
 function quantile(delay, share) end
 
----`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its points known to the report; a true cond says that a fault has struck there
+---`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its points known to the report; a true cond says that a fault has struck there, or without a step, that the recovery ran and had none
 function recovery_step(recovery, step, cond) end
 
 ---`not_applicable(reason)`: end a run that has nothing to test; it counts neither as held nor as failed

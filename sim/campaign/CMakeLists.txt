@@ -51,6 +51,7 @@ faultline_sources(sim
         part.c
         patterns.c
         plan.c
+        posix_findings.c
         print.c
         progress.c
         reached.c
@@ -104,6 +105,7 @@ faultline_sources(sim
         time_left.c
         turns.c
         units.c
+        untried.c
         varied_options.c
         verdicts/command_reasons.c
         verdicts/conclusion.c

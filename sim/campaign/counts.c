@@ -5,6 +5,7 @@
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/patterns.h"
 #include "sim/campaign/reached.h"
+#include "sim/campaign/untried.h"
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/check/evidence.h"
 #include "sim/check/ledger.h"
@@ -185,6 +186,9 @@ static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
                        enum check_evidence_kind kind, bool is_short, struct campaign_count_lines *lines)
 {
     const char *heading = check_evidence_row(kind)->heading;
+    if (is_short && kind == CHECK_EVIDENCE_AUDIT_STEP && campaign_has_inventory(tallies, tally_count)) {
+        return; /* The line of untried.h names them. */
+    }
     if (is_short && kind == CHECK_EVIDENCE_AUDIT_STEP) {
         heading = "parts of the audit that no seed ran:"; /* In this layout, a step is a disk operation. */
     }

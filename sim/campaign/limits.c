@@ -221,6 +221,19 @@ const char *campaign_missing_sync_of(const struct campaign_tally *tallies, size_
     return start_of_note(tallies, tally_count, limit, CHECK_EVIDENCE_MISSING_SYNC_NOTE);
 }
 
+/* Takes the notes out of `all` for which the campaign prints a line of its own. Returns the number of limits that remain. */
+static size_t drop_summarised(const struct campaign_tally *tallies, size_t tally_count,
+                              struct campaign_limit *all, size_t count)
+{
+    size_t kept_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!start_of_note(tallies, tally_count, &all[i], CHECK_EVIDENCE_SUMMARISED_NOTE)) {
+            all[kept_count++] = all[i];
+        }
+    }
+    return kept_count;
+}
+
 /* Prints one warning for all unlearned replies, with the most frequent, and takes them out of `all`. Returns the number of
  * limits that remain. */
 static size_t print_unlearned_replies(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
@@ -291,6 +304,7 @@ void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies
     size_t count = 0;
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
     count = print_further_findings(out, tallies, tally_count, all, count);
+    count = drop_summarised(tallies, tally_count, all, count);
     count = print_missing_syncs(out, tallies, tally_count, all, count);
     count = print_unlearned_replies(out, tallies, tally_count, all, count);
     struct campaign_limit *notes = campaign_alloc((count + 1) * sizeof *notes);

@@ -22,6 +22,7 @@
 #include "sim/campaign/modes/observed.h"
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/next_steps.h"
+#include "sim/campaign/posix_findings.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/recoveries.h"
 #include "sim/campaign/short_failure.h"
@@ -31,6 +32,7 @@
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/untried.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/reasons.h"
 #include "sim/campaign/verdicts/remedies.h"
@@ -642,6 +644,9 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
         campaign_objectives_print(out, campaign->tallies, campaign->tally_count);
         campaign_warnings_print(out, campaign, true);
     }
+    if (!has_remarks) {
+        campaign_posix_findings_print(out, campaign);
+    }
     if (printer->volume != CAMPAIGN_QUIET &&
         ((!printer->is_brief && !printer->is_short) || campaign_checkers_disabled(checkers) != 0)) {
         campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);
@@ -649,6 +654,9 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (!printer->is_brief && !has_remarks) {
         campaign_limits_print(out, campaign->tallies, campaign->tally_count);
         campaign_findings_print(out, campaign);
+    }
+    if (is_plain && !has_remarks) {
+        campaign_untried_print(out, campaign, printer->volume == CAMPAIGN_LOUD);
     }
     if (campaign->options && campaign_plan_is_native(&campaign->options->plan)) {
         fputs("native runs: real processes in real time, so a seed does not repeat\n", out);

@@ -2,6 +2,7 @@
 #include "sim/campaign/recoveries.h"
 
 #include "sim/campaign/evidence.h"
+#include "sim/campaign/untried.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -73,8 +74,10 @@ void campaign_recoveries_print(FILE *out, const char *indent, const struct campa
     }
     fputs(listed > 0 ? "\n" : "", out);
 
+    /* A fuzz campaign names these in its line of what it has not tried. */
+    bool is_summarised = is_short && campaign_has_inventory(tally, 1);
     listed = 0;
-    for (const struct campaign_recovery *one = all; one < all + count; one++) {
+    for (const struct campaign_recovery *one = all; one < all + count && !is_summarised; one++) {
         if (one->step_count == 0) {
             fprintf(out, "%s%s%s", listed == 0 ? indent : "",
                     listed == 0 ? "recoveries never reached: " : ", ", one->name);

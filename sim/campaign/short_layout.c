@@ -8,8 +8,10 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/lock_table.h"
 #include "sim/campaign/modes/changes.h"
+#include "sim/campaign/posix_findings.h"
 #include "sim/campaign/reached.h"
 #include "sim/campaign/recordings.h"
+#include "sim/campaign/untried.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/reasons.h"
 #include "sim/campaign/verdicts/warnings.h"
@@ -335,11 +337,15 @@ void campaign_short_print_remarks(const struct campaign_printer *printer, const 
         campaign_counts_print_short(out, campaign->tallies, campaign->tally_count, has_held && !has_advice);
     }
     campaign_warnings_print(out, campaign, true);
+    campaign_posix_findings_print(out, campaign);
     print_undecided(out, campaign);
 
     /* Random faults are expected to miss now and then. */
     campaign_limits_print_short(out, campaign->tallies, campaign->tally_count, !may_add_faults);
     if (needs_list_of_findings(campaign)) {
         campaign_findings_print(out, campaign);
+    }
+    if (verdict != CAMPAIGN_VERDICT_VIOLATED) {
+        campaign_untried_print(out, campaign, false);
     }
 }

@@ -3,11 +3,23 @@
 
 #include "sim/campaign/selection.h"
 #include "sim/drivers/drivers.h"
+#include "sim/script/run/posix_run.h"
 #include "sim/target/hooks.h"
 #include "sim/target/target.h"
 
 #include <stdio.h>
 #include <string.h>
+
+/* Strict names matter most for compactions and first starts, so asking for them must not leave those out. */
+bool cmd_has_own_parameters(const struct campaign_plan_options *plan)
+{
+    for (uint32_t i = 0; i < plan->param_count; i++) {
+        if (strcmp(plan->params[i].name, SCRIPT_STRICT_NAMES) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* The first option that gives the campaign another subject, or that selects scenarios; or NULL. */
 static const char *find_narrowing_option(const struct campaign_plan_options *options)
@@ -16,7 +28,7 @@ static const char *find_narrowing_option(const struct campaign_plan_options *opt
         const char *name;
         bool is_given;
     } candidates[] = {
-        {"--param", options->param_count > 0},
+        {"--param", cmd_has_own_parameters(options)},
         {"--faults", options->faults && strcmp(options->faults, "all") != 0},
         {"--cluster", options->cluster != NULL},
         {"--native", options->native != NULL},

@@ -8,5 +8,7 @@
 /* `has_episodes`: the default campaign of this server has them. Prints one line to stderr, or nothing. */
 void cmd_note_left_out(const struct campaign_plan_options *options, const struct campaign_plan *plan,
                        bool has_episodes);
+/* Do the parameters give a default campaign another subject? */
+bool cmd_has_own_parameters(const struct campaign_plan_options *plan);
 
 #endif

@@ -257,8 +257,8 @@ static bool runs_default_server_fuzzer(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
     bool has_usual_faults = !plan->faults || strcmp(plan->faults, "all") == 0;
-    return run->command->folder && plan->server && has_usual_faults && plan->param_count == 0 && !plan->cluster &&
-           run->runs_default_scenarios;
+    return run->command->folder && plan->server && has_usual_faults && !cmd_has_own_parameters(plan) &&
+           !plan->cluster && run->runs_default_scenarios;
 }
 
 static void note_left_out(const struct run *run, const struct campaign_plan *plan)

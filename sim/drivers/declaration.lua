@@ -25,6 +25,7 @@ local FIELDS = {
 -- Unlike the names above, these remain free for a driver's own operations.
 local HOOKS = {
   add_member = "function or string", remove_member = "function or string", members = "function or string",
+  leave = "function or string", compact = "function or string",
   added = "string", backup = "function", status = "function", modes = "table",
   uses_token = "boolean", add_before_start = "boolean", stop_before_remove = "boolean", claims = "table",
   log_status = "function", get_own = "function or string", move_leader = "function",
@@ -44,7 +45,7 @@ local GUARANTEES = {
   "synced_writes", "synced_renames", "stable_leader",
 }
 local LEASE_GRACE_MAX, MIN_TTL_MAX, TTL_FACTOR_MAX = 30, 120, 4
-local FAULTS = { "crash", "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap" }
+local FAULTS = { "crash", "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap", "disk_errors" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
 -- Drivers that were copied from a release without exits.stop must keep working.
 local USUAL_STOP_STATUSES = { ["nats-server"] = 1 }
@@ -180,7 +181,7 @@ local function declare()
   end
   local tolerates = check.options(at("tolerates"), driver.tolerates, FAULTS)
   local restarts = tolerates.crash ~= false
-  local by_default = { crash = true, clock_jumps = true, power_loss = restarts }
+  local by_default = { crash = true, clock_jumps = true, power_loss = restarts, disk_errors = restarts }
   by_default.interrupted_bootstrap = restarts and not driver.join
   for _, name in ipairs(FAULTS) do
     check.that(type(tolerates[name] or false) == "boolean", at("tolerates"), tolerates[name], "true or false")
@@ -204,9 +205,11 @@ local function declare_hooks()
   requires("add_member", driver.add_member, driver.remove_member, "remove_member")
   requires("remove_member", driver.remove_member, driver.add_member or driver.members, "add_member or members")
   requires("add_before_start", driver.add_before_start, driver.add_member, "add_member")
-  for _, key in ipairs { "stop_before_remove", "added" } do
+  for _, key in ipairs { "stop_before_remove", "added", "leave" } do
     requires(key, driver[key], driver.remove_member, "add_member")
   end
+  check.that(not (driver.leave and driver.stop_before_remove), at("leave"), driver.leave,
+    "it or stop_before_remove, not both")
   requires("modes", modes.join, driver.remove_member, "add_member")
   requires("members", driver.members, driver.put, "put")
   requires("min_ttl", driver.min_ttl, has("grant"), "grant")
@@ -226,12 +229,12 @@ local function declare_hooks()
     backup = driver.backup, force = modes.force, token = driver.uses_token,
     status = has_status, vote = has_status, election = has_status and not driver.several_leaders,
     monotone = has_status and not driver.several_leaders,
-    leader = has_leader, transfer = driver.move_leader,
+    leader = has_leader, transfer = driver.move_leader, compact = driver.compact,
   } do
     if is_offered then native.declare(name) end
   end
   native.set_hooks(list("claims"), driver.add_before_start, driver.stop_before_remove, modes, driver.get_own,
-    driver.members, driver.sticky_leases, driver.ttl_factor or 1)
+    driver.members, driver.sticky_leases, driver.ttl_factor or 1, driver.leave)
 end
 
 ---Members and client programs serve until the run ends, so neither can be "completed".

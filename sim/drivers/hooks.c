@@ -5,6 +5,7 @@
 #include "sim/drivers/raft/observer.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/faults/counts.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -65,6 +66,11 @@ static bool is_change(enum sim_hook hook)
     return hook == SIM_HOOK_ADD_MEMBER || hook == SIM_HOOK_REMOVE_MEMBER;
 }
 
+static bool is_removal(enum sim_hook hook)
+{
+    return hook == SIM_HOOK_REMOVE_MEMBER || hook == SIM_HOOK_LEAVE;
+}
+
 void driver_call_hook(struct sim_world *world, enum sim_hook hook, sim_machine_number member,
                       sim_call_done done, void *context)
 {
@@ -93,10 +99,10 @@ void driver_call_hook(struct sim_world *world, enum sim_hook hook, sim_machine_n
                                       .done = done,
                                       .context = context};
     run->calls = call;
-    if (is_change(hook)) {
+    if (is_change(hook) || is_removal(hook)) {
         driver_raft_see_membership(run, member, hook == SIM_HOOK_ADD_MEMBER);
     }
-    if (hook == SIM_HOOK_REMOVE_MEMBER) {
+    if (is_removal(hook)) {
         node->removal.is_uncertain = true;
         node->removal.open_count++;
     }
@@ -106,14 +112,14 @@ void driver_call_hook(struct sim_world *world, enum sim_hook hook, sim_machine_n
 static void apply_change(struct driver_run *run, const struct driver_hook_call *call, enum base_status status)
 {
     struct server_node *node = server_node_of(run->world->machines[call->member]);
-    bool is_removal = call->hook == SIM_HOOK_REMOVE_MEMBER;
-    if (status == BASE_OK) {
+    bool removes = is_removal(call->hook);
+    if (status == BASE_OK && is_change(call->hook)) {
         run->members[call->member].tried = 0;
         node->removal.is_uncertain = false;
-        node->removal.id = is_removal ? call->member : RAFT_NONE;
-        driver_set_voter(run, call->member, !is_removal);
+        node->removal.id = removes ? call->member : RAFT_NONE;
+        driver_set_voter(run, call->member, !removes);
         server_removals_confirm(run->world);
-    } else if (status == BASE_NO_LEADER && is_removal && node->removal.open_count > 0) {
+    } else if (status == BASE_NO_LEADER && removes && node->removal.open_count > 0) {
         node->removal.is_uncertain = call->was_uncertain;
         node->removal.open_count--;
     }
@@ -125,8 +131,12 @@ static void finish(struct driver_run *run, struct driver_hook_call **at, enum ba
 {
     struct driver_hook_call *call = *at;
     *at = call->next;
-    if (is_change(call->hook) && call->cluster == run->members[call->member].cluster) {
+    bool concerns_membership = is_change(call->hook) || is_removal(call->hook);
+    if (concerns_membership && call->cluster == run->members[call->member].cluster) {
         apply_change(run, call, status);
+    }
+    if (call->hook == SIM_HOOK_COMPACT && status == BASE_OK) {
+        sim_count_compaction(run->world);
     }
     call->done(call->context, &(struct wire_response){.status = status, .data = data},
                status == BASE_UNAVAILABLE);

@@ -12,6 +12,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
+#include "sim/script/inventory/tried.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/protocols/grpc.h"
 #include "sim/server/roles.h"
@@ -556,6 +557,15 @@ static int note(lua_State *lua)
     return 0;
 }
 
+/* native.count_field(name, has_succeeded), for the inventory. */
+static int count_field(lua_State *lua)
+{
+    char key[INVENTORY_KEY_MAX];
+    inventory_count(scope_of(lua)->run->world, inventory_field_key(luaL_checkstring(lua, 1), key),
+                    lua_toboolean(lua, 2) != 0);
+    return 0;
+}
+
 /* native.exempt_read(why a reply was kept from the checkers) */
 static int exempt_read(lua_State *lua)
 {
@@ -627,6 +637,7 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"finish_hook", driver_finish_hook},
                                    {"skip", skip},
                                    {"note", note},
+                                   {"count_field", count_field},
                                    {"exempt_read", exempt_read},
                                    {"unique_value", unique_value},
                                    {"unique_word", unique_word},

@@ -134,6 +134,7 @@ static int set_hooks(lua_State *lua)
     file->hooks.has_own_copies = lua_toboolean(lua, 5);
     file->hooks.has_sticky_leases = lua_toboolean(lua, 7);
     file->hooks.ttl_factor = luaL_checknumber(lua, 8);
+    file->hooks.has_leave = lua_toboolean(lua, 9);
     if (lua_toboolean(lua, 6)) {
         file->hooks.listed_voters = driver_listed_voters;
     }

@@ -33,6 +33,7 @@ meaning.KINDS = {
   cas = { "swapped", "differs" }, grant = { "granted" }, put_with_lease = { "attached", "attach_ended" },
   renew = { "renewed", "renew_ended" }, revoke = { "revoked", "revoke_ended" }, lookup = { "held", "lookup_ended" },
   add_member = { "changed" }, remove_member = { "changed" }, members = { "changed" },
+  leave = { "changed" }, compact = { "changed" },
 }
 
 meaning.LEASES = "" -- Stands for a key in doubt, as in advice.c. No key is empty.

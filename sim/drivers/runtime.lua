@@ -4,6 +4,7 @@ local require = ...
 local native = require "native"
 local attempts = require "drivers.attempts"
 local check = require "drivers.check"
+local inventory = require "drivers.inventory"
 local network = require "drivers.network"
 local operations = require "drivers.operations"
 local program = require "drivers.program"
@@ -359,6 +360,8 @@ end
 ---@param task driver.task
 local function run_member(task)
   local scope, m = task.scope, members[task.scope.member]
+  inventory.announce()
+  if m.mode then inventory.count(m.mode) end
   if not m.settings then start(task, m) end
   repeat
     tasks.sleep(POLL)
@@ -539,6 +542,7 @@ local function attempt(task, request, id)
     tasks.close(connection.handles)
   end
   if not ok then return result end
+  inventory.count(request.name)
   if request.arguments then return nil, operations.accept(at(request.name), request, result, extra) end
   accept(request, result, extra)
   return nil, result
@@ -710,11 +714,16 @@ local function run_hook(task, number)
     return native.finish_hook(number, "ok", string.pack(("s4"):rep(#keys), table.unpack(keys)))
   end
 
-  local is_confirmed_by_list = driver.members and (name == "add_member" or name == "remove_member")
-  local perform_hook = is_confirmed_by_list and require("drivers.voters").change or call_hook
+  local perform_hook = call_hook
+  if name == "leave" then
+    perform_hook = require("drivers.voters").leave
+  elseif driver.members and (name == "add_member" or name == "remove_member") then
+    perform_hook = require("drivers.voters").change
+  end
   local ok, result = perform_hook(task, name, members[id], via)
   native.log(("driver: %s of m%d: %s"):format(name, id, ok and "done" or result.reason))
   local hint = "; report errors with fail() or reject()"
+  if ok then inventory.count(name) end
   if not ok then
     local is_refused = result.kind == "reject" or result.kind == "redirect" or not task.has_sent
     native.finish_hook(number, is_refused and "refused" or "unknown", result.reason, result.target)

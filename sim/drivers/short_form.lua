@@ -11,7 +11,7 @@ local short_form = {}
 
 local REQUEST_FIELDS = {
   "put", "get", "delete", "get_own", "cas", "put_with_lease", "grant", "renew", "revoke", "lookup",
-  "add_member", "remove_member", "members",
+  "add_member", "remove_member", "members", "leave", "compact",
 }
 
 ---@type table<string, boolean> by field

@@ -25,7 +25,7 @@ local OPERANDS = {
   put = { KEY, VALUE }, get = { KEY }, get_own = { KEY }, delete = { KEY }, cas = { KEY, VALUE, { "expected" } },
   put_with_lease = { KEY, VALUE, LEASE, optional = TTL }, grant = { TTL, optional = { "lease_number" } },
   renew = { LEASE, optional = TTL }, revoke = { LEASE }, lookup = { LEASE },
-  add_member = { MEMBER }, remove_member = { MEMBER }, members = {},
+  add_member = { MEMBER }, remove_member = { MEMBER }, members = {}, leave = {}, compact = {},
 }
 
 ---@alias template.place "url"|"word"|"json_string"|"json_value"|"raw"

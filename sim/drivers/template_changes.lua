@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Performs a driver's changes of membership, and its list of voters, from their templates.
+-- Performs an operator's requests from their templates: changes of membership, the list of voters, and compactions.
 -- Each is a request or a command.
 local require = ...
 local native = require "native"
@@ -72,6 +72,22 @@ changes.operations = {}
 function changes.operations.add_member(_, m, via) return change("add_member", m, via) end
 
 function changes.operations.remove_member(_, m, via) return change("remove_member", m, via) end
+
+-- --- requests that concern only the member that gets them ---
+
+---The reply proves nothing, so any is accepted but an error. Only the list or the member's disk shows the effect.
+---@type fun(name: string, m: table): true
+local function ask_member(name, m)
+  local reply, task = send(name, m, m), tasks.current(name)
+  if replies.is_failure(reply) or replies.is_refusal(reply) then
+    tasks.raise("fail", ("%s got %s"):format(network.quote(task.sent), network.quote(task.received)))
+  end
+  return true
+end
+
+function changes.operations.leave(_, m) return ask_member("leave", m) end
+
+function changes.operations.compact(_, m) return ask_member("compact", m) end
 
 -- --- the list ---
 

@@ -139,7 +139,7 @@ end
 -- --- the driver's fields ---
 
 local LEASE_FIELDS = { grant = true, renew = true, revoke = true, lookup = true }
-local CHANGE_FIELDS = { add_member = true, remove_member = true, members = true }
+local CHANGE_FIELDS = { add_member = true, remove_member = true, members = true, leave = true, compact = true }
 
 ---@type fun(name: string): function?
 local function function_for(name)

@@ -4,6 +4,7 @@
 local require = ...
 local native = require "native"
 local check = require "drivers.check"
+local inventory = require "drivers.inventory"
 local network = require "drivers.network"
 local tasks = require "drivers.tasks"
 local shared = native.shared
@@ -31,6 +32,7 @@ local function read_list(task, via)
   for _, member in ipairs(list) do set = set | 1 << network.member_id(check.at("members"), member) - 1 end
   if set == 0 then return nil end
 
+  inventory.count("members")
   native.report_voters(set)
   return set
 end
@@ -85,6 +87,22 @@ function voters.change(task, name, m, via)
   task.has_sent = has_sent
   if not is_accepted then return false, result end
   return false, { kind = "fail", reason = ("the list of %s does not confirm the change"):format(via.name) }
+end
+
+---Asks a member to leave, and gives it time for that. Other members confirm the change afterwards.
+---@param task driver.task of that member
+---@param m table
+---@return boolean is_accepted
+---@return true|driver.failure
+function voters.leave(task, _, m)
+  local is_accepted, result = shared.call_hook(task, "leave", m, m)
+  local deadline = native.now() + WAIT_ELECTIONS * m.election
+  while is_accepted and native.now() < deadline do
+    tasks.sleep(m.election / 4)
+    local has_left = driver.members and (read_list(task, m) or 0) & bit_of(m) == 0
+    if has_left then break end
+  end
+  return is_accepted, result
 end
 
 return voters

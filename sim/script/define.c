@@ -154,6 +154,7 @@ static const struct {
     {"member", "term_at", "integer?"},
     {"member", "move", "string"},
     {"member", "defrag", "boolean, error?"},
+    {"member", "compact", "boolean, error?"},
     {"member", "image", "image"},
     {"member", "read_file", "string?, string?"},
     {"member", "list_files", "string[]?, string?"},

@@ -11,6 +11,7 @@
 #include "sim/check/states.h"
 #include "sim/check/utf8.h"
 #include "sim/script/condition.h"
+#include "sim/script/inventory/tried.h"
 #include "sim/script/run/run.h"
 #include "sim/script/value.h"
 
@@ -133,6 +134,9 @@ int script_call_not_tested(lua_State *lua)
             call);
     }
     check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_SUBJECT, reason, subject);
+    inventory_summarise_note(run, (struct check_evidence){.kind = CHECK_EVIDENCE_SKIPPED_SUBJECT,
+                                                          .subject = reason,
+                                                          .detail = subject});
     return 0;
 }
 
@@ -149,7 +153,7 @@ int script_call_recovery_step(lua_State *lua)
 
     struct check *check = sim_world_check(run->world);
     if (lua_isnoneornil(lua, 2)) {
-        check_evidence_count(check, CHECK_EVIDENCE_RECOVERY, name, 0);
+        check_evidence_count(check, CHECK_EVIDENCE_RECOVERY, name, lua_toboolean(lua, 3) != 0);
         return 0;
     }
 

@@ -102,7 +102,7 @@ const struct sim_target sim_target_builtin = {
     .name = "the built-in core",
     .capabilities = ~(SIM_CAN(PROCESSES) | SIM_CAN(TLS) | SIM_CAN(AUTH) | SIM_CAN(LOGS) | SIM_CAN(SETS) |
                       SIM_CAN(QUEUES) | SIM_CAN(OPERATIONS) | SIM_CAN(FILE_DAMAGE) |
-                      SIM_CAN(SEVERAL_LEADERS) | SIM_CAN(NATIVE)),
+                      SIM_CAN(SEVERAL_LEADERS) | SIM_CAN(NATIVE) | SIM_CAN(COMPACT)),
     .observations = CHECK_SEES_BUILT_IN,
     .snapshot_directory = "snap",
     .start = start,

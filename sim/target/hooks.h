@@ -13,9 +13,12 @@ enum sim_hook {
     SIM_HOOK_BACKUP,
     SIM_HOOK_MOVE_LEADER,
     SIM_HOOK_READ_COPY,
-    SIM_HOOK_LIST_KEYS /* Those that clients have written last, each after its size in four bytes. */
+    SIM_HOOK_LIST_KEYS, /* Those that clients have written last, each after its size in four bytes. */
+    SIM_HOOK_COMPACT,
+    SIM_HOOK_LEAVE /* The member asks for its own removal. Only SIM_HOOK_REMOVE_MEMBER confirms that. */
 };
-#define SIM_HOOK_NAMES "add_member", "remove_member", "backup", "move_leader", "get_own", "keys"
+#define SIM_HOOK_NAMES                                                                                       \
+    "add_member", "remove_member", "backup", "move_leader", "get_own", "keys", "compact", "leave"
 
 /* A member's commit index at its latest poll, and the one that it must reach. Both are 0 unless it is known. */
 struct sim_commit_lag {
@@ -78,6 +81,7 @@ struct sim_hooks {
     /* NULL unless the driver has `members`. */
     struct sim_listed_voters (*listed_voters)(struct sim_world *world, sim_machine_number member);
     bool has_leader_reads; /* In the first boot, each follower refused a read or redirected it. */
+    bool has_leave;
 };
 
 /* Does a driver's cluster show no leader? Waits and released scenarios then use a ready member in its place, whose role

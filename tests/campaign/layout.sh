@@ -23,7 +23,7 @@ lacks 'checkers:\|no fault'
 gives 0 ', with random faults$' fuzz --seeds 1
 is "the last line" "4 scenarios: 4 held, 0 did not (4 runs)" "$(tail -n 1 out)"
 lacks 'CPU-hour\|coverage:\|rare states'
-fits 14
+fits 16
 
 test_case "many scenarios that hold are only counted"
 for i in 1 2 3 4 5 6 7; do scenario "number $i" "$crash sometimes('never', false)"; done >many.lua

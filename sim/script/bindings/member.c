@@ -656,6 +656,13 @@ static int call_defrag(lua_State *lua)
                             script_client_done);
 }
 
+static int call_compact(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    sim_machine_number member = self(lua, "compact", &world);
+    return script_wait_hook(lua, "m:compact", SIM_HOOK_COMPACT, member, script_client_done);
+}
+
 void script_member_open(lua_State *lua)
 {
     script_class_open(lua, &script_member_class);

@@ -334,10 +334,16 @@ end
 ---Few servers exit when they are removed, so the operator stops them.
 ---@type fun(c: faultline.cluster, m: faultline.member|integer|string, within: number?): boolean, table?
 local function remove_by_hook(c, m, within)
-  local call, patience, _, stops_first = "c:remove_member", native.hooks(c)
+  local call, patience, _, stops_first, has_leave = "c:remove_member", native.hooks(c)
   m = native.member(call, m)
   if stops_first then shut_down(m, patience) end
-  local done, err = retry_hook(c, call, "remove_member", m, within and now() + within)
+
+  local limit, leave_err = within and now() + within, nil
+  local asks_itself = has_leave and m.alive and not m.paused
+  if asks_itself then leave_err = select(2, until_deadline(limit, native.call_hook, c, call, "leave", m)) end
+
+  local done, err = retry_hook(c, call, "remove_member", m, limit)
+  if not done and asks_itself then err.unknown = err.unknown or not leave_err or leave_err.unknown end
   if not done then return false, err end
   shut_down(m, patience)
   return true

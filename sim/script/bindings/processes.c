@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/script/bindings/processes.h"
 
+#include "sim/script/inventory/tried.h"
 #include "sim/script/needs.h"
 #include "sim/world/programs/processes.h"
 
@@ -109,6 +110,9 @@ int script_lock_sites(lua_State *lua, sim_machine_number member)
     lua_newtable(lua);
     lua_newtable(lua);
     script_check_done(lua, call, sim_lock_sites_poll(world, member, append_site, lua, &has_sites));
+    if (has_sites) {
+        inventory_count(world, sim_fault_kind_name(SIM_KIND_LOCK_HOLD), false);
+    }
     if (!has_sites) {
         lua_pushnil(lua);
     }

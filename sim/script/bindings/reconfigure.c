@@ -392,7 +392,8 @@ int script_reconfigure_check_many(lua_State *lua)
 
 /* --- with a driver's hooks --- */
 
-/* native.hooks(c) returns how long to retry, add_before_start and stop_before_remove; or nothing without a driver. */
+/* native.hooks(c) returns how long to retry, add_before_start, stop_before_remove and whether there is `leave`; or nothing
+ * without a driver. */
 int script_reconfigure_hooks(lua_State *lua)
 {
     const struct sim_hooks *hooks = script_target(lua)->hooks;
@@ -402,7 +403,8 @@ int script_reconfigure_hooks(lua_State *lua)
     script_push_ns(lua, script_cluster_within(script_cluster_self(lua, "hooks")));
     lua_pushboolean(lua, hooks->adds_before_start);
     lua_pushboolean(lua, hooks->stops_before_remove);
-    return 3;
+    lua_pushboolean(lua, hooks->has_leave);
+    return 4;
 }
 
 /* native.prepare_join(c, m) */

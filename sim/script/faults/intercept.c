@@ -23,6 +23,7 @@ struct method {
 /* These wait for the cluster. A skipped one returns false, like one that failed. */
 static const struct method operations[] = {
     {&script_member_class, "defrag", "defragmentation of 1 by m:defrag()"},
+    {&script_member_class, "compact", "compaction of the log of 1"},
     {&script_cluster_class, "add_member", "addition of a member"},
     {&script_cluster_class, "promote", "promotion of 2"},
     {&script_cluster_class, "remove_member", "removal of 2"},

@@ -9,6 +9,7 @@
 #include "sim/script/bounds.h"
 #include "sim/script/claims.h"
 #include "sim/script/diagnostics/anchor.h"
+#include "sim/script/inventory/tried.h"
 #include "sim/script/log_tail.h"
 #include "sim/script/run/endless_tasks.h"
 #include "sim/script/run/inputs.h"
@@ -167,6 +168,7 @@ void script_outcome_fill(const struct script_run *run, const struct script_stop 
     struct check *check = sim_world_check(world);
     sim_world_conclude(world);
     script_inputs_conclude(run);
+    inventory_conclude(run);
     if (check_first_known(check) && !run->tasks && !run->abandoned) {
         check_evidence_count(check, CHECK_EVIDENCE_FINISHED_AFTER_KNOWN, "", 1);
     }

@@ -36,6 +36,7 @@
 #include "sim/script/run/life.h"
 #include "sim/script/run/outcome.h"
 #include "sim/script/run/planted_run.h"
+#include "sim/script/run/posix_run.h"
 #include "sim/script/run/reference_run.h"
 #include "sim/script/run/relay.h"
 #include "sim/script/run/shared_boot.h"
@@ -544,7 +545,7 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
         *worlds = *worlds ? *worlds : worlds_new();
         script_run_other_steps(run_referenced, &(*worlds)->step_choice, file, number, options, worlds, out);
     } else {
-        run_referenced(file, number, options, worlds, out);
+        script_run_with_posix_names(run_referenced, file, number, options, worlds, out);
         script_run_uncompacted(run_referenced, file, number, options, out);
     }
 }

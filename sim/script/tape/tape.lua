@@ -145,7 +145,7 @@ local modes = {
   },
   member = {
     act = "image may_exit lock_sites release",
-    call = "defrag",
+    call = "defrag compact",
   },
   client = {
     act = "lease",

@@ -57,6 +57,16 @@ void sim_count_operation(struct sim_world *world, enum sim_ask ask)
     world->faults->injected[SIM_KIND_COMPACT] += ask == SIM_ASK_COMPACT;
 }
 
+/* The record gets no entry, because a fuzzer asks for hundreds of compactions, and none hinders a member. */
+void sim_count_compaction(struct sim_world *world)
+{
+    if (!world->is_healed) {
+        sim_count_fault(world, "compaction");
+        sim_count_kind(world, SIM_KIND_COMPACT);
+        world->faults->injected[SIM_KIND_COMPACT]++;
+    }
+}
+
 void sim_count_request(struct sim_world *world, const struct wire_request *request)
 {
     struct sim_fault_record *record = world->faults;

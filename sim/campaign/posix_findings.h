@@ -1,0 +1,12 @@
+/* Prints the warnings of sim/script/run/posix_run.h, each with the command that shows its finding. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_POSIX_FINDINGS_H
+#define SIM_CAMPAIGN_POSIX_FINDINGS_H
+
+#include "sim/campaign/campaign.h"
+
+#include <stdio.h>
+
+void campaign_posix_findings_print(FILE *out, const struct campaign *campaign);
+
+#endif
