@@ -3,10 +3,15 @@
 
 if offers("revisions") then return end
 
+require "programs.host_faults" -- It comes first, because disk_errors.lua replaces two of its kinds.
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
 local chains = require "programs.chains"
 local check_effective = require "effective"
+local compaction_requests = require "programs.compaction_requests"
+local degradations = require "programs.degradations"
+local disk_errors = require "programs.disk_errors"
+local disk_names = require "programs.disk_names"
 local evenly = require "programs.evenly"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
@@ -26,8 +31,8 @@ local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
 local shared = require "programs.faults"
 local subset = require "subset"
+local tour = require "programs.tour"
 local turns = require "programs.turns"
-require "programs.host_faults"
 
 -- Through small socket buffers, the data of --cluster would take longer than any deadline here.
 local has_data = (cluster_description() or {}).data
@@ -76,28 +81,6 @@ end
 faults.add_plain("drivers")
 faults.kinds.membership = operator.change_members
 
-local is_failing = {} -- By member name.
-
--- Only a power loss shows what a failed sync did not write. A server that exits on the error is right, and
--- is rebooted at once, because a mere restart would read the unwritten pages from the cache.
----@param m faultline.member?
----@param length number
-function faults.kinds.sync_error(_, m, length)
-  if not (m and m.alive) or is_failing[m.name] then return end
-  is_failing[m.name] = true
-  m:disk { error = { sync = 0.3 } }
-  operator.spawn(function()
-    local stop = now() + E / 2
-    while m.alive and now() < stop do sleep(1*ms) end
-    m:disk { error = { sync = 0 } }
-    sleep(m.alive and random() * 10*ms or 0)
-    if m.alive or m.exit ~= "powered off" then m:power_off() end
-    is_failing[m.name] = false
-    sleep(length)
-    if not (m.alive or faults.retired[m.name]) then m:restart() end
-  end)
-end
-
 -- A server may delay or refuse a shutdown, so SIGKILL follows SIGTERM, as under a service manager.
 ---@param m faultline.member
 ---@param length number
@@ -143,8 +126,6 @@ if offers("leader") or default_members() == 1 then table.insert(POINTS, { "role:
 local HOLD_COUNT = 3 -- Each start brings new holds, and thousands would overflow the run's record of faults.
 local CHAIN_POINTS = { "before:sync", "after:append", "after:write" }
 local RARE_POINTS = { "before:rename", "after:rename", "after:remove", "after:syscall ftruncate" }
--- A driver declares nothing about disk_full, disk_error and dns, so only --faults gives it those.
-local FAULTS = shared.with { "sync_error", "bit_flip", "sick_host" }
 local WORKLOADS = offered(offers("registers") and { "registers", "inserts" } or {}, {
   swaps = "cas", leases = "leases", transactions = "transactions", logs = "logs", sets = "sets", queues = "queues",
 })
@@ -173,9 +154,10 @@ local function start_client(swarm, name, m)
 end
 
 ---@param swarm swarm.state
-local function start_workloads(swarm)
+---@param chosen? string[] default: a few of them
+local function start_workloads(swarm, chosen)
   local c = swarm.c
-  for _, name in ipairs(#WORKLOADS > 0 and subset("workloads", WORKLOADS, 3, workloads) or {}) do
+  for _, name in ipairs(chosen or #WORKLOADS > 0 and subset("workloads", WORKLOADS, 3, workloads) or {}) do
     if general[name] then general[name](swarm) end
     for i = 0, general[name] and -1 or math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
   end
@@ -202,7 +184,9 @@ for _, name in ipairs { "duration", "triggered", "chains" } do
 end
 declare_param("lasting_holds", {})
 declare_param("rounds", {})
-declare_param("lease_rounds", {})
+declare_param("compactions", {})
+declare_param("tour", {})
+local are_lease_rounds_named = declare_param("lease_rounds", {}) == "true"
 local are_handovers_named = declare_param("handovers", {}) == "true"
 local are_turns_declined = declare_param("turns", {}) == "false"
 audits.declare()
@@ -251,11 +235,14 @@ local function run_random_faults(swarm, has_few)
 end
 
 ---@param swarm swarm.state
-local function audit(swarm)
+---@param steps? string default: the seed's share
+---@return boolean may_go_on
+local function audit(swarm, steps)
   operator.await_tasks()
   local c, count = swarm.c, #swarm.c
-  audits.run(c, audits.draw(are_pinned))
+  local may_go_on = audits.run(c, steps or audits.draw(are_pinned))
   for id = count + 1, #c do faults.retired[c[id].name] = true end -- The audit has added and removed it.
+  return may_go_on
 end
 
 -- With three members, any single reply completes a quorum, which hides mistakes in counting.
@@ -269,6 +256,7 @@ local function draw_members()
   return choose_in_turn { 0, 5, 0, 0 }
 end
 
+local names_model = disk_names.draw()
 local members = param("members", draw_members())
 -- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
 local latency = evenly("latency", { 200*us, 1*ms, 10*ms })
@@ -281,26 +269,79 @@ local world = {
     thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
     tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
     socket_buffer = evenly("socket_buffer", has_data and { 1*MiB } or { smallest_buffer, 64*KiB, 1*MiB }),
-    ordered_names = evenly("ordered_names", { false, false, false, true }),
+    ordered_names = names_model.is_ordered,
+    linux_names = names_model.is_linux or nil,
   },
   network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },
   points = POINTS,
   value_size = not is_tuned and offers("registers") and offers("power_loss") and largest_value() or nil,
 }
 
+-- Returns the kinds that this server must tolerate. A driver declares nothing about its use of names, so only --faults
+-- gives it `dns`.
+---@param c faultline.cluster
+---@return string[]
+local function list_faults(c)
+  local kinds = shared.with { "bit_flip", "sick_host" }
+  for _, kind in ipairs(disk_errors.tolerated(c)) do table.insert(kinds, kind) end
+  for _, kind in ipairs(cluster_description() and {} or degradations.KINDS) do table.insert(kinds, kind) end
+  if offers("compact") then table.insert(kinds, "compact") end
+  return faults.tolerated(c, kinds)
+end
+
+---@param swarm swarm.state
+local function run_tour(swarm)
+  local kinds = list_faults(swarm.c)
+  table.insert(kinds, "lock_hold") -- Other seeds have lasting holds instead.
+  kinds = faults.tolerated(swarm.c, kinds)
+
+  start_workloads(swarm, WORKLOADS)
+  tour.run(swarm, kinds)
+  if audit(swarm, audits.ALL) then tour.fail_disks(swarm, kinds) end
+end
+
+-- One seed in eight has the tour, and one in 32 the procedures, so that the first ten seeds have tried everything.
+---@return "tour"|"procedures"|"none"
+local function draw_cover()
+  local covers = {}
+  for turn = 1, 32 do covers[turn] = turn % 8 == 3 and "tour" or "none" end
+  if offers("crash") then covers[8] = "procedures" end
+  return choose_in_turn(covers)
+end
+
+-- Other seeds draw one of these recoveries. A bootstrap or restore needs the founders, so the membership changes later.
+local PROCEDURES = { "start", "shutdown", "change of leader", "bootstrap", "restore", "change of membership" }
+
+---@param swarm swarm.state
+local function run_procedures(swarm)
+  for _, name in ipairs(PROCEDURES) do
+    if not swarm.is_stuck and recoveries.all[name].applies(swarm.c) then recoveries.run(swarm, name, 1) end
+  end
+  if offers("force") and not swarm.is_stuck then operator.recover(swarm, "force_new_cluster") end
+  swarm.is_over = true
+end
+
 ---@param c faultline.cluster
 local function run_after_boot(c)
-  world.kinds = subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
+  world.kinds = subset("faults", list_faults(c), 7, faults.kinds, requested)
   world.has_pinned_faults = are_pinned
   world.ambushes = evenly("triggered", { false, true })
   check_effective(#c, {
     membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,
+    compact = not offers("compact") and "needs the driver's compact" or nil,
   }, requested)
   world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
   local swarm = faults.begin(c, world, {})
   local is_other_named = are_handovers_named or declare_param("turns", {}) == "true"
+  compaction_requests.accompany(not are_pinned, function() return c:members() end)
+
+  local is_open = may_hand_over and not (is_other_named or are_lease_rounds_named)
+  local cover = is_open and draw_cover() or "none"
+  if param("tour", cover == "tour") then return run_tour(swarm) end
+  if cover == "procedures" then return run_procedures(swarm) end
+
   local may_test_leases = offers("leases") and may_hand_over and not is_other_named
-  if lease_rounds.draw(may_test_leases and choose_evenly("lease_rounds", { true, false, false, false })) then
+  if lease_rounds.draw(may_test_leases and choose_in_turn { false, false, true, false }) then
     return lease_rounds.run(swarm)
   end
 
@@ -313,9 +354,9 @@ local function run_after_boot(c)
     return audits.run(c, "catch_up,serve")
   end
 
-  local may_test_logs = may_hand_over and not are_handovers_named and recoveries.have_logs(c)
-  if may_test_logs and choose_evenly("recovery of logs", { true, false, false }) then
-    recoveries.run_on_logs(swarm)
+  local group = may_hand_over and not are_handovers_named and recoveries.draw_group(c)
+  if group then
+    recoveries.run_group(swarm, group)
     swarm.is_over = true
     return
   end

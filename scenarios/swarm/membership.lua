@@ -5,6 +5,7 @@ if offers("revisions") or offers("native") or not (offers("registers") and offer
 
 local audits = require "audits"
 local cases = require "programs.membership_cases"
+local compaction_requests = require "programs.compaction_requests"
 local faults = require "faults"
 local leases = require "workloads.leases"
 local roster = require "programs.roster"
@@ -20,6 +21,7 @@ local order = {
   "the newcomer misses it", "two removals",
 }
 local chosen = declare_param("change", { values = order })
+declare_param("compactions", {})
 audits.declare()
 
 scenario "swarm: membership of a server" {
@@ -34,6 +36,10 @@ scenario "swarm: membership of a server" {
     local release_leases = leases.accompany(c)
     on:serve(on.voters)
     c:end_boot()
+
+    -- A server that cannot compact while it joins would otherwise end most runs before their change is complete.
+    local includes_newcomers = choose_evenly("compactions of newcomers", { true, false, false, false })
+    compaction_requests.accompany(true, function() return includes_newcomers and c:members() or on.voters end)
 
     local name = param("change", chosen or choose_in_turn(order))
     note("membership: " .. name)

@@ -13,7 +13,7 @@ cp "$here/pods.yaml" .
 # accepts USERS COMMAND…: USERS is a pattern for the last column of the table. The verdict does not matter.
 accepts() {
     kinds=$("$faultline" list --fault-table |
-        sed -nE "s/^\| .([a-z_]+)[^|]*\|[^|]*\|[a-z, ]* (all|$1)[a-z, ]*\|\$/\1/p" | grep -vx membership | paste -sd ,)
+        sed -nE "s/^\| .([a-z_]+)[^|]*\|[^|]*\|[a-z, ]* (all|$1)[a-z, ]*\|\$/\1/p" | grep -vx "membership\|compact" | paste -sd ,)
     case $kinds in crash,*) ;; *) fail "found no kinds for $1" ;; esac
     shift
     status=0

@@ -57,7 +57,7 @@ for seed in 1 2 3; do
     gives 0 'invoke  *put' replay "$@" --seed $seed -v
     sed -n '/"faultline-probe"/d; s/.* invoke  *put "[^"]*" = "\([^"]*\)".*/\1/p' out >values
     has '^[0-9]\{7\}$' values
-    is 'other values' '' "$(sed '/^[0-9]\{7\}$/d' values)"
+    is 'other values' '' "$(sed '/^[0-9]\{7\}\(xx*…\)\?$/d' values)" # A torn write is padded.
     is 'repeated values' '' "$(sort values | uniq -d)"
 done
 finish

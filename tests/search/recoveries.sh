@@ -21,7 +21,7 @@ print(sum(n > 0 for n in json.load(open("r.json"))["scenarios"][0]["recoveries"]
 test_case "the default campaign finds a start that must not be interrupted"
 set -- fuzz --server store_driver.lua --seeds 12 --jobs 1 --param workloads=inserts
 gives 0 '^ *points interrupted: .*shutdown [1-9][0-9]* of [1-9]' "$@" --server-args stops-slowly
-has '^ *recoveries never reached: .*catch-up, change of leader, change of membership, restore'
+lacks 'recoveries never reached: .*\(catch-up\|restore\)' # They do not apply to a single member.
 gives 1 'note: [a-z]* of m1 during its start, at: .* /data/' "$@" --server-args rewrites --fail-fast -v
 has '^durability: \|^history: '
 has '^ *steps interrupted: .*start [1-9]'
@@ -73,9 +73,11 @@ recovers() {
 
 for recovery in start catch-up 'change of leader' 'change of membership' bootstrap restore; do
     test_case "a correct cluster survives faults in a $recovery, and then needs the victim"
-    recovers 0 "^ *[1-9][0-9]* faults\? in a $recovery: before:sync /data/" "$recovery" ''
+    seed_count=1
+    [ "$recovery" != catch-up ] || seed_count=4 # This server's catch-up writes only in some rehearsals.
+    recovers 0 "^ *[1-9][0-9]* faults\? in a $recovery: before:sync /data/" "$recovery" '' $seed_count
     [ "$(struck "$recovery")" -gt 0 ] || fail "the JSON report has no fault at a step"
-    [ "$recovery" = 'change of membership' ] || has '1 run: a write needed a member whose recovery was interrupted'
+    [ "$recovery" = 'change of membership' ] || has '[1-4] runs\?: a write needed a member whose recovery was interrupted'
 done
 
 test_case "a member that an interrupted catch-up leaves stuck violates progress, which shows each member"

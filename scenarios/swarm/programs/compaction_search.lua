@@ -149,12 +149,16 @@ end
 ---@type fun(self: swarm.search, sees_wire: boolean): string
 local function explain_failure(self, sees_wire)
   local count, has_growing_log = math.min(self.on.write_count, WRITES_MAX), 2 * self.growth_count > self.look_count
+  if offers("compact") then
+    return ("in %d writes, the driver's compact shortened no log, and no snapshot was seen to reach a member")
+      :format(count)
+  end
   if self.large[1] then
     return ("in %d writes, the server saved a large file, but kept its log, and no snapshot was seen to reach a member")
       :format(count)
   end
   if sees_wire or has_growing_log then
-    return ("no compaction in %d writes; lower the server's threshold"):format(count)
+    return ("no compaction in %d writes; lower the server's threshold, or give the driver `compact`"):format(count)
   end
   if not offers("crash") then
     return "this server keeps its state in memory, and no snapshot of its protocol is recognised"

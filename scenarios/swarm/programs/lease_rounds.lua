@@ -46,11 +46,12 @@ function round:start_holders()
   return function() is_over = true end
 end
 
----@param uses string[]
-function round:use_leases(uses)
-  for _, name in ipairs(uses) do
+-- Starts one holder for each operation on a lease.
+---@param use fun(client: faultline.client, ttl: number)
+function round:use_leases(use)
+  for _ = 1, leases.OPERATION_COUNT do
     local client = self:client(choose(self.c:members()))
-    operator.spawn(function() leases.uses[name](client, self.ttl) end)
+    operator.spawn(function() use(client, self.ttl) end)
   end
 end
 
@@ -99,7 +100,7 @@ events.clock_forward = {
 local endings = {}
 
 function endings.restart(on)
-  on:use_leases { "abandon", "revoke", "revoke", "detach" }
+  on:use_leases(leases.use_once)
   leases.hold(on:client(), 3 * on.ttl) -- It outlasts the restart.
   operator.await_tasks()
   stage.kill(on.c:members())
@@ -139,7 +140,8 @@ end
 function endings.quiet(on)
   crowd(on)
   hiccup(on)
-  on:use_leases { "abandon", "burst", "beside_long", "detach" }
+  leases.hold(on:client(), leases.LONG_TTL)
+  on:use_leases(leases.use_once)
   operator.await_tasks()
   if on.c:tolerates("skew") and random(2) == 1 then on:leader():clock { jump = -CLOCK_STEP } end
 end
@@ -179,7 +181,8 @@ function lease_rounds.run(swarm)
   local on = setmetatable({ c = c, swarm = swarm, ttl = math.max(3, math.ceil(4 * E)) }, round)
   local probe = on:client():grant(on.ttl) -- The server may have a smallest TTL.
   on.ttl = math.max(on.ttl, probe and probe:keepalive() or 0)
-  on:use_leases(names.keys(leases.uses))
+  leases.hold(on:client(), leases.LONG_TTL) -- It must not hold up the short ones.
+  for _, use in ipairs { leases.use_once, leases.use_late, leases.use } do on:use_leases(use) end
 
   for _, name in ipairs(shuffle(names.keys(events))) do
     if events[name].applies(c) then

@@ -7,6 +7,7 @@
 --
 -- Nothing here names a file, function or log line of any system, and the checkers decide.
 
+local disk_errors = require "programs.disk_errors"
 local faults = require "faults"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
@@ -20,13 +21,14 @@ local steps = require "programs.steps"
 local recoveries = {}
 
 local SHUTDOWN = 10*s -- Then SIGKILL follows, as under a service manager.
+local CUT_AFTER_ACKNOWLEDGEMENT = "a restarted member lost power right after its next acknowledgement"
 
 -- One round of a seed.
 ---@class swarm.round: swarm.stage
 ---@field recovery string
 ---@field number integer 0 is the rehearsal
 ---@field steps? string[] nil during the rehearsal
----@field habits { kill: string, compacts: boolean, restarts: boolean } they stay the same, so that the steps recur
+---@field habits { compacts: boolean, restarts: boolean } they stay the same, so that the steps recur
 ---@field is_first_start boolean the victims are new members
 local round = setmetatable({}, stage)
 round.__index = round
@@ -41,7 +43,8 @@ local function has_spare(c) return #operator.in_service(c) > 2 and offers("failo
 
 ---@param m faultline.member
 function round:kill(m)
-  if m.alive then m[self.habits.kill](m) end
+  if not m.alive then return end
+  if self.c:tolerates("power_off") and random(2) == 1 then m:power_off() else m:crash() end
 end
 
 ---@param members faultline.member[]
@@ -148,6 +151,23 @@ function round:hand_to(victim, peers, away)
   return select(2, on:make_lead(victim, table.move(away, 1, #away, #peers + 1, { table.unpack(peers) })))
 end
 
+-- Only the victim's disk has the last write, and the members that lack it form the next quorum with the victim.
+---@param victim faultline.member it is down
+---@param away faultline.member[] they have missed the write
+function round:leave_to(victim, away)
+  for _, m in ipairs(setup.others(operator.in_service(self.c), table.unpack(away))) do self:kill(m) end
+  local quorum = { victim, table.unpack(away) }
+  self.c:heal()
+  start(quorum)
+  self:write(stage.elect(quorum, 5 * E))
+end
+
+---@param c faultline.cluster
+---@return boolean
+local function can_lose_pages(c)
+  return has_spare(c) and offers("registers") and c:tolerates("power_off") and c:tolerates("crash_all")
+end
+
 -- The largest minority stays away, with the former leader, so that no quorum exists without the victim.
 ---@param victim faultline.member?
 ---@param restarts_again? boolean after the quorum has needed it
@@ -168,6 +188,13 @@ function round:depend_on(victim, restarts_again)
 
   local leader = stage.elect(quorum, 5 * E)
   self:send_reads(quorum)
+  if leader and not restarts_again and can_lose_pages(c) and random(3) == 1 then
+    local is_acknowledged = self:begin_write(leader):await()
+    reached(CUT_AFTER_ACKNOWLEDGEMENT, is_acknowledged or false)
+    if victim.alive then victim:power_off() end
+    return self:leave_to(victim, away)
+  end
+
   reached("a write needed a member whose recovery was interrupted", self:write(leader))
   self:send_reads { victim }
   if restarts_again then -- What the first recovery has left in the files may only harm the second.
@@ -287,10 +314,7 @@ all["catch-up"] = {
 
 -- A power loss tears an append of several pages. The member must cut that record off, or it hides all that follows it.
 all["torn write"] = {
-  applies = function(c)
-    return has_spare(c) and offers("registers") and c:tolerates("power_off") and c:tolerates("crash_all")
-  end,
-  rounds = 2,
+  applies = can_lose_pages, rounds = 2,
   run = function(on)
     local victim = on.followers[1]
     local tear = at("before:sync", { member = victim, nth = 1 }, stage.tear)
@@ -303,31 +327,67 @@ all["torn write"] = {
   end,
 }
 
--- Each sync of a member fails while a write needs it. It may exit or refuse, but must not count as a copy: after a
--- power loss, it forms a quorum with the members that lack the write.
-all["failed sync"] = {
-  applies = function(c) return all["torn write"].applies(c) and c:tolerates("sync_error") end,
-  rounds = 1,
-  run = function(on)
+-- A member's disk fails while a write needs it. The member may exit or refuse, but must not count as a copy: it then
+-- forms a quorum with the members that lack the write. In the later rounds, a member that has survived the error gets
+-- further writes, which must not vanish behind the gap.
+---@param kind swarm.disk_error
+---@param point string at which the disk fails
+---@return swarm.recovery
+local function on_failing_disk(kind, point)
+  ---@param on swarm.round
+  local function run(on)
     local victim = on.followers[1] -- A follower comes first, because its reply proves the mistake.
     if on.number % 2 == 1 then victim = on.leader end
     local away = sides.minority(on.c, setup.others(on.followers, victim), on:voters())
     for _, m in ipairs(away) do on:kill(m) end
 
-    local has_tried_sync = false
-    local witness = at("before:sync", { member = victim, nth = 1 }, function() has_tried_sync = true end)
-    victim:disk { error = { sync = 1 } }
-    on:send_writes(on.leader, 1)
+    local has_tried = false
+    local witnesses = {}
+    for verb in point:gmatch "%a+" do
+      table.insert(witnesses, at("before:" .. verb, { member = victim, nth = 1 }, function() has_tried = true end))
+    end
+    disk_errors.begin(victim, kind, 1)
+    on:send_writes(on.leader, kind == "disk_full" and 6 or 1)
     stage.await(E / 2, function() return not victim.alive end)
-    witness:cancel()
-    victim:disk { error = { sync = 0 } }
-    victim:power_off() -- Even if it has exited, since a mere restart would read the unwritten pages from the cache.
-    recovery_step(on.recovery, "before:sync", has_tried_sync)
+    for _, witness in ipairs(witnesses) do witness:cancel() end
+    recovery_step(on.recovery, "before:" .. point:match "%a+", has_tried)
 
-    for _, m in ipairs(on:voters()) do on:kill(m) end
-    local quorum = { victim, table.unpack(away) }
-    start(quorum)
-    on:write(stage.elect(quorum, 5 * E))
+    disk_errors.repair(victim)
+    if victim.alive and random(2) == 1 then on:write(on.leader) end
+    disk_errors.take_down(victim)
+    on:leave_to(victim, away)
+  end
+
+  return {
+    applies = function(c) return can_lose_pages(c) and setup.has(disk_errors.tolerated(c), kind) end,
+    rounds = 1, run = run,
+  }
+end
+
+all["failed sync"] = on_failing_disk("sync_error", "sync")
+all["failed write"] = on_failing_disk("disk_error", "write append")
+all["full disk"] = on_failing_disk("disk_full", "write append")
+
+-- A follower dies between a write and its sync. After its restart, it finds the entry in the page cache, and may
+-- acknowledge it only after a sync. Any further entry would sync it too, so the power fails first.
+all["unsynced write"] = {
+  applies = can_lose_pages, rounds = 1,
+  run = function(on)
+    local victim = on.followers[1]
+    local away = sides.minority(on.c, setup.others(on.followers, victim), on:voters())
+    for _, m in ipairs(away) do on:kill(m) end
+
+    local crash = at("before:sync", { member = victim, nth = 1 }, function() victim:crash() end)
+    local write = on:begin_write(on.leader)
+    local deadline = now() + E
+    while victim.alive and not write.done and now() < deadline do sleep(E / 200) end
+    crash:cancel()
+    recovery_step(on.recovery, "before:sync", not victim.alive)
+
+    start { victim }
+    reached(CUT_AFTER_ACKNOWLEDGEMENT, write:await() or false)
+    if victim.alive then victim:power_off() end
+    on:leave_to(victim, away)
   end,
 }
 
@@ -469,8 +529,10 @@ end
 function recoveries.draw(c, slot)
   local slots = {}
   for _, name in ipairs(slot and SLOTS or {}) do
-    recovery_step(name)
-    if offers("crash") and all[name].applies(c) then slots[#slots + 1] = name end
+    if offers("crash") and all[name].applies(c) then
+      recovery_step(name)
+      slots[#slots + 1] = name
+    end
   end
   local has_slot = #slots > 0 and slot <= #SLOTS
   local name = param("recovery", has_slot and slots[(slot - 1) % #slots + 1] or "none")
@@ -490,7 +552,6 @@ function recoveries.run(swarm, name, round_count)
   local c, recovery = swarm.c, all[name]
   local may_compact = c:tolerates("crash_all") and c:tolerates("stop")
   local habits = {
-    kill = c:tolerates("power_off") and random(3) == 1 and "power_off" or "crash",
     compacts = may_compact and (swarm.world.cluster.snapshot_entries > 20 or random(2) == 1),
     restarts = random(3) > 1,
   }
@@ -519,22 +580,39 @@ function recoveries.run(swarm, name, round_count)
     faults.heal(swarm)
     swarm.is_stuck = swarm.is_stuck or not operator.recovers(c)
     if swarm.is_stuck then break end
-    if learned and #learned == 0 then return false end
+    if learned and #learned == 0 then
+      recovery_step(name, nil, true)
+      return false
+    end
     if recovery.strikes_each_disk_step and learned and number >= #learned then break end
   end
   return true
 end
 
+-- Returns the group of recoveries that a seed runs in place of its other faults, if it has one.
 ---@param c faultline.cluster
----@return any
-function recoveries.have_logs(c) return offers("crash") and all["return of a leader"].applies(c) end
+---@return ("logs"|"disks")?
+function recoveries.draw_group(c)
+  if not (offers("crash") and all["return of a leader"].applies(c)) then return nil end
+  local disks = can_lose_pages(c) and "disks"
+  return choose_in_turn { "logs", disks, false, "logs", false, false, disks, false, "logs" } or nil
+end
 
--- These recoveries of the log need no workloads, so a seed has time for all of them.
+-- These recoveries need no workloads, so a seed has time for a whole group. The second has seeds of its own, because
+-- many servers have a bug there, which would end the run before the final reads.
+local GROUPS = {
+  logs = { "torn write", "return of a leader", "failed sync" },
+  disks = { "unsynced write", "failed write", "full disk" },
+}
+
 ---@param swarm swarm.state
-function recoveries.run_on_logs(swarm)
-  if all["torn write"].applies(swarm.c) then recoveries.run(swarm, "torn write") end
-  if not swarm.is_stuck then recoveries.run(swarm, "return of a leader") end
-  if not swarm.is_stuck and all["failed sync"].applies(swarm.c) then recoveries.run(swarm, "failed sync") end
+---@param group "logs"|"disks"
+function recoveries.run_group(swarm, group)
+  local list = GROUPS[group]
+  if group == "disks" then list = shuffle { table.unpack(list) } end
+  for _, name in ipairs(list) do
+    if not swarm.is_stuck and all[name].applies(swarm.c) then recoveries.run(swarm, name) end
+  end
 end
 
 return recoveries

@@ -2,6 +2,7 @@
 -- A member with a wrong configuration either needs too many peers, which a bare quorum shows, or too few, which a
 -- partition shows to the checkers.
 
+local compaction_requests = require "programs.compaction_requests"
 local compound = require "faults.compound"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
@@ -147,6 +148,7 @@ function roster:write_past_compaction()
     for _, handle in ipairs(handles) do handle:await() end
     if wave == 1 and not handles[1].value then self:serve(self.voters) end
   end
+  for _, m in ipairs(offers("compact") and self.voters or {}) do compaction_requests.send(m) end
   sleep(2 * E)
 end
 

@@ -2,6 +2,7 @@
 -- to just before a compaction. programs/snapshots.lua has what each seed then does.
 
 local compaction = require "programs.compaction"
+local compaction_requests = require "programs.compaction_requests"
 local compaction_search = require "programs.compaction_search"
 local compound = require "faults.compound"
 local new_value = require "programs.new_value"
@@ -19,6 +20,7 @@ local MARGIN_MIN, MARGIN_MAX = 2 * WAVE, 12 * WAVE
 -- Some servers write or send their whole log with each entry, so writing also ends after so many bytes.
 local BYTES_MAX = 1024*MiB
 local FEW_WRITES = 150
+local REQUEST_INTERVAL = 50 -- Writes between two requests for a compaction, if the driver has those.
 local TIMER_MAX = offers("crash") and 30*s or 1*s -- Other servers look at their logs only now and then.
 local READ_PATIENCE_ELECTIONS, READ_PATIENCE_MIN = 32, 32*s -- Just over what the checker `progress` allows.
 local MESSAGES_PER_ENTRY_MAX = 40
@@ -34,6 +36,7 @@ local MESSAGES_PER_ENTRY_MAX = 40
 ---@field value_size integer of the large values
 ---@field state_bytes integer of them all
 ---@field write_count integer
+---@field requested_at integer the write count at the last request for a compaction
 ---@field interval? integer writes between two compactions; nil if none was seen
 ---@field compacted_at? integer the write count at the last one that the boot has seen
 ---@field margin? integer the boot has ended so many writes before the next one
@@ -89,11 +92,19 @@ function cluster:require_read(members)
   end
 end
 
+-- The holders then behave like a server with a low threshold, so that all cases run unchanged.
+function cluster:maybe_request_compaction()
+  if not offers("compact") or self.write_count < self.requested_at + REQUEST_INTERVAL then return end
+  self.requested_at = self.write_count - self.write_count % REQUEST_INTERVAL
+  for _, m in ipairs(self.holders) do compaction_requests.send(m) end
+end
+
 ---@param key string
 ---@param value? string nil deletes the key
 ---@return faultline.handle
 function cluster:send(key, value)
   self.write_count = self.write_count + 1
+  self:maybe_request_compaction()
   if not setup.has(self.quorums.keys, key) then table.insert(self.quorums.keys, key) end
   if not value then return self.quorums:send(self.quorums.leader, "delete", key) end
   return self.quorums:send(self.quorums.leader, "put", key, value)
@@ -384,8 +395,8 @@ function cluster.boot(swarm, value_size)
   local has_spare = quorums.apply(c) and #sides.dispensable(c, c:members()) >= 2 -- One of them may be the leader.
   local self = setmetatable({
     c = c, quorums = quorums.of(swarm), compaction = compaction.new(), has_spare = has_spare,
-    holders = c:members(), behind = {}, absences = {}, write_count = 0, steps = {}, value_size = value_size,
-    state_bytes = LARGE_COUNT * value_size,
+    holders = c:members(), behind = {}, absences = {}, write_count = 0, requested_at = 0, steps = {},
+    value_size = value_size, state_bytes = LARGE_COUNT * value_size,
   }, cluster)
   self:require_service(c:members())
   self.compaction:learn_idle(TIMER_MAX)

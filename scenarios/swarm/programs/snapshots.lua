@@ -3,6 +3,7 @@
 --
 --     compaction   A member fails at one step. It returns to its leader, to a quorum in which only it had the last
 --                  writes, or to one that has had further writes; each of these endings misses some bugs.
+--                  Then another loses power right after a whole compaction and one write.
 --     catch-up     A member needs a snapshot. Its catch-up is interrupted at a step of its disk or of the network.
 --     size         A member misses over 8 MiB, as a snapshot or as a backlog.
 --     duration     A member is down for minutes.
@@ -12,6 +13,7 @@
 
 local audits = require "audits"
 local compound = require "faults.compound"
+local disk_names = require "programs.disk_names"
 local faults = require "faults"
 local leases = require "workloads.leases"
 local long_absences = require "programs.long_absences"
@@ -128,6 +130,24 @@ local function interrupt_compaction(on, case)
   else
     depend_on(on, victim, join(partners, on.behind))
   end
+end
+
+-- A write goes into the files that a compaction has just named, and the power fails before anything else syncs them.
+---@param on swarm.snapshot_cluster
+local function cut_power_after_compaction(on)
+  on:end_absences()
+  compound.revive(on.c:members())
+  on:require_service(on.c:members())
+  if on.is_stuck then return end
+
+  on:leave_minority_behind()
+  on:write_past_compaction(on.holders)
+  if on.is_stuck then return end
+
+  on.quorums:write(on.quorums.leader)
+  local victim = choose(on.holders)
+  if victim.alive then victim:power_off() end
+  depend_on(on, victim, join(on.behind, setup.others(on.holders, victim)))
 end
 
 -- --- catch-up ---
@@ -334,6 +354,8 @@ local function run(c, world, sizes)
     interrupt_catch_up(on)
   elseif case == "compaction" then
     interrupt_compaction(on, choose_in_turn(interruptions_of_compaction))
+    local can_cut_power = on.has_spare and c:tolerates("power_off") and c:tolerates("crash_all") and not on.is_stuck
+    if can_cut_power and (on.interval <= CHEAP_INTERVAL or random(4) == 1) then cut_power_after_compaction(on) end
   elseif case == "long catch-up" then
     depend_on(on, on.behind[1], join(on.holders, { table.unpack(on.behind, 2) }))
   elseif case == "long outage" then
@@ -357,7 +379,10 @@ return function()
   local members = param("members", 0)
   local sizes = { usual = largest_value(), largest = largest_value(VALUE_BYTES_MAX) }
   local world = {
-    cluster = { members = members > 0 and members or nil, snapshot_entries = param("snapshot_entries", 50) },
+    cluster = {
+      members = members > 0 and members or nil, snapshot_entries = param("snapshot_entries", 50),
+      linux_names = disk_names.is_linux(true) or nil, -- Most renames belong to a compaction.
+    },
     network = { latency = { 0.1*ms, 1*ms }, loss = 0, reorder = 0 },
   }
   audits.declare()

@@ -175,6 +175,14 @@ function stage:send_writes(m, count)
   end
 end
 
+-- Sends one write that outwaits a restart and an election.
+---@param m faultline.member
+---@return faultline.handle
+function stage:begin_write(m)
+  write_count = write_count + 1
+  return bursts.send(self.c, m, math.max(5*s, 8 * E), "put", KEY .. write_count, new_value(tostring(write_count)))
+end
+
 ---@param members faultline.member[]
 function stage:send_reads(members)
   local send_read = self.swarm.world.send_read or function(client, key) client:async("get", key) end
@@ -207,11 +215,17 @@ local function can_cut_power() return offers("power_loss") and stage.allows("pow
 ---@return boolean
 function stage.can_kill() return offers("crash") and stage.allows("crash") or can_cut_power() end
 
+---@return "crash"|"power_off"
+function stage.draw_kill()
+  if not can_cut_power() then return "crash" end
+  return choose { "power_off", "power_off", stage.allows("crash") and "crash" or nil }
+end
+
+-- Each member gets its own kind of kill, since some losses need one page cache that survives and one that does not.
 ---@param members faultline.member[]
 function stage.kill(members)
-  local method = "crash"
-  if can_cut_power() then method = choose { "power_off", "power_off", stage.allows("crash") and "crash" or nil } end
   for _, m in ipairs(members) do
+    local method = stage.draw_kill()
     if m.alive then m[method](m) end
   end
 end

@@ -1,13 +1,19 @@
--- Uses leases as applications do. It expects nothing: the checker `lease` reads each lease at both of its ends.
+-- Performs random operations on leases and their keys. It expects nothing: the checker `lease` reads each lease at both
+-- of its ends.
 
 local new_value = require "programs.new_value"
 
-local leases = {}
+local leases = { LONG_TTL = 1*hour }
 
-local LONG_TTL = 1*hour
 local BURST_COUNT = 20
 
 local key_count = 0
+
+---@return string
+local function new_key()
+  key_count = key_count + 1
+  return "lease" .. key_count
+end
 
 -- Each key is written once, so that no write of unknown outcome hides its lease.
 ---@param client faultline.client
@@ -21,101 +27,145 @@ function leases.hold(client, ttl, count)
   -- A driver that emulates leases, as with a TTL on each key, may know only the life of a single key.
   if lease and lease:emulated() then count = 1 end
   for _ = 1, lease and (count or 1) or 0 do
-    key_count = key_count + 1
-    local key = "lease" .. key_count
+    local key = new_key()
     if not client:put(key, #keys == 0 and value or new_value(), { lease = lease }) then break end
     table.insert(keys, key)
   end
   return #keys > 0 and lease or nil, keys, value
 end
 
--- Renewals must not add up.
----@param lease faultline.lease
-function leases.renew_in_a_burst(lease)
-  for _ = 1, BURST_COUNT do
-    if not lease:keepalive() then return end
-  end
-end
+---@class swarm.held_lease
+---@field client faultline.client
+---@field lease faultline.lease
+---@field ttl number
+---@field due number its end, as far as the holder knows
+---@field key string the key that was attached last
+---@field value string of that key
 
--- The ways in which applications treat a lease. Each returns without waiting for its end.
----@type table<string, fun(client: faultline.client, ttl: number)>
-leases.uses = {}
-
-function leases.uses.abandon(client, ttl) leases.hold(client, ttl, random(2, 3)) end
-
-function leases.uses.renew(client, ttl)
-  local lease, keys = leases.hold(client, ttl)
-  for _ = 1, lease and random(4) or 0 do
-    sleep(random() * ttl / 2)
-    if random(3) > 1 then lease:keepalive() else client:get(keys[1]) end
-  end
-end
-
-function leases.uses.burst(client, ttl)
-  local lease = leases.hold(client, ttl)
-  if lease then leases.renew_in_a_burst(lease) end
-end
-
-function leases.uses.revoke(client, ttl)
-  local lease = leases.hold(client, choose { ttl, 10 * ttl }, random(3))
-  if lease then lease:revoke() end
-end
-
--- The key becomes permanent, or moves to a lease that lasts longer.
----@type fun(client: faultline.client, ttl: number, way: "new value"|"same value"|"deletion")
-local function detach(client, ttl, way)
-  local lease, keys, value = leases.hold(client, ttl, random(2))
-  if not lease or lease:emulated() then return end
-
-  if way == "deletion" and offers("delete") then client:delete(keys[1]) end
-  local heir = random(3) == 1 and client:grant(3 * ttl) or nil
-  client:put(keys[1], way == "same value" and value or new_value(), { lease = heir })
-  if random(3) == 1 then lease:revoke() end
-end
-
-function leases.uses.detach(client, ttl) detach(client, ttl, "new value") end
-function leases.uses.detach_unchanged(client, ttl) detach(client, ttl, "same value") end
-function leases.uses.recreate(client, ttl) detach(client, ttl, "deletion") end
-
--- The renewal races with the expiry. It may fail, but if it succeeds, it counts.
-function leases.uses.renew_at_the_end(client, ttl)
+---@param held swarm.held_lease
+---@return any is_renewed
+local function renew(held)
   local began = now()
-  local lease = leases.hold(client, ttl)
-  local round_trip = (now() - began) / 2
-  for _ = 1, lease and 3 or 0 do
-    sleep(math.max(began + ttl + choose { -random() * round_trip, random() * E / 2 } - now(), 0))
-    began = now()
-    if not lease:keepalive() then return end
+  local is_renewed = held.lease:keepalive()
+  if is_renewed then held.due = began + held.ttl end
+  return is_renewed
+end
+
+-- What a holder can do with any lease, whether or not it has ended.
+---@type fun(held: swarm.held_lease)[]
+local ON_LEASE = {
+  renew,
+  function(held) -- Renewals must not add up.
+    for _ = 1, BURST_COUNT do
+      if not renew(held) then return end
+    end
+  end,
+  function(held) held.lease:revoke() end,
+  function(held) held.client:get(held.key) end,
+  function(held) leases.hold(held.client, held.ttl) end, -- The next holder must not be affected.
+}
+
+-- What it can do if the server knows which keys belong to the lease.
+---@type fun(held: swarm.held_lease)[]
+local ON_KEYS = {
+  function(held)
+    held.key, held.value = new_key(), new_value()
+    held.client:put(held.key, held.value, { lease = held.lease })
+  end,
+  function(held) held.client:put(held.key, new_value()) end,
+  function(held) held.client:put(held.key, held.value) end,
+  function(held) held.client:put(held.key, new_value(), { lease = held.client:grant(3 * held.ttl) or nil }) end,
+  function(held)
+    if offers("delete") then held.client:delete(held.key) end
+    held.client:put(held.key, new_value())
+  end,
+}
+
+leases.OPERATION_COUNT = #ON_LEASE + #ON_KEYS
+
+-- Each returns how long the holder waits before an operation: not at all, until some time before the lease's end, until
+-- a round trip before it, until just after it, and until it is long past.
+---@type (fun(left: number, round_trip: number): number)[]
+local PAUSES = {
+  function() return 0 end,
+  function(left) return random() * left end,
+  function(left, round_trip) return left - random() * round_trip end,
+  function(left) return left + random() * E / 2 end,
+  function(left) return left + 2*s end,
+}
+
+-- A run deals the operations like cards, so that a few leases have them all.
+---@type table<string, integer[]>
+local decks = {}
+
+---@type fun(name: string, count: integer): integer
+local function deal(name, count)
+  local deck = decks[name] or {}
+  decks[name] = deck
+  if #deck == 0 then
+    for card = 1, count do deck[card] = card end
+    shuffle(deck)
+  end
+  return table.remove(deck)
+end
+
+---@param held swarm.held_lease
+---@param deck string
+local function operate(held, deck)
+  local card = deal(deck, leases.OPERATION_COUNT)
+  if card <= #ON_LEASE or held.lease:emulated() then
+    ON_LEASE[(card - 1) % #ON_LEASE + 1](held)
+  else
+    ON_KEYS[card - #ON_LEASE](held)
   end
 end
 
--- The long lease must not hold up the short one.
-function leases.uses.beside_long(client, ttl)
-  leases.hold(client, LONG_TTL)
-  leases.hold(client, ttl)
+---@param client faultline.client
+---@param ttl number
+---@return swarm.held_lease?
+local function take(client, ttl)
+  local began = now()
+  local lease, keys, value = leases.hold(client, ttl, random(3))
+  return lease and { client = client, lease = lease, ttl = ttl, due = began + ttl, key = keys[1], value = value }
 end
 
--- The holder returns after its lease has ended, and must not affect the next holder.
-function leases.uses.return_late(client, ttl)
-  local lease, keys = leases.hold(client, ttl)
-  if not lease then return end
-
-  sleep(ttl + 2*s)
-  client:get(keys[1])
-  leases.hold(client, ttl)
-  lease:keepalive()
-  lease:revoke()
+-- Takes a lease, performs one operation at once, and leaves the lease to its fate.
+---@param client faultline.client
+---@param ttl number
+function leases.use_once(client, ttl)
+  local held = take(client, ttl)
+  if held then operate(held, "at once") end
 end
 
-local DRAWN_USES = {
-  "abandon", "renew", "renew", "renew", "burst", "revoke", "detach", "detach_unchanged", "recreate", "renew_at_the_end",
-  "beside_long", "return_late",
-}
+-- Takes a lease, and performs one operation after its end.
+---@param client faultline.client
+---@param ttl number
+function leases.use_late(client, ttl)
+  local held = take(client, ttl)
+  if not held then return end
+
+  if random(2) == 1 then held.lease:revoke() else sleep(ttl + 2*s) end
+  operate(held, "late")
+end
+
+-- Takes a lease, and performs a few operations at random times, also around and after its end.
+---@param client faultline.client
+---@param ttl number
+function leases.use(client, ttl)
+  local began = now()
+  local held = take(client, ttl)
+  local round_trip = (now() - began) / 2
+  for _ = 1, held and random(0, 4) or 0 do
+    sleep(math.max(0, choose(PAUSES)(math.max(0, held.due - now()), round_trip)))
+    operate(held, "at any time")
+  end
+end
 
 -- One step of a client under random faults.
 ---@param client faultline.client
 function leases.step(client)
-  leases.uses[choose(DRAWN_USES)](client, random(2, 5))
+  if random(8) == 1 then leases.hold(client, leases.LONG_TTL) end -- It must not hold up the short ones.
+  leases.use(client, random(2, 5))
   sleep(random() * 1*s)
 end
 
