@@ -235,6 +235,23 @@ scenario "each member can lead" {
   end,
 }
 
+scenario "each member compacts on request" {
+  note = "compact gets a connection to the member that is to compact, and must return true",
+  needs = { "compact", "crash" }, seeds = 1,
+  run = function(c)
+    for _, m in ipairs(c:members()) do
+      local value = write(c, "before-" .. m.name)
+      sleep(E) -- A server may refuse if it has applied nothing new.
+      expect(m:compact())
+      sleep(E)
+      m:crash()
+      m:restart()
+      c:await_healthy()
+      read(c, m, "before-" .. m.name, value)
+    end
+  end,
+}
+
 scenario "a member is added, and others are removed" {
   note = "check add_member, remove_member, and start with m.mode == \"join\" and m.peers; see also "
     .. "add_before_start, stop_before_remove, added, and replies.voter",

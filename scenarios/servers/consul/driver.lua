@@ -21,6 +21,7 @@ return {
   renew = "PUT :8500/v1/session/renew/{lease}",
   revoke = "PUT :8500/v1/session/destroy/{lease}",
 
+  compact = "GET :8500/v1/snapshot?stale", -- The member takes a snapshot of its own state in order to send it.
   remove_member = "PUT :8500/v1/agent/force-leave/{name}", stop_before_remove = true,
   members = "GET :8500/v1/operator/raft/configuration?stale", replies = { voter = '"Voter":true' },
 }

@@ -74,6 +74,11 @@ function driver.move_leader(socket, m)
   return call(socket, { op = "transfer", key = m.name }) == nil and not is_outdated(m)
 end
 
+---@type fun(socket: driver.socket): true
+function driver.compact(socket)
+  return call(socket, { op = "compact" }) or fail("this download cannot compact; repeat: " .. driver.install)
+end
+
 ---@type fun(socket: driver.socket): string
 function driver.backup(socket) return call(socket, { op = "backup" }) end
 

@@ -172,6 +172,8 @@ func handle(node *raft.Raft, s *store, line []byte) (any, error) {
 		return nil, node.RemoveServer(raft.ServerID(r.Key), 0, 0).Error()
 	case "transfer":
 		return nil, node.LeadershipTransferToServer(raft.ServerID(r.Key), raft.ServerAddress(r.Key+peerPort)).Error()
+	case "compact":
+		return true, node.Snapshot().Error()
 	case "own":
 		return s.lookUp(r.Key), nil
 	case "backup":

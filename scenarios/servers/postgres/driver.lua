@@ -126,6 +126,10 @@ function driver.ready(m) return query(driver.connect(m), "SELECT 1") end
 ---@return string
 function driver.leader() return "m1" end
 
+---@param socket driver.socket
+---@return true
+function driver.compact(socket) return query(socket, "CHECKPOINT") == nil end
+
 ---Reads are local, so that the final reads compare the replicas.
 ---@param socket driver.socket
 ---@param key string

@@ -192,6 +192,10 @@ function driver.put(connection, key, value) return write(connection, "SET", key,
 ---@return true
 function driver.delete(connection, key) return write(connection, "DEL", key) >= 0 end
 
+---@param connection redis.connection
+---@return true
+function driver.compact(connection) return call(connection.redis, "BGREWRITEAOF") ~= nil end
+
 local SWAP = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('SET', KEYS[1], ARGV[2]) end"
 
 ---@param connection redis.connection
