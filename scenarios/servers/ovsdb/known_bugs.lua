@@ -17,7 +17,7 @@ local function last_until(run, kind, pattern, member, time)
   return found
 end
 
----The crash came with a compaction, and the process had not yet learned of any configuration.
+---The crash came with a compaction, and the member has served no request since it began to join.
 ---@param run table
 ---@return boolean
 local function has_compacted_while_joining(run)
@@ -25,9 +25,11 @@ local function has_compacted_while_joining(run)
   local request = last_until(run, "log", "compacting kv database by user request", member, run.time)
   if not request or run.time - request.time > CRASH_DELAY then return false end
 
-  local start = last_until(run, "log", "^%$ start%.sh", member, run.time)
-  local configuration = last_until(run, "log", "added to configuration", member, run.time)
-  return start ~= nil and (configuration == nil or configuration.time < start.time)
+  local join = last_until(run, "log", "^%$ start%.sh %S+ tcp:", member, run.time)
+  for _, reply in ipairs(join and run:select("return", { status_name = "ok" }) or {}) do
+    if reply.member == member and reply.time > join.time then return false end
+  end
+  return join ~= nil
 end
 
 ---The member could not append an entry, and has not written a snapshot since, which would have closed the gap.
