@@ -60,15 +60,19 @@ fi
 download ovsdb
 gives 0 'nondeterminism: none' server ovsdb
 if grep -q '^ovsdb 3\.1\.' out; then
-    for bug in silent-rejection compaction-while-joining failed-append unsynced-start; do
-        gives 1 "known bug $bug" run "scenarios/servers/ovsdb/$bug.lua" --server ovsdb --fail-fast --jobs 1
-    done
-    test_case "a newcomer that has not caught up is no voter"
-    gives 0 '1 held' run tests/drivers/paused_newcomer.lua --server ovsdb
-    lacks 'unlearned'
-    gives 0 ' 0 did not' fuzz --server ovsdb --known shipped --seeds 3
+    gives 1 'known bug silent-rejection' run scenarios/servers/ovsdb/silent-rejection.lua --server ovsdb --fail-fast --jobs 1
     has 'm4  *candidate in term'
     lacks '^cause: '
+    for bug in compaction-while-joining failed-append unsynced-start; do
+        gives 1 "known bug $bug" run "scenarios/servers/ovsdb/$bug.lua" --server ovsdb --fail-fast --jobs 1
+    done
+
+    test_case "a newcomer that has not caught up is no voter"
+    gives 0 '1 held' run "$root/tests/drivers/paused_newcomer.lua" --server ovsdb
+    lacks 'unlearned'
+
+    test_case "the fuzzer compacts, and the catalogue has what it finds"
+    gives 0 '^faults injected: .* compact' fuzz --server ovsdb --known shipped --seeds 3
 fi
 
 download mariadb

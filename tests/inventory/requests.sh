@@ -39,7 +39,7 @@ compact() {
 
     test_case "compactions fall among the faults of the other fuzzers"
     gives 1 '^\(history\|durability\): ' "$@" --filter 'with a driver' --seeds 10 "$rare --flaw=snapshot-skips-a-key"
-    gives 1 '^\(history\|durability\): ' "$@" --filter 'membership of' --seeds 10 "$rare --flaw=snapshot-skips-a-key"
+    gives 1 '^progress: ' "$@" --filter 'membership of' --seeds 10 "$rare --flaw=snapshot-omits-members"
 
     test_case "without the field, the advice names it"
     vary "$plain"

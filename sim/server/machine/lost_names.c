@@ -63,6 +63,12 @@ void server_explain_lost_names(struct sim_world *world)
     /* A known finding gets only this note. */
     check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "a run with a finding lost unsynced names; %s",
                 permission_for(world, &loss));
+
+    /* A fuzzer draws linux_names for many runs, most of whose findings have another cause. */
+    if (!options->has_strict_names) {
+        return;
+    }
+
     char others[48] = "";
     if (loss.count > 1) {
         (void)snprintf(others, sizeof others, " and %" PRIu32 " other change%s", loss.count - 1,
