@@ -43,6 +43,11 @@ test_case "a cluster's id is no part of a vote's form"
 gives 1 '' replay scenarios.lua --scenario 'two of five' --seed 1 --server driver.lua --server-args 'lines two_copies cluster_id' -v
 has 'm1  *send data  *sends RequestVote(term 1'
 
+test_case "a reply that names the candidate grants its vote, also to one that has not won in the first boot"
+gives 0 'm1  *send data  *sends RequestVoteReply(term 3, granted) to m3' \
+    replay ballots.lua --seed 1 --server driver.lua --server-args 'lines ballots' -v
+lacks ' of 3 votes\|meaning unclear'
+
 test_case "a pre-vote binds no member"
 declare_raft driver.lua
 gives 0 '/kv.Node/PreVote. is PreVote' run scenarios.lua --server raft.lua --server-args 'grpc pre_vote' --jobs 1

@@ -275,6 +275,24 @@ static void find_match(struct inquiry *inquiry)
     }
 }
 
+/* Some servers grant a vote by naming the candidate. If one member has won all elections of the boot, that field looks
+ * like a constant that means "yes", and every vote for another member would pass for a refusal. */
+static bool may_name_candidate(const struct inquiry *inquiry, const struct dialect_echo *echo)
+{
+    const struct learn_sample *reply = inquiry->successes.items[0].reply;
+    const struct server_value *field = server_path_find(&echo->reply, reply->message.decoded.body);
+    uint64_t identity = server_value_identity(field);
+    if (inquiry->form != &inquiry->dialect->vote_reply || identity == 0) {
+        return false;
+    }
+
+    /* A flag is 1 too, and so equals any constant 1 of the request. */
+    return field->kind == SERVER_VALUE_TEXT ||
+           (field->kind == SERVER_VALUE_NUMBER &&
+            (identity != 1 ||
+             learn_is_member_id(inquiry->evidence, inquiry->dialect->vote.kind, &echo->request)));
+}
+
 static bool is_echo(const struct inquiry *inquiry, const struct dialect_entries *entries,
                     const struct dialect_echo *echo)
 {
@@ -288,7 +306,20 @@ static bool is_echo(const struct inquiry *inquiry, const struct dialect_entries 
                                                             &echo->request));
         varies |= identity != learn_identity(pairs->items[0].reply, &echo->reply);
     }
-    return varies && is_most(equal_count, pairs->count, 98);
+    return (varies || may_name_candidate(inquiry, echo)) && is_most(equal_count, pairs->count, 98);
+}
+
+/* An echo that is 1 in every success may also be a flag. A success must then fit both readings. */
+static void keep_possible_flag(struct inquiry *inquiry, const struct server_path *path)
+{
+    struct dialect_conditions *success = &inquiry->form->success;
+    bool is_always_one = true;
+    for (uint32_t slot = 0; slot < inquiry->successes.count; slot++) {
+        is_always_one &= learn_identity(inquiry->successes.items[slot].reply, path) == 1;
+    }
+    if (is_always_one && success->count < DIALECT_CONDITIONS_MAX) {
+        success->items[success->count++] = (struct dialect_condition){.path = *path, .identity = 1};
+    }
 }
 
 /* A follower's own indexes and terms often equal the leader's, so only the request's other fields can be echoed. */
@@ -307,6 +338,7 @@ static void find_echoes(struct inquiry *inquiry, const struct dialect_entries *e
             if (!is_excluded && is_echo(inquiry, entries, &echo)) {
                 form->echoes[form->echo_count++] = echo;
                 inquiry->is_taken[slot] = true;
+                keep_possible_flag(inquiry, &echo.reply);
             }
         }
     }

@@ -20,6 +20,12 @@ SCHEMA = {
     APPEND + "Reply": [("term", "Term", int), ("ok", "Success", bool), ("size", "ConflictIndex", int)],
     "Entry": [("term", "Term", int), ("command", "Command", str)],
 }
+# As OVSDB does, a reply then names the member that has the vote, and m1 leads the first term without an election.
+HAS_BALLOTS = "ballots" in WORDS
+NAME = f"server-{ID}" if HAS_BALLOTS else ID
+RANK = {1: 60, 2: 1, 3: 30}[ID] if HAS_BALLOTS else ID  # So m2 wins each election of the first boot.
+if HAS_BALLOTS:
+    SCHEMA[VOTE + "Reply"][1] = ("ok", "Vote", str)
 SCHEMA[PROBE], SCHEMA[PROBE + "Reply"] = SCHEMA[VOTE], SCHEMA[VOTE + "Reply"]
 
 
@@ -169,6 +175,15 @@ class Node:
         self.reset_timer()
         if "timer_not_started" in WORDS and self.term > 0:
             self.due += 3600
+        if HAS_BALLOTS and ID == 1 and self.term == 0:
+            self.term, self.vote = 1, NAME
+            self.save()
+            self.lead()
+
+    def lead(self):
+        print("became leader", flush=True)
+        self.role, self.next, self.match = "leader", dict.fromkeys(PEERS, len(self.log)), dict.fromkeys(PEERS, 0)
+        self.on_timer()
 
     def save(self, syncs=True):
         with open("new", "w") as file:
@@ -182,7 +197,7 @@ class Node:
         os.close(folder)
 
     def reset_timer(self):
-        self.due = time.monotonic() + (0.15 if self.role == "leader" else 0.1 + 0.4 * ID + os.urandom(1)[0] / 2560)
+        self.due = time.monotonic() + (0.15 if self.role == "leader" else 0.1 + 0.4 * RANK + os.urandom(1)[0] / 2560)
 
     def call(self, peer, method, **message):
         link = socket.socket()
@@ -198,10 +213,10 @@ class Node:
     def campaign(self, method):
         self.role, self.votes = method, {ID}
         if method == VOTE:
-            self.term, self.vote = self.term + 1, ID
+            self.term, self.vote = self.term + 1, NAME
             self.save()
         for peer in PEERS:
-            self.call(peer, method, term=self.term + (method == PROBE), candidate=ID, last=len(self.log) - 1, last_term=self.log[-1][0])
+            self.call(peer, method, term=self.term + (method == PROBE), candidate=NAME, last=len(self.log) - 1, last_term=self.log[-1][0])
         self.reset_timer()
 
     def on_timer(self):
@@ -234,7 +249,7 @@ class Node:
             self.vote = m["candidate"]
             self.save()
             self.reset_timer()
-        return dict(term=self.term, ok=grants)
+        return dict(term=self.term, ok=self.vote or "" if HAS_BALLOTS else grants)
 
     def on_append(self, m):
         if m["term"] < self.term:
@@ -253,14 +268,13 @@ class Node:
 
     def on_reply(self, peer, method, asked, reply):
         self.see_term(reply["term"])
-        if method == self.role and reply["ok"] and asked["term"] == self.term + (method == PROBE):
+        is_granted = reply["ok"] == NAME if HAS_BALLOTS else reply["ok"]
+        if method == self.role and is_granted and asked["term"] == self.term + (method == PROBE):
             self.votes.add(peer)
             if len(self.votes) >= MAJORITY and method == PROBE:
                 self.campaign(VOTE)
             elif len(self.votes) >= MAJORITY:
-                print("became leader", flush=True)
-                self.role, self.next, self.match = "leader", dict.fromkeys(PEERS, len(self.log)), dict.fromkeys(PEERS, 0)
-                self.on_timer()
+                self.lead()
         if method != APPEND or self.role != "leader" or asked["term"] != self.term:
             return
         if reply["ok"]:
